@@ -3,7 +3,7 @@
  * `VIOLATION` (test/env/violation.ts), or if the files are simulated. Then a guarantee of the product is broken, and a retry might
  * hide it.
  */
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { run } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
@@ -27,6 +27,8 @@ export interface TestRun {
 const processLimitMs = 900_000;
 // The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
 process.env['TEST_FILE_LIMIT_MS'] = String(processLimitMs);
+// Each process would otherwise strip the types of hundreds of files again.
+process.env['NODE_COMPILE_CACHE'] ??= resolve('node_modules/.cache/compiled');
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const fileLimit = here('../../test/env/file-limit.ts');

@@ -1,4 +1,4 @@
-/** Runs the `caudal` command from source like a user: in a separate process, with pipes for its streams. */
+/** Runs the built `caudal` command like a user: in a separate process, with pipes for its streams. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { dirname, join } from 'node:path';
@@ -7,7 +7,7 @@ import { adopt, run } from '../env/process.ts';
 
 const waitLimitMs = 120_000;
 
-export const commandFile: string = join(dirname(fileURLToPath(import.meta.url)), '../../cli/main.ts');
+export const commandFile: string = join(dirname(fileURLToPath(import.meta.url)), '../../dist/caudal.js');
 
 export interface CommandOutput {
   readonly code: number | null;
