@@ -47,7 +47,7 @@ import { PendingBytesAdmission } from './server/admission.ts';
 import { addPartitionsToTxn } from './server/api/add-partitions-to-txn.ts';
 import type { AnyRoute } from './server/api/route.ts';
 import { KafkaEndpoint } from './server/kafka-endpoint.ts';
-import type { FetchSessionCache } from './server/fetch-session.ts';
+import type { FetchSessionCache } from './server/fetch-session-cache.ts';
 import { brokerRoutes, fetchSessions } from './server/routes.ts';
 import type { TrafficObserver } from './server/traffic.ts';
 

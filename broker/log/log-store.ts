@@ -333,6 +333,7 @@ export class LogStore {
       );
     }
     await stored.startLogged;
+    stored.listener.onStartMoved();
   }
 
   /**

@@ -22,13 +22,21 @@ export interface PartitionListener {
   onProgress(): void;
   /** The batches of this turn are in the segment, so followers may read them. */
   onWritten(): void;
+  /** The log start offset has advanced. */
+  onStartMoved(): void;
   /** Batches from offset `from` on were rolled back. They were never acknowledged. */
   onRefused(from: Offset): void;
   /** The disk is offline. Pending batches will not become durable. */
   onOffline(): void;
 }
 
-const noListener: PartitionListener = { onProgress() {}, onWritten() {}, onRefused() {}, onOffline() {} };
+const noListener: PartitionListener = {
+  onProgress() {},
+  onWritten() {},
+  onStartMoved() {},
+  onRefused() {},
+  onOffline() {},
+};
 
 export type AckPoint = 'wal' | 'checkpoint' | 'write';
 

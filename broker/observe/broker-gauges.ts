@@ -6,7 +6,7 @@ import { endpointMetrics, storageMetrics } from '../port/broker-metrics.ts';
 import type { Clock } from '../port/clock.ts';
 import { type Disk, DiskError } from '../port/disk.ts';
 import type { KafkaEndpoint } from '../server/kafka-endpoint.ts';
-import type { FetchSessionCache } from '../server/fetch-session.ts';
+import type { FetchSessionCache } from '../server/fetch-session-cache.ts';
 import { type CleanerSources, observeCleaner } from './cleaner-gauges.ts';
 import { GroupGauges, type GroupSources } from './group-gauges.ts';
 import { observePartitions, type PartitionSources } from './partition-gauges.ts';

@@ -67,7 +67,7 @@ import { txnOffsetCommitRoute } from './api/txn-offset-commit.ts';
 import type { GroupDependencies } from './api/group-dependencies.ts';
 import type { AnyRoute } from './api/route.ts';
 import { commandRoutes } from './command-routes.ts';
-import { FetchSessionCache } from './fetch-session.ts';
+import { FetchSessionCache } from './fetch-session-cache.ts';
 import type { TrafficObserver } from './traffic.ts';
 
 export interface RouteOptions {

@@ -112,6 +112,7 @@ async function stall(trial: Trial): Promise<void> {
   trial.stored[0]!.listener = {
     onProgress() {},
     onWritten() {},
+    onStartMoved() {},
     onOffline() {},
     onRefused: () => (refused = true),
   };

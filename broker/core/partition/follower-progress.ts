@@ -50,6 +50,14 @@ export class FollowerProgress {
     this.#lastFetchAt = now;
   }
 
+  /** The last fetch was repeated up to `at`, and the log did not grow meanwhile. */
+  onIdle(at: MonotonicMs): void {
+    const wasCaughtUp = this.#endAtLastFetch >= 0 && this.replicatedOffset >= this.#endAtLastFetch;
+    if (!wasCaughtUp || at < this.#lastFetchAt) return;
+    this.#caughtUpAt = at;
+    this.#lastFetchAt = at;
+  }
+
   /** True if the follower has not had all records for `lagMaxMs`. */
   isLagging(logEndOffset: Offset, now: MonotonicMs, lagMaxMs: number): boolean {
     return this.replicatedOffset !== logEndOffset && now - this.#caughtUpAt > lagMaxMs;

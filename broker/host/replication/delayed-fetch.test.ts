@@ -62,6 +62,8 @@ class Bench {
       knownHighWatermark: Infinity,
       logStartOffset: -1,
       toldLogStartOffset: -1,
+      committedBytes: this.partition.fetches.committedBytes,
+      isHeld: false,
       ...target,
     };
     const readPath = new ReadPath({ pool: this.fixture.pool, crc32c, coldReadsMax: 2 });

@@ -43,8 +43,17 @@ export interface FetchTarget<Partition extends ReadablePartition = ReadableParti
   readonly logStartOffset: number;
   /** Log start offset of the leader in the last response of the session; -1 before the first one. */
   readonly toldLogStartOffset: number;
+  /** `committedBytes` of the partition before the fetch. Later bytes count for `minBytes`. */
+  readonly committedBytes: number;
   /** True: the throttle of this leader holds the records back at the moment. */
-  readonly isHeld?: boolean;
+  isHeld: boolean;
+}
+
+/** Further partitions of a fetch, which have nothing to read. A waiting fetch takes those that change. */
+export interface IdleTargets<Target> {
+  /** Notified when one of them has changed. */
+  waiter: FetchWaiter | undefined;
+  takeChanged(): readonly Target[];
 }
 
 export type FetchFault = PositionFault | 'not-leader' | 'storage';
@@ -94,13 +103,15 @@ function failed(fault: FetchFault): FetchResult {
 }
 
 /** The result for a partition that is not read. */
-export const unreadResult = (partition: ReadablePartition): FetchResult => ({
+export const unreadResult = (partition: ReadablePartition): FetchResult => resultOf(partition, nothingRead);
+
+const resultOf = (partition: ReadablePartition, read: ReadResult): FetchResult => ({
   fault: undefined,
   highWatermark: partition.highWatermark,
   lastStableOffset: partition.lastStableOffset,
   logStartOffset: partition.stored.log.logStartOffset,
   divergingEpoch: undefined,
-  read: nothingRead,
+  read,
   aborted: [],
 });
 
@@ -108,11 +119,11 @@ export const releaseAll = (results: readonly FetchResult[]): void => {
   for (const result of results) for (const chunk of result.read.chunks) chunk.release();
 };
 
-export class DelayedFetch implements Waiter, FetchWaiter {
-  readonly #targets: readonly FetchTarget[];
+export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements Waiter, FetchWaiter {
+  readonly #targets: Target[];
   readonly #options: FetchOptions;
   readonly #dependencies: FetchDependencies;
-  readonly #startBytes: number[];
+  readonly #idle: IdleTargets<Target> | undefined;
   #resolve: ((results: FetchResult[]) => void) | undefined;
   #bucket = 0;
   #parked = false;
@@ -121,11 +132,22 @@ export class DelayedFetch implements Waiter, FetchWaiter {
   #hurries = false;
   #availableAtStart = 0;
 
-  constructor(targets: readonly FetchTarget[], options: FetchOptions, dependencies: FetchDependencies) {
-    this.#targets = targets;
+  constructor(
+    targets: readonly Target[],
+    options: FetchOptions,
+    dependencies: FetchDependencies,
+    idle?: IdleTargets<Target>,
+  ) {
+    this.#targets = [...targets];
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#startBytes = targets.map((target) => target.partition.fetches.committedBytes);
+    this.#idle = idle;
+    if (idle !== undefined) idle.waiter = this;
+  }
+
+  /** Includes the idle partitions that have changed while the fetch waited. */
+  get targets(): readonly Target[] {
+    return this.#targets;
   }
 
   /** Returns results in the order of the targets, synchronously if enough bytes are available. The caller releases their chunks. */
@@ -137,7 +159,7 @@ export class DelayedFetch implements Waiter, FetchWaiter {
 
   #decide(results: FetchResult[]): FetchResult[] | Promise<FetchResult[]> {
     let bytes = 0;
-    let urgent = this.#targets.length === 0 || this.#options.maxWaitMs <= 0;
+    let urgent = (this.#targets.length === 0 && this.#idle === undefined) || this.#options.maxWaitMs <= 0;
     for (const result of results) {
       bytes += result.read.bytes;
       urgent ||= result.fault !== undefined || result.divergingEpoch !== undefined;
@@ -170,11 +192,24 @@ export class DelayedFetch implements Waiter, FetchWaiter {
   #park(): void {
     this.#parked = true;
     this.#setDeadline(this.#options.maxWaitMs);
-    this.#hurryWithNews();
-    const isFollower = this.#options.reader === 'follower';
-    for (const { partition } of this.#targets) partition.fetches.add(this, isFollower);
+    for (const target of this.#targets) this.#watch(target);
     // Records committed between the read and the registration above do not wake this fetch, so check again.
+    this.#check();
+  }
+
+  #watch({ partition }: Target): void {
+    partition.fetches.add(this, this.#options.reader === 'follower');
+  }
+
+  #check(): void {
+    // A later request may have taken over the idle partitions.
+    if (this.#idle?.waiter === this)
+      for (const target of this.#idle.takeChanged()) {
+        this.#targets.push(target);
+        this.#watch(target);
+      }
     if (this.#hasEnough()) this.#complete();
+    else this.#hurryWithNews();
   }
 
   #setDeadline(waitMs: number): void {
@@ -188,7 +223,7 @@ export class DelayedFetch implements Waiter, FetchWaiter {
   #hurryWithNews(): void {
     if (this.#options.reader !== 'follower' || this.#hurries) return;
     const hasNews = ({ partition, isHeld, knownHighWatermark, toldLogStartOffset }: FetchTarget): boolean =>
-      isHeld !== true &&
+      !isHeld &&
       (partition.highWatermark > knownHighWatermark ||
         (toldLogStartOffset >= 0 && partition.stored.log.logStartOffset > toldLogStartOffset));
     if (!this.#targets.some(hasNews)) return;
@@ -218,20 +253,18 @@ export class DelayedFetch implements Waiter, FetchWaiter {
     this.#checkScheduled = true;
     queueMicrotask(() => {
       this.#checkScheduled = false;
-      if (!this.#parked) return;
-      if (this.#hasEnough()) this.#complete();
-      else this.#hurryWithNews();
+      if (this.#parked) this.#check();
     });
   }
 
   #hasEnough(): boolean {
     let bytes = this.#availableAtStart;
-    for (const [index, target] of this.#targets.entries()) {
+    for (const target of this.#targets) {
       const { partition, fetchOffset } = target;
       const { log } = partition.stored;
       if (partition.hasEnded || log.closed || fetchOffset < log.logStartOffset) return true;
       if (fetchOffset < this.#limit(target))
-        bytes += Math.max(1, partition.fetches.committedBytes - this.#startBytes[index]!);
+        bytes += Math.max(1, partition.fetches.committedBytes - target.committedBytes);
     }
     return bytes >= Math.min(this.#options.minBytes, this.#options.maxBytes);
   }
@@ -251,7 +284,7 @@ export class DelayedFetch implements Waiter, FetchWaiter {
 
   #limit({ partition, fetchOffset, isHeld }: FetchTarget): number {
     const { reader } = this.#options;
-    if (isHeld === true) return fetchOffset;
+    if (isHeld) return fetchOffset;
     if (reader === 'follower') return partition.stored.log.writtenOffset;
     return reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
   }
@@ -300,7 +333,7 @@ export class DelayedFetch implements Waiter, FetchWaiter {
   }
 
   #result({ partition, fetchOffset }: FetchTarget, read: ReadResult): FetchResult {
-    const result = { ...unreadResult(partition), read };
+    const result = resultOf(partition, read);
     if (this.#options.reader !== 'committed' || read.bytes === 0) return result;
     const aborted = abortedBetween(partition.stored.log, fetchOffset, nextOffsetOf(read.parts));
     return { ...result, aborted };

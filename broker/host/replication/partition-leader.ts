@@ -8,7 +8,7 @@
  * The replicated offset of this broker is `StoredPartition.acknowledgeableOffset`. That of a follower is its fetch offset.
  */
 import { assert } from '../../base/assert.ts';
-import type { BrokerId, LeaderEpoch, Offset } from '../../base/brand.ts';
+import type { BrokerId, LeaderEpoch, MonotonicMs, Offset } from '../../base/brand.ts';
 import type { TopicConfig } from '../../core/metadata/config-tables.ts';
 import { brokerStateOf, type BrokersImage } from '../../core/metadata/brokers.ts';
 import { minIsrOf, type PartitionImage } from '../../core/metadata/partition-image.ts';
@@ -227,6 +227,7 @@ export class PartitionLeader {
     this.#advance();
     if (this.isUnderMinIsr()) this.#acks.refuse(this.highWatermark, 'too-few-replicas');
     this.#addCaughtUp();
+    this.fetches.wakeFollowers();
   }
 
   /** The controller has accepted the proposal. It may have decided that nothing has to change. */
@@ -286,6 +287,11 @@ export class PartitionLeader {
     this.#acknowledgeStart();
     if (this.isr.mayContain(follower.id)) this.#advance();
     else this.#addCaughtUp();
+  }
+
+  /** The fetches of a follower have skipped this partition up to `lastFetchAt`, because it had all records. */
+  onFollowerIdle(id: BrokerId, lastFetchAt: MonotonicMs): void {
+    this.#followers.find((one) => one.id === id)?.onIdle(lastFetchAt);
   }
 
   #addCaughtUp(): void {

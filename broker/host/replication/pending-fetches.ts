@@ -45,7 +45,7 @@ export class PendingFetches {
     for (const waiter of this.#waiters) waiter.onPartitionChange();
   }
 
-  /** Followers can read more records. */
+  /** Followers can read more records, or the ISR has changed. */
   wakeFollowers(): void {
     if (this.#followers === undefined) return;
     for (const waiter of this.#followers) waiter.onPartitionChange();

@@ -23,6 +23,7 @@ import type { FollowerFetchers } from './follower-fetchers.ts';
 import type { FollowerContext } from './partition-follower.ts';
 import type { IsrProposals, LeaderContext, PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
+import type { ReplicationThrottle } from './replication-throttle.ts';
 
 export interface HostedTopic {
   readonly name: string;
@@ -42,7 +43,6 @@ export interface NotServed {
 
 const unknownPartition: NotServed = { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message: null };
 const ledElsewhere: NotServed = { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, message: null };
-import type { ReplicationThrottle } from './replication-throttle.ts';
 
 /** The parts that replicate partitions between brokers. */
 export interface ReplicationPeers {

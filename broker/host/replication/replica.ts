@@ -109,6 +109,7 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
     } finally {
       this.isRewriting = false;
       this.stored.highWatermark = Math.min(this.highWatermark, this.stored.log.logEndOffset) as Offset;
+      this.fetches.wake();
       this.onRewritten();
     }
   }
@@ -122,6 +123,10 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
     this.fetches.wakeFollowers();
     // Consumers that read from this follower.
     if (this.#follower !== undefined) this.fetches.wake();
+  }
+
+  onStartMoved(): void {
+    this.fetches.wake();
   }
 
   onRefused(from: Offset): void {

@@ -78,7 +78,6 @@ async function moveStart(
     return refused(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   }
   if (stored.log.closed) return refused(partitionIndex, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
-  partition.fetches.wake();
   const replication = untilReplicated(dependencies, partition, timeoutMs);
   await dependencies.retain(partition);
   const code = await replication;

@@ -13,13 +13,13 @@
 //   current broker epoch (version 15). Otherwise all partitions have an error: a forged replica id must not change the state of a
 //   partition.
 
+import { assert } from '../../base/assert.ts';
 import type { BrokerId } from '../../base/brand.ts';
 import {
   DelayedFetch,
   type FetchDependencies,
   type FetchFault,
   type FetchResult,
-  type FetchTarget,
   type ReadablePartition,
   releaseAll,
   unreadResult,
@@ -40,11 +40,12 @@ import {
 import {
   type FetchPlan,
   type FetchSessionCache,
-  recordChanges,
+  noSession,
   type SessionFault,
-  type WatchedPartition,
-} from '../fetch-session.ts';
+} from '../fetch-session-cache.ts';
+import type { FetchSession } from '../fetch-session.ts';
 import type { RequestContext } from '../request-context.ts';
+import type { WatchedPartition, WatchedTarget } from '../watched-partition.ts';
 import { CurrentLeaders, unknownLeader } from './current-leaders.ts';
 import { type Answer, type AnyRoute, route } from './route.ts';
 
@@ -100,8 +101,8 @@ interface Outcome {
   readonly nearest?: BrokerId;
 }
 
-/** The partitions of a request that this broker does not read now. */
-type Answered = Map<WatchedPartition, Outcome>;
+/** The partitions of a response, in order. A partition has no outcome until it was read. */
+type Outcomes = Map<WatchedPartition, Outcome | undefined>;
 
 class FetchHandler {
   readonly #dependencies: FetchHandlerDependencies;
@@ -115,28 +116,32 @@ class FetchHandler {
     const { sessions, clock, replicas } = this.#dependencies;
     const follower = followerOf(request);
     const isBroker = follower !== undefined && replicas.brokers.has(follower.id);
-    const plan = sessions.plan(request, usesTopicIds, clock.monotonic(), isBroker);
+    const owner = { usesTopicIds, follower: isBroker ? follower.id : undefined };
+    const plan = sessions.plan(request, owner, clock.monotonic());
     if (typeof plan === 'string') return fetchResponse({ errorCode: sessionCodeOf[plan] });
-    const outcomes: Answered = new Map();
-    const targets =
+    const { session } = plan;
+    const epoch = session?.epoch;
+    const outcomes: Outcomes = new Map();
+    const targets: readonly WatchedTarget[] =
       follower === undefined
         ? this.#forConsumer(plan, request, context, outcomes)
         : this.#forFollower(plan, usesTopicIds, follower, outcomes);
     const heldMs =
       follower === undefined ? Infinity : holdThrottled(follower, targets, replicas.leaderThrottle);
     const fetch = new DelayedFetch(
-      [...targets.values()],
+      targets,
       {
         minBytes: request.minBytes,
         maxBytes: Math.max(0, Math.min(request.maxBytes, this.#dependencies.maxBytes())),
-        maxWaitMs: outcomes.size > 0 ? 0 : Math.min(request.maxWaitMs, heldMs),
+        maxWaitMs: outcomes.size > targets.length ? 0 : Math.min(request.maxWaitMs, heldMs),
         reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
       },
       this.#dependencies,
+      session?.hasIdle === true ? session : undefined,
     );
     const finish = (results: FetchResult[]): FetchResponse => {
       context.afterSend(() => releaseAll(results));
-      [...targets].forEach(([watched, { partition }], index) => {
+      fetch.targets.forEach(({ watched, partition }, index) => {
         const result = results[index]!;
         if (follower !== undefined)
           replicas.leaderThrottle?.onCopied(partition.stored.log, follower.id, result.read.bytes);
@@ -145,11 +150,18 @@ class FetchHandler {
           result,
         });
       });
-      return this.#respond(plan, outcomes, { request, usesTopicIds, context });
+      const response = this.#respond(plan, outcomes, { request, usesTopicIds, context });
+      // After a later request of the session, the positions in the targets are outdated.
+      if (session !== undefined && session.epoch === epoch) prepareNext(session, fetch.targets, results);
+      return response;
     };
     const results = fetch.run();
     if (!(results instanceof Promise)) return finish(results);
-    context.onClose(() => fetch.cancel());
+    context.onClose(() => {
+      fetch.cancel();
+      // A reader that misses a response must start a new session.
+      if (session !== undefined) sessions.drop(session.id);
+    });
     return results.then(finish);
   }
 
@@ -158,14 +170,13 @@ class FetchHandler {
     plan: FetchPlan,
     usesTopicIds: boolean,
     follower: FetchingFollower,
-    outcomes: Answered,
-  ): Map<WatchedPartition, FetchTarget> {
+    outcomes: Outcomes,
+  ): WatchedTarget[] {
     const { replicas } = this.#dependencies;
     const find = (topic: HostedTopic | undefined, partition: number): PartitionLeader | NotServed =>
       replicas.leaderOf(topic, partition);
     const targets = this.#targets(plan, usesTopicIds, outcomes, find);
-    reportFollower(follower, targets, outcomes);
-    return targets;
+    return targets.filter((target) => reportFollower(follower, target, outcomes));
   }
 
   /** Returns the partitions that the consumer may read here, in the order of the plan. The others go to `outcomes`. */
@@ -173,31 +184,32 @@ class FetchHandler {
     plan: FetchPlan,
     { rackId }: FetchRequest,
     { apiVersion }: RequestContext,
-    outcomes: Answered,
-  ): Map<WatchedPartition, FetchTarget> {
+    outcomes: Outcomes,
+  ): WatchedTarget[] {
     const { replicas } = this.#dependencies;
     const targets = this.#targets(plan, apiVersion >= topicIdVersion, outcomes, (topic, partition) =>
       apiVersion < nearestReplicaVersion
         ? replicas.leaderOf(topic, partition)
         : replicas.readableOf(topic, partition),
     );
-    if (rackId !== '') sendToNearest(rackId, targets, outcomes);
-    return targets;
+    return rackId === '' ? targets : targets.filter((target) => !sendToNearest(rackId, target, outcomes));
   }
 
   #targets<Partition extends ReadablePartition>(
     plan: FetchPlan,
     usesTopicIds: boolean,
-    outcomes: Answered,
+    outcomes: Outcomes,
     find: (topic: HostedTopic | undefined, partition: number) => Partition | NotServed,
-  ): Map<WatchedPartition, FetchTarget<Partition>> {
+  ): WatchedTarget<Partition>[] {
     const { replicas } = this.#dependencies;
-    const targets = new Map<WatchedPartition, FetchTarget<Partition>>();
+    const targets: WatchedTarget<Partition>[] = [];
     for (const watched of plan.watched) {
       const topic = usesTopicIds ? replicas.topicById(watched.topicId) : replicas.topicByName(watched.topic);
       const partition = find(topic, watched.partition);
-      if (!('errorCode' in partition)) targets.set(watched, { ...targetFields(watched), partition });
-      else if (topic === undefined && usesTopicIds)
+      if (!('errorCode' in partition)) {
+        targets.push(watched.targetOn(partition));
+        outcomes.set(watched, undefined);
+      } else if (topic === undefined && usesTopicIds)
         outcomes.set(watched, failedOutcome(errorCode.UNKNOWN_TOPIC_ID));
       else outcomes.set(watched, failedOutcome(partition.errorCode));
     }
@@ -206,16 +218,15 @@ class FetchHandler {
 
   #respond(
     plan: FetchPlan,
-    outcomes: ReadonlyMap<WatchedPartition, Outcome>,
+    outcomes: Outcomes,
     how: { readonly request: FetchRequest; readonly usesTopicIds: boolean; readonly context: RequestContext },
   ): FetchResponse {
-    const { observer, replicas, sessions } = this.#dependencies;
+    const { observer, replicas } = this.#dependencies;
     const topics = new Map<string, FetchResponseResponse>();
-    const served: WatchedPartition[] = [];
     const leaders = new CurrentLeaders(replicas.brokers, how.context.connection.listenerName);
-    for (const watched of plan.watched) {
-      const outcome = outcomes.get(watched)!;
-      const hasChanged = recordChanges(watched, outcome.result);
+    for (const [watched, outcome] of outcomes) {
+      assert(outcome !== undefined, 'a partition of a fetch was not read');
+      const hasChanged = watched.tell(outcome.result);
       const news = hasChanged || outcome.code !== errorCode.NONE || outcome.nearest !== undefined;
       if (plan.incremental && !news) continue;
       const key = how.usesTopicIds ? watched.topicId : watched.topic;
@@ -233,13 +244,11 @@ class FetchHandler {
       topic.partitions.push(answer);
       if (outcome.code !== errorCode.NONE) observer.onFetchFailed(known?.name, outcome.code);
       else if (known !== undefined) observer.onFetched(known.name, outcome.result.read.bytes);
-      if (outcome.result.read.bytes > 0) served.push(watched);
     }
-    sessions.rotate(plan, served);
     return {
       throttleTimeMs: 0,
       errorCode: errorCode.NONE,
-      sessionId: plan.sessionId,
+      sessionId: plan.session?.id ?? noSession,
       responses: [...topics.values()],
       nodeEndpoints: leaders.endpoints,
     };
@@ -262,60 +271,61 @@ function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower
     : { id: replicaState.replicaId as BrokerId, epoch: replicaState.replicaEpoch };
 }
 
-/** Reports the fetch offsets to the leaders. Moves the partitions that the sender must not copy to `refused`. */
+/** Reports the fetch offset to the leader. Returns false if the sender must not copy the partition. */
 function reportFollower(
   { id, epoch }: FetchingFollower,
-  targets: Map<WatchedPartition, FetchTarget<PartitionLeader>>,
-  refused: Answered,
-): void {
-  for (const [watched, target] of targets) {
-    const error = target.partition.followerError(id, epoch);
-    if (error === undefined) target.partition.onFollowerFetch(id, epoch, target);
-    else {
-      targets.delete(watched);
-      refused.set(watched, failedOutcome(error));
-    }
-  }
+  target: WatchedTarget<PartitionLeader>,
+  outcomes: Outcomes,
+): boolean {
+  const error = target.partition.followerError(id, epoch);
+  if (error === undefined) target.partition.onFollowerFetch(id, epoch, target);
+  else outcomes.set(target.watched, failedOutcome(error));
+  return error === undefined;
 }
 
 /** Marks throttled partitions, which get no records now. Returns the time until the first of them may continue. */
 function holdThrottled(
   { id }: FetchingFollower,
-  targets: Map<WatchedPartition, FetchTarget>,
+  targets: readonly WatchedTarget[],
   throttle: ReplicationThrottle | undefined,
 ): number {
   let shortestMs = Infinity;
   if (throttle === undefined) return shortestMs;
-  for (const [watched, target] of targets) {
+  for (const target of targets) {
     const waitMs = throttle.waitMs(target.partition.stored.log, id);
     if (waitMs === 0) continue;
-    targets.set(watched, { ...target, isHeld: true });
+    target.isHeld = true;
     shortestMs = Math.min(shortestMs, waitMs);
   }
   return shortestMs;
 }
 
-/** Tells a consumer which partitions it can read from an in-sync replica in its rack (KIP-392). */
-function sendToNearest(rack: string, targets: Map<WatchedPartition, FetchTarget>, outcomes: Answered): void {
-  for (const [watched, { partition, fetchOffset }] of targets) {
-    const nearest = partition instanceof PartitionLeader ? partition.replicaIn(rack, fetchOffset) : undefined;
-    if (nearest === undefined) continue;
-    targets.delete(watched);
-    outcomes.set(watched, { code: errorCode.NONE, result: unreadResult(partition), nearest });
-  }
+/** Returns true if the consumer is sent to an in-sync replica in its rack (KIP-392). */
+function sendToNearest(
+  rack: string,
+  { watched, partition, fetchOffset }: WatchedTarget,
+  outcomes: Outcomes,
+): boolean {
+  const nearest = partition instanceof PartitionLeader ? partition.replicaIn(rack, fetchOffset) : undefined;
+  if (nearest === undefined) return false;
+  outcomes.set(watched, { code: errorCode.NONE, result: unreadResult(partition), nearest });
+  return true;
+}
+
+/** Tells the session which partitions its next fetch reads last, and which it may skip. */
+function prepareNext(
+  session: FetchSession,
+  targets: readonly WatchedTarget[],
+  results: readonly FetchResult[],
+): void {
+  targets.forEach((target, index) => {
+    const { read, fault, divergingEpoch } = results[index]!;
+    if (read.bytes > 0) session.onServed(target.watched);
+    else if (fault === undefined && divergingEpoch === undefined) session.onNothingRead(target);
+  });
 }
 
 const committedOnly = ({ isolationLevel }: FetchRequest): boolean => isolationLevel === 1;
-
-const targetFields = (watched: WatchedPartition): Omit<FetchTarget, 'partition'> => ({
-  fetchOffset: watched.fetchOffset,
-  maxBytes: watched.maxBytes,
-  currentLeaderEpoch: watched.currentLeaderEpoch,
-  lastFetchedEpoch: watched.lastFetchedEpoch,
-  knownHighWatermark: watched.knownHighWatermark,
-  logStartOffset: watched.logStartOffset,
-  toldLogStartOffset: watched.toldLogStartOffset,
-});
 
 function partitionAnswer(
   partition: number,

@@ -16,10 +16,12 @@ import {
   type FetchPlan,
   FetchSessionCache,
   type FetchSessionLimits,
-  recordChanges,
-} from './fetch-session.ts';
+  noSession,
+} from './fetch-session-cache.ts';
 
 const limits: FetchSessionLimits = { sessionsMax: 2, partitionsMax: 10, evictIdleMs: 1000 };
+const byName = { usesTopicIds: false, follower: undefined };
+const byId = { usesTopicIds: true, follower: undefined };
 
 function cacheOf(changed: Partial<FetchSessionLimits> = {}): FetchSessionCache {
   let id = 0;
@@ -51,10 +53,10 @@ function ask({ id = 0, epoch, topic = 't', partitions = [], offset = 0, forget =
   });
 }
 
-function plan(cache: FetchSessionCache, what: Ask, now = 0, usesTopicIds = false): FetchPlan {
-  const given = cache.plan(ask(what), usesTopicIds, monotonicMs(now));
+function plan(cache: FetchSessionCache, what: Ask, now = 0): FetchPlan & { readonly sessionId: number } {
+  const given = cache.plan(ask(what), byName, monotonicMs(now));
   assert.ok(typeof given !== 'string', JSON.stringify(given));
-  return given;
+  return { ...given, sessionId: given.session?.id ?? noSession };
 }
 
 const partitionsOf = ({ watched }: FetchPlan): number[] => watched.map((one) => one.partition);
@@ -69,7 +71,7 @@ test('the first fetch creates a session that remembers its partitions; later fet
   assert.deepEqual(partitionsOf(next), [0, 1, 2]);
   const moved = plan(cache, { id: full.sessionId, epoch: 2, partitions: [1], offset: 77 });
   assert.deepEqual(
-    moved.watched.map((one) => one.fetchOffset),
+    moved.watched.map((one) => one.position.fetchOffset),
     [0, 77, 0],
   );
 });
@@ -85,18 +87,18 @@ test('stops reading forgotten partitions and starts reading new ones', () => {
 test('rejects an unknown session and a wrong epoch; the right epoch still works afterwards', () => {
   const cache = cacheOf();
   const { sessionId: id } = plan(cache, { epoch: 0, partitions: [0] });
-  assert.equal(cache.plan(ask({ id: id + 1, epoch: 1 }), false, monotonicMs(0)), 'session-not-found');
+  assert.equal(cache.plan(ask({ id: id + 1, epoch: 1 }), byName, monotonicMs(0)), 'session-not-found');
   for (const epoch of [2, 5])
-    assert.equal(cache.plan(ask({ id, epoch }), false, monotonicMs(0)), 'invalid-epoch');
+    assert.equal(cache.plan(ask({ id, epoch }), byName, monotonicMs(0)), 'invalid-epoch');
   plan(cache, { id, epoch: 1 });
-  assert.equal(cache.plan(ask({ id, epoch: 1 }), false, monotonicMs(0)), 'invalid-epoch');
+  assert.equal(cache.plan(ask({ id, epoch: 1 }), byName, monotonicMs(0)), 'invalid-epoch');
   plan(cache, { id, epoch: 2 });
 });
 
 test('rejects topic ids in a session that was created with topic names', () => {
   const cache = cacheOf();
   const { sessionId: id } = plan(cache, { epoch: 0, partitions: [0] });
-  assert.equal(cache.plan(ask({ id, epoch: 1 }), true, monotonicMs(0)), 'topic-id-error');
+  assert.equal(cache.plan(ask({ id, epoch: 1 }), byId, monotonicMs(0)), 'topic-id-error');
 });
 
 test('epoch -1 closes a session; epoch 0 with a session id replaces it', () => {
@@ -120,7 +122,7 @@ test('a new session evicts one that is idle, but not one in use', () => {
   plan(cache, { id: used.sessionId, epoch: 1 }, 900);
   assert.equal(plan(cache, { epoch: 0, partitions: [0] }, 999).sessionId, 0, 'no slot is free yet');
   assert.ok(plan(cache, { epoch: 0, partitions: [0] }, 1001).sessionId > 0);
-  const gone = cache.plan(ask({ id: idle.sessionId, epoch: 1 }), false, monotonicMs(1001));
+  const gone = cache.plan(ask({ id: idle.sessionId, epoch: 1 }), byName, monotonicMs(1001));
   assert.equal(gone, 'session-not-found');
   plan(cache, { id: used.sessionId, epoch: 2 }, 1001);
 });
@@ -133,7 +135,7 @@ test('bounds the partitions of all sessions, including partitions that are added
   );
   const { sessionId: id } = plan(cache, { epoch: 0, partitions: [0, 1, 2, 3, 4, 5] });
   plan(cache, { id, epoch: 1, partitions: [6, 7, 8, 9] });
-  const more = cache.plan(ask({ id, epoch: 2, partitions: [10] }), false, monotonicMs(0));
+  const more = cache.plan(ask({ id, epoch: 2, partitions: [10] }), byName, monotonicMs(0));
   assert.equal(more, 'session-not-found');
   assert.deepEqual([cache.size, cache.partitions], [0, 0]);
 });
@@ -141,7 +143,7 @@ test('bounds the partitions of all sessions, including partitions that are added
 test('moves served partitions to the end of the next fetch', () => {
   const cache = cacheOf();
   const full = plan(cache, { epoch: 0, partitions: [0, 1, 2] });
-  cache.rotate(full, [full.watched[0]!]);
+  full.session!.onServed(full.watched[0]!);
   assert.deepEqual(partitionsOf(plan(cache, { id: full.sessionId, epoch: 1 })), [1, 2, 0]);
 });
 
@@ -157,15 +159,15 @@ test('includes a partition for new records, a fault, a diverging epoch, or a cha
     read: nothingRead,
     aborted: [],
   };
-  assert.equal(recordChanges(one, quiet), true, 'the first answer');
-  assert.equal(recordChanges(one, quiet), false);
-  assert.equal(recordChanges(one, { ...quiet, highWatermark: 6 }), true);
-  assert.equal(recordChanges(one, { ...quiet, highWatermark: 6, logStartOffset: 2 }), true);
-  assert.equal(recordChanges(one, { ...quiet, highWatermark: 6, logStartOffset: 2 }), false);
+  assert.equal(one.tell(quiet), true, 'the first answer');
+  assert.equal(one.tell(quiet), false);
+  assert.equal(one.tell({ ...quiet, highWatermark: 6 }), true);
+  assert.equal(one.tell({ ...quiet, highWatermark: 6, logStartOffset: 2 }), true);
+  assert.equal(one.tell({ ...quiet, highWatermark: 6, logStartOffset: 2 }), false);
   const moved = { ...quiet, highWatermark: 6, logStartOffset: 2 };
-  assert.equal(recordChanges(one, { ...moved, read: { parts: [], bytes: 9, chunks: [] } }), true);
-  assert.equal(recordChanges(one, { ...moved, divergingEpoch: { epoch: 1, endOffset: 2 } }), true);
-  assert.equal(recordChanges(one, { ...moved, fault: 'storage' }), true);
+  assert.equal(one.tell({ ...moved, read: { parts: [], bytes: 9, chunks: [] } }), true);
+  assert.equal(one.tell({ ...moved, divergingEpoch: { epoch: 1, endOffset: 2 } }), true);
+  assert.equal(one.tell({ ...moved, fault: 'storage' }), true);
 });
 
 test('distinguishes topics by id when the request has no names', () => {
@@ -176,7 +178,7 @@ test('distinguishes topics by id when the request has no names', () => {
       partitions: [fetchRequestPartition({ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 })],
     }),
   );
-  const given = cache.plan(fetchRequest({ sessionId: 0, sessionEpoch: 0, topics }), true, monotonicMs(0));
+  const given = cache.plan(fetchRequest({ sessionId: 0, sessionEpoch: 0, topics }), byId, monotonicMs(0));
   assert.ok(typeof given !== 'string');
   assert.equal(given.watched.length, 2);
   assert.equal(cache.partitions, 2);
