@@ -20,13 +20,23 @@ export interface UpkeepOptions {
 
 /** Interval of the checks if a checkpoint is due. */
 const checkpointCheckMs = 100;
+/** The same after this time without activity, so that an idle broker seldom wakes the processor. */
+const idleCheckMs = 5_000;
+
+interface Pass {
+  readonly name: string;
+  readonly intervalMs: () => number;
+  readonly run: (waitedMs: number) => Promise<void>;
+}
 
 export class BackgroundWork {
   readonly housekeeping: Housekeeping;
   readonly cleaner: LogCleaner;
   readonly #options: UpkeepOptions;
-  readonly #timers = new Map<string, TimerHandle>();
+  /** Of the passes that wait for their time. */
+  readonly #timers = new Map<Pass, TimerHandle>();
   #sinceCheckpointMs = 0;
+  #sinceActivityMs = 0;
   #stopped = false;
   #running: Promise<void>[] = [];
 
@@ -52,27 +62,33 @@ export class BackgroundWork {
   }
 
   start(): void {
-    this.#every(
-      'checkpoint',
-      () => checkpointCheckMs,
-      () => this.#checkpoint(),
-    );
-    this.#every(
-      'retention after checkpoints',
-      () => checkpointCheckMs,
-      () => this.housekeeping.retainCovered(),
-    );
-    this.#every(
-      'retention',
-      () => this.#options.config().logRetentionCheckIntervalMs,
-      () => this.#retain(),
-    );
-    if (this.#options.config().logCleanerEnable)
-      this.#every(
-        'compaction',
-        () => this.#options.config().logCleanerBackoffMs,
-        async () => void (await this.cleaner.run()),
-      );
+    const { config, storage } = this.#options;
+    const intervalMs = (): number => (this.#isIdle ? idleCheckMs : checkpointCheckMs);
+    const checks: readonly Pass[] = [
+      { name: 'checkpoint', intervalMs, run: (waitedMs) => this.#checkpoint(waitedMs) },
+      { name: 'retention after checkpoints', intervalMs, run: () => this.housekeeping.retainCovered() },
+    ];
+    for (const check of checks) this.#schedule(check);
+    storage.store.onActivity = () => {
+      const wasIdle = this.#isIdle;
+      this.#sinceActivityMs = 0;
+      if (wasIdle) for (const check of checks) if (this.#timers.has(check)) this.#schedule(check);
+    };
+    this.#schedule({
+      name: 'retention',
+      intervalMs: () => config().logRetentionCheckIntervalMs,
+      run: () => this.#retain(),
+    });
+    if (config().logCleanerEnable)
+      this.#schedule({
+        name: 'compaction',
+        intervalMs: () => config().logCleanerBackoffMs,
+        run: async () => void (await this.cleaner.run()),
+      });
+  }
+
+  get #isIdle(): boolean {
+    return this.#sinceActivityMs >= idleCheckMs;
   }
 
   /** Resolves when the running passes have ended. */
@@ -83,25 +99,33 @@ export class BackgroundWork {
     await Promise.all(this.#running);
   }
 
-  #every(name: string, intervalMs: () => number, pass: () => Promise<void>): void {
+  #schedule(pass: Pass): void {
     if (this.#stopped) return;
+    const waitMs = pass.intervalMs();
     const run = (): void => {
-      const running = pass()
+      this.#timers.delete(pass);
+      const running = pass
+        .run(waitMs)
         .catch((error: unknown) => {
-          this.#options.ports.logger.error('background pass failed', { pass: name, reason: String(error) });
+          this.#options.ports.logger.error('background pass failed', {
+            pass: pass.name,
+            reason: String(error),
+          });
         })
         .then(() => {
           this.#running = this.#running.filter((other) => other !== running);
-          this.#every(name, intervalMs, pass);
+          this.#schedule(pass);
         });
       this.#running.push(running);
     };
-    this.#timers.set(name, this.#options.ports.timers.after(intervalMs(), run));
+    this.#timers.get(pass)?.cancel();
+    this.#timers.set(pass, this.#options.ports.timers.after(waitMs, run));
   }
 
-  async #checkpoint(): Promise<void> {
+  async #checkpoint(waitedMs: number): Promise<void> {
     const { housekeeping } = this;
-    this.#sinceCheckpointMs += checkpointCheckMs;
+    this.#sinceActivityMs += waitedMs;
+    this.#sinceCheckpointMs += waitedMs;
     if (this.#sinceCheckpointMs < this.#options.config().logFlushOffsetCheckpointIntervalMs)
       return housekeeping.checkpointIfNeeded();
     this.#sinceCheckpointMs = 0;

@@ -81,6 +81,7 @@ export class Housekeeping {
       for (const [stored, highWatermark] of due) {
         this.#retentionDue.delete(stored);
         this.#retentionCovered.set(stored, highWatermark);
+        this.#store.onActivity();
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -145,8 +146,10 @@ export class Housekeeping {
     const facts = factsOf(log, highWatermark);
     const count = expiredSegments(facts, now);
     // Segments that only wait for a checkpoint get one soon.
-    if (count < expiredSegments({ ...facts, highWatermark }, now))
+    if (count < expiredSegments({ ...facts, highWatermark }, now)) {
       this.#retentionDue.set(stored, highWatermark);
+      this.#store.onActivity();
+    }
     if (count === 0) return 0;
     const start = log.segments[count]!.baseOffset as Offset;
     await this.#store.deleteRecordsBefore(stored, start);

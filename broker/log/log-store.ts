@@ -77,6 +77,8 @@ export class LogStore {
   stateReason = '';
   /** Called when the disk goes offline, becomes full or has space again. */
   onStateChange: () => void = () => {};
+  /** Called when a checkpoint may become due: after writes, and when an operation asks for one. */
+  onActivity: () => void = () => {};
 
   constructor(context: LogStoreContext, wal: WriteAheadLog) {
     this.context = context;
@@ -164,6 +166,7 @@ export class LogStore {
     const dirty = this.#dirty;
     if (dirty.length === 0) return;
     this.#dirty = [];
+    this.onActivity();
     // All logs go into the write-ahead group first: the device then writes it while the segments are written.
     for (const stored of dirty) stored.logged = this.#logAhead(stored);
     this.wal.commit();
@@ -185,7 +188,7 @@ export class LogStore {
       this.wal.growAgain();
       return false;
     }
-    if (this.wal.needsRelease(log.pendingBytes)) this.checkpointAsked = true;
+    if (this.wal.needsRelease(log.pendingBytes)) this.#askForCheckpoint();
     this.durableBytes += log.pendingBytes;
     for (const run of log.pendingRuns()) this.wal.append(walClient!, run);
     return true;
@@ -318,7 +321,12 @@ export class LogStore {
   askForReturn(stored: StoredPartition): void {
     if (!stored.returnsToWal) return;
     stored.checkpointDue = true;
+    this.#askForCheckpoint();
+  }
+
+  #askForCheckpoint(): void {
     this.checkpointAsked = true;
+    this.onActivity();
   }
 
   /** Advances the log start offset. Resolves once it is durable, even if another call has advanced it. Rejects with DiskError. */
@@ -399,7 +407,7 @@ export class LogStore {
       stored.snapshotOffset = undefined;
       stored.durableOffset = offset;
       stored.checkpointDue = true;
-      this.checkpointAsked = true;
+      this.#askForCheckpoint();
       stored.listener.onRefused(0 as Offset);
     });
   }
@@ -410,7 +418,7 @@ export class LogStore {
     if ((stored.snapshotOffset ?? -1) > end) stored.snapshotOffset = undefined;
     // Until the next checkpoint, a start after a crash scans the whole segment with the log end.
     stored.checkpointDue = true;
-    this.checkpointAsked = true;
+    this.#askForCheckpoint();
     stored.listener.onRefused(end);
   }
 
