@@ -108,7 +108,7 @@ export class Broker {
     this.metadata = storage.metadata.view;
     this.#controller = storage.metadata.controller;
     this.absences = new AbsenceReports(this.#controller);
-    this.#replication = storage.metadata.replication?.(() => this.config);
+    this.#replication = storage.metadata.replication?.({ config: () => this.config, pool: storage.pool });
     this.replicas = new ReplicaManager({
       brokerId: loaded.config.nodeId,
       store: storage.store,

@@ -205,7 +205,7 @@ export class ClusterNode {
     return {
       view,
       controller,
-      replication: (config) => new Replication({ ...shared, controller, listenerName, config }),
+      replication: (own) => new Replication({ ...shared, ...own, controller, listenerName }),
       peers: (purpose) =>
         new BrokerPeers({ ...shared, listenerName, clientId: `broker-${owner.brokerId}-${purpose}` }),
       membership: (addresses, data) => {

@@ -5,7 +5,7 @@
  * Invariants: each call settles exactly once. A timeout, an invalid response or an unknown correlation id closes the connection and
  * fails all its calls, because the stream is then no longer reliable.
  */
-import { ChunkPool } from '../base/chunk.ts';
+import { type Chunk, ChunkPool } from '../base/chunk.ts';
 import { connectionLimits, peerLimits } from '../limits.ts';
 import {
   ConnectError,
@@ -42,6 +42,11 @@ export const isPeerFailure = (error: unknown): error is ConnectError | PeerError
 export interface PeerPorts {
   readonly network: Pick<Network, 'connect'>;
   readonly timers: Timers;
+  /**
+   * Memory for responses. With a pool, the bytes of a response are valid only while it is read, unless the reader retains their chunk.
+   * Without one, each response has memory of its own.
+   */
+  readonly pool?: ChunkPool;
 }
 
 export interface PeerRequest {
@@ -53,13 +58,13 @@ export interface PeerRequest {
 export interface PeerCall<Answer> extends PeerRequest {
   readonly timeoutMs: number;
   /** Decodes the response body. If it throws a ProtocolError, the connection is closed. */
-  readonly read: (body: Reader) => Answer;
+  readonly read: (body: Reader, chunk: Chunk | undefined) => Answer;
 }
 
 interface PendingCall {
   readonly start: () => void;
   /** Decodes the response and resolves the call. */
-  readonly onAnswer: (frame: Reader) => void;
+  readonly onAnswer: (frame: Reader, chunk: Chunk | undefined) => void;
   readonly onError: (error: PeerError) => void;
   timer: TimerHandle | undefined;
 }
@@ -69,21 +74,27 @@ export class PeerConnection implements StreamHandler {
   readonly #stream: Stream;
   readonly #timers: Timers;
   readonly #clientId: string;
+  readonly #isPooled: boolean;
   readonly #assembler: FrameAssembler;
   readonly #inFlight = new Map<number, PendingCall>();
   /** Queued calls, in order, while the maximum number of requests is in flight. */
   readonly #waiting: PendingCall[] = [];
+  readonly #writer = new Writer();
   #nextCorrelationId = 1;
   #failure: PeerError | undefined;
 
-  private constructor(stream: Stream, timers: Timers, name: { address: string; clientId: string }) {
+  private constructor(
+    stream: Stream,
+    { timers, pool }: PeerPorts,
+    name: { address: string; clientId: string },
+  ) {
     this.address = name.address;
     this.#clientId = name.clientId;
     this.#stream = stream;
     this.#timers = timers;
+    this.#isPooled = pool !== undefined;
     this.#assembler = new FrameAssembler({
-      // Pooling would not help: callers keep the chunks of their responses, and the garbage collector frees them.
-      pool: new ChunkPool({ chunkBytesMin: connectionLimits.carryBytesMin, freeBytesMax: 0 }),
+      pool: pool ?? new ChunkPool({ chunkBytesMin: connectionLimits.carryBytesMin, freeBytesMax: 0 }),
       budget: new ReceiveBudget(2 * peerLimits.answerBytesMax),
       limits: connectionLimits,
       frameBytesMin: 4,
@@ -96,7 +107,7 @@ export class PeerConnection implements StreamHandler {
   /** Rejects with ConnectError. */
   static open(ports: PeerPorts, target: ConnectTarget, clientId: string): Promise<PeerConnection> {
     const name = { address: addressOf(target), clientId };
-    return ports.network.connect(target, (stream) => new PeerConnection(stream, ports.timers, name));
+    return ports.network.connect(target, (stream) => new PeerConnection(stream, ports, name));
   }
 
   get isOpen(): boolean {
@@ -108,9 +119,9 @@ export class PeerConnection implements StreamHandler {
     const { promise, resolve, reject } = Promise.withResolvers<Answer>();
     const pending: PendingCall = {
       start: () => this.#start(call, pending),
-      onAnswer: (frame) => {
+      onAnswer: (frame, chunk) => {
         readResponseHeader(frame, call.api.key, call.version >= call.api.flexibleVersion);
-        resolve(call.read(frame));
+        resolve(call.read(frame, chunk));
       },
       onError: reject,
       timer: undefined,
@@ -141,7 +152,9 @@ export class PeerConnection implements StreamHandler {
   send({ api, version, write }: PeerRequest): number {
     const correlationId = this.#nextCorrelationId;
     this.#nextCorrelationId = correlationId === 0x7fffffff ? 1 : correlationId + 1;
-    const writer = new Writer();
+    const writer = this.#writer;
+    // Drops the part of a request that could not be written completely.
+    writer.take();
     const endFrame = writer.beginFrame();
     const header = { apiKey: api.key, apiVersion: version, correlationId, clientId: this.#clientId };
     writeRequestHeader(writer, header, version >= api.flexibleVersion);
@@ -189,12 +202,18 @@ export class PeerConnection implements StreamHandler {
   }
 
   #onFrame(frame: Frame): boolean {
-    const bytes = keptBytes(frame);
+    const bytes = this.#isPooled ? frame.bytes.subarray(frame.start, frame.end) : keptBytes(frame);
     const reader = new Reader(bytes, 0, bytes.length, peerLimits.answerElementsMax);
     const correlationId = new Reader(bytes).int32();
     const pending = this.#inFlight.get(correlationId);
     if (pending === undefined) throw new ProtocolError(`no request has the correlation id ${correlationId}`);
-    pending.onAnswer(reader);
+    // The reader may close the connection, which releases the chunk.
+    frame.chunk?.retain();
+    try {
+      pending.onAnswer(reader, frame.chunk);
+    } finally {
+      frame.chunk?.release();
+    }
     pending.timer?.cancel();
     this.#inFlight.delete(correlationId);
     this.#waiting.shift()?.start();

@@ -23,7 +23,7 @@ export interface NodeMetadata {
   readonly removedTopics: ReadonlySet<TopicId>;
   readonly controller: ControllerGate;
   /** Replicates partitions between this broker and others. Undefined if there can be no others. */
-  readonly replication?: (config: ReplicationOptions['config']) => Replication;
+  readonly replication?: (own: Pick<ReplicationOptions, 'config' | 'pool'>) => Replication;
   /** Returns new connections to the other brokers, for one purpose. Undefined if there can be no others. */
   readonly peers?: (purpose: string) => BrokerPeers;
   membership(addresses: AdvertisedAddresses, data: BrokerData): BrokerMembership;

@@ -6,6 +6,7 @@
  * - After a failure, the next connection is opened within 50 ms to 1 s, to the address that the broker has then.
  */
 import type { BrokerId, MonotonicMs } from '../../base/brand.ts';
+import type { Chunk, ChunkPool } from '../../base/chunk.ts';
 import { copyingEpoch } from '../../core/partition/follower-progress.ts';
 import { PeerConnection, isPeerFailure, PeerError, type PeerPorts } from '../../peer/peer-connection.ts';
 import type { Clock } from '../../port/clock.ts';
@@ -32,6 +33,8 @@ export interface FollowerFetchConfig {
 
 export interface FollowerFetcherOptions {
   readonly ports: PeerPorts & { readonly clock: Clock };
+  /** Memory for responses. Their records stay there as the newest part of the logs. */
+  readonly pool: ChunkPool;
   readonly brokerId: BrokerId;
   /** Epoch of the registration of this process; -1 before it. */
   readonly brokerEpoch: () => number;
@@ -170,12 +173,12 @@ export class FollowerFetcher implements FollowerSource {
   }
 
   async #connect(): Promise<PeerConnection> {
-    const { ports, endpointOf, brokerId } = this.#options;
+    const { ports, pool, endpointOf, brokerId } = this.#options;
     const endpoint = endpointOf(this.#leader);
     if (endpoint === undefined || !isConnectable(endpoint))
       throw new ConnectError('unknown-host', `broker ${this.#leader} has no address`);
     const target = { ...endpoint, timeoutMs: connectTimeoutMs };
-    return PeerConnection.open(ports, target, `broker-${brokerId}-fetcher-0`);
+    return PeerConnection.open({ ...ports, pool }, target, `broker-${brokerId}-fetcher-0`);
   }
 
   /** Returns when no partition is left. Rejects with PeerError. */
@@ -190,12 +193,10 @@ export class FollowerFetcher implements FollowerSource {
         await this.#pause(this.#waitMs());
         continue;
       }
-      const response = await this.#call(connection, fields);
-      if (!sessionErrors.has(response.errorCode))
-        throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${response.errorCode}`);
+      const code = await this.#fetch(connection, session, fields);
+      if (!sessionErrors.has(code))
+        throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
       onSuccess();
-      session.onResponse(response);
-      this.#process(session, response);
     }
   }
 
@@ -235,7 +236,12 @@ export class FollowerFetcher implements FollowerSource {
     this.#changed.add(keyOfFollower(follower));
   }
 
-  #call(connection: PeerConnection, fields: ReturnType<FollowerSession['next']>): Promise<FetchResponse> {
+  /** Sends a request and processes its response. Returns the error code of the whole response. */
+  #fetch(
+    connection: PeerConnection,
+    session: FollowerSession,
+    fields: ReturnType<FollowerSession['next']>,
+  ): Promise<number> {
     const { brokerId, brokerEpoch, config } = this.#options;
     const maxWaitMs = this.#waitMs();
     const request = fetchRequest({
@@ -248,7 +254,19 @@ export class FollowerFetcher implements FollowerSource {
         replicaEpoch: this.#lane === 'copy' ? copyingEpoch : brokerEpoch(),
       }),
     });
-    return connection.ask(fetchApi, request, maxWaitMs + answerGraceMs);
+    const version = fetchApi.stableVersion;
+    return connection.call({
+      api: fetchApi,
+      version,
+      timeoutMs: maxWaitMs + answerGraceMs,
+      write: (writer) => fetchApi.writeRequest(writer, request, version),
+      read: (reader, chunk) => {
+        const response = fetchApi.readResponse(reader, version);
+        session.onResponse(response);
+        if (response.errorCode === errorCode.NONE) this.#process(session, response, chunk);
+        return response.errorCode;
+      },
+    });
   }
 
   /** The leader may wait for records until a resting partition continues. */
@@ -261,14 +279,14 @@ export class FollowerFetcher implements FollowerSource {
     return Math.max(0, Math.ceil(waitMs));
   }
 
-  #process(session: FollowerSession, { responses }: FetchResponse): void {
+  #process(session: FollowerSession, { responses }: FetchResponse, chunk: Chunk | undefined): void {
     const { throttle, brokerId } = this.#options;
     for (const { topicId, partitions } of responses) {
       for (const partition of partitions) {
         const follower = session.find(topicId, partition.partitionIndex);
         if (follower === undefined) continue;
         throttle.onCopied(follower, brokerId, wholeRecordBytes(partition.records).length);
-        const step = follower.onResponse(partition);
+        const step = follower.onResponse(partition, chunk);
         if (!(step instanceof Promise)) {
           this.#onStep(follower, step);
           continue;

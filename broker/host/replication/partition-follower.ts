@@ -11,6 +11,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { BrokerId, LeaderEpoch, Offset, TopicId } from '../../base/brand.ts';
+import type { Chunk } from '../../base/chunk.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
@@ -190,21 +191,21 @@ export class PartitionFollower implements ReadablePartition {
     });
   }
 
-  /** Processes the response of the leader. Never rejects for an error that concerns only this partition. */
-  onResponse(response: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
+  /** Processes the response of the leader, whose records are in `chunk`. Never rejects for an error that concerns only this partition. */
+  onResponse(response: FetchResponsePartition, chunk?: Chunk): FollowerStep | Promise<FollowerStep> {
     if (this.#hasEnded || !this.canFetch) return 'same';
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
     const { divergingEpoch } = response;
     if (divergingEpoch.endOffset >= 0) return this.#truncate(this.#endOfCommonLog(divergingEpoch));
     try {
-      return this.#copy(response);
+      return this.#copy(response, chunk);
     } catch (error) {
       if (!(error instanceof InvalidCopyError)) throw error;
       return this.#fail(error.message);
     }
   }
 
-  #copy(response: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
+  #copy(response: FetchResponsePartition, chunk: Chunk | undefined): FollowerStep | Promise<FollowerStep> {
     const { store, crc32c, scheduleFlush } = this.#context;
     const { stored } = this.#replica;
     const hasNewStart = this.#followStart(response.logStartOffset);
@@ -223,7 +224,7 @@ export class PartitionFollower implements ReadablePartition {
     if (batches.length === 0 || stored.log.writtenOffset > this.#writtenTo) this.failures = 0;
     this.#writtenTo = stored.log.writtenOffset;
     if (batches.length > 0) {
-      store.adopt(stored, batches, undefined);
+      store.adopt(stored, batches, chunk);
       this.fetches.onPlaced(stored.log.logEndOffset, batches.length);
       scheduleFlush();
     }

@@ -2,6 +2,7 @@
 // Addresses and broker epochs come from the metadata.
 
 import type { BrokerId, Uuid } from '../../base/brand.ts';
+import type { ChunkPool } from '../../base/chunk.ts';
 import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
 import { type BrokerImage, type BrokersImage, endpointOn } from '../../core/metadata/brokers.ts';
 import type { Endpoint } from '../../port/network.ts';
@@ -21,6 +22,7 @@ type ReplicationConfig = Pick<
 
 export interface ReplicationOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'network' | 'logger'>;
+  readonly pool: ChunkPool;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
@@ -39,7 +41,7 @@ export class Replication implements ReplicationPeers {
 
   constructor(options: ReplicationOptions) {
     this.#options = options;
-    const { ports, controller, brokerId, config } = options;
+    const { ports, pool, controller, brokerId, config } = options;
     const brokerEpoch = (): number => this.#registration?.epoch ?? -1;
     const endpointOf = (id: BrokerId): Endpoint | undefined => this.#endpointOf(id);
     const { clock } = ports;
@@ -53,7 +55,15 @@ export class Replication implements ReplicationPeers {
       clock,
       rate: () => config().leaderReplicationThrottledRate,
     });
-    this.fetchers = new FollowerFetchers({ ports, brokerId, brokerEpoch, throttle, endpointOf, config });
+    this.fetchers = new FollowerFetchers({
+      ports,
+      pool,
+      brokerId,
+      brokerEpoch,
+      throttle,
+      endpointOf,
+      config,
+    });
     const lagMaxMs = (): number => config().replicaLagTimeMaxMs;
     this.proposals = new IsrProposer({ ports, controller, brokerId, brokerEpoch, lagMaxMs });
   }

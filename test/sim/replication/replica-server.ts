@@ -106,6 +106,7 @@ export class ReplicaServer {
     });
     const incarnationId = ports.random.uuid();
     const peers = new Replication({
+      pool: opened.pool,
       ports,
       metadata: link.view,
       controller: link,
