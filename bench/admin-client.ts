@@ -12,6 +12,10 @@ import { crc32c } from '../broker/base/crc32c.ts';
 import { systemClientPorts } from '../broker/os/client-ports.ts';
 import { errorName } from '../broker/protocol/error-codes.ts';
 import {
+  alterPartitionReassignmentsApi,
+  alterPartitionReassignmentsRequest,
+} from '../broker/protocol/generated/alter-partition-reassignments.ts';
+import {
   createTopicsApi,
   type CreateTopicsRequestAssignment,
   createTopicsRequestAssignment,
@@ -92,6 +96,18 @@ export class AdminClient {
     check(`configure ${name}`, responses[0]?.errorCode, responses[0]?.errorMessage);
   }
 
+  /** Begins to move all partitions of a topic to these brokers. */
+  async reassign(name: string, count: number, replicas: readonly number[]): Promise<void> {
+    const partitions = Array.from({ length: count }, (_, partitionIndex) => ({
+      partitionIndex,
+      replicas: [...replicas],
+    }));
+    const request = alterPartitionReassignmentsRequest({ topics: [{ name, partitions }] });
+    const { responses } = await this.#connection.request(alterPartitionReassignmentsApi, request);
+    const first = responses[0]?.partitions[0];
+    check(`reassign ${name}`, first?.errorCode, first?.errorMessage);
+  }
+
   async deleteTopic(name: string): Promise<void> {
     const request = deleteTopicsRequest({ topicNames: [name], timeoutMs: 60_000 });
     const { responses } = await this.#connection.request(deleteTopicsApi, request, { versionMax: 5 });
@@ -167,7 +183,7 @@ export class AdminClient {
     setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
     const partitionData = Array.from({ length: partitions }, (_, index) => ({ index, records: batch }));
     const topicData = [produceRequestTopicData({ name: topic, partitionData })];
-    const request = produceRequest({ acks: -1, timeoutMs: 10_000, topicData });
+    const request = produceRequest({ acks: -1, timeoutMs: 60_000, topicData });
     const { responses } = await this.#connection.request(produceApi, request, { versionMax: 12 });
     const answers = responses[0]?.partitionResponses ?? [];
     return answers.length === partitions ? (answers.find((one) => one.errorCode !== 0)?.errorCode ?? 0) : -1;

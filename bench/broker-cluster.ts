@@ -8,7 +8,7 @@ import { ownClient } from '../test/env/own-client.ts';
 import type { Broker } from './broker.ts';
 
 const pollMs = 10;
-const inSyncLimitMs = 120_000;
+const inSyncLimitMs = 300_000;
 
 export class BrokerCluster {
   /** By node ID. */
@@ -36,6 +36,10 @@ export class BrokerCluster {
     return Array.from(this.brokers.values(), ({ pid }) => pid);
   }
 
+  others(id: number): readonly number[] {
+    return this.ids.filter((other) => other !== id);
+  }
+
   broker(id: number): Broker {
     const broker = this.brokers.get(id);
     if (broker === undefined) throw new Error(`there is no broker ${id}`);
@@ -49,17 +53,29 @@ export class BrokerCluster {
     return quorum.leaderId;
   }
 
-  /** Waits until exactly these brokers are in the ISR of every partition. */
-  async untilInSync(topics: readonly string[], brokers: readonly number[]): Promise<void> {
+  /** Starts a broker. Returns the milliseconds until it is in the ISR of all partitions. */
+  async startUntilInSync(id: number, topics: readonly string[]): Promise<number> {
+    const started = performance.now();
+    await this.broker(id).peer.start();
+    await this.untilInSync(topics, this.ids);
+    return performance.now() - started;
+  }
+
+  /** Waits until exactly these brokers are in the ISR of every partition. `pause` runs before each look. */
+  async untilInSync(
+    topics: readonly string[],
+    brokers: readonly number[],
+    pause = (): Promise<void> => sleep(pollMs * topics.length),
+  ): Promise<void> {
     const wanted = sorted(brokers);
     const deadline = performance.now() + inSyncLimitMs;
     for (;;) {
+      await pause();
       const present = await this.#inSyncReplicas(topics);
       if (present !== undefined && present.every((ids) => sorted(ids) === wanted)) return;
       if (performance.now() > deadline) {
         throw new Error(`expected an ISR of ${wanted}, but found ${JSON.stringify(present)}`);
       }
-      await sleep(pollMs);
     }
   }
 

@@ -20,6 +20,8 @@ export interface TopicOptions {
   readonly regime: Durability;
   /** Topic configs in addition to those of the regime. */
   readonly config?: Readonly<Record<string, string>>;
+  /** IDs of the brokers with a replica, this one first. Default: all brokers. */
+  readonly replicas?: readonly number[];
 }
 
 /** A running broker, with the functions that a benchmark needs. */
@@ -49,10 +51,15 @@ export class Broker {
    * Creates a topic and waits until all its partitions have a leader that answers. In a cluster, this broker leads all partitions,
    * and every other broker has a replica. So a load tool needs only the address of this broker.
    */
-  async createTopic({ partitions, regime, config: own }: TopicOptions): Promise<string> {
+  async createTopic({
+    partitions,
+    regime,
+    config: own,
+    replicas = this.#replicas,
+  }: TopicOptions): Promise<string> {
     const name = `bench-${this.port}-${(this.#topics += 1)}`;
     const config = { ...topicConfigs[this.#kind][regime], ...own };
-    const layout = this.#replicas === undefined ? {} : { replicas: this.#replicas };
+    const layout = replicas === undefined ? {} : { replicas };
     await this.withClient(async (client) => {
       await client.createTopic({ name, partitions, config, ...layout });
       await client.untilServed(name, partitions);

@@ -58,6 +58,8 @@ export interface Experiment {
   readonly usesSharedClusters?: boolean;
   /** Maximum number of pairs, for an experiment that takes long. */
   readonly pairsMax?: number;
+  /** Factor for the number of pairs, for an experiment whose target is about the worst of them. */
+  readonly pairsFactor?: number;
   /** Run a first pair that is not counted. Default: true. */
   readonly warmUp?: boolean;
   run(side: Side, size: Size): Promise<Reading>;

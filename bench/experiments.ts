@@ -3,6 +3,7 @@
  */
 import type { Experiment } from './experiment.ts';
 import { batched } from './rows/batched.ts';
+import { catchUp } from './rows/catch-up.ts';
 import { clusterFailures } from './rows/cluster-failures.ts';
 import { clusterFootprint } from './rows/cluster-footprint.ts';
 import { compaction } from './rows/compaction.ts';
@@ -12,6 +13,7 @@ import { fetch } from './rows/fetch.ts';
 import { footprint } from './rows/footprint.ts';
 import { groupRows } from './rows/groups.ts';
 import { latency } from './rows/latency.ts';
+import { manyPartitions } from './rows/many-partitions.ts';
 import { operator } from './rows/operator.ts';
 import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
@@ -35,7 +37,9 @@ export const experiments: readonly Experiment[] = [
   compaction,
   offsets,
   replicated,
+  catchUp,
   clusterFailures,
   clusterFootprint,
+  manyPartitions,
   operator,
 ].flat();

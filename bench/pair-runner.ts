@@ -49,7 +49,7 @@ interface Pair {
 }
 
 export async function runPairs(experiment: Experiment, options: PairOptions): Promise<ExperimentResult> {
-  const pairs = Math.min(options.pairs, experiment.pairsMax ?? options.pairs);
+  const pairs = Math.min(options.pairs * (experiment.pairsFactor ?? 1), experiment.pairsMax ?? Infinity);
   const before = await machineCounters();
   const started = performance.now();
   const counted: Pair[] = [];

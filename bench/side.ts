@@ -55,6 +55,11 @@ export class Side {
     this.#warm = options.warm;
   }
 
+  /** The regime of topics without settings. */
+  get defaultRegime(): Durability {
+    return this.kind === 'kafka' ? 'page cache' : 'durable';
+  }
+
   /** Returns the long-lived broker. The first call starts and warms it up. */
   shared(): Promise<Broker> {
     this.#shared ??= this.fresh().then(async (broker) => {

@@ -48,7 +48,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 37)],
+    [...numbers(1, 11), ...numbers(14, 39)],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });
@@ -147,7 +147,7 @@ test('rows of clusters with three brokers give a report with every figure', {
   skip: skipTools,
   timeout: 180_000,
 }, async () => {
-  await shortPair([31, 34, 36, 37], { theirs: 'caudal', ours: 'caudal' });
+  await shortPair([31, 34, 36, 38, 39], { theirs: 'caudal', ours: 'caudal' });
 });
 
 test('the operator writes nothing in a steady state, and the operator rows give a report with every figure', {

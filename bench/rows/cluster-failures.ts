@@ -7,7 +7,6 @@ import { SteadyWriter } from '../steady-writer.ts';
 
 const partitionsPerBroker = 5;
 const regime = 'page cache (Kafka), durable (Caudal)';
-const regimeOf = (ours: boolean): 'durable' | 'page cache' => (ours ? 'durable' : 'page cache');
 
 interface Kill {
   readonly row: number;
@@ -25,6 +24,7 @@ const killed = ({ row, key, name, how, victim }: Kill): Experiment => ({
   usesSharedBrokers: false,
   usesSharedClusters: true,
   warmUp: false,
+  pairsFactor: 2,
   measures: [
     {
       key,
@@ -37,17 +37,15 @@ const killed = ({ row, key, name, how, victim }: Kill): Experiment => ({
   run: async (side, { seconds }) => {
     const cluster = await side.cluster();
     const controller = await cluster.controllerId();
-    const leader = cluster.ids.find((id) => id !== controller) ?? 0;
-    const topic = await cluster.broker(leader).createTopic({ partitions: 1, regime: regimeOf(side.ours) });
+    const leader = cluster.others(controller)[0]!;
+    const topic = await cluster.broker(leader).createTopic({ partitions: 1, regime: side.defaultRegime });
     const killedId = victim({ leader, controller });
-    const others = cluster.ids.filter((id) => id !== killedId);
     const gap = await SteadyWriter.during(cluster.bootstrap, [topic], async () => {
       await sleep(seconds * 300);
       await cluster.broker(killedId).peer.kill();
-      await cluster.untilInSync([topic], others);
+      await cluster.untilInSync([topic], cluster.others(killedId));
     });
-    await cluster.broker(killedId).peer.start();
-    await cluster.untilInSync([topic], cluster.ids);
+    await cluster.startUntilInSync(killedId, [topic]);
     return { figures: { [key]: gap }, cleanUp: () => cluster.first.deleteTopic(topic) };
   },
 });
@@ -82,10 +80,10 @@ const rollingRestart: Experiment = {
     const cluster = await side.cluster();
     const topics: string[] = [];
     for (const broker of cluster.brokers.values()) {
-      topics.push(await broker.createTopic({ partitions: partitionsPerBroker, regime: regimeOf(side.ours) }));
+      topics.push(await broker.createTopic({ partitions: partitionsPerBroker, regime: side.defaultRegime }));
     }
     const controller = await cluster.controllerId();
-    const all = [...cluster.ids.filter((id) => id !== controller), controller];
+    const all = [...cluster.others(controller), controller];
     const order = all.slice(0, Math.ceil(all.length * share));
     const inSync: number[] = [];
     let rollingTotal = 0;
@@ -104,14 +102,9 @@ const rollingRestart: Experiment = {
 
 /** Returns the milliseconds from the start of the process until the broker is in the ISR of all partitions. */
 async function restart(cluster: BrokerCluster, id: number, topics: readonly string[]): Promise<number> {
-  const { peer } = cluster.broker(id);
-  await peer.stop();
-  const others = cluster.ids.filter((other) => other !== id);
-  await cluster.untilInSync(topics, others);
-  const started = performance.now();
-  await peer.start();
-  await cluster.untilInSync(topics, cluster.ids);
-  return performance.now() - started;
+  await cluster.broker(id).peer.stop();
+  await cluster.untilInSync(topics, cluster.others(id));
+  return cluster.startUntilInSync(id, topics);
 }
 
 export const clusterFailures: readonly Experiment[] = [

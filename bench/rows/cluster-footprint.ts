@@ -1,5 +1,6 @@
 /** Row 37: CPU and memory of an idle cluster of three brokers. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { BrokerCluster } from '../broker-cluster.ts';
 import type { Experiment } from '../experiment.ts';
 import { cpuSecondsOf, residentBytesOf } from '../process-facts.ts';
 
@@ -7,6 +8,19 @@ import { cpuSecondsOf, residentBytesOf } from '../process-facts.ts';
 const settleFactor = 3;
 const idleFactor = 10;
 const partitions = 16;
+
+/** Measures all brokers together, while they have no clients. */
+export async function idleCosts(
+  { pids }: BrokerCluster,
+  seconds: number,
+): Promise<{ cpuPercent: number; residentMB: number }> {
+  await sleep(settleFactor * seconds * 1000);
+  const before = await cpuSecondsOf(...pids);
+  const started = performance.now();
+  await sleep(idleFactor * seconds * 1000);
+  const cpuPercent = ((await cpuSecondsOf(...pids)) - before) / ((performance.now() - started) / 100_000);
+  return { cpuPercent, residentMB: (await residentBytesOf(...pids)) / 1e6 };
+}
 
 export const clusterFootprint: readonly Experiment[] = [
   {
@@ -38,15 +52,8 @@ export const clusterFootprint: readonly Experiment[] = [
       const cluster = await side.freshCluster();
       try {
         await cluster.first.createTopic({ partitions, regime: 'page cache' });
-        await sleep(settleFactor * seconds * 1000);
-        const { pids } = cluster;
-        const before = await cpuSecondsOf(...pids);
-        const started = performance.now();
-        await sleep(idleFactor * seconds * 1000);
-        const clusterIdleCpu =
-          ((await cpuSecondsOf(...pids)) - before) / ((performance.now() - started) / 100_000);
-        const clusterIdleRss = (await residentBytesOf(...pids)) / 1e6;
-        return { figures: { clusterIdleCpu, clusterIdleRss } };
+        const { cpuPercent, residentMB } = await idleCosts(cluster, seconds);
+        return { figures: { clusterIdleCpu: cpuPercent, clusterIdleRss: residentMB } };
       } finally {
         await cluster.remove();
       }

@@ -1,0 +1,62 @@
+/** Row 38: an empty follower copies a topic, while clients write as fast as they can. */
+import type { Experiment } from '../experiment.ts';
+import { type ProduceFigures, produceLoad } from '../load-tools.ts';
+import { batchOf16Kilobytes } from '../produce-experiment.ts';
+
+const partitions = 16;
+const load = { ...batchOf16Kilobytes, partitions, depth: 8, connections: 4, acks: -1 } as const;
+const copiedBytes = 1e9;
+/** The load runs in steps of this length until the copy is complete. */
+const stepSeconds = 0.5;
+
+export const catchUp: readonly Experiment[] = [
+  {
+    name: 'empty follower',
+    how: 'a topic with 1 GB in 16 partitions gets a second replica, without a throttle. Meanwhile clients write to another topic of the same leader, with the load of row 32 and default settings. Their speed is compared with that before the copy',
+    regime: 'page cache (Kafka), durable (Caudal)',
+    usesSharedBrokers: false,
+    usesSharedClusters: true,
+    pairsMax: 3,
+    warmUp: false,
+    measures: [
+      { key: 'catchUpSpeed', row: 38, unit: 'MB/s', metric: 'empty follower: speed of the copy' },
+      {
+        key: 'catchUpLoss',
+        row: 38,
+        unit: '%',
+        metric: 'empty follower: time of writers for the same bytes, compared with before',
+        target: { ratio: 'at most', value: Infinity, absoluteAtMost: 200 },
+      },
+    ],
+    run: async (side, { seconds, bytesMax }) => {
+      const cluster = await side.cluster();
+      const { first: broker, ids } = cluster;
+      const regime = side.defaultRegime;
+      const copied = await broker.createTopic({ partitions, regime, replicas: ids.slice(0, 1) });
+      const maxBytes = Math.min(copiedBytes, bytesMax);
+      const { wireBytes } = await produceLoad(broker.port, {
+        ...load,
+        topic: copied,
+        seconds: 120,
+        maxBytes,
+      });
+      const topic = await broker.createTopic({ partitions, regime });
+      const before = await produceLoad(broker.port, { ...load, topic, seconds });
+
+      const replicas = ids.slice(0, 2);
+      const started = performance.now();
+      await broker.withClient((client) => client.reassign(copied, partitions, replicas));
+      const steps: ProduceFigures[] = [];
+      await cluster.untilInSync([copied], replicas, async () => {
+        steps.push(await produceLoad(broker.port, { ...load, topic, seconds: stepSeconds }));
+      });
+      const catchUpSpeed = wireBytes / 1000 / (performance.now() - started);
+      const total = (key: 'seconds' | 'requests'): number => steps.reduce((sum, step) => sum + step[key], 0);
+      const catchUpLoss = (100 * before.requestsPerSecond) / (total('requests') / total('seconds'));
+      const cleanUp = async (): Promise<void> => {
+        for (const name of [copied, topic]) await broker.deleteTopic(name);
+      };
+      return { figures: { catchUpSpeed, catchUpLoss }, cleanUp };
+    },
+  },
+];
