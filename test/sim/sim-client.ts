@@ -50,7 +50,7 @@ export class SimClient {
   async consumer(topic: string): Promise<Consumer> {
     const { crc32c } = this.#machine.ports;
     const route = await this.cluster.routeWhenReady(topic);
-    return new Consumer(this.cluster, route, { crc32c, maxWaitMs: 100, readCommitted: false });
+    return new Consumer(this.cluster, route, { crc32c, maxWaitMs: 2_000, readCommitted: false });
   }
 
   /** Returns all values of partition 0. */

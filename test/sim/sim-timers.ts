@@ -106,5 +106,23 @@ export class SimTimers implements Timers, SimTime {
 const isBefore = (a: SimEvent, b: SimEvent): boolean =>
   a.atMs < b.atMs || (a.atMs === b.atMs && a.sequence < b.sequence);
 
-/** All promise callbacks run before a `setImmediate` callback. */
-const drain = (): Promise<void> => new Promise<void>((resolve) => setImmediate(resolve));
+/** Number of `setImmediate` callbacks that are scheduled together. Scheduling each one alone costs a turn of Node's event loop. */
+const turnsAtOnce = 64;
+let turnsLeft = 0;
+const waiting: (() => void)[] = [];
+
+/** Resolves after all promise callbacks: they run between two `setImmediate` callbacks. */
+function drain(): Promise<void> {
+  if (turnsLeft === waiting.length) {
+    turnsLeft += turnsAtOnce;
+    for (let turn = 0; turn < turnsAtOnce; turn++) setImmediate(takeTurn);
+  }
+  return new Promise<void>((resolve) => {
+    waiting.push(resolve);
+  });
+}
+
+function takeTurn(): void {
+  turnsLeft--;
+  waiting.shift()?.();
+}

@@ -40,7 +40,12 @@ const healingMsMax = 90_000;
 const absenceMs = 30_000;
 const inspectionMs = 20;
 const readPauseMs = 200;
-const writePauseMsMax = 500;
+
+export interface ClientPace {
+  readonly writePauseMsMax: number;
+  /** Factor for the pauses of all other clients. */
+  readonly calmness: number;
+}
 
 const settingsOf = (id: number, brokers: number): readonly string[] => [
   `node.id=${id}`,
@@ -77,11 +82,12 @@ export class BrokersUnderFaults {
   #transactions: TransactionTraffic | undefined;
   /** No new fault may begin. */
   isSettling = false;
-  /** The clients pause longer by this factor. */
+  readonly #writePauseMsMax: number;
   readonly #calmness: number;
 
-  constructor(world: SimWorld, brokers: number, calmness: number) {
+  constructor(world: SimWorld, brokers: number, { writePauseMsMax, calmness }: ClientPace) {
     this.world = world;
+    this.#writePauseMsMax = writePauseMsMax;
     this.#calmness = calmness;
     this.prng = world.prng.fork();
     this.servers = Array.from(
@@ -138,7 +144,7 @@ export class BrokersUnderFaults {
           history: this.#history,
           baseTimestamp: simEpochMs,
           prng: this.prng.fork(),
-          pauseMsMax: writePauseMsMax * this.#calmness,
+          pauseMsMax: this.#writePauseMsMax,
         }),
     );
     for (const { done } of this.#writers) world.watch(done);

@@ -1,20 +1,18 @@
 /** Runs a cluster of whole brokers, under faults that the seed determines. */
 import type { Prng } from '../../../broker/base/prng.ts';
 import { type Run, runUnderFaults } from '../run-under-faults.ts';
-import { BrokersUnderFaults } from './brokers-under-faults.ts';
+import { BrokersUnderFaults, type ClientPace } from './brokers-under-faults.ts';
 import { canLoseBroker, disturb, someFaults } from './faults.ts';
 
 export interface ClusterRun extends Run {
   readonly leaderChanges: number;
 }
 
-interface Pace {
+interface Pace extends ClientPace {
   readonly kinds: number;
   readonly faults: number;
   /** Longest pause between two faults. */
   readonly pauseMsMax: number;
-  /** Factor for the pauses of the clients. */
-  readonly calmness: number;
 }
 
 const limitMs = 7_200_000;
@@ -27,8 +25,8 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
     async (world, onFault) => {
       const { prng } = world;
       const brokers = prng.chance(0.2) ? 5 : 3;
-      const { kinds, faults, pauseMsMax, calmness } = paceOf(prng);
-      const cluster = new BrokersUnderFaults(world, brokers, calmness);
+      const { kinds, faults, pauseMsMax, ...clients } = paceOf(prng);
+      const cluster = new BrokersUnderFaults(world, brokers, clients);
       await cluster.begin();
       const names = someFaults(cluster, kinds);
       for (let count = faults; count > 0; count--) {
@@ -50,6 +48,7 @@ export const run = (seed: number): Promise<ClusterRun> =>
     kinds: prng.between(1, 6),
     faults: prng.between(3, 15),
     pauseMsMax: prng.pick([300, 1_000, 3_000]),
+    writePauseMsMax: 500,
     calmness: 1,
   }));
 
@@ -59,5 +58,6 @@ export const runHour = (seed: number): Promise<ClusterRun> =>
     kinds: prng.between(10, 20),
     faults: 120,
     pauseMsMax: 60_000,
-    calmness: 12,
+    writePauseMsMax: 6_000,
+    calmness: 40,
   }));

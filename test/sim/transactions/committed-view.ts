@@ -33,7 +33,7 @@ export interface CommittedViewOptions {
 /** Newest version of OffsetFetch with topic names. */
 const byNameVersionMax = 9;
 const pauseMs = 200;
-const maxWaitMs = 500;
+const maxWaitMs = 2_000;
 
 /** The offset that the group has committed, or 0. Waits while a transaction with offsets of the group is open. */
 export function stableOffset(cluster: Cluster, groupId: string, topic: string): Promise<number> {
