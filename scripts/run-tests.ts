@@ -106,7 +106,9 @@ function total(): Totals {
   return sum;
 }
 
-await sideBySide(jobsOf(asked), thisMachine(), runJob);
+await sideBySide(jobsOf(asked), thisMachine(), async (jobs) => {
+  for (const job of jobs) await runJob(job);
+});
 for (const [file, before] of toRepeat) await retryAlone(file, before);
 
 say('');

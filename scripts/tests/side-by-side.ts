@@ -9,7 +9,7 @@ const measureMs = 1_000;
 export interface Machine {
   /** At least this number of jobs runs concurrently. */
   readonly least: number;
-  /** At most this number, because each job needs memory. */
+  /** At most this number, because jobs that wait now may all need a processor later. */
   readonly most: number;
   /** Measures for a moment whether the processors have room for another job. */
   readonly hasRoom: () => Promise<boolean>;
@@ -17,7 +17,7 @@ export interface Machine {
 
 export function thisMachine(): Machine {
   const cores = cpus().length;
-  return { least: cores, most: 4 * cores, hasRoom };
+  return { least: cores, most: 2 * cores + 1, hasRoom };
 }
 
 /** Starts the jobs in order. Resolves when all of them have ended. */

@@ -72,7 +72,7 @@ export async function runTests(
       // A skipped suite does not report its tests, so it counts as one.
       if (skip !== undefined && skip !== false) skipped.push(`${name}: ${skip}`);
       else if (details?.type !== 'suite') passed++;
-    } else if (event.type === 'test:fail' && details?.type !== 'suite') {
+    } else if (event.type === 'test:fail' && (details?.type !== 'suite' || isOfHook(details.error))) {
       failures.push({ file: relative(process.cwd(), file ?? files[0]!), test: name });
       output += `\n✖ ${name} (${file}:${event.data.line})\n${errorText(details?.error)}\n`;
       hasViolation ||= isViolation(details?.error) || (isSimulated && isThrown(details?.error));
@@ -87,6 +87,10 @@ function isViolation(error: unknown): boolean {
     if ('code' in at && at.code === 'VIOLATION') return true;
   return false;
 }
+
+/** A suite fails with its tests, which report their own errors, or in a `before` or `after` hook. */
+const isOfHook = (error: unknown): boolean =>
+  error instanceof Error && 'failureType' in error && error.failureType === 'hookFailed';
 
 const timeouts: readonly unknown[] = ['testTimeoutFailure', 'cancelledByParent', 'testAborted'];
 
