@@ -5,6 +5,7 @@ import { quickstart, readyLine } from './process/ready-message.ts';
 import { BrokerProcess } from './process/broker-process.ts';
 import { requireIdentity } from './log/log-dir.ts';
 import { nodeDisk } from './os/disk.ts';
+import { keepHeapSmall } from './os/heap.ts';
 import { watchSignals } from './os/shutdown.ts';
 import { reportStartError } from './process/start-error.ts';
 import { type BrokerArguments, loadSettings } from './process/settings.ts';
@@ -44,6 +45,7 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
   process.stdout.write(readyLine(running.addresses));
   if (process.env['CAUDAL_QUICKSTART'] === '1') process.stdout.write(quickstart(running.addresses));
   running.startTelemetry();
+  keepHeapSmall();
   const reason = await ending.requested;
   logger[reason.failed ? 'error' : 'info']('broker stops', { reason: reason.text });
   await running.stop();

@@ -2,7 +2,8 @@
 // strip their types.
 //
 // Most packages are not in the bundle, and are loaded when they are needed. Two are bundled, because only a small part of each is
-// used: typebox, and the Kubernetes client in a chunk that only the operator loads. dist/LICENSES.txt has their licences.
+// used: typebox, and the Kubernetes client in a chunk that only the operator loads. Two more are bundled, because every start needs
+// their forty files: pino and commander. dist/LICENSES.txt has the licences.
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -11,8 +12,8 @@ import { type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'r
 const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly dependencies: Readonly<Record<string, string>>;
 };
-/** Packages that are not bundled. typebox is bundled, because the whole package takes 15 MB and only a hundredth of it is used. */
-const externalPackages = Object.keys(dependencies).filter((name) => name !== 'typebox');
+const bundledPackages = ['typebox', 'pino', 'commander'];
+const externalPackages = Object.keys(dependencies).filter((name) => !bundledPackages.includes(name));
 
 /**
  * Packages that the Kubernetes client needs to send requests. The operator uses this client only to load credentials, so these

@@ -9,6 +9,11 @@ import { processMetrics } from '../port/broker-metrics.ts';
 
 /** Shorter stalls are only detected if the timer is due during the stall. */
 const lagIntervalMs = 50;
+/** The interval of an idle process. Otherwise this timer would be most of its work. */
+const idleIntervalMs = 500;
+/** A process is idle when its event loop was busy for less than `idleShare` of each of this many intervals. */
+const idleIntervals = 10;
+const idleShare = 0.05;
 
 function openDescriptors(): number {
   try {
@@ -21,14 +26,20 @@ function openDescriptors(): number {
 
 function watchLoopLag(registry: MetricRegistry): () => void {
   const lag = registry.histogram(processMetrics.loopLag);
-  let due = performance.now() + lagIntervalMs;
-  const timer = setInterval(() => {
-    const now = performance.now();
-    lag.observe(Math.max(0, now - due) / 1000);
-    due = now + lagIntervalMs;
-  }, lagIntervalMs);
-  timer.unref();
-  return () => clearInterval(timer);
+  const busy = loopBusySource();
+  let quietIntervals = 0;
+  let timer: NodeJS.Timeout;
+  const measure = (): void => {
+    quietIntervals = busy() < idleShare ? quietIntervals + 1 : 0;
+    const intervalMs = quietIntervals > idleIntervals ? idleIntervalMs : lagIntervalMs;
+    const due = performance.now() + intervalMs;
+    timer = setTimeout(() => {
+      lag.observe(Math.max(0, performance.now() - due) / 1000);
+      measure();
+    }, intervalMs).unref();
+  };
+  measure();
+  return () => clearTimeout(timer);
 }
 
 function loopBusySource(): () => number {

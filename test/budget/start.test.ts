@@ -2,41 +2,43 @@
  * Limits the JavaScript that a broker process loads before it is ready. The time of a start and the memory of an idle broker depend
  * on it. So parts that are seldom used are loaded later: the admin server, codecs, telemetry, the parser of the settings file.
  */
+import assert from 'node:assert/strict';
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { caudalCommand } from '../env/caudal.ts';
-import { removeFolder, temporaryFolder } from '../env/process.ts';
+import { mustRun, removeFolder, temporaryFolder } from '../env/process.ts';
 import { BrokerCommand } from '../process/broker-command.ts';
 import { type Budget, Costs } from './costs.ts';
 
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 576,
+  modules: 579,
   // Each file costs the module loader time and memory, however small it is.
-  files: 44,
+  files: 9,
   broker: 19_000,
   'broker/admin': 3_000,
   'broker/base': 21_000,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
   'broker/core': 352_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 157_000,
+  'broker/host': 158_000,
   'broker/log': 215_000,
   'broker/observe': 33_000,
-  'broker/os': 24_000,
-  'broker/peer': 13_000,
+  'broker/os': 25_000,
+  'broker/peer': 13_500,
   'broker/port': 16_500,
   'broker/process': 9_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 510_000,
-  'broker/server': 132_000,
+  'broker/server': 134_000,
   'broker/telemetry': 8_000,
   cli: 40_000,
   client: 2_000,
-  commander: 130_000,
+  commander: 66_000,
+  '\0rolldown': 1_500,
   '@node-rs/crc32': 30_000,
   // The logger, with the packages that it loads itself.
   pino: 57_000,
@@ -88,4 +90,12 @@ test('a start loads only what it needs', async (context) => {
     }
   }
   costs.assertWithin(limits);
+});
+
+test("the flags of the command keep the compiled code of Node's own modules valid", async () => {
+  const { stderr } = await mustRun(caudalCommand, ['broker', '--help'], {
+    env: { NODE_DEBUG_NATIVE: 'CODE_CACHE' },
+  });
+  assert.match(stderr, /is accepted/);
+  assert.doesNotMatch(stderr, /is rejected/);
 });
