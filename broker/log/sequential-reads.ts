@@ -57,7 +57,7 @@ export class SequentialReads {
   readonly #options: SequentialReadsOptions;
   readonly #blocks = new Map<PartitionLog, Block[]>();
   /** Blocks that a reader has read to their end. They make room for others, the oldest first. */
-  readonly #finished = new Set<Block>();
+  readonly #finished = new Map<Block, PartitionLog>();
   #bytes = 0;
   #checksIdle = false;
 
@@ -143,7 +143,7 @@ export class SequentialReads {
         block = this.#find(log, content.nextOffset);
         break;
       }
-      this.#finished.add(block);
+      this.#finished.set(block, log);
       block = this.#find(log, content.nextOffset);
     }
     if (block !== undefined && block.content === undefined) void this.#load(log, block, range.maxBytes);
@@ -184,23 +184,18 @@ export class SequentialReads {
 
   #makeRoom(bytes: number): boolean {
     const { bytesMax } = this.#options.limits;
-    for (const block of this.#finished) {
+    for (const [block, log] of this.#finished) {
       if (this.#bytes + bytes <= bytesMax) break;
-      this.#unload(block);
+      this.#drop(log, block);
     }
     return this.#bytes + bytes <= bytesMax;
   }
 
-  #unload(block: Block): void {
-    this.#finished.delete(block);
-    if (block.content === undefined) return;
-    this.#bytes -= block.content.chunk.bytes.length;
-    block.content.chunk.release();
-    block.content = undefined;
-  }
-
   #drop(log: PartitionLog, block: Block): void {
-    this.#unload(block);
+    this.#finished.delete(block);
+    this.#bytes -= block.content?.chunk.bytes.length ?? 0;
+    block.content?.chunk.release();
+    block.content = undefined;
     const others = this.#blocks.get(log)!.filter((one) => one !== block);
     if (others.length === 0) this.#blocks.delete(log);
     else this.#blocks.set(log, others);
