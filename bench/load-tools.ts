@@ -17,7 +17,15 @@ const here = dirname(fileURLToPath(import.meta.url));
 const sourceFolder = join(here, 'load');
 const binaryFolder = join(here, '../build/load');
 
-export type LoadTool = 'produce' | 'commits' | 'groups' | 'e2e' | 'fetch' | 'echo-server' | 'durable-server';
+export type LoadTool =
+  | 'produce'
+  | 'commits'
+  | 'groups'
+  | 'e2e'
+  | 'fetch'
+  | 'echo-server'
+  | 'durable-server'
+  | 'copy-server';
 
 export interface ProduceLoad {
   readonly topic: string;
@@ -71,6 +79,11 @@ export interface FetchFigures {
   readonly p50Us: number;
   readonly p99Us: number;
   readonly clientCpu: number;
+}
+
+export interface CopyFigures {
+  readonly MBPerSecond: number;
+  readonly cpuSecondsPerGB: number;
 }
 
 export interface CommitLoad {
@@ -199,6 +212,15 @@ export async function withDurableFloor<Result>(
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** Measures the reference server for reads. Its file is in `folder`, which selects the disk. */
+export async function copyFloor(options: {
+  folder: string;
+  megabytes: number;
+  seconds: number;
+}): Promise<CopyFigures> {
+  return (await runTool('copy-server', options)) as CopyFigures;
 }
 
 async function withServer<Result>(

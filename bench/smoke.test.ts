@@ -34,6 +34,7 @@ const tools: readonly LoadTool[] = [
   'fetch',
   'echo-server',
   'durable-server',
+  'copy-server',
 ];
 const skipTools = await skipWithout('cc', 'librdkafka');
 const skipPairs = await skipWithout('cc', 'librdkafka', 'java');

@@ -56,7 +56,8 @@ export const durable: readonly Experiment[] = [
     name: 'durable, 16 KB batches, C server',
     how: 'the same load on a C server that only writes each byte to a write-ahead log and to a segment, and responds',
     regime: 'durable',
-    usesSharedBrokers: false,
+    // They keep running, because the next rows need them.
+    usesSharedBrokers: true,
     measures: [
       {
         key: 'durableBatchedFloor',

@@ -2,8 +2,9 @@
  * Rows 14 and 15: repeated reads of 16 partitions, with large and with small responses, and by many readers at once. The topic is
  * filled once per side and read in every pair.
  */
+import { tmpdir } from 'node:os';
 import type { Experiment } from '../experiment.ts';
-import { fetchLoad, produceLoad } from '../load-tools.ts';
+import { copyFloor, fetchLoad, produceLoad } from '../load-tools.ts';
 import { cpuSecondsOf } from '../process-facts.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 import type { Broker } from '../broker.ts';
@@ -132,4 +133,27 @@ export const fetch: readonly Experiment[] = [
       },
     ],
   }),
+  {
+    name: 'fetch, C server',
+    how: 'a C server reads 400 MB from the page cache into memory and sends them in responses of 8 MB, without checksums',
+    regime: 'page cache',
+    // They keep running, because the next rows need them.
+    usesSharedBrokers: true,
+    measures: [
+      { key: 'fetchFloor', row: 14, unit: 'MB/s', metric: 'fetch, 8 MB responses, C server', oursOnly: true },
+      {
+        key: 'fetchFloorCpu',
+        row: 14,
+        unit: 'CPU-s/GB',
+        metric: 'fetch, 8 MB responses, C server: CPU',
+        oursOnly: true,
+      },
+    ],
+    run: async (side, { seconds, bytesMax }) => {
+      if (!side.ours) return { figures: {} };
+      const megabytes = Math.ceil(Math.min(filledBytes, bytesMax) / 1e6);
+      const floor = await copyFloor({ folder: tmpdir(), megabytes, seconds });
+      return { figures: { fetchFloor: floor.MBPerSecond, fetchFloorCpu: floor.cpuSecondsPerGB } };
+    },
+  },
 ];
