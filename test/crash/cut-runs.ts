@@ -120,6 +120,20 @@ export async function cutRuns(seed: number, cutsMax: number, statistics: CutStat
   }
 }
 
+/** Cuts the workload of one seed after the other, up to this number of cuts. */
+export async function cutWorkloads({
+  firstSeed,
+  cuts,
+}: {
+  firstSeed: number;
+  cuts: number;
+}): Promise<CutStatistics> {
+  const statistics: CutStatistics = { cuts: 0, recoveries: 0 };
+  for (let seed = firstSeed; statistics.cuts < cuts; seed++)
+    await cutRuns(seed, cuts - statistics.cuts, statistics);
+  return statistics;
+}
+
 let isIgnoring = false;
 
 /**

@@ -4,16 +4,18 @@
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
+import { mapInOwnThread } from '../env/own-thread.ts';
 import { countOfRun, seedOfRun } from '../env/seed.ts';
-import { cutRuns, type CutStatistics } from './cut-runs.ts';
+import { cutWorkloads } from './cut-runs.ts';
 
 const cuts = countOfRun('CAUDAL_CUTS', 2000);
 const firstSeed = seedOfRun(1);
 
 test(`${cuts} power cuts lose nothing that was acknowledged`, async (t) => {
-  const statistics: CutStatistics = { cuts: 0, recoveries: 0 };
-  for (let seed = firstSeed; statistics.cuts < cuts; seed++)
-    await cutRuns(seed, cuts - statistics.cuts, statistics);
+  const results = await mapInOwnThread(import.meta.resolve('./cut-runs.ts'), cutWorkloads, [
+    { firstSeed, cuts },
+  ]);
+  const statistics = results[0]!;
   // A violated guarantee throws above. These assertions only verify that the cuts took place.
   assert.equal(statistics.cuts, cuts);
   assert.ok(statistics.recoveries >= cuts);

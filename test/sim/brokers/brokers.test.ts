@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { mapInOwnThread } from '../../env/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../env/seed.ts';
 import { run } from './run.ts';
 
@@ -14,8 +15,8 @@ const firstSeed = seedOfRun(1);
 test(`${seeds} simulated worlds lose no acknowledged record`, async (t) => {
   let acknowledgements = 0;
   let faults = 0;
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-    const result = await run(seed);
+  const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
+  for (const result of await mapInOwnThread(import.meta.resolve('./run.ts'), run, all)) {
     acknowledgements += result.acknowledgements;
     faults += result.faults.length;
   }

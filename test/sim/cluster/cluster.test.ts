@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { mapInOwnThread } from '../../env/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../env/seed.ts';
 import { run } from './run.ts';
 
@@ -16,8 +17,8 @@ test(`clusters lose no acknowledged record under faults, and recover (${seeds} s
   let faults = 0;
   let leaderChanges = 0;
   let hours = 0;
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-    const result = await run(seed);
+  const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
+  for (const result of await mapInOwnThread(import.meta.resolve('./run.ts'), run, all)) {
     acknowledgements += result.acknowledgements;
     faults += result.faults.length;
     leaderChanges += result.leaderChanges;

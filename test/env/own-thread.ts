@@ -1,0 +1,29 @@
+/**
+ * Calls a function in a worker thread. The test runner tracks each promise of its own thread, which costs a long simulation a third of its
+ * time.
+ */
+import { once } from 'node:events';
+import { parentPort, Worker, workerData } from 'node:worker_threads';
+
+interface Call {
+  readonly module: string;
+  readonly name: string;
+  readonly inputs: readonly unknown[];
+}
+
+/** Calls `work` for one input after the other. `module` is the URL of the file that exports it. Results and errors are copied. */
+export async function mapInOwnThread<Input, Result>(
+  module: string,
+  work: (input: Input) => Promise<Result>,
+  inputs: readonly Input[],
+): Promise<Result[]> {
+  const call: Call = { module, name: work.name, inputs };
+  const [results] = await once(new Worker(import.meta.filename, { workerData: call }), 'message');
+  return results as Result[];
+}
+
+if (import.meta.main) {
+  const { module, name, inputs } = workerData as Call;
+  const exported = (await import(module)) as Record<string, (input: unknown) => unknown>;
+  parentPort!.postMessage(await Array.fromAsync(inputs, (input) => exported[name]!(input)));
+}
