@@ -25,5 +25,7 @@ export async function mapInOwnThread<Input, Result>(
 if (import.meta.main) {
   const { module, name, inputs } = workerData as Call;
   const exported = (await import(module)) as Record<string, (input: unknown) => unknown>;
-  parentPort!.postMessage(await Array.fromAsync(inputs, (input) => exported[name]!(input)));
+  const results: unknown[] = [];
+  for (const input of inputs) results.push(await exported[name]!(input));
+  parentPort!.postMessage(results);
 }
