@@ -6,7 +6,12 @@ import { createHash } from 'node:crypto';
 import { type Client, codecs, type RecordToWrite } from './commands.ts';
 import { specimens } from './specimens.ts';
 
-export const logContentConfigs = { 'segment.bytes': '1048576', 'index.interval.bytes': '4096' } as const;
+export const logContentConfigs = {
+  'segment.bytes': '1048576',
+  'index.interval.bytes': '4096',
+  // Some specimens have old timestamps. If one is alone in the first batch, its age must not end the segment.
+  'segment.ms': String(Number.MAX_SAFE_INTEGER),
+} as const;
 
 const rounds = 10;
 const recordsPerRound = 250;

@@ -140,11 +140,11 @@ class PlatformaticMember extends Member {
 
   async leave(): Promise<void> {
     // The stream never closes if one of its commits is rejected at the same time, for example because another member leaves: it
-    // waits for an event that a destroyed stream does not emit. So wait until the auto-commit has finished.
+    // waits for an event that a destroyed stream does not emit. So give the auto-commit time, and limit the wait for the stream.
     await sleep(2 * autocommitMs);
     this.#isLeaving = true;
     // Closing only the consumer would not commit the offsets of its stream.
-    await this.#stream?.close();
+    await Promise.race([this.#stream?.close(), sleep(sessionTimeout, undefined, { ref: false })]);
     await this.#consumer.close(true);
   }
 }
