@@ -2,7 +2,6 @@
  * Calls a function in a worker thread. The test runner tracks each promise of its own thread, which costs a long simulation a third of its
  * time.
  */
-import { once } from 'node:events';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 
 interface Call {
@@ -12,14 +11,18 @@ interface Call {
 }
 
 /** Calls `work` for one input after the other. `module` is the URL of the file that exports it. Results and errors are copied. */
-export async function mapInOwnThread<Input, Result>(
+export function mapInOwnThread<Input, Result>(
   module: string,
   work: (input: Input) => Promise<Result>,
   inputs: readonly Input[],
 ): Promise<Result[]> {
   const call: Call = { module, name: work.name, inputs };
-  const [results] = await once(new Worker(import.meta.filename, { workerData: call }), 'message');
-  return results as Result[];
+  return new Promise((resolve, reject) => {
+    new Worker(import.meta.filename, { workerData: call })
+      .on('message', resolve)
+      .on('error', reject)
+      .on('exit', (code) => reject(new Error(`the thread ended with code ${code} and without results`)));
+  });
 }
 
 if (import.meta.main) {

@@ -193,7 +193,7 @@ export class FollowerFetcher implements FollowerSource {
         await this.#pause(this.#waitMs());
         continue;
       }
-      const code = await this.#fetch(connection, session, fields);
+      const code = await this.#ask(connection, session, fields);
       if (!sessionErrors.has(code))
         throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
       onSuccess();
@@ -237,7 +237,7 @@ export class FollowerFetcher implements FollowerSource {
   }
 
   /** Sends a request and processes its response. Returns the error code of the whole response. */
-  #fetch(
+  #ask(
     connection: PeerConnection,
     session: FollowerSession,
     fields: ReturnType<FollowerSession['next']>,
