@@ -10,7 +10,7 @@ export const logContentConfigs = {
   'segment.bytes': '1048576',
   'index.interval.bytes': '4096',
   // Some specimens have old timestamps. If one is alone in the first batch, its age must not end the segment.
-  'segment.ms': String(Number.MAX_SAFE_INTEGER),
+  'segment.ms': '9000000000000',
 } as const;
 
 const rounds = 10;
