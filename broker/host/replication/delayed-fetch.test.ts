@@ -7,9 +7,12 @@ import { SimClock } from '../../../test/sim/sim-clock.ts';
 import { SimTimers } from '../../../test/sim/sim-timers.ts';
 import { lead } from '../../../test/log/led-replica.ts';
 import { LogFixture, timedBatch } from '../../../test/log/log-fixture.ts';
+import { batchOf, record } from '../../../test/wire/batch.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { StoredPartition } from '../../log/stored-partition.ts';
 import { silentLogger } from '../../port/logger.ts';
+import { attribute } from '../../protocol/record-batch.ts';
+import { encodeMarker } from '../../protocol/transaction-marker.ts';
 import { RequestDeadlines } from './request-deadlines.ts';
 import {
   DelayedFetch,
@@ -201,4 +204,25 @@ test('returns a storage error for damaged records and logs each position once', 
     assert.equal(running.results?.[0]?.fault, 'storage');
   }
   assert.equal(bench.fixture.log.quarantined.size, 1);
+});
+
+test('returns no aborted records if retention deletes their segment during the read', async () => {
+  const bench = new Bench();
+  const { log } = bench.fixture;
+  const producer = { producerId: 1, producerEpoch: 0 };
+  bench.fixture.append(
+    batchOf([record('aborted')], { ...producer, baseSequence: 0, attributes: attribute.transactional }),
+  );
+  bench.fixture.append(encodeMarker({ ...producer, kind: 'abort', coordinatorEpoch: 0 }, 0, crc32c));
+  log.roll();
+  bench.append();
+  log.tail.clear();
+  const file = log.context.files.use(log.segments[0]!.logPath);
+  const read = file.read.bind(file);
+  file.read = (into, position) => read(into, position).finally(() => log.dropSegments(1));
+  const before = bench.fixture.pool.usedBytes;
+  const running = bench.fetch({ reader: 'committed' });
+  await running.done;
+  assert.deepEqual([running.bytes, running.results?.[0]?.logStartOffset], [0, 2]);
+  assert.equal(bench.fixture.pool.usedBytes, before);
 });

@@ -335,7 +335,13 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   #result({ partition, fetchOffset }: FetchTarget, read: ReadResult): FetchResult {
     const result = resultOf(partition, read);
     if (this.#options.reader !== 'committed' || read.bytes === 0) return result;
-    const aborted = abortedBetween(partition.stored.log, fetchOffset, nextOffsetOf(read.parts));
+    const { log } = partition.stored;
+    // Retention or compaction removed the segment during the read. Without its list, aborted records would look like committed ones.
+    if (fetchOffset < log.logStartOffset || read.end?.segment.removed === true) {
+      releaseAll([result]);
+      return resultOf(partition, nothingRead);
+    }
+    const aborted = abortedBetween(log, fetchOffset, nextOffsetOf(read.parts));
     return { ...result, aborted };
   }
 
