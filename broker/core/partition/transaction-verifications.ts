@@ -30,11 +30,11 @@ export class TransactionVerifications {
 
   /**
    * Call it before the coordinator is asked, also if an earlier attempt has failed. Since transaction version 2, each transaction has its
-   * own epoch (`hasOwnEpoch`), so its first sequence is 0.
+   * own epoch, so the first sequence of a producer that the partition does not know must be 0 (`startsAtZero`).
    */
-  begin(batch: SequencedBatch, hasOwnEpoch: boolean): Verification {
+  begin(batch: SequencedBatch, startsAtZero: boolean): Verification {
     const { producerId, producerEpoch } = batch;
-    const baseSequence = hasOwnEpoch ? 0 : batch.baseSequence;
+    const baseSequence = startsAtZero ? 0 : batch.baseSequence;
     const known = this.#pending.get(producerId);
     if (known === undefined) {
       const verification = { producerEpoch, lowestSequence: baseSequence };

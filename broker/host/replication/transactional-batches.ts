@@ -76,7 +76,11 @@ export async function verifyBatches(
   if (first === undefined) return verified;
   const { producerId, producerEpoch } = first;
   const batches = given.filter((one) => one.producerId === producerId && one.producerEpoch === producerEpoch);
-  const verifications = batches.map((batch) => batch.partition.verifications.begin(batch, addsPartitions));
+  const verifications = batches.map((batch) => {
+    // The state of a known producer decides on its sequence. It may have kept its epoch, whatever the version of this request.
+    const isNew = batch.partition.stored.log.producers.get(producerId) === undefined;
+    return batch.partition.verifications.begin(batch, addsPartitions && isNew);
+  });
   const byTopic = Map.groupBy(batches, ({ partition }) => partition.topic);
   const topics = Array.from(byTopic, ([name, own]) => ({
     name,
