@@ -73,6 +73,7 @@ export function decideCommit(
           memberId,
           memberEpoch,
           isTransactional: transaction !== undefined,
+          isAnonymous: isAnonymous(command),
           isGuarded: isGuarded(view, command.groupId),
         });
   const records: GroupRecord[] = [];
@@ -101,19 +102,21 @@ export function decideCommit(
   return answered(codes, records);
 }
 
+const isAnonymous = ({ generation, memberId, groupInstanceId }: CommitCommand): boolean =>
+  generation < 0 && memberId === '' && groupInstanceId === null;
+
 function commitError(view: GroupView, group: ClassicGroup | undefined, command: CommitCommand): ErrorCode {
   const { generation, memberId, groupInstanceId } = command;
   const isTransactional = command.transaction !== undefined;
   if (group === undefined) {
     if (generation < 0) return errorCode.NONE;
-    return !isTransactional && command.apiVersion >= groupNotFoundVersion
+    return isTransactional || command.apiVersion >= groupNotFoundVersion
       ? errorCode.GROUP_ID_NOT_FOUND
       : errorCode.ILLEGAL_GENERATION;
   }
   if (generation < 0 && group.state === 'Empty')
     return isGuarded(view, group.groupId) ? errorCode.UNKNOWN_MEMBER_ID : errorCode.NONE;
-  if (generation < 0 && memberId === '' && groupInstanceId === null)
-    return isTransactional ? errorCode.NONE : errorCode.UNKNOWN_MEMBER_ID;
+  if (isAnonymous(command)) return isTransactional ? errorCode.NONE : errorCode.UNKNOWN_MEMBER_ID;
   const error = memberError(group, memberId, groupInstanceId);
   if (error !== errorCode.NONE) return error;
   if (generation !== group.generation) return errorCode.ILLEGAL_GENERATION;

@@ -64,7 +64,7 @@ test('a transaction commits for a member during a rebalance, and not for a forme
   assert.equal(commit({}), 'NONE', 'old producers do not name the member');
   assert.equal(commit({ memberId, generation: generation + 1 }), 'ILLEGAL_GENERATION');
   assert.equal(commit({ memberId: 'x', generation }), 'UNKNOWN_MEMBER_ID');
-  assert.equal(commit({ groupId: 'none', memberId: 'x', generation: 3, version: 9 }), 'ILLEGAL_GENERATION');
+  assert.equal(commit({ groupId: 'none', memberId: 'x', generation: 3, version: 6 }), 'GROUP_ID_NOT_FOUND');
   group.join({ version: 3 });
   const again = group.join({ memberId }).answer!;
   assert.equal(group.state(), 'CompletingRebalance');

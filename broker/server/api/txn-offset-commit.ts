@@ -5,7 +5,7 @@
 // version 4, the producer calls AddOffsetsToTxn first. From version 5 on, the confirmation also adds the group to the transaction.
 //
 // Changes by version: v2 leader epochs, COORDINATOR_LOAD_IN_PROGRESS · v3 flexible, member id and generation · v4 TRANSACTION_ABORTABLE ·
-// v5 group added by the coordinator · v6 topic ids
+// v5 group added by the coordinator · v6 topic ids, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH
 
 import { errorCode } from '../../protocol/error-codes.ts';
 import { txnOffsetCommitApi, txnOffsetCommitResponse } from '../../protocol/generated/txn-offset-commit.ts';
@@ -14,8 +14,13 @@ import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
 const topicIdsVersion = 6;
-/** Before this version, producers may stop at COORDINATOR_LOAD_IN_PROGRESS. */
-const loadInProgressVersion = 2;
+
+/** Errors that producers handle only from some version on, and the error that they get before. */
+const newerErrors = new Map<number, { readonly since: number; readonly before: number }>([
+  [errorCode.COORDINATOR_LOAD_IN_PROGRESS, { since: 2, before: errorCode.COORDINATOR_NOT_AVAILABLE }],
+  [errorCode.GROUP_ID_NOT_FOUND, { since: 6, before: errorCode.ILLEGAL_GENERATION }],
+  [errorCode.STALE_MEMBER_EPOCH, { since: 6, before: errorCode.ILLEGAL_GENERATION }],
+]);
 
 export function txnOffsetCommitRoute({ groups, image }: GroupDependencies): AnyRoute {
   return route(txnOffsetCommitApi, {
@@ -41,10 +46,10 @@ export function txnOffsetCommitRoute({ groups, image }: GroupDependencies): AnyR
         ),
       );
       const topics = committedTopics(request.topics, codes);
-      if (version < loadInProgressVersion)
-        for (const one of topics.flatMap(({ partitions }) => partitions))
-          if (one.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS)
-            one.errorCode = errorCode.COORDINATOR_NOT_AVAILABLE;
+      for (const one of topics.flatMap(({ partitions }) => partitions)) {
+        const newer = newerErrors.get(one.errorCode);
+        if (newer !== undefined && version < newer.since) one.errorCode = newer.before;
+      }
       return txnOffsetCommitResponse({ topics });
     },
     failure: ({ topics }, code) => txnOffsetCommitResponse({ topics: committedTopics(topics, code) }),

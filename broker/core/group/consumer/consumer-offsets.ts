@@ -14,6 +14,8 @@ export interface OffsetIdentity {
   readonly memberId: string;
   readonly memberEpoch: number;
   readonly isTransactional: boolean;
+  /** The request has no member id, epoch or instance id. */
+  readonly isAnonymous: boolean;
   /** A reset has just fenced the members of the group. */
   readonly isGuarded: boolean;
 }
@@ -35,7 +37,7 @@ export function commitCodes(group: ConsumerGroup, identity: OffsetIdentity): Cod
   if (memberEpoch < 0 && group.members.size === 0)
     return identity.isGuarded ? all(errorCode.UNKNOWN_MEMBER_ID) : mayCommit;
   // Old producers do not name the member.
-  if (isTransactional && memberEpoch < 0 && memberId === '') return mayCommit;
+  if (isTransactional && identity.isAnonymous) return mayCommit;
   const member = group.members.get(memberId);
   if (member === undefined) return all(errorCode.UNKNOWN_MEMBER_ID);
   const { current } = member;
@@ -43,7 +45,7 @@ export function commitCodes(group: ConsumerGroup, identity: OffsetIdentity): Cod
   if (!isTransactional && !isClassic && identity.apiVersion < memberEpochVersion)
     return all(errorCode.UNSUPPORTED_VERSION);
   if (memberEpoch === current.memberEpoch) return mayCommit;
-  const stale = isClassic || isTransactional ? errorCode.ILLEGAL_GENERATION : errorCode.STALE_MEMBER_EPOCH;
+  const stale = isClassic ? errorCode.ILLEGAL_GENERATION : errorCode.STALE_MEMBER_EPOCH;
   if (memberEpoch > current.memberEpoch) return all(stale);
   return (topicId, partition) => {
     const since =
