@@ -24,6 +24,17 @@ function encode(transactions: readonly AbortedTxn[]): Uint8Array {
   return writer.toBytes();
 }
 
+/** Returns the number of `transactions` whose marker is below `offset`. They are in the order of their markers. */
+export function countEndedBelow(transactions: readonly AbortedTxn[], offset: number): number {
+  let low = 0;
+  for (let high = transactions.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if (transactions[middle]!.lastOffset < offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 export class TransactionIndex {
   /** In the order of their markers. */
   #entries: AbortedTxn[] = [];
@@ -73,8 +84,9 @@ export class TransactionIndex {
    * `to` is at most the last stable offset.
    */
   collect(from: number, to: number, found: AbortedTxn[]): boolean {
-    for (const one of this.#entries) {
-      if (one.lastOffset >= from && one.firstOffset < to) found.push(one);
+    for (let at = countEndedBelow(this.#entries, from); at < this.#entries.length; at++) {
+      const one = this.#entries[at]!;
+      if (one.firstOffset < to) found.push(one);
       if (one.lastStableOffset >= to) return true;
     }
     return false;

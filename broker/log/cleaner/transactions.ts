@@ -6,6 +6,7 @@ import type { AbortedTxn } from '../../protocol/generated/record/aborted-txn.ts'
 import { batchProducerId, batchRecordsCount } from '../../protocol/record-batch.ts';
 import { markerIn } from '../../protocol/transaction-marker.ts';
 import type { BatchSlice } from '../decompressed-payload.ts';
+import { countEndedBelow } from '../transaction-index.ts';
 
 export class CleanedTransactions {
   /** By producer. */
@@ -19,7 +20,8 @@ export class CleanedTransactions {
 
   isAborted(producerId: number, offset: number): boolean {
     const own = this.#aborted.get(producerId);
-    return own !== undefined && own.some((one) => one.firstOffset <= offset && offset <= one.lastOffset);
+    const next = own?.[countEndedBelow(own, offset)];
+    return next !== undefined && next.firstOffset <= offset;
   }
 
   /** Processes a data batch of a transaction, while the log is copied from its start. Returns true when the transaction was aborted. */
