@@ -5,7 +5,7 @@ import type { KafkaRecord } from '../../broker/protocol/record.ts';
 import { openBatch } from '../../client/batch-decoder.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { Consumer } from '../../client/consumer.ts';
-import { latestTimestamp, listOffsets } from '../../client/offsets.ts';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
 
 export async function committedRecords(
   cluster: Cluster,
@@ -14,10 +14,11 @@ export async function committedRecords(
 ): Promise<KafkaRecord[]> {
   const query = { topic, partitions: [partition], timestamp: latestTimestamp, readCommitted: true };
   const end = (await listOffsets(cluster, query)).get(partition) ?? 0;
+  const start = (await listOffsets(cluster, { ...query, timestamp: earliestTimestamp })).get(partition) ?? 0;
   const route = await cluster.routeWhenReady(topic);
   const consumer = new Consumer(cluster, route, { crc32c, maxWaitMs: 100, readCommitted: true });
   const records: KafkaRecord[] = [];
-  for await (const { batch } of consumer.batches([{ partition, start: 0, end }]))
+  for await (const { batch } of consumer.batches([{ partition, start, end }]))
     records.push(...(await openBatch(batch, topic, nodeCompression)));
   return records;
 }

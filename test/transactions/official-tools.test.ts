@@ -19,21 +19,22 @@ before(async () => {
 });
 after(() => tools?.close());
 
+async function run(...args: string[]): Promise<string> {
+  const { exit, stdout, stderr } = await tools.run('transactions', [
+    '--bootstrap-server',
+    broker().peer.bootstrap,
+    ...args,
+  ]);
+  assert.equal(exit, 0, stderr);
+  return stdout;
+}
+
 test('kafka-transactions lists and describes a transaction, and terminates it', { skip }, async () => {
   const topic = await broker().topic();
   const one = new WireProducer(broker().client, 'open');
   await one.findCoordinator();
   const who = await one.init();
   await one.add(who, { [topic]: [0] });
-  const run = async (...args: string[]): Promise<string> => {
-    const { exit, stdout, stderr } = await tools.run('transactions', [
-      '--bootstrap-server',
-      broker().peer.bootstrap,
-      ...args,
-    ]);
-    assert.equal(exit, 0, stderr);
-    return stdout;
-  };
   assert.match(await run('list'), new RegExp(`open\\s+1\\s+${who.producerId}\\s+Ongoing`));
   assert.match(await run('describe', '--transactional-id', 'open'), new RegExp(`Ongoing.*${topic}-0`));
   await run('forceTerminateTransaction', '--transactionalId', 'open');
@@ -41,6 +42,25 @@ test('kafka-transactions lists and describes a transaction, and terminates it', 
     () => one.describe(),
     ({ transactionState }) => transactionState === 'CompleteAbort' || transactionState === 'Empty',
   );
+});
+
+test('kafka-transactions finds a transaction that its coordinator has lost, and aborts it', {
+  skip,
+}, async () => {
+  const topic = await broker().topic({ configs: { 'retention.ms': '-1' } });
+  const one = new WireProducer(broker().client, 'lost');
+  await one.findCoordinator();
+  const who = await one.init();
+  assert.equal(await one.produce(who, { topic, value: 'a', timestamp: 1 }), 'NONE');
+  const hanging = (): Promise<string> => run('find-hanging', '--broker-id', '1');
+  assert.doesNotMatch(await hanging(), new RegExp(topic));
+  await broker().client.deleteTopic('__transaction_state');
+  await broker().restart();
+  assert.match(await hanging(), new RegExp(`${topic}\\s+0\\s+${who.producerId}`));
+  await run('abort', '--topic', topic, '--partition', '0', '--start-offset', '0');
+  const read = await broker().client.fetchPartition(topic, { offset: 0, isolationLevel: 1 });
+  assert.equal(read.lastStableOffset, 2);
+  assert.deepEqual(read.abortedTransactions, [{ producerId: who.producerId, firstOffset: 0 }]);
 });
 
 test('dump-log decodes the transaction log', { skip }, async () => {

@@ -25,12 +25,19 @@ import {
   initProducerIdApi,
   initProducerIdRequest,
 } from '../../broker/protocol/generated/init-producer-id.ts';
+import { produceApi } from '../../broker/protocol/generated/produce.ts';
+import { txnOffsetCommitApi } from '../../broker/protocol/generated/txn-offset-commit.ts';
+import { writeTxnMarkersApi } from '../../broker/protocol/generated/write-txn-markers.ts';
 import type { WireClient } from '../wire/client.ts';
-
-export interface WireIdentity {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-}
+import {
+  type Marker,
+  markerRequest,
+  offsetRequest,
+  recordRequest,
+  type TransactionalOffset,
+  type TransactionalRecord,
+  type WireIdentity,
+} from './requests.ts';
 
 export interface ProducerResponse extends WireIdentity {
   readonly code: string;
@@ -129,6 +136,25 @@ export class WireProducer {
     const request = addOffsetsToTxnRequest({ transactionalId, producerId, producerEpoch, groupId });
     const answer = await this.#client.connection.request(addOffsetsToTxnApi, version, request);
     return errorName(answer.errorCode);
+  }
+
+  async produce(producer: WireIdentity, written: TransactionalRecord, version = 12): Promise<string> {
+    const request = recordRequest(this.transactionalId, producer, written);
+    const { responses } = await this.#client.connection.request(produceApi, version, request);
+    return errorName(responses[0]!.partitionResponses[0]!.errorCode);
+  }
+
+  async commitOffset(producer: WireIdentity, offset: TransactionalOffset, version = 5): Promise<string> {
+    const request = offsetRequest(this.transactionalId, producer, offset);
+    const { topics } = await this.#client.connection.request(txnOffsetCommitApi, version, request);
+    return errorName(topics[0]!.partitions[0]!.errorCode);
+  }
+
+  /** Sends a marker past the coordinator. */
+  async writeMarker(topic: string, marker: Marker, version: number): Promise<string> {
+    const request = markerRequest({ topic }, marker);
+    const { markers } = await this.#client.connection.request(writeTxnMarkersApi, version, request);
+    return errorName(markers[0]!.topics[0]!.partitions[0]!.errorCode);
   }
 
   async end(

@@ -1,5 +1,5 @@
 /**
- * The transaction coordinator gets every request in every version, in order and out of order. The answers are those of Apache Kafka,
+ * The transaction coordinator gets sequences of requests, in order and out of order. The answers are those of Apache Kafka,
  * except for the documented differences (`onKafka`).
  */
 import assert from 'node:assert/strict';
@@ -9,7 +9,8 @@ import {
   listTransactionsRequest,
   type ListTransactionsRequest,
 } from '../../broker/protocol/generated/list-transactions.ts';
-import { untilFree, type WireIdentity, WireProducer } from '../transactions/wire-producer.ts';
+import type { WireIdentity } from '../transactions/requests.ts';
+import { untilFree, WireProducer } from '../transactions/wire-producer.ts';
 import { brokerOfFile, eventually, onKafka } from './trial.ts';
 
 const broker = brokerOfFile({
