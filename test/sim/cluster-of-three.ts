@@ -14,8 +14,11 @@ export class ClusterOfThree {
   readonly client: SimClient;
   /** By id. A broker that was killed stays in the map until it starts again. */
   readonly brokers: Map<number, Broker> = new Map();
+  readonly #settings: readonly string[];
 
-  constructor(seed: number) {
+  /** `settings` are for all brokers, each as `name=value`. */
+  constructor(seed: number, settings: readonly string[] = []) {
+    this.#settings = settings;
     this.world = new SimWorld(seed);
     this.machines = [1, 2, 3].map((id) => this.world.machine(`10.0.0.${id}`));
     this.client = new SimClient(this.world.machine('10.0.0.9'), this.machines);
@@ -41,6 +44,7 @@ export class ClusterOfThree {
           `listeners=PLAINTEXT://${machine.address}:9092,CONTROLLER://${machine.address}:9093`,
           'controller.listener.names=CONTROLLER',
           'controller.quorum.bootstrap.servers=10.0.0.1:9093,10.0.0.2:9093,10.0.0.3:9093',
+          ...this.#settings,
         ];
         this.brokers.set(id, await startBroker(machine, { settings, ...(onWait && { onWait }) }));
       }),

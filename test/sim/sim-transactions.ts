@@ -13,35 +13,23 @@ import {
   offsetFetchRequestGroup,
   offsetFetchRequestTopic,
 } from '../../broker/protocol/generated/offset-fetch.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../broker/protocol/generated/produce.ts';
-import {
-  txnOffsetCommitApi,
-  txnOffsetCommitRequest,
-  txnOffsetCommitRequestPartition,
-  txnOffsetCommitRequestTopic,
-} from '../../broker/protocol/generated/txn-offset-commit.ts';
-import {
-  writeTxnMarkersApi,
-  writeTxnMarkersRequest,
-  writeTxnMarkersRequestMarker,
-} from '../../broker/protocol/generated/write-txn-markers.ts';
-import { attribute } from '../../broker/protocol/record-batch.ts';
+import { produceApi } from '../../broker/protocol/generated/produce.ts';
+import { txnOffsetCommitApi } from '../../broker/protocol/generated/txn-offset-commit.ts';
+import { writeTxnMarkersApi } from '../../broker/protocol/generated/write-txn-markers.ts';
 import { wholeRecordBytes } from '../../broker/protocol/writer.ts';
 import { batchPayload, decodeRecords } from '../../broker/protocol/record.ts';
 import { AbortedFilter } from '../../client/aborted.ts';
 import { splitBatches } from '../../client/batch-decoder.ts';
-import { batchOf, record } from '../wire/batch.ts';
+import {
+  type Marker,
+  markerRequest,
+  offsetRequest,
+  recordRequest,
+  type TransactionalOffset,
+  type WireIdentity,
+} from '../transactions/requests.ts';
 import type { PeerPorts } from '../../broker/peer/peer-connection.ts';
 import { askBroker } from './sim-request.ts';
-
-export interface TransactionalProducer {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-}
 
 export interface ReadCommitted {
   readonly values: string[];
@@ -68,17 +56,10 @@ export class SimTransactions {
   async produce(
     address: string,
     topic: string,
-    { value, baseSequence, ...producer }: TransactionalProducer & { value: string; baseSequence: number },
+    { value, baseSequence, ...producer }: WireIdentity & { value: string; baseSequence: number },
     version: number = produceVersion,
   ): Promise<string> {
-    const fields = { ...producer, baseSequence, attributes: attribute.transactional };
-    const partitionData = [{ index: 0, records: batchOf([record(value, { timestamp: 0 })], fields) }];
-    const request = produceRequest({
-      transactionalId,
-      acks: -1,
-      timeoutMs: 5_000,
-      topicData: [produceRequestTopicData({ name: topic, partitionData })],
-    });
+    const request = recordRequest(transactionalId, producer, { topic, value, baseSequence });
     const { responses } = await askBroker(this.#ports, address, { api: produceApi, version, request });
     return errorName(responses[0]!.partitionResponses[0]!.errorCode);
   }
@@ -86,21 +67,10 @@ export class SimTransactions {
   /** Sends a marker to a partition, as the coordinator does. Returns the name of the error code. */
   async end(
     address: string,
-    { topic, partition = 0 }: { readonly topic: string; readonly partition?: number },
-    marker: TransactionalProducer & {
-      readonly commit: boolean;
-      readonly coordinatorEpoch?: number;
-      readonly transactionVersion?: number;
-    },
+    to: { readonly topic: string; readonly partition?: number },
+    marker: Marker,
   ): Promise<string> {
-    const { commit, transactionVersion = 2, ...fields } = marker;
-    const one = writeTxnMarkersRequestMarker({
-      ...fields,
-      transactionResult: commit,
-      transactionVersion,
-      topics: [{ name: topic, partitionIndexes: [partition] }],
-    });
-    const request = writeTxnMarkersRequest({ markers: [one] });
+    const request = markerRequest(to, marker);
     const answer = await askBroker(this.#ports, address, { api: writeTxnMarkersApi, version: 2, request });
     return errorName(answer.markers[0]!.topics[0]!.partitions[0]!.errorCode);
   }
@@ -128,18 +98,8 @@ export class SimTransactions {
   }
 
   /** Commits an offset for partition 0 in a transaction. Returns the name of the error code. */
-  async commitOffset(
-    address: string,
-    { groupId, topic, offset }: { readonly groupId: string; readonly topic: string; readonly offset: number },
-    producer: TransactionalProducer,
-  ): Promise<string> {
-    const partitions = [txnOffsetCommitRequestPartition({ committedOffset: offset })];
-    const request = txnOffsetCommitRequest({
-      ...producer,
-      transactionalId,
-      groupId,
-      topics: [txnOffsetCommitRequestTopic({ name: topic, partitions })],
-    });
+  async commitOffset(address: string, offset: TransactionalOffset, producer: WireIdentity): Promise<string> {
+    const request = offsetRequest(transactionalId, producer, offset);
     const asked = { api: txnOffsetCommitApi, version: txnOffsetCommitVersion, request };
     const answer = await askBroker(this.#ports, address, asked);
     return errorName(answer.topics[0]!.partitions[0]!.errorCode);

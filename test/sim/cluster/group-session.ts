@@ -48,6 +48,10 @@ export class GroupSession {
     this.#options = options;
   }
 
+  get memberEpoch(): number {
+    return this.#memberEpoch;
+  }
+
   /** Reports the partitions that the member reads, and returns those that it may read. */
   async heartbeat(owned: readonly number[]): Promise<readonly number[]> {
     const { cluster, topic } = this.#options;

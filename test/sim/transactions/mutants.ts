@@ -42,8 +42,8 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   {
     name: 'aborted transactions are missing in Fetch responses',
     file: 'broker/log/transaction-index.ts',
-    find: 'if (one.lastOffset >= from && one.firstOffset < to) found.push(one);',
-    replace: 'if (one.lastOffset < from && one.firstOffset < to) found.push(one);',
+    find: 'if (one.firstOffset < to) found.push(one);',
+    replace: '',
   },
   {
     name: 'transactions have no timeout',
@@ -62,5 +62,33 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/coordinator/group-transactions.ts',
     find: "machine.apply({ ...producer, type: 'PendingOffset', key: record.key, value: record.value });",
     replace: 'machine.apply(record);',
+  },
+  {
+    name: 'markers are sent before the decision is committed',
+    file: 'broker/host/transactions/txn-shard.ts',
+    find: 'partition.stored.log.logEndOffset',
+    replace: 'partition.highWatermark',
+    words: ['isolatedCoordinator'],
+  },
+  {
+    name: 'the coordinator accepts requests of earlier epochs',
+    file: 'broker/core/txn/txn-view.ts',
+    find: 'known.producerEpoch === producer.producerEpoch',
+    replace: 'known.producerEpoch >= producer.producerEpoch',
+    words: ['lateRequests'],
+  },
+  {
+    name: 'a former member of a group commits offsets in a transaction',
+    file: 'broker/core/group/consumer/consumer-offsets.ts',
+    find: 'isTransactional && identity.isAnonymous',
+    replace: 'isTransactional',
+    words: ['copiedRecords'],
+  },
+  {
+    name: 'compaction goes beyond the last stable offset',
+    file: 'broker/host/background-work.ts',
+    find: 'lastStableOffset',
+    replace: 'highWatermark',
+    words: ['rewrittenLog'],
   },
 ];

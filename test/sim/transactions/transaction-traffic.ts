@@ -4,8 +4,6 @@
  */
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
-// A simulation does not wait for files, so this module must be loaded before the first transaction.
-import '../../../broker/host/transactions/transaction-coordinator.ts';
 import type { Prng } from '../../../broker/base/prng.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { committedValues } from '../../transactions/committed-values.ts';

@@ -5,32 +5,14 @@
  */
 import type { Prng } from '../../../broker/base/prng.ts';
 import { errorCode } from '../../../broker/protocol/error-codes.ts';
-import { endTxnApi, endTxnRequest } from '../../../broker/protocol/generated/end-txn.ts';
-import {
-  initProducerIdApi,
-  initProducerIdRequest,
-} from '../../../broker/protocol/generated/init-producer-id.ts';
-import {
-  produceApi,
-  produceRequest,
-  produceRequestTopicData,
-} from '../../../broker/protocol/generated/produce.ts';
-import {
-  txnOffsetCommitApi,
-  txnOffsetCommitRequest,
-  txnOffsetCommitRequestPartition,
-  txnOffsetCommitRequestTopic,
-} from '../../../broker/protocol/generated/txn-offset-commit.ts';
-import { attribute } from '../../../broker/protocol/record-batch.ts';
-import { Cluster } from '../../../client/cluster.ts';
-import { atCoordinator, atTransactionCoordinator } from '../../../client/coordinator.ts';
-import { ApiError, KafkaClientError, PartitionError } from '../../../client/errors.ts';
-import { batchOf, record } from '../../wire/batch.ts';
+import type { Cluster } from '../../../client/cluster.ts';
+import { ApiError, KafkaClientError } from '../../../client/errors.ts';
 import { Violation } from '../../env/violation.ts';
-import { brokerPort } from '../sim-broker.ts';
-import { simEpochMs } from '../sim-clock.ts';
+import type { WireIdentity } from '../../transactions/requests.ts';
+import { SimClient } from '../sim-client.ts';
 import type { SimMachine } from '../sim-machine.ts';
 import { stableOffset } from './committed-view.ts';
+import { SimProducer } from './sim-producer.ts';
 import { offsetOf, type TransactionEntry, type TransactionHistory, valueOf } from './transaction-history.ts';
 
 export interface TransactorOptions {
@@ -47,20 +29,12 @@ export interface TransactorOptions {
   readonly calmness: number;
 }
 
-interface Identity {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-}
-
-/** Newest versions with topic names. */
-const produceVersionMax = 12;
-const offsetCommitVersionMax = 5;
-const transactionTimeoutMs = 10_000;
 const pauseMsMax = 500;
 
 export class Transactor {
   readonly #options: TransactorOptions;
   readonly #cluster: Cluster;
+  readonly #producer: SimProducer;
   #transactions = 0;
   #isFinishing = false;
   /** Number of committed transactions. */
@@ -70,13 +44,8 @@ export class Transactor {
   constructor(options: TransactorOptions) {
     this.#options = options;
     const { machine, brokers } = options;
-    this.#cluster = new Cluster(machine.ports, {
-      bootstrap: brokers.map(({ address }) => ({ host: address, port: brokerPort })),
-      clientId: machine.address,
-      connectTimeoutMs: 1_000,
-      requestTimeoutMs: 5_000,
-      retryTimeoutMs: 120_000,
-    });
+    this.#cluster = new SimClient(machine, brokers).cluster;
+    this.#producer = new SimProducer(this.#cluster, options.transactionalId);
     this.done = this.#run();
   }
 
@@ -93,7 +62,7 @@ export class Transactor {
   async #run(): Promise<void> {
     while (!this.#isFinishing) {
       try {
-        let identity = await this.#init();
+        let identity = await this.#producer.init();
         while (!this.#isFinishing) {
           identity = await this.#transact(identity);
           // Without a pause, the markers of this transaction may still be on their way when the next one begins.
@@ -116,76 +85,34 @@ export class Transactor {
     return new Promise((resolve) => void machine.ports.timers.after(pauseMs, resolve));
   }
 
-  #init(): Promise<Identity> {
-    const { transactionalId } = this.#options;
-    const request = initProducerIdRequest({ transactionalId, transactionTimeoutMs });
-    return atTransactionCoordinator(this.#cluster, transactionalId, async ({ connection }) => {
-      const response = await connection.request(initProducerIdApi, request);
-      if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, transactionalId);
-      return response;
-    });
-  }
-
-  async #begin(identity: Identity): Promise<TransactionEntry> {
-    const { name, partitions: count, history, prng } = this.#options;
+  async #begin(identity: WireIdentity): Promise<TransactionEntry> {
+    const { name, topic, partitions: count, history, prng } = this.#options;
     const all = Array.from({ length: count }, (_, partition) => partition);
     const partitions = prng.shuffle(all).slice(0, prng.between(1, count));
     const number = this.#transactions++;
     const entry = history.begin({ producer: name, number, partitions, hasOffset: prng.chance(0.5) });
-    const writes = partitions.map((partition) => this.#write(identity, partition, entry));
-    if (entry.hasOffset) writes.push(this.#commitOffset(identity, entry));
-    await Promise.all(writes);
+    const value = valueOf(entry);
+    const writes = partitions.map((partition) => this.#producer.write(identity, { topic, partition, value }));
+    if (entry.hasOffset)
+      writes.push(this.#producer.commitOffset(identity, { groupId: name, topic, offset: offsetOf(entry) }));
+    await Promise.all(writes).catch((error: unknown) => {
+      const isBug = error instanceof ApiError && error.code === errorCode.INVALID_TXN_STATE;
+      throw isBug ? new Violation(`${value} was rejected: ${error.message}`) : error;
+    });
     return entry;
   }
 
   /** Returns the identity for the next transaction. */
-  async #transact(identity: Identity): Promise<Identity> {
+  async #transact(identity: WireIdentity): Promise<WireIdentity> {
     const entry = await this.#begin(identity);
     const committed = this.#options.prng.chance(0.8);
     if (committed) entry.state = 'unknown';
-    const next = await this.#end(identity, committed);
+    const next = await this.#producer.end(identity, committed);
     if (!committed) return next;
     entry.state = 'committed';
     this.committed++;
     if (entry.hasOffset) await this.#expectOffset(entry);
     return next;
-  }
-
-  #write({ producerId, producerEpoch }: Identity, partition: number, entry: TransactionEntry): Promise<void> {
-    const { transactionalId, topic } = this.#options;
-    const header = { producerId, producerEpoch, baseSequence: 0, attributes: attribute.transactional };
-    const records = batchOf([record(valueOf(entry), { timestamp: simEpochMs })], header);
-    const topicData = [
-      produceRequestTopicData({ name: topic, partitionData: [{ index: partition, records }] }),
-    ];
-    const request = produceRequest({ transactionalId, acks: -1, timeoutMs: 5_000, topicData });
-    return this.#cluster.retry(async () => {
-      const { partitions } = await this.#cluster.route(topic);
-      const leaderId = partitions[partition]?.leaderId ?? -1;
-      if (leaderId < 0) throw new PartitionError(errorCode.LEADER_NOT_AVAILABLE, topic, partition);
-      const connection = await this.#cluster.node(leaderId);
-      const response = await connection.request(produceApi, request, { versionMax: produceVersionMax });
-      const code = response.responses[0]!.partitionResponses[0]!.errorCode;
-      if (code === errorCode.INVALID_TXN_STATE)
-        throw new Violation(`a batch of ${valueOf(entry)} was rejected`);
-      if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition);
-    });
-  }
-
-  #commitOffset({ producerId, producerEpoch }: Identity, entry: TransactionEntry): Promise<void> {
-    const { transactionalId, topic: name, name: groupId } = this.#options;
-    const partitions = [txnOffsetCommitRequestPartition({ committedOffset: offsetOf(entry) })];
-    const topics = [txnOffsetCommitRequestTopic({ name, partitions })];
-    const request = txnOffsetCommitRequest({ transactionalId, groupId, producerId, producerEpoch, topics });
-    return atCoordinator(this.#cluster, groupId, async ({ connection }) => {
-      const response = await connection.request(txnOffsetCommitApi, request, {
-        versionMax: offsetCommitVersionMax,
-      });
-      const code = response.topics[0]!.partitions[0]!.errorCode;
-      if (code === errorCode.INVALID_TXN_STATE)
-        throw new Violation(`an offset of ${valueOf(entry)} was rejected`);
-      if (code !== errorCode.NONE) throw new ApiError(code, `group ${groupId}`);
-    });
   }
 
   /** The markers may still be missing. */
@@ -194,15 +121,5 @@ export class Transactor {
     const offset = await stableOffset(this.#cluster, name, topic);
     if (offset !== offsetOf(entry))
       throw new Violation(`group ${name} has the offset ${offset} after ${offsetOf(entry)} was committed`);
-  }
-
-  #end({ producerId, producerEpoch }: Identity, committed: boolean): Promise<Identity> {
-    const { transactionalId } = this.#options;
-    const request = endTxnRequest({ transactionalId, producerId, producerEpoch, committed });
-    return atTransactionCoordinator(this.#cluster, transactionalId, async ({ connection }) => {
-      const response = await connection.request(endTxnApi, request);
-      if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, transactionalId);
-      return response;
-    });
   }
 }

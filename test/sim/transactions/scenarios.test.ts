@@ -1,0 +1,13 @@
+// Plays each scenario of transactions on three simulated brokers. CAUDAL_SEED is the first seed, and CAUDAL_SEEDS their number.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { scenarios } from './scenarios.ts';
+import { Stage } from './stage.ts';
+
+const first = seedOfRun(1);
+
+for (let seed = first; seed < first + countOfRun('CAUDAL_SEEDS', 1); seed++)
+  for (const [title, scenario] of Object.entries(scenarios))
+    test(`${title} (seed ${seed})`, () => assert.doesNotReject(Stage.play(seed, scenario)));

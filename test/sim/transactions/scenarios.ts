@@ -1,0 +1,144 @@
+/** Known ways in which transactions tear, hang or repeat. Random faults reach some of them only rarely. */
+import assert from 'node:assert/strict';
+import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import { describeTransaction } from '../../../client/transactions.ts';
+import type { WireIdentity } from '../../transactions/requests.ts';
+import { SimClient } from '../sim-client.ts';
+import { copiedRecords } from './copied-records.ts';
+import { rewrittenLog } from './rewritten-log.ts';
+import { SimProducer } from './sim-producer.ts';
+import { groupId, type Stage, topic } from './stage.ts';
+
+const staleEpoch = { code: errorCode.INVALID_PRODUCER_EPOCH };
+const fenced = { code: errorCode.PRODUCER_FENCED };
+
+/** The outcome if exactly these transactions of `Stage.writeAll` were committed. */
+const outcomeOf = (numbers: readonly number[]) => ({
+  values: Array(3).fill(numbers.join()),
+  offset: numbers.at(-1) ?? 0,
+});
+
+async function assertCannotWrite({ producer }: Stage, identity: WireIdentity): Promise<void> {
+  for (const partition of [0, 1, 2])
+    await assert.rejects(producer.write(identity, { topic, partition, value: 'late' }), staleEpoch);
+  await assert.rejects(producer.commitOffset(identity, { topic, groupId, offset: 999 }), staleEpoch);
+}
+
+async function lateRequests(stage: Stage): Promise<void> {
+  const { producer, client } = stage;
+  const first = await producer.init();
+  await producer.write(first, { topic, value: 'first' });
+  const second = await producer.end(first, false);
+  await producer.write(second, { topic, value: 'second' });
+  // The leaders of the other partitions do not know the producer. They send AddPartitionsToTxn with its earlier epoch.
+  await assertCannotWrite(stage, first);
+  for (const committed of [true, false]) await assert.rejects(producer.end(first, committed), fenced);
+  const { state, topics } = await describeTransaction(client.cluster, producer.transactionalId);
+  assert.deepEqual([state, topics], ['Ongoing', [{ topic, partitions: [0] }]]);
+  await producer.end(second, true);
+  assert.deepEqual(await stage.outcome(), { values: ['second', '', ''], offset: 0 });
+}
+
+async function vanishedClient(stage: Stage): Promise<void> {
+  const { producer, client, world } = stage;
+  const timeoutMs = 15_000;
+  const identity = await producer.init(timeoutMs);
+  const beganMs = world.timers.nowMs;
+  await producer.write(identity, { topic, value: 'abandoned' });
+  await client.produce(topic, ['behind']);
+  await world.sleep(timeoutMs - 2_000);
+  assert.equal(await stage.read(topic), '');
+  await stage.restart(stage.coordinator);
+  await stage.outcome();
+  assert.ok(world.timers.nowMs - beganMs <= timeoutMs + 10_000, 'the next coordinator keeps the deadline');
+  await assertCannotWrite(stage, identity);
+  assert.deepEqual(await stage.outcome(), { values: ['behind', '', ''], offset: 0 });
+}
+
+async function rivalProducers(stage: Stage): Promise<void> {
+  const { producer } = stage;
+  const rounds = [1, 2, 3, 4];
+  let zombie = await producer.init();
+  for (const round of rounds) {
+    await stage.writeAll(zombie, 100 + round);
+    const winner = await producer.init();
+    if (round % 2 === 0) await stage.restart(stage.coordinator);
+    await assertCannotWrite(stage, zombie);
+    await stage.writeAll(winner, round);
+    for (const committed of [true, false]) await assert.rejects(producer.end(zombie, committed), fenced);
+    zombie = await producer.end(winner, true);
+  }
+  assert.deepEqual(await stage.outcome(), outcomeOf(rounds));
+}
+
+/** Sends EndTxn from another machine. Returns a function that kills this client, and tells if it got its response. */
+function beginEnd(stage: Stage, identity: WireIdentity, committed: boolean): () => boolean {
+  const machine = stage.world.machine('10.0.0.8');
+  const producer = new SimProducer(
+    new SimClient(machine, stage.machines).cluster,
+    stage.producer.transactionalId,
+  );
+  let isAcknowledged = false;
+  stage.world.watch(producer.end(identity, committed).then(() => (isAcknowledged = true)));
+  return () => {
+    machine.kill();
+    return isAcknowledged;
+  };
+}
+
+async function killedCoordinator(stage: Stage): Promise<void> {
+  // A step is an append to any replica. Three replicas get the decision, four markers and the completion.
+  const steps = 3 * 6;
+  const appended = (): number => stage.replicas.reduce((sum, { stored }) => sum + stored.log.logEndOffset, 0);
+  const visible: number[] = [];
+  let identity = await stage.producer.init();
+  for (let number = 1; number <= 2 * steps; number++) {
+    const committed = number <= steps;
+    await stage.writeAll(identity, number);
+    const until = appended() + (committed ? number : number - steps);
+    const killClient = beginEnd(stage, identity, committed);
+    while (appended() < until) await stage.world.sleep(0.1);
+    const isAcknowledged = killClient();
+    await stage.restart(stage.coordinator);
+    // This aborts the transaction, unless its result was decided.
+    identity = await stage.producer.init();
+    const outcome = await stage.outcome();
+    if (committed && (isAcknowledged || outcome.offset === number)) visible.push(number);
+    assert.deepEqual(outcome, outcomeOf(visible));
+  }
+}
+
+async function isolatedCoordinator(stage: Stage): Promise<void> {
+  const { producer, coordinator, world, machines } = stage;
+  // The coordinator can commit a marker in this partition without the other brokers.
+  await stage.create('local', [coordinator]);
+  const identity = await producer.init();
+  await stage.writeAll(identity, 1);
+  await producer.write(identity, { topic: 'local', value: '1' });
+  const { address } = machines[coordinator - 1]!;
+  for (const other of machines) if (other.address !== address) world.network.cut(address, other.address);
+  const killClient = beginEnd(stage, identity, true);
+  await world.sleep(1_000);
+  assert.equal(killClient(), false);
+  await stage.until(
+    () => !stage.partition(topic, (coordinator % 3) + 1).isr.some((one) => one === coordinator),
+  );
+  await world.sleep(1_000);
+  world.network.heal();
+  assert.deepEqual([await stage.outcome(), await stage.read('local')], [outcomeOf([]), '']);
+}
+
+export const scenarios: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
+  'requests of a transaction that arrive during the next one are rejected, and leave it intact': lateRequests,
+  'a client that vanishes holds up consumers for its timeout only, also if the coordinator moves':
+    vanishedClient,
+  'of two producers that take a transactional id from each other, only the newer one can write and commit':
+    rivalProducers,
+  'a transaction has one result in all partitions, at whichever step of its end the coordinator is killed':
+    killedCoordinator,
+  'a commit that an isolated coordinator could not replicate reaches no partition': isolatedCoordinator,
+  'a group copies each record once and in order, while its members are killed and paused, and brokers are killed':
+    copiedRecords,
+  'compaction, retention, lost indexes and new leaders show no aborted record, and hide no committed one':
+    rewrittenLog,
+};

@@ -1,0 +1,84 @@
+/** A cluster for scenarios of transactions: one coordinator at a time, a topic with a partition on each broker, and a producer. */
+import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
+import type { Replica } from '../../../broker/host/replication/replica.ts';
+import { committedValues } from '../../transactions/committed-values.ts';
+import type { WireIdentity } from '../../transactions/requests.ts';
+import { ClusterOfThree } from '../cluster-of-three.ts';
+import { stableOffset } from './committed-view.ts';
+import { SimProducer } from './sim-producer.ts';
+
+export const topic = 'ledger';
+export const groupId = 'readers';
+export const sessionTimeoutMs = 3_000;
+const partitions = [0, 1, 2];
+
+const settings = [
+  'transaction.state.log.num.partitions=1',
+  'offsets.topic.num.partitions=1',
+  'log.cleaner.backoff.ms=1000',
+  'log.retention.check.interval.ms=1000',
+  `group.consumer.min.session.timeout.ms=${sessionTimeoutMs}`,
+  `group.consumer.session.timeout.ms=${sessionTimeoutMs}`,
+  'group.consumer.min.heartbeat.interval.ms=100',
+  'group.consumer.heartbeat.interval.ms=100',
+];
+
+export class Stage extends ClusterOfThree {
+  readonly producer: SimProducer = new SimProducer(this.client.cluster, 'payments');
+
+  static play(seed: number, scenario: (stage: Stage) => Promise<void>): Promise<void> {
+    const stage = new Stage(seed, settings);
+    return stage.world.run(async () => {
+      await stage.startAll();
+      await stage.create(topic, partitions.length);
+      // The first requests create the topics of the coordinators.
+      await stage.producer.init();
+      await stage.offset();
+      await stage.until(() => stage.isInSync(transactionTopicName));
+      await scenario(stage);
+    });
+  }
+
+  get coordinator(): number {
+    return this.partition(transactionTopicName).leader;
+  }
+
+  get replicas(): Replica[] {
+    return [...this.brokers.values()].flatMap(({ replicas }) => [...replicas.replicas()]);
+  }
+
+  /** Writes `number` into all partitions, and as the offset of the group. */
+  async writeAll(identity: WireIdentity, number: number): Promise<void> {
+    for (const partition of partitions)
+      await this.producer.write(identity, { topic, partition, value: String(number) });
+    await this.producer.commitOffset(identity, { topic, groupId, offset: number });
+  }
+
+  /** Waits until no transaction is open in any replica. Returns what consumers then see, with the values of each partition. */
+  async outcome(): Promise<{ readonly values: string[]; readonly offset: number }> {
+    await this.until(() =>
+      this.replicas.every(({ lastStableOffset, stored }) => lastStableOffset === stored.log.logEndOffset),
+    );
+    return {
+      values: await Promise.all(partitions.map((one) => this.read(topic, one))),
+      offset: await this.offset(),
+    };
+  }
+
+  async read(name: string, partition = 0): Promise<string> {
+    return (await committedValues(this.client.cluster, name, partition)).join();
+  }
+
+  offset(): Promise<number> {
+    return stableOffset(this.client.cluster, groupId, topic);
+  }
+
+  /** Kills a broker, and starts it after the others have taken over. Resolves when all replicas are in sync again. */
+  async restart(id: number, whileDown?: () => void): Promise<void> {
+    this.kill(id);
+    whileDown?.();
+    await this.until(() => !this.partition(topic, (id % 3) + 1).isr.some((one) => one === id));
+    await this.start([id]);
+    await this.until(() => this.replicas.every((replica) => this.isInSync(replica.topic)));
+  }
+}
