@@ -1,20 +1,26 @@
-// Metrics of the transaction coordinator, computed when they are read.
+// Metrics of transactions, computed when they are read.
 
 import type { MetricRegistry, MetricSample } from '../base/metrics.ts';
 import { isOpen, type Transaction } from '../core/txn/transaction.ts';
+import type { Replica } from '../host/replication/replica.ts';
 import type { Transactions } from '../host/transactions/transactions.ts';
 import type { Clock } from '../port/clock.ts';
 import { transactionMetrics as metrics } from '../port/transaction-metrics.ts';
+import type { PartitionSources } from './partition-gauges.ts';
 
-export interface TransactionSources {
+/** Time that the markers of an expired transaction may need. The same as in Apache Kafka. */
+const graceMs = 300_000;
+
+export interface TransactionSources extends PartitionSources {
   readonly transactions: Pick<Transactions, 'loaded'>;
 }
 
 export function observeTransactions(
-  { transactions }: TransactionSources,
+  sources: TransactionSources,
   registry: MetricRegistry,
-  clock: Pick<Clock, 'wall'>,
+  clock: Clock,
 ): void {
+  const { transactions } = sources;
   const all = function* (): Generator<Transaction> {
     for (const { machine } of transactions.loaded?.shards() ?? [])
       if (machine !== undefined) yield* machine.transactions();
@@ -31,4 +37,30 @@ export function observeTransactions(
     return [[[], (now - oldest) / 1000]];
   });
   registry.observe(metrics.markersWaiting, () => [[[], transactions.loaded?.markersWaiting ?? 0]]);
+  observeLatePartitions(sources, registry, clock);
+}
+
+/**
+ * Finds transactions that no coordinator ends, for example because `__transaction_state` has lost records. Their age counts from the
+ * first reading that saw them, because a producer can give its records any timestamp.
+ */
+function observeLatePartitions(
+  { replicas, configs, metadata }: PartitionSources,
+  registry: MetricRegistry,
+  clock: Clock,
+): void {
+  const oldest = new WeakMap<Replica, { readonly firstOpen: number; readonly since: number }>();
+  registry.observe(metrics.latePartitions, () => {
+    const now = clock.monotonic();
+    const limitMs = configs.brokerConfig(metadata.image()).transactionMaxTimeoutMs + graceMs;
+    let late = 0;
+    for (const replica of replicas.replicas()) {
+      const { firstOpen } = replica.stored.log.producers.transactions;
+      if (firstOpen === undefined) continue;
+      const seen = oldest.get(replica);
+      if (seen?.firstOpen !== firstOpen) oldest.set(replica, { firstOpen, since: now });
+      else if (replica.leader !== undefined && now - seen.since > limitMs) late++;
+    }
+    return [[[], late]];
+  });
 }

@@ -1,10 +1,10 @@
-// Metrics of the transaction coordinator.
+// Metrics of transactions.
 
 import type { MetricDefinition } from '../base/metrics.ts';
 import { gauge } from './metric-kinds.ts';
 
 export const transactionMetrics: Readonly<
-  Record<'transactionalIds' | 'openSeconds' | 'markersWaiting', MetricDefinition>
+  Record<'transactionalIds' | 'openSeconds' | 'markersWaiting' | 'latePartitions', MetricDefinition>
 > = {
   transactionalIds: gauge(
     'caudal_transactional_ids',
@@ -18,5 +18,9 @@ export const transactionMetrics: Readonly<
   markersWaiting: gauge(
     'caudal_transaction_markers_waiting',
     'Partitions that do not have the marker of an ended transaction yet. Their consumers with read_committed wait.',
+  ),
+  latePartitions: gauge(
+    'kafka_server_replicamanager_partitionswithlatetransactionscount',
+    'Partitions that this broker leads, in which a transaction is open for 5 minutes longer than `transaction.max.timeout.ms`.',
   ),
 };

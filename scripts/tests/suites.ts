@@ -102,7 +102,7 @@ const simulated = [
   'test/sim/**/!(mutants).test.ts',
   'test/log/{wal-power-cuts,compaction-histories}.test.ts',
   'test/metadata/{log-crash,replay}.test.ts',
-  'test/{server/sim-endpoint,metrics/cluster,process/cluster-health,cli/cluster-status}.test.ts',
+  'test/{server/sim-endpoint,metrics/cluster,metrics/transactions,process/cluster-health,cli/cluster-status}.test.ts',
   'test/operator/faulty/faults.test.ts',
 ];
 

@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: '{{ $value }} partitions have not got the markers of ended transactions for 5 minutes'
           description: Consumers with read_committed wait in these partitions. Probably they have no leader, or too few in-sync replicas. `caudal cluster status` names them.
+      - alert: CaudalTransactionHanging
+        expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} partitions of {{ $labels.pod }} have a transaction that is open for longer than any timeout'
+          description: Consumers with read_committed get no further records from them, and their lag does not show it. See the runbook.
       - alert: CaudalUnderMinIsr
         expr: kafka_server_replicamanager_underminisrpartitioncount > 0
         for: 5m

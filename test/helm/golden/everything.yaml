@@ -948,6 +948,18 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalTransactionHanging
+          annotations:
+            description: Consumers with read_committed get no further records from them, and
+              their lag does not show it. See the runbook.
+            summary: '{{ $value }} partitions of {{ $labels.pod }} have a transaction that is
+              open for longer than any timeout'
+          expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
+          for: 1m
+          labels:
+            severity: critical
+            team: data
+        -
           alert: CaudalUnderMinIsr
           annotations:
             description: The broker rejects writes with acks=all to these partitions.
