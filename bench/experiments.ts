@@ -20,6 +20,7 @@ import { partitionCounts } from './rows/partitions.ts';
 import { replicated } from './rows/replicated.ts';
 import { start } from './rows/start.ts';
 import { sustained } from './rows/sustained.ts';
+import { transactions } from './rows/transactions.ts';
 import { unbatched } from './rows/unbatched.ts';
 
 export const experiments: readonly Experiment[] = [
@@ -41,5 +42,6 @@ export const experiments: readonly Experiment[] = [
   clusterFailures,
   clusterFootprint,
   manyPartitions,
+  transactions,
   operator,
 ].flat();

@@ -1,7 +1,7 @@
 /**
- * Builds the load tools in C (bench/load) on demand into build/load, runs them, and parses their line of JSON.
+ * Builds the load tools (bench/load) on demand, runs them, and parses their line of JSON.
  *
- * The tools write raw frames over loopback, so the client costs the same on both sides. A tool that met an error exits with a
+ * Most tools write raw frames over loopback, so the client costs the same on both sides. A tool that met an error exits with a
  * non-zero code, and its figures are not used.
  */
 import { spawn } from 'node:child_process';
@@ -11,6 +11,7 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { installPackage } from '../test/env/debian-package.ts';
+import { buildGo } from '../test/env/go.ts';
 import { adopt, mustRun, stopChild } from '../test/env/process.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -133,6 +134,24 @@ export interface EndToEndFigures {
   readonly clientCpu: number;
 }
 
+export interface TransactionLoad {
+  readonly topic: string;
+  readonly partitions: number;
+  readonly producers: number;
+  /** Records of a transaction. They go to the partitions in turn. */
+  readonly records: number;
+  readonly recordBytes: number;
+  readonly seconds: number;
+  readonly maxBytes: number;
+  /** The only producer waits after each commit until a consumer with read_committed has all records. */
+  readonly consume?: boolean;
+}
+
+export interface TransactionFigures
+  extends Pick<ProduceFigures, 'payloadMBPerSecond' | 'p50Us' | 'p99Us' | 'clientCpu'> {
+  readonly transactionsPerSecond: number;
+}
+
 const librariesOf: Readonly<Partial<Record<LoadTool, readonly string[]>>> = {
   e2e: ['-lrdkafka', '-lpthread'],
   'durable-server': ['-lpthread'],
@@ -175,6 +194,11 @@ export async function groupLoad(port: number, load: GroupLoad): Promise<GroupFig
 
 export async function endToEndLoad(port: number, load: EndToEndLoad): Promise<EndToEndFigures> {
   return (await runTool('e2e', { port, ...load })) as EndToEndFigures;
+}
+
+export async function transactionLoad(port: number, load: TransactionLoad): Promise<TransactionFigures> {
+  const folder = await buildGo('transaction-load', join(sourceFolder, 'transactions'));
+  return (await figuresOf(join(folder, 'transactions'), { port, ...load })) as TransactionFigures;
 }
 
 /** Calls `use` while the groups are stable and their members send heartbeats. */
@@ -258,6 +282,10 @@ function flagsOf(flags: object): string[] {
 }
 
 async function runTool(name: LoadTool, flags: object): Promise<unknown> {
-  const output = await mustRun(await loadTool(name), flagsOf(flags), { timeoutMs: 700_000 });
+  return figuresOf(await loadTool(name), flags);
+}
+
+async function figuresOf(program: string, flags: object): Promise<unknown> {
+  const output = await mustRun(program, flagsOf(flags), { timeoutMs: 700_000 });
   return JSON.parse(output.stdout.toString());
 }

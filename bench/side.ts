@@ -70,13 +70,16 @@ export class Side {
   }
 
   /** Starts a new broker with an empty data folder. The caller must remove it. */
-  async fresh({ regime, settings: own }: BrokerOptions = {}): Promise<Broker> {
-    const forRegime = regime === undefined ? {} : regimeSettings[this.kind][regime];
-    const settings = { ...commonSettings, ...forRegime, ...own };
+  async fresh(options: BrokerOptions = {}): Promise<Broker> {
+    const settings = this.#settings(options);
     const peer = await (this.kind === 'kafka'
       ? startKafka({ jvmFlags: kafkaJvmFlags, settings })
       : startCaudal({ settings }));
     return new Broker(this.kind, peer);
+  }
+
+  #settings({ regime, settings }: BrokerOptions): Record<string, string> {
+    return { ...commonSettings, ...(regime && regimeSettings[this.kind][regime]), ...settings };
   }
 
   /** Returns the long-lived cluster. The first call starts it and warms it up. */
@@ -89,10 +92,11 @@ export class Side {
   }
 
   /** Starts a new cluster of three brokers, each of them also a controller. The caller must remove it. */
-  async freshCluster(): Promise<BrokerCluster> {
+  async freshCluster(options: BrokerOptions = {}): Promise<BrokerCluster> {
+    const settings = this.#settings(options);
     const started = await (this.kind === 'kafka'
-      ? KafkaCluster.start(clusterSize, { jvmFlags: kafkaJvmFlags, settings: commonSettings })
-      : CaudalCluster.start(clusterSize, commonSettings));
+      ? KafkaCluster.start(clusterSize, { jvmFlags: kafkaJvmFlags, settings })
+      : CaudalCluster.start(clusterSize, settings));
     const peers: ReadonlyMap<number, Peer> = started.brokers;
     const brokers = new Map<number, Broker>();
     for (const [id, peer] of peers) {

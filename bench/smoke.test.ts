@@ -38,6 +38,7 @@ const tools: readonly LoadTool[] = [
 ];
 const skipTools = await skipWithout('cc', 'librdkafka');
 const skipPairs = await skipWithout('cc', 'librdkafka', 'java');
+const skipGo = await skipWithout('go');
 const skipOperator = await skipWithoutApiServer();
 const { sides } = parseOptions([], process.env);
 
@@ -49,7 +50,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 39)],
+    [...numbers(1, 11), ...numbers(14, 43)],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });
@@ -149,6 +150,13 @@ test('rows of clusters with three brokers give a report with every figure', {
   timeout: 180_000,
 }, async () => {
   await shortPair([31, 34, 36, 38, 39], { theirs: 'caudal', ours: 'caudal' });
+});
+
+test('a row of transactions gives a report with every figure', {
+  skip: skipGo,
+  timeout: 600_000,
+}, async () => {
+  await shortPair([41], { theirs: 'caudal', ours: 'caudal' });
 });
 
 test('the operator writes nothing in a steady state, and the operator rows give a report with every figure', {
