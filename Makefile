@@ -6,7 +6,7 @@ DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 
-.PHONY: faults worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos cuts conformance conformance-cluster golden helm-golden image example-image test-image deploy undeploy clean
+.PHONY: flink faults worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos cuts conformance conformance-cluster golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
 $(INSTALLED): package-lock.json package.json
@@ -82,9 +82,10 @@ generate: $(INSTALLED)
 	node scripts/chart-files.ts
 	node scripts/reference-docs.ts
 
-## golden: generates the test vectors in test/golden with Kafka's Java classes
+## golden: generates the test vectors in test/golden with Kafka's Java classes, and records its answers to transactional requests
 golden: $(INSTALLED)
 	node test/golden/vectors.ts
+	node test/transactions/comparison/answers.ts
 
 ## helm-golden: renders the chart to test/helm/golden, after a change of a template
 helm-golden: $(INSTALLED)
@@ -97,6 +98,10 @@ conformance: build
 ## conformance-cluster: runs them on three brokers, while one at a time is killed
 conformance-cluster: build
 	CAUDAL_SCENARIO=. node --test test/conformance/cluster-matrix.test.ts
+
+## flink: tests the exactly-once sink of Apache Flink
+flink: build
+	node --test test/ecosystem/flink/sink.ts
 
 ## bench: compares Caudal with Apache Kafka, and writes bench/RESULTS.md; ROWS=1,5,9 PAIRS=3 for a part
 bench: build

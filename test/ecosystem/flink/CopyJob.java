@@ -1,0 +1,44 @@
+// A Flink job that copies the topic `orders` to `output` exactly once. Arguments: bootstrap servers, the folder for checkpoints, and
+// optionally a checkpoint to continue from.
+
+import java.util.Map;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.common.serialization.SimpleStringSchema;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
+import org.apache.flink.connector.kafka.sink.KafkaSink;
+import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+
+public class CopyJob {
+  public static void main(String[] args) throws Exception {
+    var settings = Configuration.fromMap(Map.of(
+        "execution.checkpointing.dir", "file://" + args[1],
+        "execution.checkpointing.interval", "1 s",
+        "rest.bind-address", "127.0.0.1",
+        "jobmanager.bind-host", "127.0.0.1",
+        "taskmanager.bind-host", "127.0.0.1"));
+    if (args.length > 2) settings.setString("execution.state-recovery.path", "file://" + args[2]);
+    var source = KafkaSource.<String>builder()
+        .setBootstrapServers(args[0])
+        .setTopics("orders")
+        .setValueOnlyDeserializer(new SimpleStringSchema())
+        .build();
+    var records = KafkaRecordSerializationSchema.<String>builder()
+        .setTopic("output")
+        .setValueSerializationSchema(new SimpleStringSchema())
+        .build();
+    var sink = KafkaSink.<String>builder()
+        .setBootstrapServers(args[0])
+        .setRecordSerializer(records)
+        .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
+        .setTransactionalIdPrefix("copy")
+        // Flink's default of one hour is above transaction.max.timeout.ms, as with Apache Kafka.
+        .setProperty("transaction.timeout.ms", "900000")
+        .build();
+    var environment = StreamExecutionEnvironment.createLocalEnvironment(1, settings);
+    environment.fromSource(source, WatermarkStrategy.noWatermarks(), "orders").sinkTo(sink);
+    environment.execute();
+  }
+}
