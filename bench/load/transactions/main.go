@@ -21,7 +21,7 @@ import (
 
 var (
 	port        = flag.Int("port", 9092, "port of a broker on 127.0.0.1")
-	topic       = flag.String("topic", "", "an empty topic")
+	topic       = flag.String("topic", "", "a topic without earlier transactions")
 	partitions  = flag.Int("partitions", 1, "partitions that get the records of a transaction in turn")
 	producers   = flag.Int("producers", 1, "producers, each with its own transactional id")
 	records     = flag.Int("records", 1, "records of a transaction")
@@ -57,7 +57,12 @@ func transact(producer, consumer *kgo.Client, value []byte) time.Duration {
 	for missing := *records; consumer != nil && missing != 0; {
 		fetches := consumer.PollFetches(ctx)
 		must(fetches.Err())
-		if missing -= fetches.NumRecords(); missing < 0 {
+		fetches.EachRecord(func(record *kgo.Record) {
+			if record.Attrs.IsTransactional() {
+				missing--
+			}
+		})
+		if missing < 0 {
 			log.Fatal("the consumer got more records than were committed")
 		}
 	}
