@@ -21,6 +21,7 @@ export const mutants: readonly (PlantedBug & { readonly seed?: number })[] = [
     file: 'broker/log/aborted-transactions.ts',
     find: 'segment.transactions.truncate(end);',
     replace: ';',
+    seed: 161,
   },
   {
     name: 'a start does not check the lists of aborted transactions',
@@ -39,6 +40,7 @@ export const mutants: readonly (PlantedBug & { readonly seed?: number })[] = [
     file: 'broker/log/cleaner/segment-copy.ts',
     find: 'isEmpty ? undefined : this.#aborted.get(lastOffset)',
     replace: 'undefined',
+    seed: 72,
   },
   {
     name: 'a restart forgets open transactions',

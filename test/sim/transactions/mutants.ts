@@ -8,12 +8,14 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/txn/transaction.ts',
     find: 'lastProducerEpoch: before.producerEpoch,',
     replace: 'lastProducerEpoch: before.producerEpoch, ...{ producerEpoch: before.producerEpoch },',
+    words: ['lateRequests'],
   },
   {
     name: 'a new coordinator does not send the markers of its predecessor',
     file: 'broker/host/transactions/txn-shard.ts',
     find: 'if (isPrepared(transaction)) this.#sendWhenCommitted(transaction);',
     replace: '',
+    words: ['killedCoordinator'],
   },
   {
     name: 'a new producer does not abort the open transaction of the one before',
