@@ -23,6 +23,12 @@ export function brokersOn(image: MetadataImage, listenerName: string): Reachable
   return reachable;
 }
 
+/** The broker to which clients send requests of administrators. Each one forwards them, but clients find no fenced one. */
+export function controllerAmong(brokers: readonly ReachableBroker[], here: BrokerId): BrokerId {
+  const active = brokers.filter(({ broker }) => !broker.fenced).map(({ broker }) => broker.id);
+  return active.includes(here) ? here : (active[0] ?? here);
+}
+
 const isAlive = (image: MetadataImage, id: BrokerId): boolean => image.brokers.get(id)?.fenced === false;
 
 /** Error code of the partition in Metadata and DescribeTopicPartitions. */

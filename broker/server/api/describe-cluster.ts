@@ -14,7 +14,7 @@ import {
 } from '../../protocol/generated/describe-cluster.ts';
 import type { AdminDependencies } from './admin-dependencies.ts';
 import { clusterOperations, operationsNotRequested } from './authorized-operations.ts';
-import { brokersOn } from './cluster-brokers.ts';
+import { brokersOn, controllerAmong } from './cluster-brokers.ts';
 import { route, type AnyRoute } from './route.ts';
 
 export const endpointType = { broker: 1, controller: 2 } as const;
@@ -37,7 +37,8 @@ export function describeClusterRoute(
           `Unsupported endpoint type ${request.endpointType}`,
         );
       }
-      const brokers = brokersOn(metadata.image(), context.connection.listenerName)
+      const reachable = brokersOn(metadata.image(), context.connection.listenerName);
+      const brokers = reachable
         .filter(({ broker }) => request.includeFencedBrokers || !broker.fenced)
         .map(({ broker, host, port }) =>
           describeClusterResponseBroker({
@@ -50,7 +51,7 @@ export function describeClusterRoute(
         );
       return describeClusterResponse({
         clusterId,
-        controllerId: brokerId,
+        controllerId: controllerAmong(reachable, brokerId),
         brokers,
         clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
           ? clusterOperations

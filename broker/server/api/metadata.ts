@@ -32,7 +32,7 @@ import {
 import type { RequestContext } from '../request-context.ts';
 import { orRefusal, type AdminDependencies } from './admin-dependencies.ts';
 import { clusterOperations, operationsNotRequested, topicOperations } from './authorized-operations.ts';
-import { brokersOn, leaderErrorCode, offlineReplicas } from './cluster-brokers.ts';
+import { brokersOn, controllerAmong, leaderErrorCode, offlineReplicas } from './cluster-brokers.ts';
 import { route, type AnyRoute } from './route.ts';
 
 type Dependencies = Omit<AdminDependencies, 'staticConfigs'>;
@@ -46,6 +46,11 @@ export function metadataRoute(dependencies: Dependencies): AnyRoute {
         return failure(request, errorCode.INVALID_REQUEST);
       }
       const image = dependencies.metadata.image();
+      if (image.brokers.values().every(({ fenced }) => fenced)) {
+        // After an empty list of brokers, librdkafka forgets all addresses. After a closed connection, it tries again.
+        context.closeConnection('no broker of the cluster is active');
+        return undefined;
+      }
       const missing = missingTopics(dependencies, request, image);
       if (missing.length === 0) return answer(dependencies, request, context, new Map());
       return create(dependencies, missing).then((codes) => answer(dependencies, request, context, codes));
@@ -121,7 +126,7 @@ function answer(
       metadataResponseBroker({ nodeId: broker.id, host, port, rack: broker.rack }),
     ),
     clusterId,
-    controllerId: brokerId,
+    controllerId: controllerAmong(brokers, brokerId),
     topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? clusterOperations
