@@ -114,8 +114,8 @@ export class CoordinatorHost {
   }
 
   /**
-   * Executes a command on a group. The decision is made before this method returns. The promise resolves when the records that the
-   * response depends on are committed.
+   * Executes a command on a group. The decision is made before this method returns, unless the group is loading. The promise
+   * resolves when the records that the response depends on are committed.
    */
   ask<Name extends GroupCommandName>(
     groupId: string,
@@ -123,7 +123,9 @@ export class CoordinatorHost {
     command: GroupCommands[Name]['command'],
   ): Promise<Answered<GroupCommands[Name]['response']>> {
     const shard = this.#shards.of(groupId);
-    return shard instanceof GroupShard ? shard.ask(name, command) : Promise.resolve(shard);
+    return shard instanceof GroupShard
+      ? shard.afterLoad(() => shard.ask(name, command))
+      : Promise.resolve(shard);
   }
 
   /** Commits offsets in a transaction. `version` is that of TxnOffsetCommit. */
@@ -169,7 +171,8 @@ export class CoordinatorHost {
     const shard = this.#shards.of(groupId);
     if (!(shard instanceof GroupShard)) return Promise.resolve(shard);
     const token = answerToken(++this.#tokens);
-    const answer = shard.ask(name, commandOf(token), token);
+    const command = commandOf(token);
+    const answer = shard.afterLoad(() => shard.ask(name, command, token));
     request.onClose(() => shard.forget(token));
     return answer;
   }

@@ -3,7 +3,7 @@
 // records cannot be appended, the decision is not applied.
 //
 //   State     Response
-//   loading   COORDINATOR_LOAD_IN_PROGRESS
+//   loading   COORDINATOR_LOAD_IN_PROGRESS; with `afterLoad`, only if the load takes long
 //   active    the response of the decision
 //   failed    COORDINATOR_NOT_AVAILABLE; the log is loaded again after a back-off
 //   closed    NOT_COORDINATOR
@@ -59,6 +59,8 @@ export interface Asked {
   readonly token: AnswerToken | undefined;
 }
 
+/** Most loads take milliseconds. After an error, a client would pause for longer, and kafkajs may give up its group. */
+const loadWaitMsMax = 500;
 const reloadDelayMs = 1_000;
 const reloadDelayMsMax = 30_000;
 
@@ -84,6 +86,8 @@ export abstract class CoordinatorShard<
   /** Pending requests that wait for a later decision. A connection has at most one. */
   readonly #waiting = new Map<AnswerToken, Sink>();
   readonly #held: HeldAnswers;
+  /** Requests that wait for the load, in order. */
+  readonly #early: (() => void)[] = [];
 
   /** `commitTimeoutMs` is the maximum time for which a response waits for the replicas of its records. */
   constructor(partition: PartitionLeader, dependencies: ShardDependencies, commitTimeoutMs: number) {
@@ -122,6 +126,22 @@ export abstract class CoordinatorShard<
 
   /** Does not reject when the load fails, but schedules another load. */
   async load(): Promise<void> {
+    await this.#load();
+    this.#releaseEarly();
+  }
+
+  /** Calls `ask` at once, unless the shard is loading. Its command must not refer to a receive buffer. */
+  afterLoad<Response>(ask: () => Promise<Response>): Promise<Response> {
+    if (this.#state !== 'loading' && this.#early.length === 0) return ask();
+    if (this.#early.length === 0) this.#dependencies.timers.after(loadWaitMsMax, () => this.#releaseEarly());
+    return new Promise((resolve) => void this.#early.push(() => resolve(ask())));
+  }
+
+  #releaseEarly(): void {
+    for (const ask of this.#early.splice(0)) ask();
+  }
+
+  async #load(): Promise<void> {
     const { logger, clock, readPath } = this.#dependencies;
     const { log } = this.partition.stored;
     if (this.#state === 'closed') return;

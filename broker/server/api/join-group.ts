@@ -20,6 +20,8 @@ export function joinGroupRoute({ groups }: GroupDependencies): AnyRoute {
     async handle(request, context) {
       if (request.groupId === '') return failure(request, errorCode.INVALID_GROUP_ID);
       const { apiVersion, clientId, connection } = context;
+      // The receive buffer is used again while the request waits for a coordinator that loads.
+      for (const one of request.protocols) one.metadata = one.metadata.slice();
       const answer = await groups.askAndWait(
         request.groupId,
         'join',
