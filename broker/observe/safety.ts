@@ -56,13 +56,21 @@ const ownQuorum = (brokers: BrokersImage): QuorumState => ({
   voters: Array.from(brokers.keys(), (id) => ({ id, isRunning: true })),
 });
 
-/** A voter without a broker counts as running: only the leader of the quorum could tell. */
+/**
+ * A voter without a broker counts as running: only the leader of the quorum could tell. A broker with a new disk is not the voter that it
+ * was.
+ */
 function quorumState({ node: { raft } }: QuorumMetadata, brokers: BrokersImage): QuorumState {
   return {
     hasLeader: raft.leaderId !== undefined,
     voters: raft.voters.voters.map((voter) => {
       const id = brokerId(voter.id);
-      return { id, isRunning: !brokers.has(id) || brokerStateOf(brokers, id) === 'active' };
+      const broker = brokers.get(id);
+      const isActive = brokerStateOf(brokers, id) === 'active';
+      return {
+        id,
+        isRunning: broker === undefined || (isActive && broker.logDirs.includes(voter.directoryId)),
+      };
     }),
   };
 }
