@@ -449,9 +449,9 @@ export class LogStore {
 
   /**
    * Handles a partition that was deleted or has left this broker: its folder is renamed now and removed after a delay. It may return
-   * with the same topic id after `onDurable`.
+   * with the same topic id after `onDurable`. With `keepsFolder`, the folder stays as a stray.
    */
-  drop(stored: StoredPartition, onDurable?: () => void): void {
+  drop(stored: StoredPartition, onDurable?: () => void, keepsFolder = false): void {
     const { log } = stored;
     this.takeOutOfService(stored);
     if (stored.dirty) {
@@ -464,7 +464,7 @@ export class LogStore {
       this.wal.commit();
     }
     for (const segment of log.segments) segment.leave();
-    if (log.hasFolder) this.#scheduleFolderDeletion(log);
+    if (log.hasFolder) this.#giveUpFolder(log, keepsFolder);
   }
 
   /** Records that this broker does not have the partition any more. Resolves once that is durable. Rejects with DiskError. */
@@ -473,10 +473,11 @@ export class LogStore {
     return this.#untilLogged((onDurable) => this.wal.drop(client, onDurable));
   }
 
-  #scheduleFolderDeletion(log: PartitionLog): void {
+  #giveUpFolder(log: PartitionLog, isKept: boolean): void {
     const { disk, directory, random, clock } = this.context;
     const path = `${directory}/${deletedFolderName(log.topic, log.partition, random.uuid())}`;
     try {
+      if (isKept) return this.setAside(log);
       disk.rename(log.directory, path);
       this.deletions.addFolders([path], clock.wall() + log.config.fileDeleteDelayMs);
     } catch (error) {

@@ -24,6 +24,8 @@ export class MetadataDelta {
   readonly topics: TopicsDelta;
   readonly configs: ConfigsDelta;
   readonly keyed: KeyedRecordsDelta;
+  /** True if a snapshot replaces the image. Its deleted topics are only missing: no record has deleted them. */
+  isFromSnapshot = false;
   #nextProducerId: number;
   #transaction: EffectiveRecord[] | undefined;
   #lastContainedOffset: Offset;

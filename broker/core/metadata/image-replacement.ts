@@ -17,6 +17,7 @@ export function replaceImage(
   at: Offset,
 ): MetadataDelta {
   const delta = new MetadataDelta(before);
+  delta.isFromSnapshot = true;
   delta.apply(abortTransaction, at);
   delta.keyed.clear();
   const kept = new Set(snapshot.map(keyOf));

@@ -184,10 +184,25 @@ export class ReplicaManager {
   /** Creates all partitions of an image, at start-up. */
   load(image: MetadataImage): void {
     for (const topic of image.topics.byName.values()) this.#applyTopic(topic);
+    if (this.#options.peers !== undefined) this.#dropMoved();
+  }
+
+  /**
+   * Deletes the logs that have moved away while this broker was down. Such a move begins a leader epoch. Without a newer one, the log
+   * stays: after a recovery of the quorum, the metadata may be older than the log.
+   */
+  #dropMoved(): void {
+    for (const stored of this.store.partitions()) {
+      const { topicId, partition, epochs, logEndOffset } = stored.log;
+      const topic = this.#byId.get(topicId)!;
+      const { replicas, leaderEpoch } = topic.image.partitions[partition]!;
+      if (!replicas.includes(this.#brokerId) && leaderEpoch > (epochs.epochFor(logEndOffset) ?? -1))
+        this.#leave(topic, partition, new Replica(stored));
+    }
   }
 
   apply(delta: MetadataDelta): void {
-    for (const [id, topic] of delta.topics.deleted) this.#remove(id, topic);
+    for (const [id, topic] of delta.topics.deleted) this.#remove(id, topic, delta.isFromSnapshot);
     for (const topic of delta.topics.changed.values()) this.#applyTopic(topic.after, topic.changedPartitions);
     // After the registration of this broker, the roles of all partitions can begin.
     if (this.#options.peers !== undefined && delta.brokers.changed.has(this.#brokerId))
@@ -264,9 +279,18 @@ export class ReplicaManager {
     } else if (replica.isRewriting) replica.resign();
     else {
       if (replica.stored.acksAfter === 'checkpoint') this.store.endCopy(replica.stored);
+      if (image.leaderRecoveryState === 1 && replica.leader?.leaderEpoch !== image.leaderEpoch)
+        this.#warnOfUncleanElection(replica.stored);
       replica.lead(image, topic, this.#leaderContext).onProgress();
     }
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
+  }
+
+  #warnOfUncleanElection({ log: { name: partition, logEndOffset } }: StoredPartition): void {
+    this.#options.logger.warn('unclean leader election: committed records may be lost', {
+      partition,
+      logEndOffset,
+    });
   }
 
   /** Deletes the copy of a partition that was moved to other brokers. The partition may return later. */
@@ -331,13 +355,13 @@ export class ReplicaManager {
     if (follower !== undefined) this.#options.peers?.fetchers.stop(follower);
   }
 
-  #remove(id: TopicId, image: TopicImage): void {
+  #remove(id: TopicId, image: TopicImage, keepsFolders: boolean): void {
     const topic = this.#byId.get(id);
     this.#byId.delete(id);
     if (this.#byName.get(image.name)?.id === id) this.#byName.delete(image.name);
     for (const replica of topic?.replicas ?? []) {
       if (replica === undefined) continue;
-      this.#options.store.drop(replica.stored);
+      this.store.drop(replica.stored, undefined, keepsFolders);
       this.#end(replica);
     }
   }
