@@ -148,6 +148,7 @@ export class BalancedCluster {
       const codes = responses.flatMap(({ partitions }) => partitions.map((one) => one.errorCode));
       assert.ok(codes.every((code) => code === errorCode.NONE));
     }
+    for (const [id, absence] of plan.absences) this.configure(id, 'broker.absence', absence);
     return plan;
   }
 

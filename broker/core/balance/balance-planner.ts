@@ -7,7 +7,7 @@
 
 import { assertNever } from '../../base/assert.ts';
 import type { BrokerId, MonotonicMs } from '../../base/brand.ts';
-import { absenceOf, isDraining } from '../metadata/broker-marks.ts';
+import { type Absence, absenceOf, isDraining } from '../metadata/broker-marks.ts';
 import { brokerStateOf } from '../metadata/brokers.ts';
 import type { BrokerConfig } from '../metadata/config-tables.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -35,6 +35,8 @@ export interface BalancePlan {
   /** Partitions whose first replica should lead. */
   readonly elections: readonly PartitionRef[];
   readonly moves: readonly Move[];
+  /** New values of `broker.absence`. */
+  readonly absences: ReadonlyMap<BrokerId, Absence>;
   /** Time of the next plan if the metadata does not change. Infinity: there is none. */
   readonly nextAt: number;
 }
@@ -65,7 +67,21 @@ export class BalancePlanner {
       ? preferredElections(topics, settled, changesMaxOf(topics.partitionCount))
       : [];
     const moves = this.#planMoves(image, config, { survey, settled });
-    return { elections, moves, nextAt: this.#presences.nextAt };
+    const absences = this.#planAbsences(image, config);
+    return { elections, moves, absences, nextAt: this.#presences.nextAt };
+  }
+
+  /** The end of a grace goes into the metadata, for the placement of new partitions and for the next controller. */
+  #planAbsences(image: MetadataImage, config: BalanceConfig): Map<BrokerId, Absence> {
+    const absences = new Map<BrokerId, Absence>();
+    for (const { id, fenced } of image.brokers.values()) {
+      const graceMs = Math.max(config.brokerGoneGraceMs, graceMsOf(image, config, id));
+      const hasExpired = absenceOf(image, id) === 'expired';
+      if (!hasExpired && this.#presences.hasLasted(id, 'away', graceMs)) absences.set(id, 'expired');
+      // It has returned without a restart.
+      if (hasExpired && !fenced) absences.set(id, 'gone');
+    }
+    return absences;
   }
 
   #planMoves(
@@ -117,6 +133,7 @@ function graceMsOf(image: MetadataImage, config: BalanceConfig, id: BrokerId): n
     case 'gone':
       return config.brokerGoneGraceMs;
     case 'volume-lost':
+    case 'expired':
       return 0;
     default:
       return assertNever(absence);

@@ -31,7 +31,7 @@ test('a broker gets its leaderships back after it has been in sync for a while, 
   assert.equal(countOf(cluster, 2), 5);
   cluster.pass(settledMs);
   assert.equal(countOf(cluster, 2), 10);
-  assert.deepEqual(cluster.balance(), { elections: [], moves: [], nextAt: Infinity });
+  assert.deepEqual(cluster.balance(), { elections: [], moves: [], absences: new Map(), nextAt: Infinity });
 });
 
 test('a broker that is still catching up gets no leadership, not even of partitions where it is in sync', () => {
@@ -42,7 +42,7 @@ test('a broker that is still catching up gets no leadership, not even of partiti
   cluster.copy('small');
   cluster.balance();
   cluster.nowMs += 100 * settledMs;
-  assert.deepEqual(cluster.balance(), { elections: [], moves: [], nextAt: Infinity });
+  assert.deepEqual(cluster.balance(), { elections: [], moves: [], absences: new Map(), nextAt: Infinity });
   cluster.copy('orders');
   cluster.pass(2 * settledMs);
   assert.equal(countOf(cluster, 2), 11);

@@ -5,11 +5,11 @@
 // Leaders are assigned round-robin to live brokers. The followers of a broker differ from partition to partition, so that the
 // leaderships of a broker that fails are spread over all others. Brokers that do not run are expected back. One that was shut down gets
 // replicas if its rack has no live broker left. One that has failed, or that an operator drains or cordons, gets them only if there are
-// too few others.
+// too few others. One whose grace has ended gets none.
 
 import { zeroUuid } from '../../base/uuid.ts';
 import type { BrokerId, LeaderEpoch, Uuid } from '../../base/brand.ts';
-import { isDraining } from '../metadata/broker-marks.ts';
+import { expectedBrokers, isDraining } from '../metadata/broker-marks.ts';
 import { brokerStateOf, type BrokerImage, type BrokersImage, isCordoned } from '../metadata/brokers.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';
@@ -29,17 +29,18 @@ export function placeReplicas(
 ): BrokerId[][] | ApiError {
   const { brokers } = image;
   const { start, partitions, replicationFactor } = order;
-  const all = [...brokers.values()];
+  const all = expectedBrokers(image);
   const active = all.filter(({ id }) => brokerStateOf(brokers, id) === 'active');
   const wanted = active.filter((broker) => !isDraining(image, broker.id) && !isCordoned(broker));
   const live = alternatingRacks(wanted.length > 0 ? wanted : active);
   if (live.length === 0 || replicationFactor > all.length) {
     const known =
       live.length === 0 ? `0 broker(s) are live, of ${all.length} that are` : `${all.length} broker(s) are`;
+    const gone = all.length < brokers.size ? ' and not gone' : '';
     return apiError(
       'INVALID_REPLICATION_FACTOR',
       `Unable to replicate the partition ${replicationFactor} time(s): the target replication factor of ` +
-        `${replicationFactor} cannot be reached because only ${known} registered.`,
+        `${replicationFactor} cannot be reached because only ${known} registered${gone}.`,
     );
   }
   const away = all.filter((broker) => !live.includes(broker));

@@ -15,11 +15,11 @@ export const brokerBalanceConfigDefinitions = [
     name: 'broker.absence',
     type: 'string',
     default: 'gone',
-    valid: { oneOf: ['restarting', 'gone', 'volume-lost'] },
+    valid: { oneOf: ['restarting', 'gone', 'volume-lost', 'expired'] },
     importance: 'medium',
     scope: 'per-broker',
     documentation:
-      'The reason why this broker is away, if it is. It decides how long its replicas wait for it. The next start of the broker deletes this value.',
+      'The reason why this broker is away, if it is. It decides how long its replicas wait for it. The controller sets expired after broker.gone.grace.ms: the broker then gets no new replicas. The next start of the broker deletes this value.',
   },
   {
     name: 'broker.restarting.grace.ms',

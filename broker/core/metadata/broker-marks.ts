@@ -4,6 +4,7 @@
 import type { BrokerId } from '../../base/brand.ts';
 import { configRecord } from '../../protocol/generated/record/config-record.ts';
 import type { brokerBalanceConfigDefinitions } from './broker-balance-configs.ts';
+import type { BrokerImage } from './brokers.ts';
 import { configResourceType, configValuesOf } from './configs.ts';
 import type { MetadataImage } from './image.ts';
 import type { MetadataRecord } from './metadata-record.ts';
@@ -40,3 +41,7 @@ export const isDraining = (image: Pick<MetadataImage, 'configs'>, id: BrokerId):
 /** The reason why a broker is away, if it is. */
 export const absenceOf = (image: Pick<MetadataImage, 'configs'>, id: BrokerId): Absence =>
   (markOf(image, id, absenceConfig) as Absence | undefined) ?? 'gone';
+
+/** The brokers that count for a replication factor: those that run, and those whose grace has not ended. */
+export const expectedBrokers = (image: Pick<MetadataImage, 'brokers' | 'configs'>): BrokerImage[] =>
+  [...image.brokers.values()].filter(({ id, fenced }) => !fenced || absenceOf(image, id) !== 'expired');

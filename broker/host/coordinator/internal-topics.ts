@@ -1,6 +1,7 @@
 // Creates the topics where coordinators store their state, on the first request for a coordinator. Their number of partitions must never
 // change: the partition of a group or a transactional id is a hash modulo that number.
 
+import { expectedBrokers } from '../../core/metadata/broker-marks.ts';
 import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
 import type { Logger } from '../../port/logger.ts';
 import { errorCode, errorName } from '../../protocol/error-codes.ts';
@@ -74,7 +75,7 @@ export class InternalTopics {
     const { metadata, controller, random, logger } = this.#options;
     const { numPartitions, replicationFactor, configs } = layouts[name](this.#options.config());
     // Fenced brokers count too, because they will return.
-    const brokers = metadata.image().brokers.size;
+    const brokers = expectedBrokers(metadata.image()).length;
     const topic = {
       name,
       topicId: random.uuid(),

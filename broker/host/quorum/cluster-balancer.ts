@@ -12,6 +12,7 @@ import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TimerHandle } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
+import { storeAbsence } from './absence-reports.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataView } from './metadata-view.ts';
 
@@ -74,7 +75,7 @@ export class ClusterBalancer {
   }
 
   async #balance(): Promise<void> {
-    const { ports, metadata, config } = this.#options;
+    const { ports, metadata, controller, config } = this.#options;
     const image = metadata.image();
     this.#dueAt = Infinity;
     const plan = this.#planner!.plan(image, config(image), ports.clock.monotonic());
@@ -82,6 +83,7 @@ export class ClusterBalancer {
     try {
       if (plan.elections.length > 0) await this.#elect(plan.elections);
       if (plan.moves.length > 0) await this.#move(plan.moves);
+      for (const [id, absence] of plan.absences) await storeAbsence(controller, id, absence);
     } catch (error) {
       if (!(error instanceof ProposalError)) throw error;
       ports.logger.warn('the cluster is not balanced yet', { reason: error.message });

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 
 import type { BrokerId } from '../../../broker/base/brand.ts';
-import { isDraining } from '../../../broker/core/metadata/broker-marks.ts';
+import { expectedBrokers, isDraining } from '../../../broker/core/metadata/broker-marks.ts';
 import { noLeader } from '../../../broker/core/metadata/partition-image.ts';
 import type { BalancePlan } from '../../../broker/core/balance/balance-planner.ts';
 import { BalancedCluster, idOf } from '../../metadata/balanced-cluster.ts';
@@ -33,7 +33,11 @@ export class RandomCluster {
       if (prng.chance(0.5)) cluster.pass(prng.between(0, 40 * minute));
     }
     cluster.pass(120 * minute);
-    assert.deepEqual(cluster.balance(), { elections: [], moves: [], nextAt: Infinity }, 'it comes to an end');
+    assert.deepEqual(
+      cluster.balance(),
+      { elections: [], moves: [], absences: new Map(), nextAt: Infinity },
+      'it comes to an end',
+    );
     this.#checkEnd();
     return this.#moves;
   }
@@ -50,7 +54,11 @@ export class RandomCluster {
     const kind = prng.below(6);
     if (kind < 2 && this.#usable().length > 0) {
       const partitions = prng.between(1, 20);
-      cluster.create(`topic-${this.#topics++}`, partitions, prng.between(1, cluster.image.brokers.size));
+      cluster.create(
+        `topic-${this.#topics++}`,
+        partitions,
+        prng.between(1, expectedBrokers(cluster.image).length),
+      );
     } else if (broker === undefined || broker.fenced) this.#start(id);
     else if (kind === 2) cluster.kill(id);
     else if (kind === 3) cluster.configure(id, 'broker.drain', prng.chance(0.5) ? 'true' : null);
