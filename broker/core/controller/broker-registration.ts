@@ -43,6 +43,8 @@ export interface RegisterBrokerCommand {
   readonly logDirs: readonly Uuid[];
   /** True if every log was closed cleanly. Also true for a broker that never ran. */
   readonly cleanShutdown: boolean;
+  /** True for a broker of Apache Kafka. */
+  readonly ignoresFlushMode?: boolean;
   /** Undefined if this is the only broker that the cluster can have. Its registration is never refused. */
   readonly joining?: {
     /** True if the previous process of this broker id may still run: its session has not ended, and it was not seen to die. */
@@ -89,7 +91,7 @@ export function decideBrokerRegistration(
 /** Tells a partition in which state its replica has returned. */
 function returnOf(
   { replicas, directories }: PartitionImage,
-  { brokerId, logDirs, cleanShutdown, joining }: RegisterBrokerCommand,
+  { brokerId, logDirs, cleanShutdown, ignoresFlushMode = false, joining }: RegisterBrokerCommand,
   before: BrokerImage | undefined,
 ): WantedChange {
   const directory = directories[replicas.indexOf(brokerId)] ?? zeroUuid;
@@ -99,7 +101,7 @@ function returnOf(
     !logDirs.includes(directory) &&
     (before === undefined || before.logDirs.includes(directory));
   if (isLost) return { lostReplica: brokerId };
-  return cleanShutdown ? {} : { uncleanStop: brokerId };
+  return cleanShutdown ? {} : { uncleanStop: brokerId, ignoresFlushMode };
 }
 
 /**

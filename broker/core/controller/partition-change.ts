@@ -50,6 +50,8 @@ export interface WantedChange {
   readonly preferredLeader?: boolean;
   /** Broker that has returned after an unclean stop. */
   readonly uncleanStop?: BrokerId;
+  /** True: that broker acknowledges records in its page cache, whatever the topic demands. */
+  readonly ignoresFlushMode?: boolean;
   /** Broker that has returned without the log directory of this replica. */
   readonly lostReplica?: BrokerId;
   /** The log directory where a broker keeps its replica. */
@@ -116,12 +118,12 @@ export function partitionChange(
 /** Replicas that certainly have every committed record. */
 function completeReplicas(
   { isr, eligibleLeaderReplicas }: PartitionImage,
-  { uncleanStop, lostReplica }: WantedChange,
+  { uncleanStop, ignoresFlushMode = false, lostReplica }: WantedChange,
   { config }: PartitionFacts,
 ): readonly BrokerId[] {
   const present = [...isr, ...eligibleLeaderReplicas].filter((id) => id !== lostReplica);
   // With `flush.mode=durable`, members of the ISR acknowledge only what is on their disk.
-  if (config.flushMode === 'durable') return present;
+  if (config.flushMode === 'durable' && !ignoresFlushMode) return present;
   const complete = present.filter((id) => id !== uncleanStop);
   // All members may have stopped uncleanly. The last one to return then has the best log that is left.
   return complete.length > 0 ? complete : present;

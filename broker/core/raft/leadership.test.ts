@@ -18,7 +18,7 @@ const rows: readonly (readonly [what: string, fetched: readonly number[], commit
   [
     ['nothing while only a minority has the first record of the epoch', [11, 10, 10, 10], undefined],
     [
-      'nothing while a majority has all records of earlier epochs, but none of this one',
+      'nothing while a majority has all records of earlier epochs, but none of this one (rule 21)',
       [10, 10, 10, 10],
       undefined,
     ],

@@ -30,6 +30,7 @@ import {
 import type { BrokerData, BrokerMembership } from './broker-membership.ts';
 import type { BrokerRegistry } from './broker-registry.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
+import { flushModeField } from './flush-mode-tag.ts';
 import type { MetadataView } from './metadata-view.ts';
 
 export interface BrokerLifecycleOptions extends AdvertisedAddresses {
@@ -82,6 +83,8 @@ export class BrokerLifecycle implements BrokerMembership {
   /** Time from which on the disk counts as writable. Undefined if it does. */
   #writableAt: number | undefined;
   #answeredAt = 0;
+  /** Time at which the last heartbeat was sent that found this broker active. Its response may have waited during a pause. */
+  #renewedAt = -Infinity;
   #isUnanswered = false;
   #pause: { readonly timer: TimerHandle; readonly end: () => void } | undefined;
 
@@ -100,8 +103,7 @@ export class BrokerLifecycle implements BrokerMembership {
 
   get mayBeReplaced(): boolean {
     const { ports, config } = this.#options;
-    const silentMs = ports.clock.monotonic() - this.#answeredAt;
-    return this.#isUnanswered && silentMs > config().brokerSessionTimeoutMs;
+    return ports.clock.monotonic() - this.#renewedAt > config().brokerSessionTimeoutMs;
   }
 
   /** Tells why the broker is not active. */
@@ -167,6 +169,7 @@ export class BrokerLifecycle implements BrokerMembership {
         rack: config().brokerRack,
         logDirs: [directoryId],
         previousBrokerEpoch: this.#previousEpoch,
+        unknownTags: [flushModeField],
       }),
     );
     if (code !== errorCode.NONE) {
@@ -204,6 +207,7 @@ export class BrokerLifecycle implements BrokerMembership {
   async #heartbeat(): Promise<number> {
     await this.#reportDamage();
     const { registry, metadata, brokerId, config, ports } = this.#options;
+    const sentAt = ports.clock.monotonic();
     const response = await registry.heartbeat(
       brokerHeartbeatRequest({
         brokerId,
@@ -218,6 +222,7 @@ export class BrokerLifecycle implements BrokerMembership {
       this.#isRegistered = false;
       return 0;
     }
+    if (!response.isFenced) this.#renewedAt = sentAt;
     const before = this.#state;
     this.#state = response.isFenced ? 'fenced' : 'active';
     if (response.shouldShutDown) this.#state = 'may-stop';

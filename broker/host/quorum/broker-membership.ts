@@ -19,7 +19,7 @@ export interface BrokerData {
 export interface BrokerMembership {
   /** -1 before the first registration. */
   readonly brokerEpoch: number;
-  /** True if no controller has answered for a whole session. Other brokers may then lead the partitions of this one. */
+  /** True if no controller has renewed the session in time. Other brokers may then lead the partitions of this one. */
   readonly mayBeReplaced: boolean;
   /** Resolves when the broker is registered and may lead partitions. Its listeners must be open. */
   begin(listeners: readonly ListenerAddress[], cleanShutdown: boolean): Promise<void>;

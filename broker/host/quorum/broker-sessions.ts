@@ -26,6 +26,7 @@ import {
 import { DeadlineClock, type Timed } from '../coordinator/deadline-clock.ts';
 import type { BrokerRegistry } from './broker-registry.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
+import { obeysFlushMode } from './flush-mode-tag.ts';
 import type { MetadataView } from './metadata-view.ts';
 import { ProcessWatch } from './process-watch.ts';
 
@@ -133,6 +134,7 @@ export class BrokerSessions implements BrokerRegistry, Timed {
       // A broker knows its last epoch only after a clean stop.
       cleanShutdown:
         previousBrokerEpoch >= 0 && previousBrokerEpoch === (before?.epoch ?? previousBrokerEpoch),
+      ignoresFlushMode: !obeysFlushMode(request.unknownTags),
       joining: { previousMayRun: this.#sessions.has(id) },
     });
     if (result.errorCode === errorCode.NONE && this.#isActive) this.#renew(id, result.brokerEpoch);

@@ -253,7 +253,7 @@ class ProduceHandler {
     { request, context, topic, delayed, prepared, sampling }: AppendInput,
     data: ProduceRequestPartitionData,
   ): ProduceResponsePartitionResponse {
-    const { appendPath, observer, replicas } = this.#dependencies;
+    const { appendPath, membership, observer, replicas } = this.#dependencies;
     const partition = replicas.leaderOf(topic, data.index);
     if (!(partition instanceof PartitionLeader)) {
       const answer = partitionAnswer(data.index, partition.errorCode, partition.message);
@@ -289,7 +289,8 @@ class ProduceHandler {
     const answer = partitionAnswer(data.index, errorCode.NONE, null);
     answer.baseOffset = result.baseOffset;
     answer.logAppendTimeMs = result.logAppendTime;
-    if (request.acks === -1)
+    // A replaced leader would lose the records. Only its followers can confirm that it still leads.
+    if (request.acks === -1 || (request.acks === 1 && membership.mayBeReplaced))
       partition.awaitAck(result.nextOffset, delayed, delayed.expect(answer, partition));
     else if (request.acks === 1)
       partition.awaitOwnAck(result.nextOffset, delayed, delayed.expect(answer, partition));
