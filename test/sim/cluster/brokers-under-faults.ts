@@ -28,6 +28,7 @@ import type { SimMachine } from '../sim-machine.ts';
 import { readForever } from '../sim-reader.ts';
 import { ledger, TransactionTraffic } from '../transactions/transaction-traffic.ts';
 import type { SimWorld } from '../sim-world.ts';
+import { BrokerAgreement } from './broker-agreement.ts';
 import { CommittedPositions } from './committed-positions.ts';
 import { GroupMember } from './group-member.ts';
 import { LeaderTerms } from './leader-terms.ts';
@@ -72,6 +73,7 @@ export class BrokersUnderFaults {
   readonly #history: History = new History({ exactlyOnce: () => true });
   readonly #auditor = new Auditor(this.#history, simEpochMs, [orders]);
   readonly leaderTerms: LeaderTerms = new LeaderTerms();
+  readonly #agreement = new BrokerAgreement();
   readonly #committed = new CommittedPositions();
   readonly #shortLived: ShortLivedTopic;
   /** Addresses of the clients. */
@@ -184,6 +186,7 @@ export class BrokersUnderFaults {
   #inspect(): void {
     try {
       for (const broker of this.brokers) this.leaderTerms.check(broker);
+      this.#agreement.check(this.brokers);
     } catch (error) {
       this.world.fail(error);
     }

@@ -36,6 +36,12 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     replace: 'held.onAcknowledged(0);',
   },
   {
+    name: 'a follower joins the ISR before it has the committed records',
+    file: 'broker/core/partition/isr.ts',
+    find: 'one.replicatedOffset >= neededOffset && ',
+    replace: '',
+  },
+  {
     name: 'consumers read records that are not committed',
     file: 'broker/host/replication/delayed-fetch.ts',
     find: 'partition.lastStableOffset : partition.highWatermark',
