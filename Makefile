@@ -6,7 +6,7 @@ DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 
-.PHONY: flink faults worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos cuts conformance conformance-cluster golden helm-golden image example-image test-image deploy undeploy clean
+.PHONY: flink faults worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
 $(INSTALLED): package-lock.json package.json
@@ -119,13 +119,18 @@ fuzz: build
 	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test broker/protocol/decode-fuzz.test.ts
 	CAUDAL_FRAMES=5000000 node --test test/hostile/frames.test.ts
 
-## chaos: kills a broker 300 times while real clients use it, and causes 85 faults of the network, processes and disks of clusters
-chaos: build
+## chaos: kills a broker 300 times while real clients use it, and runs chaos-cluster
+chaos: chaos-cluster
 	CAUDAL_KILLS=300 node --test test/chaos/kill.test.ts
 	CAUDAL_RECOVERY_MB=2048 node --test test/chaos/recovery.test.ts
-	CAUDAL_BROKERS=5 CAUDAL_ROUNDS=5 node --test test/cluster/network-faults.test.ts
 	CAUDAL_ROUNDS=10 node --test test/cluster/transaction-chain.test.ts
 	CAUDAL_RECORDS=100000 node --test test/cluster/franz-go.test.ts
+
+## chaos-cluster: causes faults of the network, processes and disks of 3 and 5 brokers; MINUTES=120 repeats that for two hours
+chaos-cluster: build
+	for ((run = 0; run < 2 || SECONDS < 60 * $${MINUTES:-0}; run++)); do \
+		CAUDAL_BROKERS=$$((3 + run % 2 * 2)) CAUDAL_ROUNDS=2 node --test test/cluster/network-faults.test.ts || exit; \
+	done
 
 ## cuts: tests 16,000 power cuts on the simulated disk
 cuts: $(INSTALLED)

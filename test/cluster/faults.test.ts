@@ -40,7 +40,7 @@ describe(`three brokers under faults, seed ${seed}`, { skip }, () => {
       timeout: rounds * 6 * patienceMs,
     }, async (t) => {
       for (let round = 0; round < rounds; round++) {
-        await cause(load, (text) => t.diagnostic(text));
+        await cause(load, t);
         await load.untilAllProgress();
         await load.untilWhole();
       }

@@ -1,11 +1,12 @@
-// Features of a cluster of real processes: kafka-features and `caudal feature` describe and change their levels by any broker.
+// Features of a cluster of real processes: kafka-features and `caudal feature` describe and change their levels by any broker. Kafka's other
+// tools work with any broker too.
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
 import { startCaudal } from '../env/caudal.ts';
 import { CaudalCluster } from '../env/caudal-cluster.ts';
-import { OfficialTools } from '../env/official-tools.ts';
+import { OfficialTools, type ToolName } from '../env/official-tools.ts';
 import { patienceMs } from '../env/patience.ts';
 import { skipWithout } from '../env/toolchain.ts';
 
@@ -82,6 +83,23 @@ for (const [name, start] of Object.entries(fixtures)) {
       }
       const refused = await features(1, 'downgrade --metadata 4.3');
       assert.match(refused, /^1 .*Refusing to perform the requested downgrade/s);
+    });
+
+    test("Kafka's tools for topics, configurations, the cluster and the quorum work with each broker", async () => {
+      for (const id of cluster.brokers.keys()) {
+        const run = async (tool: ToolName, words: string): Promise<string> => {
+          const args = words.replace('BROKER', `--bootstrap-server ${addressOf(id)}`).split(' ');
+          const { exit, stdout, stderr } = await tools.run(tool, args);
+          assert.equal(exit, 0, stdout + stderr);
+          return stdout;
+        };
+        assert.match(await run('topics', `BROKER --create --topic by-${id}`), /Created topic/);
+        const change = '--entity-type brokers --entity-default --alter --add-config log.retention.ms=1000';
+        assert.match(await run('configs', `BROKER ${change}`), /Completed updating/);
+        assert.match(await run('cluster', 'cluster-id BROKER'), /Cluster ID: \S{22}/);
+        if (cluster.brokers.size > 1)
+          assert.match(await run('metadata-quorum', 'BROKER describe --status'), /LeaderId:\s+[123]/);
+      }
     });
 
     test('caudal feature lists and sets the levels', async () => {

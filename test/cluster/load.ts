@@ -52,8 +52,10 @@ export class ClusterLoad {
   readonly baseTimestamp: number = Date.now();
   readonly writers: Member[] = [];
   readonly #readers: Member[] = [];
+  readonly #recordsPerSecond: number;
 
-  private constructor({ cluster, writers, seed }: LoadOptions) {
+  private constructor({ cluster, writers, recordsPerSecond, seed }: LoadOptions) {
+    this.#recordsPerSecond = recordsPerSecond;
     this.cluster = cluster;
     this.client = clusterAt(cluster.bootstrap, patienceMs);
     this.random = new Prng(seed);
@@ -74,22 +76,34 @@ export class ClusterLoad {
     }
   }
 
-  async #start({ writers, reader, recordsPerSecond }: LoadOptions): Promise<void> {
-    const { client, history, baseTimestamp } = this;
+  async #start({ writers, reader }: LoadOptions): Promise<void> {
+    const { client, history } = this;
     const [created] = await createTopics(client, [
       { name: topic, partitions, replicationFactor, configs: new Map() },
     ]);
     assert.equal(created?.error, undefined);
     const { bootstrap } = this.cluster;
-    const common = { bootstrap, baseTimestamp, history, targets, recordsPerSecond, codec: 'none' };
-    for (const one of writers)
-      this.writers.push(await startWriter({ ...common, client: one, name: one.name }));
+    for (const one of writers) this.writers.push(await this.startWriter(one, one.name));
     const trimmed = new Set<string>();
     if (reader !== undefined)
       this.#readers.push(
-        await startReader({ ...common, trimmed, client: reader, name: `${reader.name}-reader` }),
+        await startReader({
+          bootstrap,
+          history,
+          targets,
+          trimmed,
+          client: reader,
+          name: `${reader.name}-reader`,
+        }),
       );
     await this.untilAllProgress();
+  }
+
+  /** The history checks its records. */
+  startWriter(client: EnduranceClient, name: string): Promise<Member> {
+    const { cluster, history, baseTimestamp } = this;
+    const records = { baseTimestamp, targets, recordsPerSecond: this.#recordsPerSecond, codec: 'none' };
+    return startWriter({ ...records, bootstrap: cluster.bootstrap, history, client, name });
   }
 
   /** The writers that must go on while a broker accepts connections, but is paused or has lost the cluster. */
@@ -138,9 +152,10 @@ export class ClusterLoad {
     }
   }
 
-  /** Resolves when every replica is in sync. */
+  /** Resolves when every replica is in sync, and every voter runs. */
   async untilWhole(): Promise<void> {
     await this.untilPartitions(({ isr }) => isr.length === replicationFactor);
+    await this.cluster.untilReplicated();
   }
 
   /** Returns a broker that leads a partition. */

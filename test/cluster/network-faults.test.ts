@@ -11,15 +11,16 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Prng } from '../../broker/base/prng.ts';
 import { latestTimestamp, listOffsets } from '../../client/offsets.ts';
-import { javaClient, librdkafka, platformatic } from '../chaos/fleet.ts';
+import { franzGo, javaClient, librdkafka, platformatic } from '../chaos/fleet.ts';
 import { BrokerNetwork, skipWithoutBrokerNetwork } from '../env/broker-network.ts';
 import { CaudalCluster } from '../env/caudal-cluster.ts';
 import { patienceMs } from '../env/patience.ts';
 import { countOfRun, freshSeed } from '../env/seed.ts';
 import { skipWithout } from '../env/toolchain.ts';
 import { mustHold } from '../env/violation.ts';
-import { consumerKinds, memberKinds } from '../groups/members.ts';
+import { consumerKinds, franzGoKind, memberKinds } from '../groups/members.ts';
 import { ClusterLoad, partitions, topic } from './load.ts';
+import { longFaults } from './long-faults.ts';
 import { networkFaults } from './network-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { ReadingGroup } from './reading-group.ts';
@@ -28,14 +29,20 @@ const rounds = countOfRun('CAUDAL_ROUNDS', 1);
 const size = countOfRun('CAUDAL_BROKERS', 3);
 const seed = freshSeed();
 const replay = `CAUDAL_SEED=${seed}`;
-const kinds = [...consumerKinds, ...memberKinds.filter(({ name }) => name === '@platformatic/kafka')];
+const kinds = [
+  ...consumerKinds,
+  franzGoKind,
+  ...memberKinds.filter(({ name }) => name === '@platformatic/kafka'),
+];
 let network: BrokerNetwork;
 const networkOnly = networkFaults(() => network);
 const faults =
   rounds === 1
     ? networkOnly
-    : new Prng(seed).shuffle(Array.from({ length: rounds }, () => [...networkOnly, ...processFaults]).flat());
-const skip = (await skipWithoutBrokerNetwork()) || (await skipWithout('java', 'python'));
+    : new Prng(seed).shuffle(
+        Array.from({ length: rounds }, () => [...networkOnly, ...processFaults, ...longFaults]).flat(),
+      );
+const skip = (await skipWithoutBrokerNetwork()) || (await skipWithout('java', 'go', 'python'));
 
 describe(`${size} brokers with a network of their own, seed ${seed}`, { skip }, () => {
   const groups: ReadingGroup[] = [];
@@ -45,7 +52,7 @@ describe(`${size} brokers with a network of their own, seed ${seed}`, { skip }, 
   before(async () => {
     network = await BrokerNetwork.create(size);
     cluster = await CaudalCluster.start(size, { 'min.insync.replicas': '2' }, (id) => network.host(id));
-    const writers = [librdkafka, javaClient, platformatic];
+    const writers = [librdkafka, javaClient, franzGo, platformatic];
     load = await ClusterLoad.start({ cluster, writers, recordsPerSecond: 200, seed });
     await Promise.all(
       kinds.map(async (kind) => groups.push(await ReadingGroup.start(kind, cluster.bootstrap))),
@@ -65,7 +72,7 @@ describe(`${size} brokers with a network of their own, seed ${seed}`, { skip }, 
     test(`${what}: all clients go on, and all copies are in sync again`, {
       timeout: 6 * patienceMs,
     }, async (t) => {
-      await cause(load, (text) => t.diagnostic(text));
+      await cause(load, t);
       await load.untilAllProgress();
       await load.untilWhole();
       for (const group of groups) await group.untilProgress(load.client, replay);

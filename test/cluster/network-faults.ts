@@ -3,6 +3,7 @@
  * resolves, the network is whole again.
  */
 import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
 import { nodeCrc32c } from '../../broker/os/checksum.ts';
 import { errorName } from '../../broker/protocol/error-codes.ts';
 import { encodeProduceBatch } from '../../client/batch-encoder.ts';
@@ -62,7 +63,7 @@ export function networkFaults(networkOf: () => BrokerNetwork): readonly Fault[] 
   const causeCut = async (
     { victim, cut }: CutFault,
     load: ClusterLoad,
-    tell: (text: string) => void,
+    context: TestContext,
   ): Promise<void> => {
     const network = networkOf();
     const id = await victim(load);
@@ -76,7 +77,9 @@ export function networkFaults(networkOf: () => BrokerNetwork): readonly Fault[] 
       await load.untilPartitions(({ leader }) => leader >= 0 && leader !== id, others);
       const elected = seconds();
       await load.untilAllProgress(cut.peers === 'everyone' ? load.writers : load.independentWriters);
-      tell(`broker ${id} cut off: others lead after ${elected} s, clients write after ${seconds()} s`);
+      context.diagnostic(
+        `broker ${id} cut off: others lead after ${elected} s, clients write after ${seconds()} s`,
+      );
       assert.ok(performance.now() - began < silenceMsMax, `no writes for ${seconds()} s`);
       for (const answer of await answers) {
         await mustHold('a leader without followers has acknowledged a record', () =>
@@ -93,7 +96,7 @@ export function networkFaults(networkOf: () => BrokerNetwork): readonly Fault[] 
   return [
     ...cuts.map((fault) => ({
       what: fault.what,
-      cause: (load: ClusterLoad, tell: (text: string) => void) => causeCut(fault, load, tell),
+      cause: (load: ClusterLoad, context: TestContext) => causeCut(fault, load, context),
     })),
     {
       what: `the packets of a leader arrive ${delayMs} ms late`,

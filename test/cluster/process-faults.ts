@@ -1,4 +1,5 @@
 /** Faults of broker processes and their disks. When `cause` resolves, all brokers run again. */
+import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterLoad } from './load.ts';
 
@@ -7,8 +8,7 @@ const pauseMs = 6_000;
 
 export interface Fault {
   readonly what: string;
-  /** The second parameter prints measured times. */
-  readonly cause: (load: ClusterLoad, tell: (text: string) => void) => Promise<void>;
+  readonly cause: (load: ClusterLoad, context: TestContext) => Promise<void>;
 }
 
 async function killWhileOthersWork(load: ClusterLoad, id: number): Promise<void> {
@@ -16,6 +16,14 @@ async function killWhileOthersWork(load: ClusterLoad, id: number): Promise<void>
   await broker.kill();
   await load.untilAllProgress();
   await broker.start();
+}
+
+export async function restartInTurn(load: ClusterLoad): Promise<void> {
+  for (const broker of load.cluster.brokers.values()) {
+    await broker.stop();
+    await broker.start();
+    await load.untilWhole();
+  }
 }
 
 export const processFaults: readonly Fault[] = [
@@ -42,13 +50,7 @@ export const processFaults: readonly Fault[] = [
   },
   {
     what: 'each broker is stopped and started in turn',
-    cause: async (load) => {
-      for (const broker of load.cluster.brokers.values()) {
-        await broker.stop();
-        await broker.start();
-        await load.untilWhole();
-      }
-    },
+    cause: restartInTurn,
   },
   {
     what: 'a broker is killed and loses its disk',

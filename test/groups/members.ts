@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@platformatic/kafka';
 import { Kafka, logLevel } from 'kafkajs';
+import { goDriver } from '../env/go.ts';
 import { compileJava, smallJvm } from '../env/java.ts';
 import { JsonLines } from '../env/json-lines.ts';
 import { pythonInterpreter } from '../env/python.ts';
@@ -209,6 +210,13 @@ export const consumerKinds: readonly MemberKind[] = [
     start: (place) => confluent(place, 'consumer'),
   },
 ];
+
+export const franzGoKind: MemberKind = {
+  name: 'franz-go',
+  tools: ['go'],
+  start: async ({ bootstrap, groupId, topic }) =>
+    new ProgramMember(await goDriver('franz-endurance'), ['group', bootstrap, groupId, topic]),
+};
 
 export const memberKinds: readonly MemberKind[] = [
   { name: 'kafkajs', tools: [], start: (place) => new KafkajsMember(place).start() },

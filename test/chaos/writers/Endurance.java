@@ -86,6 +86,7 @@ public final class Endurance {
         Map<String, Object> config = new java.util.HashMap<>(common(args[1]));
         config.putAll(Map.of("acks", "all", "enable.idempotence", true, "compression.type", args[5], "linger.ms", 5,
             "delivery.timeout.ms", Integer.MAX_VALUE, "request.timeout.ms", 5000, "max.block.ms", Long.MAX_VALUE));
+        if (name.startsWith("default-")) config.keySet().removeIf(key -> key.endsWith(".ms"));
         Semaphore room = new Semaphore(IN_FLIGHT_MAX);
         try (var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             long started = System.nanoTime();

@@ -26,6 +26,16 @@ def on_error(error):
         say(f"! {error}")
 
 
+times = {
+    "linger.ms": 5,
+    "message.timeout.ms": 0,
+    "request.timeout.ms": 5000,
+    "socket.timeout.ms": 5000,
+    "reconnect.backoff.ms": 20,
+    "reconnect.backoff.max.ms": 100,
+    "retry.backoff.ms": 20,
+    "retry.backoff.max.ms": 100,
+}
 producer = Producer(
     {
         "bootstrap.servers": bootstrap,
@@ -33,14 +43,7 @@ producer = Producer(
         "acks": "all",
         "enable.idempotence": True,
         "compression.type": codec,
-        "linger.ms": 5,
-        "message.timeout.ms": 0,
-        "request.timeout.ms": 5000,
-        "socket.timeout.ms": 5000,
-        "reconnect.backoff.ms": 20,
-        "reconnect.backoff.max.ms": 100,
-        "retry.backoff.ms": 20,
-        "retry.backoff.max.ms": 100,
+        **({} if name.startswith("default-") else times),
         "log_level": 0,
         "error_cb": on_error,
     }

@@ -13,10 +13,12 @@ const producer = new Producer<Buffer, Buffer | null, Buffer, Buffer>({
   clientId: name,
   bootstrapBrokers: [...task.bootstrapServers],
   idempotent: true,
-  retries: true,
-  retryDelay: 100,
-  connectTimeout: 1_000,
-  requestTimeout: 5_000,
+  ...(!name.startsWith('default-') && {
+    retries: true,
+    retryDelay: 100,
+    connectTimeout: 1_000,
+    requestTimeout: 5_000,
+  }),
 });
 const started = performance.now();
 

@@ -55,6 +55,10 @@ func main() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		stop()
 	}()
+	if os.Args[1] == "group" {
+		readInGroup(ctx)
+		return
+	}
 	var targets []target
 	for _, text := range strings.Split(os.Args[len(os.Args)-1], ",") {
 		colon := strings.LastIndex(text, ":")
@@ -71,8 +75,16 @@ func main() {
 }
 
 func common() []kgo.Opt {
+	seeds := kgo.SeedBrokers(strings.Split(os.Args[2], ",")...)
+	if strings.HasPrefix(os.Args[3], "default-") {
+		return []kgo.Opt{seeds}
+	}
 	return []kgo.Opt{
-		kgo.SeedBrokers(strings.Split(os.Args[2], ",")...),
+		seeds,
+		// With the defaults, each request to a silent broker takes 10 to 20 seconds.
+		kgo.DialTimeout(time.Second),
+		kgo.ProduceRequestTimeout(2 * time.Second),
+		kgo.RequestTimeoutOverhead(3 * time.Second),
 		kgo.RequestRetries(math.MaxInt32),
 		kgo.RetryTimeout(time.Hour),
 		kgo.RetryBackoffFn(func(tries int) time.Duration { return time.Duration(min(tries, 5)*20) * time.Millisecond }),
@@ -176,6 +188,25 @@ func read(ctx context.Context, targets []target) {
 		})
 		fetches.EachRecord(func(r *kgo.Record) {
 			say("r %d %d %s", places[target{r.Topic, r.Partition}], r.Offset, r.Key)
+		})
+		flush()
+	}
+}
+
+// readInGroup prints the records of a group member, in the JSON lines of ../../../../groups/members.ts.
+func readInGroup(ctx context.Context) {
+	client, err := kgo.NewClient(append(common(),
+		kgo.ConsumerGroup(os.Args[3]),
+		kgo.ConsumeTopics(os.Args[4]),
+		kgo.AutoCommitInterval(200*time.Millisecond),
+	)...)
+	if err != nil {
+		panic(err)
+	}
+	defer client.Close()
+	for ctx.Err() == nil {
+		client.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
+			say(`{"event": "record", "partition": %d, "offset": %d}`, r.Partition, r.Offset)
 		})
 		flush()
 	}
