@@ -8,6 +8,15 @@ import { SimClient } from './sim-client.ts';
 import type { SimMachine } from './sim-machine.ts';
 import { SimWorld } from './sim-world.ts';
 
+/** Settings of the broker at 10.0.0.`id`. Brokers 1 to 3 form the cluster. */
+export const memberSettings = (id: number): readonly string[] => [
+  `node.id=${id}`,
+  `broker.rack=zone-${id}`,
+  `listeners=PLAINTEXT://10.0.0.${id}:9092,CONTROLLER://10.0.0.${id}:9093`,
+  'controller.listener.names=CONTROLLER',
+  'controller.quorum.bootstrap.servers=10.0.0.1:9093,10.0.0.2:9093,10.0.0.3:9093',
+];
+
 export class ClusterOfThree {
   readonly world: SimWorld;
   readonly machines: readonly SimMachine[];
@@ -38,14 +47,7 @@ export class ClusterOfThree {
     await Promise.all(
       ids.map(async (id) => {
         const machine = this.machines[id - 1]!;
-        const settings = [
-          `node.id=${id}`,
-          `broker.rack=zone-${id}`,
-          `listeners=PLAINTEXT://${machine.address}:9092,CONTROLLER://${machine.address}:9093`,
-          'controller.listener.names=CONTROLLER',
-          'controller.quorum.bootstrap.servers=10.0.0.1:9093,10.0.0.2:9093,10.0.0.3:9093',
-          ...this.#settings,
-        ];
+        const settings = [...memberSettings(id), ...this.#settings];
         this.brokers.set(id, await startBroker(machine, { settings, ...(onWait && { onWait }) }));
       }),
     );

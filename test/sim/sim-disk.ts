@@ -101,8 +101,12 @@ export class SimDisk implements Disk, FileDevice {
   }
 
   /** Returns the disk that the next boot would find after a power cut now. Does not change this one. */
-  survivor(prng: Prng, options: Partial<SimDiskOptions> = {}): SimDisk {
-    const names = this.#names.survivor(prng, prng.pick(lossModels));
+  survivor(
+    prng: Prng,
+    options: Partial<SimDiskOptions> = {},
+    kept: LossModel = prng.pick(lossModels),
+  ): SimDisk {
+    const names = this.#names.survivor(prng, kept);
     return new SimDisk({ ...this.#options, prng: prng.fork(), ...options }, names);
   }
 

@@ -15,6 +15,7 @@ import type { BrokerPorts } from '../../broker/ports.ts';
 import { noCompression } from './no-compression.ts';
 import { SimClock } from './sim-clock.ts';
 import { SimDisk } from './sim-disk.ts';
+import type { LossModel } from './sim-inode.ts';
 import type { SimNetwork } from './sim-network.ts';
 import { SimProcess } from './sim-process.ts';
 import { SimRandom } from './sim-random.ts';
@@ -88,9 +89,10 @@ export class SimMachine {
     this.#world.network.onPowerCut(this.#end().ports.network);
   }
 
-  powerOn(): void {
+  /** `kept`: the unsynced data that has survived. By default, the seed decides. */
+  powerOn(kept?: LossModel): void {
     const { disk } = this.#life;
-    this.#life = this.#begin((process) => disk.survivor(this.#prng, { timers: process }));
+    this.#life = this.#begin((process) => disk.survivor(this.#prng, { timers: process }, kept));
     this.#world.network.onPowerBack(this.address);
   }
 

@@ -3,23 +3,21 @@ import { PeerConnection, type PeerPorts } from '../../broker/peer/peer-connectio
 import type { Api } from '../../broker/protocol/schema.ts';
 import { brokerPort } from './sim-broker.ts';
 
-const timeoutMs = 5_000;
+export interface SingleRequest<Request, Response> {
+  readonly api: Api<Request, Response>;
+  readonly version: number;
+  readonly request: Request;
+  readonly port?: number;
+  readonly timeoutMs?: number;
+}
 
 /** Sends `request` on a new connection, and returns the response. `address` is that of the broker's machine. */
 export async function askBroker<Request, Response>(
   ports: PeerPorts,
   address: string,
-  {
-    api,
-    version,
-    request,
-  }: { readonly api: Api<Request, Response>; readonly version: number; readonly request: Request },
+  { api, version, request, port = brokerPort, timeoutMs = 5_000 }: SingleRequest<Request, Response>,
 ): Promise<Response> {
-  const connection = await PeerConnection.open(
-    ports,
-    { host: address, port: brokerPort, timeoutMs },
-    'client',
-  );
+  const connection = await PeerConnection.open(ports, { host: address, port, timeoutMs }, 'client');
   try {
     return await connection.call({
       api,

@@ -45,6 +45,16 @@ const fetchVersion = 12;
 const txnOffsetCommitVersion = 5;
 const offsetFetchVersion = 8;
 
+/** The values of batches as text, without markers. */
+export function valuesIn(batches: Uint8Array, filter: AbortedFilter = new AbortedFilter([])): string[] {
+  const shown = splitBatches(batches, 'a simulated log', crc32c).filter((one) => filter.accepts(one));
+  return shown.flatMap(({ header, bytes }) =>
+    Array.from(decodeRecords(header, batchPayload(bytes, 0, bytes.length)), ({ value }) =>
+      Buffer.from(value!).toString(),
+    ),
+  );
+}
+
 export class SimTransactions {
   readonly #ports: PeerPorts;
 
@@ -87,13 +97,7 @@ export class SimTransactions {
     const answer = await askBroker(this.#ports, address, { api: fetchApi, version: fetchVersion, request });
     const { records, abortedTransactions, highWatermark, lastStableOffset } =
       answer.responses[0]!.partitions[0]!;
-    const filter = new AbortedFilter(abortedTransactions ?? []);
-    const shown = splitBatches(wholeRecordBytes(records), topic, crc32c).filter((one) => filter.accepts(one));
-    const values = shown.flatMap(({ header, bytes }) =>
-      Array.from(decodeRecords(header, batchPayload(bytes, 0, bytes.length)), ({ value }) =>
-        Buffer.from(value!).toString(),
-      ),
-    );
+    const values = valuesIn(wholeRecordBytes(records), new AbortedFilter(abortedTransactions ?? []));
     return { values, highWatermark, lastStableOffset };
   }
 

@@ -12,6 +12,7 @@ export class SimWorld {
   readonly prng: Prng;
   readonly timers: SimTimers = new SimTimers();
   readonly network: SimNetwork;
+  readonly #awaited: { readonly isTrue: () => boolean; readonly resolve: () => void }[] = [];
   #failure: { readonly error: unknown } | undefined;
 
   constructor(seed: number) {
@@ -40,10 +41,25 @@ export class SimWorld {
     });
     result.catch(() => undefined);
     const untilMs = this.timers.nowMs + limitMs;
-    await this.timers.run({ until: () => isOver || this.#failure !== undefined, untilMs });
+    const hasEnded = (): boolean => isOver || this.#failure !== undefined;
+    // Each run begins with the promise callbacks, so the story continues before the next event.
+    while (!hasEnded() && this.timers.nowMs < untilMs) {
+      await this.timers.run({
+        until: () => hasEnded() || this.#awaited.some(({ isTrue }) => isTrue()),
+        untilMs,
+      });
+      const at = this.#awaited.findIndex(({ isTrue }) => isTrue());
+      if (at >= 0) this.#awaited.splice(at, 1)[0]!.resolve();
+    }
     if (this.#failure !== undefined) throw this.#failure.error;
-    assert.ok(isOver, `the story has not ended after ${limitMs / 60_000} simulated minutes`);
+    const awaited = this.#awaited.map(({ isTrue }) => `; it waits for ${isTrue}`).join('');
+    assert.ok(isOver, `the story has not ended after ${limitMs / 60_000} simulated minutes${awaited}`);
     return result;
+  }
+
+  /** Resolves directly after the event that makes the condition true, and before the next one. */
+  when(isTrue: () => boolean): Promise<void> {
+    return new Promise((resolve) => void this.#awaited.push({ isTrue, resolve }));
   }
 
   sleep(ms: number): Promise<void> {

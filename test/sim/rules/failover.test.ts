@@ -1,0 +1,223 @@
+/** Rules 1 to 16 of docs/cluster-rules.md: brokers die, stop and return. All times are simulated. */
+import assert from 'node:assert/strict';
+import { settledMs } from '../../../broker/core/balance/balance-planner.ts';
+import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
+import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
+import { committedOffsets } from '../../../client/group-offsets.ts';
+import { readers } from '../scenario/raw-client.ts';
+import { assertWithin, scenario, twoInSync } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { SteadyWriter } from '../scenario/steady-writer.ts';
+
+const activeBrokers = ({ brokers }: MetadataImage): string =>
+  [...brokers.values()].flatMap(({ id, fenced }) => (fenced ? [] : [id])).join();
+
+scenario(
+  'rule 1: a broker that starts never responds with an empty list of brokers',
+  async ({ cluster, client }) => {
+    for (const erased of [[3], [1, 2, 3]]) {
+      cluster.erase(...erased);
+      const live = [...cluster.brokers.keys()];
+      const started = cluster.start(erased);
+      let response = await client.metadata(erased[0]!);
+      while (response === 'no response') response = await client.metadata(erased[0]!);
+      const listed = response.brokers.map(({ nodeId }) => nodeId);
+      for (const id of [...live, response.controllerId])
+        assert.ok(listed.includes(id), `${id} is not in [${listed}]`);
+      await started;
+    }
+  },
+);
+
+scenario('rule 2: a killed broker leaves the list of brokers once, and returns once', async ({ cluster }) => {
+  await cluster.create(orders, 3);
+  const lists = [1, 2].map((id) => cluster.history(id, activeBrokers));
+  cluster.kill(3);
+  await cluster.world.sleep(5_000);
+  await cluster.start([3]);
+  await cluster.world.sleep(5_000);
+  for (const list of lists) assert.deepEqual(list, ['1,2,3', '1,2', '1,2,3']);
+});
+
+scenario(
+  'rule 3, rule 4: a new leader is named without a poll, and accepts writes at once',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2, 3]);
+    for (let round = 0; round < 10; round++) {
+      await cluster.world.sleep(1_000 + 37 * round);
+      const [dead, next] = round % 2 === 0 ? [2, 3] : [3, 2];
+      cluster.kill(dead);
+      await assertWithin(
+        cluster,
+        200,
+        cluster.until(() => cluster.partition(orders, next).leader === next),
+      );
+      assert.equal(await client.write(next, 'record'), round);
+      await cluster.start([dead]);
+      await cluster.untilWhole();
+    }
+  },
+);
+
+scenario(
+  'rule 5: a broker that comes and goes leads nothing after its first death',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, 3, twoInSync);
+    const writer = new SteadyWriter(cluster, client, 200);
+    for (let round = 0; round < 5; round++) {
+      cluster.kill(1);
+      await cluster.start([1]);
+      await cluster.world.sleep(1_000);
+      assert.ok(cluster.partitions().every(({ leader }) => leader !== 1));
+    }
+    await writer.assertComplete(1_500);
+  },
+);
+
+scenario(
+  'rule 6, rule 7: after the death of the controller, no other broker is fenced',
+  async ({ cluster }) => {
+    await cluster.create(orders, 1);
+    for (let round = 0; round < 10; round++) {
+      const dead = cluster.controller;
+      const others = [1, 2, 3].filter((id) => id !== dead);
+      const list = cluster.history(others[0]!, activeBrokers);
+      cluster.kill(dead);
+      await assertWithin(
+        cluster,
+        1_500,
+        cluster.until(() => cluster.isFenced(dead)),
+      );
+      await cluster.world.sleep(5_000);
+      assert.deepEqual(list, ['1,2,3', others.join()]);
+      await cluster.start([dead]);
+      await cluster.untilWhole();
+    }
+  },
+);
+
+for (const [id, role] of [
+  [1, 'the controller'],
+  [2, 'another broker'],
+] as const) {
+  scenario(`rule 6: a pause of ${role} for under 3 seconds fences nobody`, async ({ cluster }) => {
+    await cluster.create(orders, 3);
+    const list = cluster.history(3, activeBrokers);
+    await cluster.world.sleep(cluster.world.prng.below(1_000));
+    cluster.machine(id).pause();
+    await cluster.world.sleep(2_950);
+    cluster.machine(id).resume();
+    await cluster.world.sleep(5_000);
+    assert.deepEqual(list, ['1,2,3']);
+  });
+
+  scenario(
+    `rule 7: when ${role} falls silent, writes resume within 5 seconds`,
+    async ({ cluster, client }) => {
+      await cluster.create(orders, 3, twoInSync);
+      const writer = new SteadyWriter(cluster, client);
+      await writer.progress();
+      const list = cluster.history(3, activeBrokers);
+      cluster.machine(id).pause();
+      await writer.assertComplete(5_000);
+      assert.deepEqual(list, ['1,2,3', id === 1 ? '2,3' : '1,3']);
+      cluster.machine(id).resume();
+    },
+  );
+}
+
+scenario(
+  'rule 8: a broker that starts again does not wait for the end of its old session',
+  async ({ cluster }) => {
+    await cluster.create(orders, 3);
+    for (const end of ['stop', 'kill', 'cutPower'] as const) {
+      await cluster[end](2);
+      await assertWithin(
+        cluster,
+        2_000,
+        cluster.start([2]).then(() => cluster.untilWhole()),
+      );
+    }
+  },
+);
+
+scenario(
+  'rule 10: a paused broker stays fenced until it has the metadata that it missed',
+  async ({ cluster, client }) => {
+    await cluster.create('before', 1);
+    cluster.machine(3).pause();
+    await cluster.world.sleep(20_000);
+    assert.equal(await client.createTopic(1, orders, 3, 3), 'NONE');
+    assert.ok(cluster.partitions().every(({ leader }) => leader !== 3));
+    // Its heartbeats are now much faster than its metadata log.
+    cluster.machine(3).diskSlowness = 100;
+    cluster.machine(3).resume();
+    await cluster.until(() => !cluster.isFenced(3));
+    assert.ok(cluster.broker(3).replicas.topicByName(orders));
+    cluster.machine(3).diskSlowness = 1;
+  },
+);
+
+scenario(
+  'rule 11, rule 12: leaderships return in small steps, after their broker has been in sync for a while',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, 24);
+    await cluster.stop(2);
+    const led = cluster.history(1, () =>
+      String(cluster.partitions().filter(({ leader }) => leader === 2).length),
+    );
+    await cluster.start([2]);
+    await cluster.untilWhole();
+    await cluster.world.sleep(settledMs - 1_000);
+    assert.deepEqual(led, ['0']);
+    const writer = new SteadyWriter(cluster, client, 300);
+    await cluster.until(() => led.includes('8'));
+    assert.deepEqual(led, ['0', '5', '8']);
+    await writer.assertComplete(1_000);
+  },
+);
+
+scenario(
+  'rule 13: a broker that stops still responds when others lead its partitions and its groups',
+  async ({ cluster, client, admin }) => {
+    await cluster.create(orders, 3, twoInSync);
+    await committedOffsets(admin.client, readers);
+    const writer = new SteadyWriter(cluster, client);
+    for (const id of [1, 2, 3]) {
+      const stopped = cluster.stop(id);
+      while ((await client.metadata(id)) !== 'no response');
+      for (const { leader } of [...cluster.partitions(), cluster.partition(offsetsTopicName)])
+        assert.notEqual(leader, id);
+      await stopped;
+      await cluster.start([id]);
+      await cluster.untilWhole();
+    }
+    await writer.assertComplete(1_000);
+  },
+);
+
+scenario('rule 14: a stop does not wait for a partition that has no other replica', async ({ cluster }) => {
+  await cluster.create(orders, [2]);
+  await cluster.create('replicated', [2, 3]);
+  await assertWithin(cluster, 1_500, cluster.stop(2));
+  assert.deepEqual([cluster.partition().leader, cluster.partition('replicated').leader], [-1, 3]);
+});
+
+scenario(
+  'rule 16: a broker that was alone for a minute works again when one other returns',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, 3, twoInSync);
+    const writer = new SteadyWriter(cluster, client);
+    await writer.progress();
+    cluster.machine(2).pause();
+    cluster.machine(3).pause();
+    await cluster.world.sleep(60_000);
+    assert.equal(cluster.controller, -1);
+    cluster.kill(2, 3);
+    await assertWithin(
+      cluster,
+      8_000,
+      cluster.start([2]).then(() => writer.assertComplete()),
+    );
+  },
+);

@@ -1,0 +1,77 @@
+/**
+ * A test that tells one story about a cluster of whole brokers. At its start, brokers 1 to 3 serve and vote, and broker 1 is the active
+ * controller. After its end, the cluster must become whole again, with equal bytes in all replicas.
+ * CAUDAL_SEED (1) selects the delays of disks and network. CAUDAL_SEEDS (1) repeats each story with further seeds.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { wholeLog } from '../replication/whole-log.ts';
+import { Administrator } from './administrator.ts';
+import { RawClient } from './raw-client.ts';
+import { orders, ScriptedCluster } from './scripted-cluster.ts';
+
+export interface Actors {
+  readonly cluster: ScriptedCluster;
+  readonly client: RawClient;
+  readonly admin: Administrator;
+}
+
+/** Configuration of a topic. */
+export const twoInSync = { 'min.insync.replicas': '2' } as const;
+/** Setting of the brokers. */
+export const frequentSnapshots = 'metadata.log.max.record.bytes.between.snapshots=500';
+
+type Story = (actors: Actors) => Promise<void>;
+
+export const scenario = (title: string, story: Story): void => scenarioWith()(title, story);
+
+/** Like `scenario`, with settings for all brokers. */
+export const scenarioWith =
+  (...settings: readonly string[]) =>
+  (title: string, story: Story): void => {
+    const first = seedOfRun(1);
+    for (let seed = first; seed < first + countOfRun('CAUDAL_SEEDS', 1); seed++)
+      test(`${title} (seed ${seed})`, () => {
+        const cluster = new ScriptedCluster(seed);
+        cluster.settings.push(...settings);
+        return cluster.world.run(async () => {
+          await cluster.startAll();
+          await cluster.until(() => cluster.broker(1).quorum!.node.raft.voterChangeProblem() === undefined);
+          await story({ cluster, client: new RawClient(cluster), admin: new Administrator(cluster) });
+          await assertRecovers(cluster);
+        });
+      });
+  };
+
+async function assertRecovers(cluster: ScriptedCluster): Promise<void> {
+  cluster.heal();
+  await cluster.start([1, 2, 3].filter((id) => !cluster.brokers.has(id)));
+  await cluster.world.sleep(1_000);
+  await cluster.untilWhole();
+  for (const [partition, { replicas }] of cluster.partitions().entries()) {
+    const logs = replicas.map((id) => cluster.log(id, orders, partition));
+    await cluster.until(() => logs.every(({ writtenOffset }) => writtenOffset === logs[0]!.logEndOffset));
+    const copies = await Promise.all(logs.map((log) => wholeLog(log)));
+    assert.ok(
+      copies.every((copy) => copy.equals(copies[0]!)),
+      `the replicas of partition ${partition} differ`,
+    );
+  }
+}
+
+/** Asserts that `work` ends within this simulated time. */
+export async function assertWithin(
+  { world: { timers } }: ScriptedCluster,
+  limitMs: number,
+  work: Promise<unknown>,
+): Promise<void> {
+  const beganMs = timers.nowMs;
+  await work;
+  assert.ok(timers.nowMs - beganMs <= limitMs, `it took ${timers.nowMs - beganMs} ms`);
+}
+
+/** Asserts that a request has no response after half a simulated second. */
+export async function assertPending({ world }: ScriptedCluster, response: Promise<unknown>): Promise<void> {
+  assert.equal(await Promise.race([response, world.sleep(500).then(() => 'pending')]), 'pending');
+}
