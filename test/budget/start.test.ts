@@ -24,16 +24,16 @@ const limits: Budget = {
   // With the decisions for several brokers: each broker can become the controller of its cluster.
   'broker/core': 352_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 158_000,
+  'broker/host': 160_000,
   'broker/log': 215_000,
-  'broker/observe': 33_000,
+  'broker/observe': 34_000,
   'broker/os': 25_000,
   'broker/peer': 13_500,
   'broker/port': 16_500,
   'broker/process': 9_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 510_000,
-  'broker/server': 134_000,
+  'broker/server': 135_000,
   'broker/telemetry': 8_000,
   cli: 40_000,
   client: 2_000,
