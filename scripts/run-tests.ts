@@ -106,9 +106,7 @@ function total(): Totals {
   return sum;
 }
 
-await sideBySide(jobsOf(asked), thisMachine(), async (jobs) => {
-  for (const job of jobs) await runJob(job);
-});
+await sideBySide(jobsOf(asked), thisMachine(), runJob);
 for (const [file, before] of toRepeat) await retryAlone(file, before);
 
 say('');

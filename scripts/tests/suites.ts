@@ -10,13 +10,11 @@ interface Suite {
   readonly quick: 'all' | readonly string[];
   /** Number of files that run in one process (default 1); see shared-process.ts. */
   readonly together?: number;
-  /** True: its files run one after the other, beside those of other suites. */
-  readonly isSerial?: boolean;
 }
 
 export const suites: readonly Suite[] = [
-  // First, because its files take longest, and wait most of the time. Several Kubernetes clusters at once would overload the machine.
-  { name: 'e2e', files: ['test/e2e/**/*.test.ts'], quick: [], isSerial: true },
+  // First, because it takes longest. It is one file: several Kubernetes clusters at once would overload the machine.
+  { name: 'e2e', files: ['test/e2e/**/*.test.ts'], quick: [] },
   // Must stand before `unit`, which includes its folder.
   { name: 'bench', files: ['bench/smoke.test.ts'], quick: [] },
   {
@@ -134,8 +132,8 @@ export function testFiles(): readonly TestFile[] {
   return found;
 }
 
-/** Returns the jobs for `quick`, `rest` or names of suites. The jobs in one list must run one after the other. */
-export function jobsOf(asked: readonly string[]): readonly (readonly TestJob[])[] {
+/** Returns the jobs for `quick`, `rest` or names of suites. */
+export function jobsOf(asked: readonly string[]): readonly TestJob[] {
   const files = testFiles().filter(
     ({ suite, isQuick }) => asked.includes(isQuick ? 'quick' : 'rest') || asked.includes(suite.name),
   );
@@ -146,11 +144,10 @@ export function jobsOf(asked: readonly string[]): readonly (readonly TestJob[])[
     const processes = Array.from({ length: Math.ceil(own.length / size) }, (_, at) =>
       own.slice(at * size, (at + 1) * size),
     );
-    const jobs = processes.map((paths) => ({
+    return processes.map((paths) => ({
       suite: suite.name,
       files: paths,
       isSimulated: paths.every((path) => inSimulation.has(path)),
     }));
-    return suite.isSerial === true ? [jobs] : jobs.map((job) => [job]);
   });
 }

@@ -24,7 +24,7 @@ export interface TestRun {
 }
 
 /** Time limit of a test, and of the process of a test file, which can run longer than its tests. */
-const processLimitMs = 900_000;
+const processLimitMs = 1_200_000;
 // The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
 process.env['TEST_FILE_LIMIT_MS'] = String(processLimitMs);
 // Each process would otherwise strip the types of hundreds of files again.
