@@ -189,6 +189,13 @@ function settingsSummary({ plan, outcome }: SummaryInput): ClusterSummary | unde
   );
 }
 
+/** No rule of the API can check this, since the brokers of pools count too. */
+function replicationSummary({ cluster: { spec } }: SummaryInput): ClusterSummary | undefined {
+  const factor = Number(spec.config?.['default.replication.factor'] ?? 1);
+  const message = `default.replication.factor is ${factor}, but the cluster has ${spec.replicas} brokers, so no topic can be created with it. Add brokers, or correct spec.config.`;
+  return factor > spec.replicas ? stalled('TooFewBrokers', message) : undefined;
+}
+
 /** Reasons why a broker is not ready. */
 function serviceSummary({ cluster, facts }: SummaryInput): ClusterSummary | undefined {
   for (const { pod } of facts.brokers) {
@@ -307,7 +314,8 @@ function foundSummary(input: SummaryInput): ClusterSummary | undefined {
     preflightSummary(input) ??
     workSummary(input) ??
     scalingSummary(input) ??
-    healthSummary(input)
+    healthSummary(input) ??
+    replicationSummary(input)
   );
 }
 

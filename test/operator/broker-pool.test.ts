@@ -245,3 +245,11 @@ test('a pool without a cluster says so, and its brokers start when the cluster i
   await world.driver.elapse(6_000);
   assert.equal(readyOf(world, 'early'), 'False ClusterNotFound');
 });
+
+test('default.replication.factor is compared with all brokers, also those in pools', async () => {
+  const world = await started({ replicas: 1, config: { 'default.replication.factor': 3 } });
+  assert.equal(world.condition('Stalled'), 'True TooFewBrokers');
+  createPool(world, 'large', { replicas: 2 });
+  await world.settle();
+  assert.equal(world.condition('Ready'), 'True Serving');
+});

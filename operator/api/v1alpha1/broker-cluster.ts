@@ -188,14 +188,6 @@ const reservedSettings: CelRule = {
 export const updateWindowPattern =
   '^(Daily|Mon|Tue|Wed|Thu|Fri|Sat|Sun) ([01][0-9]|2[0-3]):[0-5][0-9]/([1-9]|1[0-9]|2[0-4])h$';
 
-const replicationFactor = "'default.replication.factor'";
-/** CEL can compare integers and texts, but not convert a text that is no number. */
-const enoughBrokers: CelRule = {
-  rule: `self.replicas == 0 || !has(self.config) || !(${replicationFactor} in self.config) || !string(self.config[${replicationFactor}]).matches('^[0-9]{1,4}$') || int(string(self.config[${replicationFactor}])) <= self.replicas`,
-  message:
-    'default.replication.factor must not be higher than replicas: with more replicas than brokers no topic can be created',
-};
-
 export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterSpec>(
   {
     replicas: int32({
@@ -339,7 +331,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     }),
     paused,
   },
-  { description: 'The desired state of the brokers.', rules: [enoughBrokers] },
+  { description: 'The desired state of the brokers.' },
 );
 
 const broker: Field<BrokerStatus> = fields<BrokerStatus>(

@@ -105,22 +105,6 @@ test('BrokerCluster: rejects settings that the operator sets itself', () => {
   );
 });
 
-test('BrokerCluster: rejects a default.replication.factor above the number of brokers', () => {
-  const specOf = (replicas: number, factor: number | string): object => ({
-    replicas,
-    config: { 'default.replication.factor': factor },
-  });
-  for (const factor of [1, '1', 3, '3', 'no number', '99999999999999999999'])
-    takes(brokerClusterKind, specOf(3, factor));
-  takes(brokerClusterKind, specOf(0, 3));
-  refuses(
-    brokerClusterKind,
-    [specOf(1, 2), specOf(2, '3')],
-    '',
-    'default.replication.factor must not be higher than replicas: with more replicas than brokers no topic can be created',
-  );
-});
-
 test('BrokerCluster: accepts changes of storage size and class; a condition reports those that a volume cannot follow', () => {
   takes(brokerClusterKind, { storage: { size: '1Gi' } }, { storage: { size: '2Gi' } });
   takes(brokerClusterKind, { storage: { className: 'fast' } }, { storage: { className: 'slow' } });
