@@ -2,12 +2,14 @@
  * Decides which brokers a group has. A group is a BrokerPool, or the brokers outside of pools.
  *
  * - Missing brokers get the lowest free ids. Before that, brokers return whose volumes were kept.
+ * - While no broker serves, all of those return, even too many: the others may need their votes and their replicas.
  * - If there are too many brokers, some of them leave: those that already do, then those in `spec.remove`, then the highest ids.
  * - With `spec.storage.migrate`, brokers with a wrong volume are replaced one after the other. As long as there are any, the group has one
  *   broker more than its `replicas`.
  */
+import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerCluster, BrokerPool } from '../runtime/resources.ts';
-import { type ClusterFacts, hasAnnotation, type Member } from './facts.ts';
+import { type ClusterFacts, hasAnnotation, type Member, serves } from './facts.ts';
 import * as names from './names.ts';
 import { isUnwanted, mustMigrate } from './storage-plan.ts';
 
@@ -23,7 +25,7 @@ export interface BrokerGroup {
   readonly returning: readonly number[];
 }
 
-type GroupFacts = Pick<ClusterFacts, 'statefulSets' | 'claims'>;
+type GroupFacts = Pick<ClusterFacts, 'statefulSets' | 'claims' | 'brokers'>;
 export type ChosenMember = Pick<Member, 'id' | 'isLeaving' | 'isReplaced' | 'pool'>;
 
 /** `taken`: ids that no new broker may get. */
@@ -51,12 +53,17 @@ export function membersOfGroup(
   return ids.map((id) => ({ id, pool, isLeaving: leaving.includes(id), isReplaced: id === replaced }));
 }
 
+/** A claim with an owner is deleted with that StatefulSet. */
+const isKept = ({ metadata }: KubeObject): boolean =>
+  metadata.deletionTimestamp === undefined && metadata.ownerReferences === undefined;
+
 function newIds(
   { pool, cluster, returning }: BrokerGroup,
   { count, taken }: { readonly count: number; readonly taken: ReadonlySet<number> },
-  { claims }: GroupFacts,
+  { claims, brokers }: GroupFacts,
 ): readonly number[] {
-  const ids = returning.slice(0, Math.max(0, count));
+  const needsAll = cluster.spec.replicas > 0 && !brokers.some(serves);
+  const ids = returning.filter((id, at) => at < count || (needsAll && isKept(claims.get(id)!)));
   /** The volume of a removed broker is used again if it is as in the spec. That of another pool may be on other machines. */
   const isFree = (id: number): boolean => {
     const claim = claims.get(id);

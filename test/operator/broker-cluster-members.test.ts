@@ -321,3 +321,16 @@ test('a broker whose volume was on a node that no longer exists gets an empty on
   assert.equal(world.condition('Ready'), 'True Serving');
   assert.ok(world.events.recorded.some(({ reason }) => reason === 'VolumeReplaced'));
 });
+
+test('a cluster that is created again with fewer brokers starts all that have data, and then drains those that are too many', async () => {
+  const world = await started({ replicas: 3 });
+  world.kubernetes.remove(brokerClusters, key);
+  await world.settle();
+  world.create({ replicas: 1 });
+  await world.driver.settle();
+  world.workloads.settle();
+  assert.equal(namesOf(world), three);
+  await scale(world, 1);
+  assert.equal(namesOf(world), 'orders-1-0');
+  assert.deepEqual([...world.brokers.registered], [1]);
+});
