@@ -63,7 +63,7 @@ export interface ReconcilerDependencies extends ClusterDefaults {
 /** Interval of reconciliations without a change. */
 const resyncMs = 300_000;
 /** The same for several brokers. No watch reports the replicas and votes in their status. */
-const clusterResyncMs = 30_000;
+const clusterResyncMs = 10_000;
 const workingMs = 5_000;
 const alteredMs = 200;
 /** Retry interval after a rejected object. No watch reports a changed quota or policy. */

@@ -39,7 +39,7 @@ function stateOf(broker: BrokerFacts, { members, overview }: ClusterFacts): Brok
   return overview?.brokers.some(({ id }) => id === broker.id) === true ? 'CatchingUp' : 'Joining';
 }
 
-function brokerStatus(cluster: BrokerCluster, broker: BrokerFacts, facts: ClusterFacts): BrokerStatus {
+function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStatusInput): BrokerStatus {
   const { pod, identity } = broker;
   const { name } = pod.metadata;
   const before = cluster.status?.brokers?.find((known) => known.pod === name);
@@ -54,7 +54,7 @@ function brokerStatus(cluster: BrokerCluster, broker: BrokerFacts, facts: Cluste
     id: identity?.id ?? broker.id,
     pod: name,
     ...(pool === undefined ? {} : { pool }),
-    state: stateOf(broker, facts),
+    state: plan.lost?.id === broker.id ? 'Lost' : stateOf(broker, facts),
     ...(node === undefined ? {} : { node }),
     ...(zone === undefined ? {} : { zone }),
     ...(claim === undefined ? {} : { volumeClaim: claim.metadata.name, volumeSize: sizeOf(claim) }),
@@ -97,6 +97,14 @@ function conditionsOf({ cluster, facts, plan, outcome }: ClusterStatusInput): Ne
   ];
 }
 
+function totalsOf({ overview }: ClusterFacts): Pick<BrokerClusterStatus, 'voters' | 'notInSync'> {
+  if (overview === undefined) return {};
+  return {
+    voters: overview.brokers.filter(({ voter }) => voter).length,
+    notInSync: overview.brokers.reduce((sum, { notInSync }) => sum + notInSync, 0),
+  };
+}
+
 function commonVersion(brokers: readonly BrokerStatus[]): string {
   const versions = new Set(brokers.map(({ version }) => version));
   const [version] = versions;
@@ -107,7 +115,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
   const { cluster, facts, now, operatorVersion } = input;
   const { metadata, status: before } = cluster;
   const generation = metadata.generation ?? 0;
-  const brokers = facts.brokers.map((broker) => brokerStatus(cluster, broker, facts));
+  const brokers = facts.brokers.map((broker) => brokerStatus(broker, input));
   const conditions = mergeConditions(before?.conditions, conditionsOf(input), { generation, now });
   const ready = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
   const clusterId = clusterIdOf(cluster, facts) ?? before?.clusterId;
@@ -120,6 +128,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     replicas: facts.brokers.length,
     readyReplicas: facts.brokers.filter(serves).length,
     selector: selector.join(','),
+    ...totalsOf(facts),
     ...(clusterId === undefined ? {} : { clusterId }),
     version: commonVersion(brokers),
     ...(reconciledBy === undefined ? {} : { operatorVersion: reconciledBy }),

@@ -55,6 +55,7 @@ test('three brokers have an id, a volume and a zone of their own, and know each 
   }
   assert.equal(world.inForce('default.replication.factor'), '3');
   assert.equal(world.inForce('min.insync.replicas'), '2');
+  assert.partialDeepStrictEqual(world.cluster.status, { voters: 3, notInSync: 0 });
   await world.assertSteady();
 });
 
@@ -314,6 +315,7 @@ test('a broker whose volume was on a node that no longer exists gets an empty on
   world.workloads.step();
   await world.driver.elapse(300_000);
   assert.equal(world.condition('Reconciling'), 'True BrokerLost');
+  assert.equal(world.cluster.status?.brokers?.filter(({ state }) => state === 'Lost').length, 1);
   assert.equal(uid(), before);
   await world.driver.elapse(400_000);
   await world.settle();

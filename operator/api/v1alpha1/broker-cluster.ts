@@ -80,8 +80,9 @@ export interface BrokerClusterSpec {
  * - `CatchingUp`: it starts, or copies what it has missed.
  * - `Restarting`: its pod ends, and another one follows.
  * - `Leaving`: its data goes to the other brokers, because the cluster shrinks.
+ * - `Lost`: its volume was on a node that no longer exists.
  */
-export type BrokerState = 'Joining' | 'Serving' | 'CatchingUp' | 'Restarting' | 'Leaving';
+export type BrokerState = 'Joining' | 'Serving' | 'CatchingUp' | 'Restarting' | 'Leaving' | 'Lost';
 
 export interface BrokerStatus {
   readonly id: number;
@@ -109,6 +110,8 @@ export interface ListenerStatus {
 
 export interface BrokerClusterStatus extends BrokerCounts {
   readonly observedGeneration?: number;
+  readonly voters?: number;
+  readonly notInSync?: number;
   readonly clusterId?: string;
   readonly version?: string;
   readonly operatorVersion?: string;
@@ -340,9 +343,9 @@ const broker: Field<BrokerStatus> = fields<BrokerStatus>(
     pod: text({ description: 'The pod that it runs in.' }),
     pool: optional(text({ description: 'The BrokerPool that it belongs to.', maxLength: 63 })),
     state: optional(
-      word<BrokerState>(['Joining', 'Serving', 'CatchingUp', 'Restarting', 'Leaving'], {
+      word<BrokerState>(['Joining', 'Serving', 'CatchingUp', 'Restarting', 'Leaving', 'Lost'], {
         description:
-          'Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows. Leaving: its data goes to the other brokers.',
+          'Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows. Leaving: its data goes to the other brokers. Lost: its volume was on a node that no longer exists.',
       }),
     ),
     node: optional(text({ description: 'The node that the pod is on.' })),
@@ -378,6 +381,8 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
   {
     observedGeneration,
     ...brokerCounts,
+    voters: optional(int32({ description: 'The number of brokers that vote in the metadata quorum.' })),
+    notInSync: optional(int32({ description: 'The number of replicas that are not in sync.' })),
     clusterId: optional(text({ description: 'The Kafka cluster id.', maxLength: 63 })),
     version: optional(
       text({ description: 'The version that all brokers run. Empty while they differ.', maxLength: 63 }),

@@ -53,6 +53,18 @@ export const brokerClusterKind: Kind = {
   columns: [
     ...brokerColumns,
     {
+      name: 'Voters',
+      type: 'integer',
+      jsonPath: '.status.voters',
+      description: 'Brokers that vote in the metadata quorum.',
+    },
+    {
+      name: 'Not-In-Sync',
+      type: 'integer',
+      jsonPath: '.status.notInSync',
+      description: 'Replicas that are not in sync.',
+    },
+    {
       name: 'Bootstrap',
       type: 'string',
       jsonPath: '.status.listeners[?(@.type=="Internal")].bootstrapServers',
