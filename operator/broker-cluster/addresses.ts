@@ -9,10 +9,11 @@
  * the broker would advertise the old node until the operator corrects it.
  */
 import { addressOf } from '../../broker/port/network.ts';
-import type { ListenerSpec, ListenerStatus } from '../api/v1alpha1/broker-cluster.ts';
+import type { ListenerSpec, ListenerStatus } from '../api/v1alpha1/listener.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 import { type ClusterFacts, type Member, serves } from './facts.ts';
 import * as names from './names.ts';
+import { nodeAddressOf, nodeAddressReference } from './node-addresses.ts';
 import type { Service, ServicePort } from './objects.ts';
 import { controllerListener, listenerName } from './settings.ts';
 
@@ -43,15 +44,14 @@ function externalAddress(
   service: Service | undefined,
   { port, node }: { readonly port: ServicePort | undefined; readonly node: string | undefined },
 ): string | undefined {
-  if (listener.type === 'LoadBalancer') {
-    const ingress = service?.status?.loadBalancer?.ingress?.[0];
-    const host = listener.advertisedHost ?? ingress?.hostname ?? ingress?.ip;
-    return host === undefined || port === undefined ? undefined : addressOf({ host, port: port.port });
-  }
-  const host = listener.advertisedHost ?? node;
-  return host === undefined || port?.nodePort === undefined
-    ? undefined
-    : addressOf({ host, port: port.nodePort });
+  const { type, advertisedHost, advertisedPort } = listener;
+  const ingress = service?.status?.loadBalancer?.ingress?.[0];
+  const host = advertisedHost ?? (type === 'LoadBalancer' ? (ingress?.hostname ?? ingress?.ip) : node);
+  if (host === undefined || port === undefined) return undefined;
+  if (advertisedPort !== undefined)
+    return addressOf({ host, port: advertisedPort + port.port - listener.port });
+  const number = type === 'LoadBalancer' ? port.port : port.nodePort;
+  return number === undefined ? undefined : addressOf({ host, port: number });
 }
 
 /** Returns `advertised.listeners` for the environment of a pod. It refers to other variables of the pod. */
@@ -67,7 +67,10 @@ export function advertisedListeners(
     const address =
       listener.type === 'Internal'
         ? addressOf({ host, port: listener.port })
-        : externalAddress(listener, service, { port: portOf(listener, service, id), node: '$(HOST_IP)' });
+        : externalAddress(listener, service, {
+            port: portOf(listener, service, id),
+            node: nodeAddressReference(listener),
+          });
     return address === undefined ? [] : [`${listenerName(listener)}://${address}`];
   });
   return [...advertised, `${controllerListener}://${addressOf({ host, port: names.controllerPort })}`].join(
@@ -107,7 +110,7 @@ function bootstrapServers(cluster: BrokerCluster, listener: ListenerSpec, facts:
   const [port] = service?.spec.ports ?? [];
   const known = facts.brokers
     .filter(serves)
-    .map(({ pod }) => externalAddress(listener, service, { port, node: pod.status?.hostIP }))
+    .map(({ pod }) => externalAddress(listener, service, { port, node: nodeAddressOf(pod, listener) }))
     .filter((address) => address !== undefined);
   return [...new Set(known)].slice(0, bootstrapNodesMax).join(',');
 }

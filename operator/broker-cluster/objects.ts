@@ -33,6 +33,9 @@ export interface Service extends KubeObject {
     readonly type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly clusterIP?: string;
     readonly publishNotReadyAddresses?: boolean;
+    readonly externalTrafficPolicy?: string;
+    readonly loadBalancerClass?: string;
+    readonly loadBalancerSourceRanges?: readonly string[];
     readonly selector?: StringMap;
     readonly ports: readonly ServicePort[];
   };

@@ -31,6 +31,7 @@ import { fingerprintOf } from './fingerprint.ts';
 import { advertisedInUse, keptSettings } from './kept-settings.ts';
 import { type LostVolume, lostVolume } from './lost-volumes.ts';
 import * as names from './names.ts';
+import { nodeAddressSteps } from './node-addresses.ts';
 import type { Pod, PodSpec, StatefulSet } from './objects.ts';
 import { isOwned, kindAndName } from './ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
@@ -320,6 +321,7 @@ export function planFor(
     ...(missing === undefined ? [] : [{ do: 'ask' as const, pod: missing }]),
     ...alterations,
     ...identitySteps(facts, desired),
+    ...nodeAddressSteps(cluster, facts),
     ...preflight.spent.map((object): Step => ({ do: 'delete', type: pods, object })),
     ...(next === undefined ? [] : [{ do: 'restart' as const, ...next, together }]),
     ...replacementOf(lost),

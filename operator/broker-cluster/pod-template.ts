@@ -12,6 +12,7 @@ import { fingerprintOf } from './fingerprint.ts';
 import { mergeOver } from './merge.ts';
 import type { Member } from './facts.ts';
 import * as names from './names.ts';
+import { nodeAddressVariables, withNodeAddressWait } from './node-addresses.ts';
 import type { PodContainer, PodTemplate } from './objects.ts';
 
 /** User id of the image. */
@@ -59,6 +60,7 @@ function brokerContainer(
     env: [
       { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
       { name: 'HOST_IP', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } },
+      ...nodeAddressVariables(cluster),
       { name: names.nodeIdVariable, value: String(member.id) },
       ...(member.zone === undefined ? [] : [{ name: names.rackVariable, value: member.zone }]),
       { name: names.advertisedVariable, value: advertisedOf(member) },
@@ -183,7 +185,10 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
         [names.settingsAnnotation]: settings,
       },
     },
-    spec: withRequests(mergeOver(podSpec(cluster, member, { ...options, settings }), spec.template?.spec)),
+    spec: withNodeAddressWait(
+      cluster,
+      withRequests(mergeOver(podSpec(cluster, member, { ...options, settings }), spec.template?.spec)),
+    ),
   });
   const template = templateWith(options.settings);
   // The settings have their own fingerprint, since most of them change without a restart.

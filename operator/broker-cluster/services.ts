@@ -5,7 +5,7 @@
  * - Each external listener has its own Service. Its first port leads to any broker. If there are several brokers, each one has a further
  *   port, whose target is a named port that only this broker has. So one address serves all brokers.
  */
-import type { ListenerSpec } from '../api/v1alpha1/broker-cluster.ts';
+import type { ListenerSpec } from '../api/v1alpha1/listener.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 import type { Member } from './facts.ts';
 import * as names from './names.ts';
@@ -72,7 +72,8 @@ function listenerService(
   members: readonly Member[],
 ): Service {
   const { name } = cluster.metadata;
-  const { nodePort, annotations } = listener;
+  const { nodePort, annotations, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges } =
+    listener;
   const metadata = names.metadataFor(cluster, names.listenerServiceName(name, listener.name));
   return {
     apiVersion: 'v1',
@@ -80,6 +81,9 @@ function listenerService(
     metadata: annotations === undefined ? metadata : { ...metadata, annotations },
     spec: {
       type: listener.type === 'NodePort' ? 'NodePort' : 'LoadBalancer',
+      ...(externalTrafficPolicy === undefined ? {} : { externalTrafficPolicy }),
+      ...(loadBalancerClass === undefined ? {} : { loadBalancerClass }),
+      ...(loadBalancerSourceRanges === undefined ? {} : { loadBalancerSourceRanges }),
       selector: names.selectorLabels(name),
       ports: [
         nodePort === undefined ? portOf(listener) : { ...portOf(listener), nodePort },

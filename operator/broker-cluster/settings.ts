@@ -2,7 +2,7 @@
  * Builds the settings file of the brokers from `spec.config` and other fields of the spec. All brokers have the same file. Their ids,
  * addresses and zones come from the environment of their pods.
  */
-import type { ListenerSpec } from '../api/v1alpha1/broker-cluster.ts';
+import type { ListenerSpec } from '../api/v1alpha1/listener.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { adminPort, controllerPort, dataFolder } from './names.ts';

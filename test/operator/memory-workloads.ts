@@ -74,7 +74,12 @@ export class MemoryWorkloads {
     this.#model = model;
     for (const [index, name] of nodeNames.entries()) {
       const labels = { 'topology.kubernetes.io/zone': `zone-${index}` };
-      const status = { addresses: [{ type: 'InternalIP', address: `10.0.0.${index + 1}` }] };
+      const status = {
+        addresses: [
+          { type: 'InternalIP', address: `10.0.0.${index + 1}` },
+          { type: 'ExternalIP', address: `203.0.113.${index + 1}` },
+        ],
+      };
       kubernetes.create<KubeObject>(nodes, {
         apiVersion: 'v1',
         kind: 'Node',
@@ -337,13 +342,13 @@ export const startedPod = (pod: Pod, { ip, hostIp, settings }: PodEnvironment): 
   brokerId: Number(variableOf(pod, 'CAUDAL_NEW_NODE_ID')),
   advertised: variableOf(pod, 'CAUDAL_ADVERTISED_LISTENERS')
     .replaceAll('$(POD_NAME)', pod.metadata.name)
-    .replaceAll('$(HOST_IP)', hostIp),
+    .replaceAll(/\$\((HOST_IP|NODE_\w+)\)/g, hostIp),
   clusterId: pod.metadata.annotations?.[clusterIdAnnotation] ?? '',
   peers: pod.metadata.annotations?.[peersAnnotation] ?? '',
 });
 
 /** Returns a variable of the broker's environment, before the kubelet replaces references to others. */
-const variableOf = (pod: Pod, variable: string): string =>
+export const variableOf = (pod: Pod, variable: string): string =>
   containersOf(pod)[0]?.env?.find(({ name }) => name === variable)?.value ?? '';
 
 const isReady = ({ status }: Pod): boolean =>

@@ -5,10 +5,7 @@ import {
   fields,
   flag,
   int32,
-  jsonObject,
-  type JsonObject,
   keyedList,
-  list,
   optional,
   quantity,
   set,
@@ -30,19 +27,7 @@ import {
 } from './broker-spec.ts';
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
 import { type Condition, conditions } from './conditions.ts';
-
-/** `Internal`: for clients inside the Kubernetes cluster. The other two are for clients outside. */
-export type ListenerType = 'Internal' | 'NodePort' | 'LoadBalancer';
-
-export interface ListenerSpec {
-  readonly name: string;
-  readonly type: ListenerType;
-  readonly port: number;
-  readonly nodePort?: number;
-  readonly advertisedHost?: string;
-  readonly annotations?: StringMap;
-  readonly networkPolicyPeers?: readonly JsonObject[];
-}
+import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
 
 export interface StorageSpec {
   readonly size: string | number;
@@ -102,12 +87,6 @@ export interface BrokerStatus {
   readonly adminUrl?: string;
 }
 
-export interface ListenerStatus {
-  readonly name: string;
-  readonly type: ListenerType;
-  readonly bootstrapServers: string;
-}
-
 export interface BrokerClusterStatus extends BrokerCounts {
   readonly observedGeneration?: number;
   readonly voters?: number;
@@ -119,66 +98,6 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly listeners?: readonly ListenerStatus[];
   readonly conditions?: readonly Condition[];
 }
-
-const listener: Field<ListenerSpec> = fields<ListenerSpec>(
-  {
-    // Kubernetes limits the names of container ports to 15 characters.
-    name: text({
-      description: 'The unique name of the listener.',
-      maxLength: 15,
-      minLength: 1,
-      pattern: '^[a-z][a-z0-9]*$',
-    }),
-    type: word<ListenerType>(['Internal', 'NodePort', 'LoadBalancer'], {
-      description:
-        'How clients reach it: from pods of this Kubernetes cluster, through a port of its nodes, or through a load balancer.',
-      default: 'Internal',
-    }),
-    port: int32({ description: 'The port in the pods and of the Service.', minimum: 1024, maximum: 65_535 }),
-    nodePort: optional(
-      int32({
-        description: 'The port on the nodes. If omitted, Kubernetes chooses one.',
-        minimum: 1,
-        maximum: 65_535,
-      }),
-    ),
-    advertisedHost: optional(
-      text({
-        description:
-          'The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer.',
-        minLength: 1,
-        pattern: '^[a-zA-Z0-9._:-]+$',
-      }),
-    ),
-    annotations: optional(stringMap({ description: 'Annotations of its Service.' })),
-    networkPolicyPeers: optional(
-      list(jsonObject({ description: 'A peer, such as {namespaceSelector: ..., podSelector: ...}.' }), {
-        description:
-          'The clients that may connect, as peers of a NetworkPolicy. If omitted, all. Brokers and the operator always may.',
-        minItems: 1,
-        maxItems: 64,
-      }),
-    ),
-  },
-  {
-    description: 'A listener of the brokers.',
-    rules: [
-      {
-        rule: "!has(self.nodePort) || self.type != 'Internal'",
-        message: 'nodePort is for listeners of type NodePort or LoadBalancer',
-      },
-      {
-        rule: "!(has(self.advertisedHost) || has(self.annotations)) || self.type != 'Internal'",
-        message:
-          'advertisedHost and annotations are for listeners of type NodePort or LoadBalancer: clients inside the cluster connect to the names of the pods',
-      },
-      {
-        rule: "!(self.name in ['admin', 'bootstrap', 'brokers'])",
-        message: 'admin, bootstrap and brokers are names of Services and ports that the operator makes',
-      },
-    ],
-  },
-);
 
 /** Settings that the operator derives from other fields of the spec, or that a broker keeps on its volume. */
 const reservedSettings: CelRule = {
@@ -361,20 +280,6 @@ const broker: Field<BrokerStatus> = fields<BrokerStatus>(
     adminUrl: optional(text({ description: 'The URL of its admin endpoint.', maxLength: 512 })),
   },
   { description: 'A broker.' },
-);
-
-const listenerStatus: Field<ListenerStatus> = fields<ListenerStatus>(
-  {
-    name: text({ description: 'The listener of spec.listeners.', maxLength: 25 }),
-    type: word<ListenerType>(['Internal', 'NodePort', 'LoadBalancer'], {
-      description: 'How clients reach it.',
-    }),
-    bootstrapServers: text({
-      description: 'The value for bootstrap.servers of a client. Empty until the address is known.',
-      maxLength: 2048,
-    }),
-  },
-  { description: 'A listener with its address for clients.' },
 );
 
 export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClusterStatus>(

@@ -95,6 +95,35 @@ test('BrokerCluster: rejects listeners with conflicting names, ports or types', 
   );
 });
 
+test('BrokerCluster: rejects fields of a listener that would have no effect, or would lose connections', () => {
+  const outside = (type: string, more: object): object => ({
+    listeners: [
+      { name: 'internal', port: 9092 },
+      { name: 'outside', type, port: 9094, ...more },
+    ],
+  });
+  const refusesAll = (specs: readonly object[], message: string): void => {
+    for (const spec of specs) refuses(brokerClusterKind, [spec], '.listeners[1]', message);
+  };
+  const proxy = { advertisedHost: 'kafka.example.org', advertisedPort: 443 };
+  takes(brokerClusterKind, outside('NodePort', proxy));
+  refusesAll([outside('NodePort', { advertisedPort: 443 })], 'advertisedPort needs advertisedHost');
+  for (const field of [{ nodeAddressType: 'ExternalIP' }, { externalTrafficPolicy: 'Local' }]) {
+    takes(brokerClusterKind, outside('NodePort', field));
+    refusesAll(
+      [outside('LoadBalancer', field), outside('NodePort', { ...proxy, ...field })],
+      'nodeAddressType and externalTrafficPolicy are for listeners of type NodePort without advertisedHost: only their clients connect to the node of each broker',
+    );
+  }
+  for (const field of [{ loadBalancerClass: 'a.b/c' }, { loadBalancerSourceRanges: ['10.0.0.0/8'] }]) {
+    takes(brokerClusterKind, outside('LoadBalancer', field));
+    refusesAll(
+      [outside('NodePort', field)],
+      'loadBalancerClass and loadBalancerSourceRanges are for listeners of type LoadBalancer',
+    );
+  }
+});
+
 test('BrokerCluster: rejects settings that the operator sets itself', () => {
   takes(brokerClusterKind, { config: { 'log.retention.hours': 48, 'num.partitions': '3' } });
   refuses(

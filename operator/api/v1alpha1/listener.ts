@@ -1,0 +1,162 @@
+/** A listener of a BrokerCluster: how clients reach the brokers. */
+import {
+  type Field,
+  fields,
+  int32,
+  jsonObject,
+  type JsonObject,
+  list,
+  optional,
+  set,
+  stringMap,
+  type StringMap,
+  text,
+  word,
+} from '../schema.ts';
+
+/** `Internal`: for clients inside the Kubernetes cluster. The other two are for clients outside. */
+export type ListenerType = 'Internal' | 'NodePort' | 'LoadBalancer';
+
+export type NodeAddressType = 'ExternalIP' | 'ExternalDNS' | 'InternalIP' | 'InternalDNS' | 'Hostname';
+
+export interface ListenerSpec {
+  readonly name: string;
+  readonly type: ListenerType;
+  readonly port: number;
+  readonly nodePort?: number;
+  readonly advertisedHost?: string;
+  readonly advertisedPort?: number;
+  readonly nodeAddressType?: NodeAddressType;
+  readonly externalTrafficPolicy?: 'Cluster' | 'Local';
+  readonly loadBalancerClass?: string;
+  readonly loadBalancerSourceRanges?: readonly string[];
+  readonly annotations?: StringMap;
+  readonly networkPolicyPeers?: readonly JsonObject[];
+}
+
+export interface ListenerStatus {
+  readonly name: string;
+  readonly type: ListenerType;
+  readonly bootstrapServers: string;
+}
+
+export const listener: Field<ListenerSpec> = fields<ListenerSpec>(
+  {
+    // Kubernetes limits the names of container ports to 15 characters.
+    name: text({
+      description: 'The unique name of the listener.',
+      maxLength: 15,
+      minLength: 1,
+      pattern: '^[a-z][a-z0-9]*$',
+    }),
+    type: word<ListenerType>(['Internal', 'NodePort', 'LoadBalancer'], {
+      description:
+        'How clients reach it: from pods of this Kubernetes cluster, through a port of its nodes, or through a load balancer.',
+      default: 'Internal',
+    }),
+    port: int32({ description: 'The port in the pods and of the Service.', minimum: 1024, maximum: 65_535 }),
+    nodePort: optional(
+      int32({
+        description: 'The port on the nodes. If omitted, Kubernetes chooses one.',
+        minimum: 1,
+        maximum: 65_535,
+      }),
+    ),
+    advertisedHost: optional(
+      text({
+        description:
+          'The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer.',
+        minLength: 1,
+        pattern: '^[a-zA-Z0-9._:-]+$',
+      }),
+    ),
+    advertisedPort: optional(
+      int32({
+        description:
+          'The port at advertisedHost, if a proxy there has other ports than the Service. Each of several brokers advertises this port plus its id.',
+        minimum: 1,
+        maximum: 64_000,
+      }),
+    ),
+    nodeAddressType: optional(
+      word<NodeAddressType>(['ExternalIP', 'ExternalDNS', 'InternalIP', 'InternalDNS', 'Hostname'], {
+        description:
+          'The address of its node that a broker advertises. If omitted, or if the node has none of this type, the primary IP address. With this field, new pods wait for the operator.',
+      }),
+    ),
+    externalTrafficPolicy: optional(
+      word(['Cluster', 'Local'], {
+        description:
+          'Local: a node only forwards to its own brokers, and these see the addresses of the clients.',
+      }),
+    ),
+    loadBalancerClass: optional(
+      text({
+        description: 'The implementation of the load balancer. Kubernetes does not allow a change.',
+        minLength: 1,
+      }),
+    ),
+    loadBalancerSourceRanges: optional(
+      set(text({ description: 'A network, such as 10.0.0.0/8.', maxLength: 43 }), {
+        description: 'The clients that the load balancer accepts. If omitted, all.',
+        minItems: 1,
+        maxItems: 64,
+      }),
+    ),
+    annotations: optional(stringMap({ description: 'Annotations of its Service.' })),
+    networkPolicyPeers: optional(
+      list(jsonObject({ description: 'A peer, such as {namespaceSelector: ..., podSelector: ...}.' }), {
+        description:
+          'The clients that may connect, as peers of a NetworkPolicy. If omitted, all. Brokers and the operator always may.',
+        minItems: 1,
+        maxItems: 64,
+      }),
+    ),
+  },
+  {
+    description: 'A listener of the brokers.',
+    rules: [
+      {
+        rule: "!has(self.nodePort) || self.type != 'Internal'",
+        message: 'nodePort is for listeners of type NodePort or LoadBalancer',
+      },
+      {
+        rule: "!(has(self.advertisedHost) || has(self.annotations)) || self.type != 'Internal'",
+        message:
+          'advertisedHost and annotations are for listeners of type NodePort or LoadBalancer: clients inside the cluster connect to the names of the pods',
+      },
+      {
+        rule: '!has(self.advertisedPort) || has(self.advertisedHost)',
+        message: 'advertisedPort needs advertisedHost',
+      },
+      {
+        // The health check of a load balancer is for the whole Service, so it would choose nodes that have only another broker.
+        rule: "!(has(self.nodeAddressType) || has(self.externalTrafficPolicy)) || self.type == 'NodePort' && !has(self.advertisedHost)",
+        message:
+          'nodeAddressType and externalTrafficPolicy are for listeners of type NodePort without advertisedHost: only their clients connect to the node of each broker',
+      },
+      {
+        rule: "!(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges)) || self.type == 'LoadBalancer'",
+        message: 'loadBalancerClass and loadBalancerSourceRanges are for listeners of type LoadBalancer',
+      },
+      {
+        rule: "!(self.name in ['admin', 'bootstrap', 'brokers'])",
+        message: 'admin, bootstrap and brokers are names of Services and ports that the operator makes',
+      },
+    ],
+  },
+);
+
+export const listenerStatus: Field<ListenerStatus> = fields<ListenerStatus>(
+  {
+    name: text({ description: 'The listener of spec.listeners.', maxLength: 25 }),
+    type: word<ListenerType>(['Internal', 'NodePort', 'LoadBalancer'], {
+      description: 'How clients reach it.',
+    }),
+    bootstrapServers: text({
+      description: 'The value for bootstrap.servers of a client. Empty until the address is known.',
+      maxLength: 2048,
+    }),
+  },
+  { description: 'A listener with its address for clients.' },
+);
