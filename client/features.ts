@@ -18,11 +18,14 @@ export interface FeatureDescription {
   readonly maxSupported: number;
 }
 
+/** A cluster, or one of its brokers. */
+type FeatureSource = Pick<Cluster, 'any' | 'askAdmin'>;
+
 const upgrade = 1;
 const safeDowngrade = 2;
 
 /** Sorted by name. Any broker knows the levels. */
-export async function describeFeatures(cluster: Cluster): Promise<FeatureDescription[]> {
+export async function describeFeatures(cluster: FeatureSource): Promise<FeatureDescription[]> {
   const connection = await cluster.any();
   const request = apiVersionsRequest({
     clientSoftwareName: 'caudal',
@@ -45,7 +48,7 @@ export async function describeFeatures(cluster: Cluster): Promise<FeatureDescrip
 
 /** Rejects with ApiError if a node of the cluster does not support the level. */
 export async function setFeatureLevel(
-  cluster: Cluster,
+  cluster: FeatureSource,
   {
     name,
     level,

@@ -136,6 +136,15 @@ export const stringMap = (options: MapOptions): Field<StringMap> =>
     options,
   );
 
+export type IntegerMap = Readonly<Record<string, number>>;
+
+/** Integers from 0 to `maximum`, by name. */
+export const integerMap = (maximum: number, options: MapOptions): Field<IntegerMap> =>
+  field(
+    { type: 'object', additionalProperties: { type: 'integer', minimum: 0, maximum }, maxProperties: mapMax },
+    options,
+  );
+
 const intOrString: JsonSchema = {
   anyOf: [{ type: 'integer' }, { type: 'string' }],
   'x-kubernetes-int-or-string': true,

@@ -67,6 +67,8 @@ export interface BrokerAdmin {
    * nothing would. For a single broker, partitions with too few replicas do not count, since waiting does not help them.
    */
   avoidableLosses(address: BrokerAddress, brokerIds: readonly number[]): Promise<string>;
+  /** Sets the level of a feature for the whole cluster. Returns false if it has this level already. */
+  setFeatureLevel(address: BrokerAddress, name: string, level: number): Promise<boolean>;
   /** Removes a broker that does not return from the cluster. */
   unregister(address: BrokerAddress, brokerId: number): Promise<void>;
 }

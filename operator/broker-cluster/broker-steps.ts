@@ -1,12 +1,13 @@
 /**
- * Plans the steps for running brokers: dynamic settings, and the annotations of their pods. A restarted container reads the annotations,
- * so they must be up to date at all times.
+ * Plans the steps for running brokers: dynamic settings, feature levels, and the annotations of their pods. A restarted container reads
+ * the annotations, so they must be up to date at all times.
  */
-import { pods } from '../runtime/resources.ts';
+import { type BrokerCluster, pods } from '../runtime/resources.ts';
 import { lacksClusterId } from './cluster-identity.ts';
 import type { Desired } from './desired.ts';
 import { annotationOf, type BrokerFacts, type ClusterFacts, serves } from './facts.ts';
 import * as names from './names.ts';
+import type { RestartPlan } from './restart-plan.ts';
 import { type SettingsPlan, settingsPlan } from './settings-plan.ts';
 import type { Step } from './steps.ts';
 
@@ -61,4 +62,18 @@ export function identitySteps({ brokers }: ClusterFacts, { clusterId, peers }: D
       ? []
       : [{ do: 'mark', type: pods, object: pod, annotations }];
   });
+}
+
+/** A higher level may close the way back to the former image. So levels wait until an update has reached all brokers. */
+export function featureSteps(
+  { spec }: BrokerCluster,
+  { brokers, members }: ClusterFacts,
+  { outdated }: RestartPlan,
+): Step[] {
+  if (outdated.length > 0 || brokers.filter(serves).length < members.length) return [];
+  return Object.entries(spec.featureLevels ?? {}).map(([name, level]) => ({
+    do: 'set-feature',
+    name,
+    level,
+  }));
 }

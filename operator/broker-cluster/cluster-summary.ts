@@ -36,6 +36,8 @@ export interface StepProblems {
   readonly refusedVolumeChange: RefusedVolumeChange | undefined;
   /** The error message if a broker rejected a setting. */
   readonly settingRefused: string | undefined;
+  /** The feature level that the brokers rejected, with their error message. */
+  readonly featureRefused?: string;
   /** Objects that the API server rejected. */
   readonly refused: readonly Refusal[];
   /** Objects that were skipped, as `Kind name`, because another program keeps reverting them. */
@@ -182,6 +184,11 @@ function settingsSummary({ plan, outcome }: SummaryInput): ClusterSummary | unde
     const words = plan.settingsProblems.map(withoutFinalPeriod).join('; ');
     return stalled('InvalidConfig', `${words}. The brokers keep their old settings. Correct spec.config.`);
   }
+  if (outcome.featureRefused !== undefined)
+    return stalled(
+      'InvalidConfig',
+      `The brokers rejected ${withoutFinalPeriod(outcome.featureRefused)}. Correct spec.featureLevels.`,
+    );
   if (outcome.settingRefused === undefined) return undefined;
   return stalled(
     'InvalidConfig',

@@ -22,7 +22,7 @@ import {
   volumeClaims,
 } from '../runtime/resources.ts';
 import { advertisedListeners, hasNodePorts } from './addresses.ts';
-import { brokerSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
+import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
 import { clusterIdOf } from './cluster-identity.ts';
 import { type Desired, desiredFor, type ClusterDefaults } from './desired.ts';
 import { differs } from './drift.ts';
@@ -320,6 +320,7 @@ export function planFor(
     ),
     ...(missing === undefined ? [] : [{ do: 'ask' as const, pod: missing }]),
     ...alterations,
+    ...featureSteps(cluster, facts, restarts),
     ...identitySteps(facts, desired),
     ...nodeAddressSteps(cluster, facts),
     ...preflight.spent.map((object): Step => ({ do: 'delete', type: pods, object })),

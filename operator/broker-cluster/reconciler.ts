@@ -80,6 +80,7 @@ const optionalKinds: ReadonlySet<string> = new Set([
 interface Found {
   refusedVolumeChange: RefusedVolumeChange | undefined;
   settingRefused: string | undefined;
+  featureRefused?: string;
   readonly refused: Refusal[];
   contested: readonly string[];
   restartWaits: string;
@@ -241,6 +242,9 @@ export class BrokerClusterReconciler {
         this.#deps.events.warning(cluster, 'VolumeReplaced', message);
         return;
       }
+      case 'set-feature':
+        await this.#setFeature(cluster, facts, step, found);
+        return;
       case 'unregister':
         await this.#askAny(cluster, facts, (address) => this.#deps.admin.unregister(address, step.id));
         return;
@@ -325,6 +329,24 @@ export class BrokerClusterReconciler {
     const why = isReplaced ? 'another one takes its place' : `${cluster.spec.replicas} brokers are requested`;
     const message = `Broker ${id} ${isDraining ? 'is drained' : 'stays'}, because ${why}`;
     events.normal(cluster, isDraining ? 'BrokerDraining' : 'BrokerStays', message);
+  }
+
+  async #setFeature(
+    cluster: BrokerCluster,
+    facts: ClusterFacts,
+    { name, level }: Step & { do: 'set-feature' },
+    found: Found,
+  ): Promise<void> {
+    const { events, admin } = this.#deps;
+    try {
+      const isNew = await this.#askAny(cluster, facts, (address) =>
+        admin.setFeatureLevel(address, name, level),
+      );
+      if (isNew === true) events.normal(cluster, 'FeatureLevelSet', `Feature ${name} has level ${level}`);
+    } catch (error) {
+      if (!(error instanceof BrokerRefusal)) throw error;
+      found.featureRefused = `level ${level} of ${name}: ${error.message}`;
+    }
   }
 
   /** Asks ready brokers one after the other. Returns undefined if none of them answers. */

@@ -28,6 +28,8 @@ export type Step =
   | { readonly do: 'drain'; readonly id: number; readonly isDraining: boolean }
   /** Tells that a broker gets an empty volume, since its volume was on this node. */
   | { readonly do: 'replace'; readonly id: number; readonly node: string }
+  /** Sets the level of a feature, unless the cluster has it. */
+  | { readonly do: 'set-feature'; readonly name: string; readonly level: number }
   /** Removes a broker from the cluster that no longer exists. */
   | { readonly do: 'unregister'; readonly id: number }
   | { readonly do: 'delete'; readonly type: ResourceType; readonly object: KubeObject };

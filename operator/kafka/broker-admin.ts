@@ -23,6 +23,7 @@ import {
 import { errorCode } from '../../broker/protocol/error-codes.ts';
 import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
+import { describeFeatures, setFeatureLevel } from '../../client/features.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type {
   BrokerAddress,
@@ -159,6 +160,16 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     if (answer.safe === true || (answer.waitHelps === false && brokerIds.length === 1)) return '';
     const words = (answer.problems ?? []).map(({ kind, names }) => `${kind} (${names.join(', ')})`);
     return words.length === 0 ? 'an answer of another broker' : words.join(' and ');
+  }
+
+  setFeatureLevel(address: BrokerAddress, name: string, level: number): Promise<boolean> {
+    return this.#connected(address, async (connection) => {
+      const broker = { any: async () => connection, askAdmin: connection.request.bind(connection) };
+      if ((await describeFeatures(broker)).some((each) => each.name === name && each.level === level))
+        return false;
+      await setFeatureLevel(broker, { name, level, validateOnly: false });
+      return true;
+    });
   }
 
   async unregister(address: BrokerAddress, brokerId: number): Promise<void> {

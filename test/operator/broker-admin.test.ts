@@ -64,6 +64,12 @@ test('settings returns the type of each setting, whether it is read-only, and th
   assert.equal((await settingOf('auto.create.topics.enable')).type, 'boolean');
 });
 
+test('a feature level changes once, and the way back of metadata.version is rejected', async () => {
+  assert.equal(await admin.setFeatureLevel(address, 'transaction.version', 1), true);
+  assert.equal(await admin.setFeatureLevel(address, 'transaction.version', 1), false);
+  await assert.rejects(admin.setFeatureLevel(address, 'metadata.version', 32), BrokerRefusal);
+});
+
 test('dynamic settings are set and removed until the plan is empty', async () => {
   const wanted = new Map([
     ['log.retention.ms', '7200000'],

@@ -336,3 +336,17 @@ test('a cluster that is created again with fewer brokers starts all that have da
   assert.equal(namesOf(world), 'orders-1-0');
   assert.deepEqual([...world.brokers.registered], [1]);
 });
+
+test('feature levels change only after an update has reached all brokers, and a rejected one is reported', async () => {
+  const world = await started({ replicas: 3 });
+  world.brokers.losses = 'under-min-isr (orders-0)';
+  world.edit(() => ({ image: 'caudal:2', featureLevels: { 'transaction.version': 2 } }));
+  await world.settle();
+  assert.equal(world.brokers.featureLevels.get('transaction.version'), 1);
+  world.brokers.losses = '';
+  await world.settle();
+  assert.equal(world.brokers.featureLevels.get('transaction.version'), 2);
+  world.edit(() => ({ featureLevels: { other: 1 } }));
+  await world.settle();
+  assert.match(world.message('Stalled'), /level 1 of other: .*no such feature\. Correct spec\.featureLevels/);
+});

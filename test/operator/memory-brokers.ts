@@ -47,6 +47,7 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   readonly alteredForAll: Map<string, string> = new Map();
   /** Every change of a dynamic setting, as text. */
   readonly alterations: string[] = [];
+  readonly featureLevels: Map<string, number> = new Map([['transaction.version', 1]]);
   starts = 0;
   /** Cluster id of the next volume that is formatted. */
   nextClusterId = 'the-cluster';
@@ -171,6 +172,14 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   async avoidableLosses({ host }: BrokerAddress, brokerIds: readonly number[]): Promise<string> {
     this.#at(host);
     return brokerIds.length > 1 ? this.lossesOfSeveral : this.losses;
+  }
+
+  async setFeatureLevel({ host }: BrokerAddress, name: string, level: number): Promise<boolean> {
+    this.#at(host);
+    const before = this.featureLevels.get(name);
+    if (before === undefined) throw new BrokerRefusal('INVALID_UPDATE_VERSION', 'no such feature');
+    this.featureLevels.set(name, level);
+    return level !== before;
   }
 
   async unregister({ host }: BrokerAddress, brokerId: number): Promise<void> {

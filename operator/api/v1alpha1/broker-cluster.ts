@@ -5,6 +5,8 @@ import {
   fields,
   flag,
   int32,
+  integerMap,
+  type IntegerMap,
   keyedList,
   optional,
   quantity,
@@ -46,6 +48,7 @@ export interface BrokerClusterSpec {
   readonly updateWindows?: readonly string[];
   readonly updateByZone?: boolean;
   readonly updateApproval?: 'Automatic' | 'Manual';
+  readonly featureLevels?: IntegerMap;
   readonly image?: string;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
   readonly storage: StorageSpec;
@@ -158,6 +161,12 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
       word(['Automatic', 'Manual'], {
         description:
           'Manual: healthy brokers are restarted for an update only after you have approved it. The condition Ready has the annotation to set.',
+      }),
+    ),
+    featureLevels: optional(
+      integerMap(32_767, {
+        description:
+          'Levels of features by name, such as metadata.version. They change when all brokers run the image of the spec. Other features keep their level, so that an update can be rolled back.',
       }),
     ),
     image: optional(
