@@ -32,6 +32,7 @@ data:
       return { status = "Healthy", message = message }
     end
     return { status = "Degraded", message = message }
+  resource.customizations.health.caudal.dev_BrokerBackup: *health
   resource.customizations.health.caudal.dev_BrokerPool: *health
   resource.customizations.health.caudal.dev_ConsumerGroup: *health
   resource.customizations.health.caudal.dev_Topic: *health

@@ -4,6 +4,7 @@
  */
 import { beginAnewAnnotation, clusterLabel } from '../api/v1alpha1/group.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
+import { ready, stalled, type Summary, working } from '../runtime/summary.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import { listenerStatuses } from './addresses.ts';
 import type { Refusal } from './applying.ts';
@@ -20,16 +21,6 @@ import {
 import type { ClusterPlan } from './plan.ts';
 import { allMigrationWords } from './pool-volumes.ts';
 import { classWords, isUnbound, type RefusedVolumeChange } from './storage-plan.ts';
-
-export interface ClusterSummary {
-  /**
-   * `ready`: the cluster matches its spec, even with 0 brokers. `working`: the operator or Kubernetes is working on it. `stalled`:
-   * the user must act.
-   */
-  readonly kind: 'ready' | 'working' | 'stalled';
-  readonly reason: string;
-  readonly message: string;
-}
 
 /** Problems of the executed steps. */
 export interface StepProblems {
@@ -53,16 +44,12 @@ export interface SummaryInput {
   readonly outcome: StepProblems;
 }
 
-const ready = (reason: string, message: string): ClusterSummary => ({ kind: 'ready', reason, message });
-const working = (reason: string, message: string): ClusterSummary => ({ kind: 'working', reason, message });
-const stalled = (reason: string, message: string): ClusterSummary => ({ kind: 'stalled', reason, message });
-
 /** Matches error messages of the broker about invalid settings. They begin with the source or the name of the setting. */
 const settingErrorPattern =
   /^(?:file|flag|environment \S+):|for configuration |^(?:listeners|log\.dirs|admin\.listener)\b/;
 
 /** The state for a failing container that is not the broker's. */
-function containerSummary(pod: string, { kind, container, message: said }: Failure): ClusterSummary {
+function containerSummary(pod: string, { kind, container, message: said }: Failure): Summary {
   const message = withoutFinalPeriod(said);
   const where = `Pod ${pod}, container ${container}`;
   switch (kind) {
@@ -85,7 +72,7 @@ function containerSummary(pod: string, { kind, container, message: said }: Failu
 /** Matches messages of the scheduler about claims without a volume. */
 const unboundVolumePattern = /unbound immediate PersistentVolumeClaims|persistent volumes to bind/;
 
-function volumeSummary(pod: string, message: string, facts: ClusterFacts): ClusterSummary | undefined {
+function volumeSummary(pod: string, message: string, facts: ClusterFacts): Summary | undefined {
   const claim = unboundVolumePattern.test(message) ? claimsOf(facts).find(isUnbound) : undefined;
   if (claim === undefined) return undefined;
   const { name } = claim.metadata;
@@ -96,7 +83,7 @@ function volumeSummary(pod: string, message: string, facts: ClusterFacts): Clust
   );
 }
 
-function failureSummary(pod: string, failure: Failure): ClusterSummary {
+function failureSummary(pod: string, failure: Failure): Summary {
   if (failure.container !== undefined) return containerSummary(pod, failure);
   const { kind } = failure;
   const message = withoutFinalPeriod(failure.message);
@@ -118,7 +105,7 @@ function failureSummary(pod: string, failure: Failure): ClusterSummary {
 }
 
 /** Existing objects whose names conflict with the objects of this cluster. */
-function namesSummary({ plan: { taken } }: SummaryInput): ClusterSummary | undefined {
+function namesSummary({ plan: { taken } }: SummaryInput): Summary | undefined {
   if (taken.length === 0) return undefined;
   const words = taken.join(', ');
   return stalled(
@@ -128,7 +115,7 @@ function namesSummary({ plan: { taken } }: SummaryInput): ClusterSummary | undef
 }
 
 /** Objects of the cluster that the API server rejected. */
-function refusalSummary({ outcome: { refused } }: SummaryInput): ClusterSummary | undefined {
+function refusalSummary({ outcome: { refused } }: SummaryInput): Summary | undefined {
   const [first] = refused;
   if (first === undefined) return undefined;
   const words = refused.map(({ object, message }) => `${object}: ${withoutFinalPeriod(message)}`).join('; ');
@@ -140,7 +127,7 @@ function refusalSummary({ outcome: { refused } }: SummaryInput): ClusterSummary 
 }
 
 /** Objects that another program keeps reverting. */
-function conflictSummary({ outcome: { contested } }: SummaryInput): ClusterSummary | undefined {
+function conflictSummary({ outcome: { contested } }: SummaryInput): Summary | undefined {
   if (contested.length === 0) return undefined;
   const words = contested.join(', ');
   return stalled(
@@ -150,7 +137,7 @@ function conflictSummary({ outcome: { contested } }: SummaryInput): ClusterSumma
 }
 
 /** A volume that has lost its data. */
-function lossSummary({ cluster, facts }: SummaryInput): ClusterSummary | undefined {
+function lossSummary({ cluster, facts }: SummaryInput): Summary | undefined {
   const loss = lossOf(cluster, facts);
   if (loss === undefined) return undefined;
   const { pod, clusterId, message } = loss;
@@ -163,7 +150,7 @@ function lossSummary({ cluster, facts }: SummaryInput): ClusterSummary | undefin
 }
 
 /** A volume that was on a node that no longer exists. */
-function lostVolumeSummary({ cluster, facts, plan: { lost } }: SummaryInput): ClusterSummary | undefined {
+function lostVolumeSummary({ cluster, facts, plan: { lost } }: SummaryInput): Summary | undefined {
   if (lost === undefined) return undefined;
   const what = `Volume claim ${lost.claim.metadata.name} of broker ${lost.id} was on node ${lost.node}, which no longer exists`;
   if (facts.members.length < 2)
@@ -179,7 +166,7 @@ function lostVolumeSummary({ cluster, facts, plan: { lost } }: SummaryInput): Cl
 }
 
 /** Reasons why the settings of the spec cannot be applied. */
-function settingsSummary({ plan, outcome }: SummaryInput): ClusterSummary | undefined {
+function settingsSummary({ plan, outcome }: SummaryInput): Summary | undefined {
   if (plan.settingsProblems.length > 0) {
     const words = plan.settingsProblems.map(withoutFinalPeriod).join('; ');
     return stalled('InvalidConfig', `${words}. The brokers keep their old settings. Correct spec.config.`);
@@ -197,14 +184,14 @@ function settingsSummary({ plan, outcome }: SummaryInput): ClusterSummary | unde
 }
 
 /** No rule of the API can check this, since the brokers of pools count too. */
-function replicationSummary({ cluster: { spec } }: SummaryInput): ClusterSummary | undefined {
+function replicationSummary({ cluster: { spec } }: SummaryInput): Summary | undefined {
   const factor = Number(spec.config?.['default.replication.factor'] ?? 1);
   const message = `default.replication.factor is ${factor}, but the cluster has ${spec.replicas} brokers, so no topic can be created with it. Add brokers, or correct spec.config.`;
   return factor > spec.replicas ? stalled('TooFewBrokers', message) : undefined;
 }
 
 /** Reasons why a broker is not ready. */
-function serviceSummary({ cluster, facts }: SummaryInput): ClusterSummary | undefined {
+function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
   for (const { pod } of facts.brokers) {
     const failure = isTerminating(pod) ? undefined : failureOf(pod);
     if (failure === undefined) continue;
@@ -241,7 +228,7 @@ function serviceSummary({ cluster, facts }: SummaryInput): ClusterSummary | unde
 }
 
 /** Problems that a ready broker reports. */
-function healthSummary({ facts }: SummaryInput): ClusterSummary | undefined {
+function healthSummary({ facts }: SummaryInput): Summary | undefined {
   const unhealthy = facts.brokers.find(({ identity }) => identity !== undefined && identity.health !== '');
   if (unhealthy?.identity === undefined) return undefined;
   const { id, health, restartHelps } = unhealthy.identity;
@@ -252,7 +239,7 @@ function healthSummary({ facts }: SummaryInput): ClusterSummary | undefined {
 }
 
 /** A changed pod template whose test is running or has failed. */
-function preflightSummary({ plan: { preflight } }: SummaryInput): ClusterSummary | undefined {
+function preflightSummary({ plan: { preflight } }: SummaryInput): Summary | undefined {
   if (preflight.passed) return undefined;
   if (preflight.failure === undefined) {
     const message =
@@ -265,7 +252,7 @@ function preflightSummary({ plan: { preflight } }: SummaryInput): ClusterSummary
 }
 
 /** Brokers that leave, or cannot leave. */
-function scalingSummary({ cluster, facts, plan: { scaling } }: SummaryInput): ClusterSummary | undefined {
+function scalingSummary({ cluster, facts, plan: { scaling } }: SummaryInput): Summary | undefined {
   const { replicas } = cluster.spec;
   if (scaling.refusal !== '')
     return stalled(
@@ -278,7 +265,7 @@ function scalingSummary({ cluster, facts, plan: { scaling } }: SummaryInput): Cl
 }
 
 /** Pending work while all brokers are ready. */
-function workSummary({ cluster, facts, plan, outcome }: SummaryInput): ClusterSummary | undefined {
+function workSummary({ cluster, facts, plan, outcome }: SummaryInput): Summary | undefined {
   const { next, outdated, waitsFor, updatesWaitFor } = plan.restarts;
   const [first] = outdated;
   if (first !== undefined && updatesWaitFor === '') {
@@ -301,18 +288,19 @@ function workSummary({ cluster, facts, plan, outcome }: SummaryInput): ClusterSu
 }
 
 /** The state of a cluster with `spec.replicas: 0`. */
-function offSummary(left: number): ClusterSummary {
+function offSummary(left: number): Summary {
   if (left > 0) return working('TurningOff', `${left} pods must terminate because spec.replicas is 0.`);
   return ready('Off', 'The cluster is off because spec.replicas is 0. Its volumes are kept.');
 }
 
 /** Returns the most important problem or pending work. Undefined if all brokers are ready and match the spec. */
-function foundSummary(input: SummaryInput): ClusterSummary | undefined {
+function foundSummary(input: SummaryInput): Summary | undefined {
   const { cluster, facts } = input;
   if (cluster.spec.replicas === 0) return refusalSummary(input) ?? offSummary(facts.brokers.length);
   return (
     namesSummary(input) ??
     refusalSummary(input) ??
+    input.plan.restore ??
     lossSummary(input) ??
     lostVolumeSummary(input) ??
     serviceSummary(input) ??
@@ -326,7 +314,7 @@ function foundSummary(input: SummaryInput): ClusterSummary | undefined {
   );
 }
 
-export function summaryOf(input: SummaryInput): ClusterSummary {
+export function summaryOf(input: SummaryInput): Summary {
   const { cluster, facts } = input;
   const { replicas, paused } = cluster.spec;
   const found = foundSummary(input);

@@ -1,9 +1,10 @@
 /** The BrokerCluster controller: maps changes of objects to clusters. */
 import { clusterLabel } from '../api/v1alpha1/group.ts';
+import { clusterKeyOf, type ClusterUser } from '../runtime/cluster-lookup.ts';
 import type { Controller, Watch } from '../runtime/controller.ts';
 import type { ObjectKey, ResourceType } from '../runtime/kubernetes.ts';
 import {
-  type BrokerPool,
+  brokerBackups,
   brokerClusters,
   brokerPools,
   configMaps,
@@ -48,10 +49,10 @@ const byLabel = (type: ResourceType): Watch => ({
   },
 });
 
-const watchPools: Watch<BrokerPool> = {
-  type: brokerPools,
-  keysOf: ({ metadata: { namespace = '' }, spec }) => [{ namespace, name: spec.clusterRef.name }],
-};
+const byClusterRef = (type: ResourceType): Watch<ClusterUser> => ({
+  type,
+  keysOf: (user) => [clusterKeyOf(user)],
+});
 
 export function createBrokerClusterController(deps: ReconcilerDependencies): Controller {
   const reconciler = new BrokerClusterReconciler(deps);
@@ -61,7 +62,7 @@ export function createBrokerClusterController(deps: ReconcilerDependencies): Con
     watches: [
       ...[...createdTypes, volumeClaims].map(byLabel),
       byOwner(pods),
-      watchPools,
+      ...[brokerPools, brokerBackups].map(byClusterRef),
       // Nodes and volumes are only read. Their frequent updates trigger no reconciliation.
       { type: nodes, optional: true, keysOf: (): readonly ObjectKey[] => [] },
       { type: persistentVolumes, optional: true, keysOf: (): readonly ObjectKey[] => [] },

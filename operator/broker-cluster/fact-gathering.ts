@@ -6,6 +6,8 @@
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import type { KubeObject, ResourceType } from '../runtime/kubernetes.ts';
 import {
+  type BrokerBackup,
+  brokerBackups,
   type BrokerCluster,
   type BrokerPool,
   configMaps,
@@ -98,6 +100,9 @@ export class FactGatherer {
       ...present,
       members,
       volumes: this.#byName<PersistentVolume>(persistentVolumes),
+      backup: this.#stores
+        .of<BrokerBackup>(brokerBackups)
+        .get({ namespace, name: cluster.spec.restoreFrom ?? '' }),
       now: this.#clock.wall(),
       serviceAccount: named<ServiceAccount>(serviceAccounts),
       disruptionBudget: named<PodDisruptionBudget>(disruptionBudgets),

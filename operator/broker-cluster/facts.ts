@@ -4,7 +4,7 @@
  */
 import type { WallMs } from '../../broker/base/brand.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
-import type { BrokerPool } from '../runtime/resources.ts';
+import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type { BrokerIdentity, Setting } from './broker-admin.ts';
@@ -64,6 +64,8 @@ export interface ClusterFacts {
   /** By the id of the broker, also those of removed brokers. */
   readonly claims: ReadonlyMap<number, PersistentVolumeClaim>;
   readonly pools: readonly BrokerPool[];
+  /** The backup in `spec.restoreFrom`. */
+  readonly backup?: BrokerBackup | undefined;
   /** Sorted by id. */
   readonly members: readonly Member[];
   /** The brokers in pods, sorted by id. */

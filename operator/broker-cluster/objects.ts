@@ -74,7 +74,7 @@ export interface PersistentVolumeClaimSpec {
   readonly storageClassName?: string;
   readonly volumeName?: string;
   readonly volumeAttributesClassName?: string;
-  readonly dataSource?: object;
+  readonly dataSource?: { readonly apiGroup?: string; readonly kind: string; readonly name: string };
   readonly dataSourceRef?: object;
   readonly resources?: { readonly requests?: Quantities };
 }

@@ -21,6 +21,7 @@ import {
   statefulSets,
   volumeClaims,
 } from '../runtime/resources.ts';
+import type { Summary } from '../runtime/summary.ts';
 import { advertisedListeners, hasNodePorts } from './addresses.ts';
 import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
 import { clusterIdOf } from './cluster-identity.ts';
@@ -38,6 +39,7 @@ import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
 import { needsPreflight, noPreflight, type Preflight, preflightFor } from './preflight.ts';
 import { brokerPod } from './preflight-pod.ts';
 import { type PodMarks, type RestartPlan, restartPlan } from './restart-plan.ts';
+import { restorePlan } from './restore-plan.ts';
 import { type ScalePlan, scalePlan } from './scale-plan.ts';
 import type { SettingsPlan } from './settings-plan.ts';
 import type { Step } from './steps.ts';
@@ -49,6 +51,8 @@ export interface ClusterPlan {
   readonly restarts: RestartPlan;
   readonly preflight: Preflight;
   readonly scaling: ScalePlan;
+  /** The state of a restore that the brokers wait for. */
+  readonly restore?: Summary | undefined;
   /** A broker whose volume will never return. */
   readonly lost: LostVolume | undefined;
   /** Foreign objects whose names the cluster needs, as `Kind name`. No pods are created while there are any. */
@@ -271,12 +275,11 @@ function desiredObjects(
   });
 }
 
-/** Builds the plan. `needsApply` returns true if an existing object must be applied again. */
-export function planFor(
+function brokersPlan(
   cluster: BrokerCluster,
   facts: ClusterFacts,
   defaults: ClusterDefaults,
-  needsApply: Differs = differs,
+  needsApply: Differs,
 ): ClusterPlan {
   const { members, statefulSets: sets } = facts;
   const desired = desiredObjects(cluster, facts, defaults);
@@ -333,7 +336,7 @@ export function planFor(
     step.do === 'alter' ? [step.broker.pod.metadata.name] : [],
   );
   return {
-    steps: cluster.spec.paused ? [] : steps,
+    steps,
     restarts,
     preflight,
     scaling,
@@ -342,4 +345,16 @@ export function planFor(
     altering,
     settingsProblems: problemsOf(facts.verdict),
   };
+}
+
+/** Builds the plan. `needsApply` returns true if an existing object must be applied again. */
+export function planFor(
+  cluster: BrokerCluster,
+  facts: ClusterFacts,
+  defaults: ClusterDefaults,
+  needsApply: Differs = differs,
+): ClusterPlan {
+  const plan = brokersPlan(cluster, facts, defaults, needsApply);
+  const restore = restorePlan(cluster, facts);
+  return { ...plan, restore: restore?.summary, steps: cluster.spec.paused ? [] : (restore ?? plan).steps };
 }

@@ -7,8 +7,33 @@
 import type { BrokerCluster } from '../runtime/resources.ts';
 import type { Member } from './facts.ts';
 import * as names from './names.ts';
-import type { StatefulSet } from './objects.ts';
+import type { PersistentVolumeClaim, StatefulSet } from './objects.ts';
 import { podTemplate, type TemplateOptions } from './pod-template.ts';
+
+export function claimTemplate(
+  { metadata, spec }: BrokerCluster,
+  pool: string | undefined,
+): PersistentVolumeClaim {
+  const { size, className, volumeAttributesClassName, labels, annotations } = spec.storage;
+  return {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: {
+      name: names.dataVolume,
+      labels: { ...labels, ...names.labelsOf(metadata.name), ...names.poolLabels(pool) },
+      annotations: {
+        ...annotations,
+        ...(className === undefined ? {} : { [names.storageClassAnnotation]: className }),
+      },
+    },
+    spec: {
+      accessModes: ['ReadWriteOnce'],
+      ...(className === undefined ? {} : { storageClassName: className }),
+      ...(volumeAttributesClassName === undefined ? {} : { volumeAttributesClassName }),
+      resources: { requests: { storage: String(size) } },
+    },
+  };
+}
 
 export function statefulSet(cluster: BrokerCluster, member: Member, options: TemplateOptions): StatefulSet {
   const { metadata, spec } = cluster;
@@ -17,7 +42,7 @@ export function statefulSet(cluster: BrokerCluster, member: Member, options: Tem
   const ofPool = names.poolLabels(member.pool?.metadata.name);
   // A StatefulSet of the first release has the name of the cluster. Its selector cannot change.
   const isFromFirstRelease = member.name === metadata.name;
-  const { size, className, volumeAttributesClassName, labels, annotations, deletionPolicy } = spec.storage;
+  const { deletionPolicy } = spec.storage;
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -32,26 +57,7 @@ export function statefulSet(cluster: BrokerCluster, member: Member, options: Tem
         matchLabels: { ...names.selectorLabels(metadata.name), ...(isFromFirstRelease ? {} : ofBroker) },
       },
       template: podTemplate(cluster, member, options),
-      volumeClaimTemplates: [
-        {
-          apiVersion: 'v1',
-          kind: 'PersistentVolumeClaim',
-          metadata: {
-            name: names.dataVolume,
-            labels: { ...labels, ...names.labelsOf(metadata.name), ...ofPool },
-            annotations: {
-              ...annotations,
-              ...(className === undefined ? {} : { [names.storageClassAnnotation]: className }),
-            },
-          },
-          spec: {
-            accessModes: ['ReadWriteOnce'],
-            ...(className === undefined ? {} : { storageClassName: className }),
-            ...(volumeAttributesClassName === undefined ? {} : { volumeAttributesClassName }),
-            resources: { requests: { storage: String(size) } },
-          },
-        },
-      ],
+      volumeClaimTemplates: [claimTemplate(cluster, member.pool?.metadata.name)],
     },
   };
 }

@@ -11,12 +11,13 @@ import type { BrokerClusterStatus, BrokerState, BrokerStatus } from '../api/v1al
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
 import { mergeConditions } from '../runtime/conditions.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
+import { summaryConditions } from '../runtime/summary.ts';
 import { listenerStatuses } from './addresses.ts';
 import { clusterIdOf } from './cluster-identity.ts';
 import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from './facts.ts';
 import * as names from './names.ts';
 import type { ClusterPlan } from './plan.ts';
-import { type StepProblems, type ClusterSummary, summaryOf } from './cluster-summary.ts';
+import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from './pool-volumes.ts';
 import { sizeOf } from './storage-plan.ts';
 import { zoneOfNode } from './zones.ts';
@@ -75,18 +76,13 @@ function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStat
 const judge = (
   type: NewCondition['type'],
   status: NewCondition['status'],
-  { reason, message }: Pick<ClusterSummary, 'reason' | 'message'>,
+  { reason, message }: Pick<NewCondition, 'reason' | 'message'>,
 ): NewCondition => ({ type, status, reason, message });
 
 function conditionsOf({ cluster, facts, plan, outcome }: ClusterStatusInput): NewCondition[] {
-  const summary = summaryOf({ cluster, facts, plan, outcome });
-  const cause = { reason: summary.reason, message: summary.message };
-  const flag = (value: boolean): NewCondition['status'] => (value ? 'True' : 'False');
   const { paused } = cluster.spec;
   return [
-    judge('Ready', flag(summary.kind === 'ready'), cause),
-    judge('Reconciling', flag(summary.kind === 'working'), cause),
-    judge('Stalled', flag(summary.kind === 'stalled'), cause),
+    ...summaryConditions(summaryOf({ cluster, facts, plan, outcome })),
     paused
       ? judge('Paused', 'True', {
           reason: 'AsAsked',

@@ -1,5 +1,6 @@
 /** Creates the controllers of the operator from their common dependencies. */
 import { version } from '../../broker/base/version.ts';
+import { createBrokerBackupController } from '../broker-backup/controller.ts';
 import { createBrokerClusterController } from '../broker-cluster/controller.ts';
 import type { AdminClients } from '../broker-cluster/network-policy.ts';
 import { createConsumerGroupController } from '../consumer-group/controller.ts';
@@ -47,6 +48,7 @@ export function createControllers(
       adminClients: adminClients(),
       operatorVersion: version,
     }),
+    createBrokerBackupController(deps),
     createTopicController({ ...deps, ...options, changes, admin: new KafkaTopicAdmin({ ...deps, access }) }),
     createConsumerGroupController({
       ...deps,

@@ -5,7 +5,7 @@ import { isGone, type KubeObject, type Kubernetes, type ObjectKey } from './kube
 import { type BrokerCluster, brokerClusters } from './resources.ts';
 import type { Store, Stores } from './store.ts';
 
-/** A Topic or a ConsumerGroup. */
+/** A resource that refers to a cluster. */
 export interface ClusterUser extends KubeObject {
   readonly spec: { readonly clusterRef: ClusterRef };
 }

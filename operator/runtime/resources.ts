@@ -1,10 +1,17 @@
 /** The resource types that the operator reads and writes, and the interfaces of its own kinds. */
+import type { BrokerBackupSpec, BrokerBackupStatus } from '../api/v1alpha1/broker-backup.ts';
 import type { BrokerClusterSpec, BrokerClusterStatus } from '../api/v1alpha1/broker-cluster.ts';
 import type { BrokerPoolSpec, BrokerPoolStatus } from '../api/v1alpha1/broker-pool.ts';
 import type { ConsumerGroupSpec, ConsumerGroupStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { Kind } from '../api/kind.ts';
 import { apiVersion } from '../api/v1alpha1/group.ts';
-import { brokerClusterKind, brokerPoolKind, consumerGroupKind, topicKind } from '../api/v1alpha1/kinds.ts';
+import {
+  brokerBackupKind,
+  brokerClusterKind,
+  brokerPoolKind,
+  consumerGroupKind,
+  topicKind,
+} from '../api/v1alpha1/kinds.ts';
 import type { TopicSpec, TopicStatus } from '../api/v1alpha1/topic.ts';
 import type { KubeObject, ResourceType } from './kubernetes.ts';
 
@@ -16,6 +23,11 @@ export interface BrokerCluster extends KubeObject {
 export interface BrokerPool extends KubeObject {
   readonly spec: BrokerPoolSpec;
   readonly status?: BrokerPoolStatus;
+}
+
+export interface BrokerBackup extends KubeObject {
+  readonly spec: BrokerBackupSpec;
+  readonly status?: BrokerBackupStatus;
 }
 
 export interface Topic extends KubeObject {
@@ -39,6 +51,7 @@ const own = ({ kind, plural }: Kind): ResourceType => namespaced(apiVersion, kin
 
 export const brokerClusters: ResourceType = own(brokerClusterKind);
 export const brokerPools: ResourceType = own(brokerPoolKind);
+export const brokerBackups: ResourceType = own(brokerBackupKind);
 export const topics: ResourceType = own(topicKind);
 export const consumerGroups: ResourceType = own(consumerGroupKind);
 
@@ -47,6 +60,12 @@ export const services: ResourceType = namespaced('v1', 'Service', 'services');
 export const configMaps: ResourceType = namespaced('v1', 'ConfigMap', 'configmaps');
 export const serviceAccounts: ResourceType = namespaced('v1', 'ServiceAccount', 'serviceaccounts');
 export const volumeClaims: ResourceType = namespaced('v1', 'PersistentVolumeClaim', 'persistentvolumeclaims');
+export const snapshotGroup = 'snapshot.storage.k8s.io';
+export const volumeSnapshots: ResourceType = namespaced(
+  `${snapshotGroup}/v1`,
+  'VolumeSnapshot',
+  'volumesnapshots',
+);
 export const statefulSets: ResourceType = namespaced('apps/v1', 'StatefulSet', 'statefulsets');
 export const deployments: ResourceType = namespaced('apps/v1', 'Deployment', 'deployments');
 export const disruptionBudgets: ResourceType = namespaced(

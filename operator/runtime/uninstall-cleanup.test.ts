@@ -200,7 +200,13 @@ test('installDefinitions resolves when all definitions are served, and rejects i
   await installDefinitions(here.deps, 1000);
   assert.deepEqual(
     here.kubernetes.all(definitions).map(({ metadata }) => metadata.name),
-    ['brokerclusters.caudal.dev', 'brokerpools.caudal.dev', 'topics.caudal.dev', 'consumergroups.caudal.dev'],
+    [
+      'brokerclusters.caudal.dev',
+      'brokerpools.caudal.dev',
+      'brokerbackups.caudal.dev',
+      'topics.caudal.dev',
+      'consumergroups.caudal.dev',
+    ],
   );
   await assert.rejects(installDefinitions(world().deps, 5), /is not served/);
 });

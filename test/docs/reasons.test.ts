@@ -10,7 +10,7 @@ import { blanked } from '../tidy/source-text.ts';
 
 /** Reasons that report no problem. */
 const harmless = new Set(
-  'AsAsked NotAsked Serving Reconciled AtSize Scaling Waiting Rebalancing WithinMaxLag NoVolumes Growing Pending'.split(
+  'AsAsked NotAsked Serving Taken Reconciled AtSize Scaling Waiting Rebalancing WithinMaxLag NoVolumes Growing Pending'.split(
     ' ',
   ),
 );
@@ -26,7 +26,7 @@ const types = /type (?:\w*Reason) =([^;]+);/g;
 
 function reasons(): Set<string> {
   const found = new Set<string>();
-  for (const kind of ['broker-cluster', 'topic', 'consumer-group']) {
+  for (const kind of ['broker-cluster', 'broker-backup', 'topic', 'consumer-group']) {
     const folder = join(root, 'operator', kind);
     for (const file of readdirSync(folder).filter((name) => /^(?!.*\.test\.ts$).*\.ts$/.test(name))) {
       const code = blanked(readFileSync(join(folder, file), 'utf8'), 'comments');

@@ -1,6 +1,6 @@
 /**
  * Runs a scenario for each right of the chart's accounts, on an API server with the plugin that protects owner references:
- * - a cluster that is configured, restarted and grown
+ * - a cluster that is configured, restarted, grown and restored
  * - topics and groups, from creation to deletion
  * - repeated Events, and workloads that are scaled
  * - both Jobs of the chart
@@ -10,6 +10,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { volumeSnapshotDefinition } from '../e2e/foreign-definitions.ts';
 import { type AuditedRequest, readAuditLog } from '../env/kubernetes/audit-log.ts';
 import { type ApiServer, apiServer } from '../env/kubernetes/api-server.ts';
 import { kubectl } from '../env/kubernetes/tools.ts';
@@ -97,7 +98,7 @@ class Scenario {
       (code === undefined ? request.code !== 403 : request.code === code);
     while (!(await this.requests()).slice(skip).some(fits)) {
       assert.ok(performance.now() < deadline, `no request to ${verb} ${resource} ${name ?? ''}`);
-      await sleep(100);
+      await sleep(250);
     }
   }
 
@@ -140,6 +141,7 @@ class Scenario {
     await installation.patch('brokercluster/misplaced', { spec: { storage: { className: 'standard' } } });
     await this.ready(installation, 'brokercluster/misplaced');
     await this.asked(['delete', 'persistentvolumeclaims']);
+    await this.#backupAndRestore(installation);
     await installation.ask('delete', 'brokercluster/misplaced', waitFlag);
   }
 
@@ -149,6 +151,37 @@ class Scenario {
     await installation.apply({ apiVersion, kind: 'BrokerPool', metadata: { name: 'lost' }, spec });
     await this.asked(['patch', 'brokerpools/status', 'lost']);
     await installation.ask('delete', 'brokerpool/lost', waitFlag);
+  }
+
+  /** A backup is taken, and a new cluster gets its volume from it. The cluster `misplaced` must serve. */
+  async #backupAndRestore(installation: Installation): Promise<void> {
+    const metadata = { name: 'misplaced' };
+    const definition = await volumeSnapshotDefinition();
+    await installation.ask('create', '-f', definition);
+    await installation.ask('wait', '--for=condition=Established', '-f', definition, waitFlag);
+    await installation.apply({ apiVersion, kind: 'BrokerBackup', metadata, spec: { clusterRef: metadata } });
+    await this.asked(['create', 'volumesnapshots']);
+    const snapshot = (await installation.ask('get', 'volumesnapshots', '-o', 'name')).trim();
+    const taken = JSON.stringify({ status: { readyToUse: true, creationTime: '2026-01-01T00:00:00Z' } });
+    await installation.ask('patch', snapshot, '--subresource=status', '--type=merge', '--patch', taken);
+    await this.ready(installation, 'brokerbackup/misplaced');
+    await installation.patch('brokerbackup/misplaced', { spec: { withinSeconds: 20 } });
+    await this.asked(['get', 'volumesnapshots']);
+    await installation.ask(
+      'delete',
+      'brokercluster/misplaced',
+      'statefulset/misplaced-1',
+      'pvc/data-misplaced-1-0',
+      '--ignore-not-found',
+      waitFlag,
+    );
+    await installation.apply({
+      apiVersion,
+      kind: 'BrokerCluster',
+      metadata,
+      spec: { restoreFrom: 'misplaced' },
+    });
+    await this.asked(['create', 'persistentvolumeclaims']);
   }
 
   /** Finalizers are added and removed, for Topics with and without a cluster. */

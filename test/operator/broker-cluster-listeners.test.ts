@@ -1,4 +1,4 @@
-// Listeners for clients outside of Kubernetes: their Services, and the addresses that several brokers advertise.
+// Listeners for clients outside of Kubernetes: their Services, and the addresses that brokers advertise.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,9 +9,9 @@ import { pods, services } from '../../operator/runtime/resources.ts';
 import { type ClusterWorld, key, started } from './cluster-world.ts';
 import { variableOf } from './memory-workloads.ts';
 
-const withListener = (listener: Omit<ListenerSpec, 'name' | 'port'>): Promise<ClusterWorld> =>
+const withListener = (listener: Omit<ListenerSpec, 'name' | 'port'>, replicas = 1): Promise<ClusterWorld> =>
   started({
-    replicas: 3,
+    replicas,
     listeners: [
       { name: 'internal', type: 'Internal', port: 9092 },
       { name: 'outside', port: 9094, ...listener },
@@ -29,12 +29,15 @@ const bootstrapOf = ({ cluster }: ClusterWorld): string =>
 
 test('behind a proxy, each broker advertises advertisedPort plus its id, and the load balancer keeps its ports', async () => {
   const balancer = { loadBalancerClass: 'example.org/fast', loadBalancerSourceRanges: ['10.0.0.0/8'] };
-  const world = await withListener({
-    type: 'LoadBalancer',
-    advertisedHost: 'proxy',
-    advertisedPort: 9100,
-    ...balancer,
-  });
+  const world = await withListener(
+    {
+      type: 'LoadBalancer',
+      advertisedHost: 'proxy',
+      advertisedPort: 9100,
+      ...balancer,
+    },
+    3,
+  );
   assert.equal(bootstrapOf(world), 'proxy:9100');
   assert.deepEqual(advertised(world), ['proxy:9101', 'proxy:9102', 'proxy:9103']);
   assert.partialDeepStrictEqual(serviceOf(world), {
@@ -47,18 +50,19 @@ test('behind a proxy, each broker advertises advertisedPort plus its id, and the
 test('with nodeAddressType, pods wait for that address of their node, and advertise it', async () => {
   const world = await withListener({
     type: 'NodePort',
+    nodePort: 30_094,
     nodeAddressType: 'ExternalIP',
     externalTrafficPolicy: 'Local',
   });
   assert.match(bootstrapOf(world), /^203\.0\.113\.1:/);
-  assert.match(advertised(world).join(), /^(\$\(NODE_EXTERNALIP\):\d+,?){3}$/);
+  assert.match(advertised(world).join(), /^\$\(NODE_EXTERNALIP\):30094$/);
   assert.equal(world.pod.spec?.initContainers?.[0]?.name, 'node-address');
   assert.equal(serviceOf(world)?.externalTrafficPolicy, 'Local');
-  assert.equal(world.brokers.starts, 3);
+  assert.equal(world.brokers.starts, 1);
   await world.assertSteady();
 });
 
 test('a node without an address of that type gives its primary one', async () => {
-  const world = await withListener({ type: 'NodePort', nodeAddressType: 'ExternalDNS' });
+  const world = await withListener({ type: 'NodePort', nodePort: 30_094, nodeAddressType: 'ExternalDNS' });
   assert.match(bootstrapOf(world), /^10\.0\.0\.1:/);
 });

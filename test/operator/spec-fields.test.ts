@@ -49,6 +49,7 @@ const full: BrokerClusterSpec = {
   updateByZone: true,
   updateApproval: 'Automatic',
   allowedNamespaces: ['billing'],
+  featureLevels: { 'transaction.version': 2 },
   image: 'caudal:2',
   imagePullPolicy: 'Always',
   storage: {
@@ -72,7 +73,23 @@ const full: BrokerClusterSpec = {
       port: 9095,
       nodePort: 30_095,
       advertisedHost: 'kafka.example.org',
+      advertisedPort: 443,
       annotations: { team: 'x' },
+    },
+    {
+      name: 'public',
+      type: 'NodePort',
+      port: 9096,
+      nodePort: 30_096,
+      nodeAddressType: 'ExternalIP',
+      externalTrafficPolicy: 'Local',
+    },
+    {
+      name: 'cloud',
+      type: 'LoadBalancer',
+      port: 9097,
+      loadBalancerClass: 'a.b/c',
+      loadBalancerSourceRanges: ['10.0.0.0/8'],
     },
   ],
   template: {
@@ -94,6 +111,8 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
   const world = new ClusterWorld();
   const left = await unread(brokerClusterKind, world.kubernetes, async () => {
     world.create(full);
+    await world.settle();
+    world.edit(() => ({ restoreFrom: 'monday' }));
     await world.settle();
     world.kubernetes.remove(brokerClusters, key);
   });

@@ -88,8 +88,8 @@ export class SimMachine {
     this.#world.network.onPowerCut(this.#end().ports.network);
   }
 
-  powerOn(): void {
-    const { disk } = this.#life;
+  /** `disk` is the machine's own, or a snapshot of it. */
+  powerOn(disk: SimDisk = this.disk): void {
     this.#life = this.#begin((process) => disk.survivor(this.#prng, { timers: process }));
     this.#world.network.onPowerBack(this.address);
   }

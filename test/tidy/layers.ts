@@ -35,6 +35,7 @@ const operator: readonly Layer[] = [
   { path: 'operator/api', colour: 'pure', mayImport: [] },
   { path: 'operator/runtime', colour: 'portable', mayImport: ['broker/base', 'broker/port', 'operator/api'] },
   { path: 'operator/broker-cluster', colour: 'portable', mayImport: operatorGround },
+  { path: 'operator/broker-backup', colour: 'portable', mayImport: operatorGround },
   { path: 'operator/topic', colour: 'portable', mayImport: operatorGround },
   { path: 'operator/consumer-group', colour: 'portable', mayImport: operatorGround },
   // Connects to the brokers, by Kafka's protocol and the admin endpoint.

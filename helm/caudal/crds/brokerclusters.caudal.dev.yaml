@@ -87,6 +87,15 @@ spec:
                     - Manual
                   description: "Manual: healthy brokers are restarted for an update only after you have approved it. The condition Ready
                     has the annotation to set."
+                featureLevels:
+                  type: object
+                  additionalProperties:
+                    type: integer
+                    minimum: 0
+                    maximum: 32767
+                  maxProperties: 64
+                  description: Levels of features by name, such as metadata.version. They change when all brokers run the image of the
+                    spec. Other features keep their level, so that an update can be rolled back.
                 image:
                   type: string
                   maxLength: 512
@@ -151,6 +160,12 @@ spec:
                       default: Retain
                   description: The volumes for the logs of the brokers.
                   default: {}
+                restoreFrom:
+                  type: string
+                  maxLength: 253
+                  description: A BrokerBackup of a cluster with this name. A new cluster starts with its data. It has no effect on a
+                    cluster that has started.
+                  minLength: 1
                 zones:
                   type: array
                   items:
@@ -263,6 +278,44 @@ spec:
                         description: The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer.
                         minLength: 1
                         pattern: ^[a-zA-Z0-9._:-]+$
+                      advertisedPort:
+                        type: integer
+                        format: int32
+                        description: The port at advertisedHost, if a proxy there has other ports than the Service. Each of several brokers
+                          advertises this port plus its id. From 1 to 64000.
+                        minimum: 1
+                        maximum: 64000
+                      nodeAddressType:
+                        type: string
+                        enum:
+                          - ExternalIP
+                          - ExternalDNS
+                          - InternalIP
+                          - InternalDNS
+                          - Hostname
+                        description: The address of its node that a broker advertises. If omitted, or if the node has none of this type, the
+                          primary IP address. With this field, new pods wait for the operator.
+                      externalTrafficPolicy:
+                        type: string
+                        enum:
+                          - Cluster
+                          - Local
+                        description: "Local: a node only forwards to its own brokers, and these see the addresses of the clients."
+                      loadBalancerClass:
+                        type: string
+                        maxLength: 253
+                        description: The implementation of the load balancer. Kubernetes does not allow a change.
+                        minLength: 1
+                      loadBalancerSourceRanges:
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 43
+                          description: A network, such as 10.0.0.0/8.
+                        x-kubernetes-list-type: set
+                        description: The clients that the load balancer accepts. If omitted, all.
+                        minItems: 1
+                        maxItems: 64
                       annotations:
                         type: object
                         additionalProperties:
@@ -291,6 +344,14 @@ spec:
                       - rule: "!(has(self.advertisedHost) || has(self.annotations)) || self.type != 'Internal'"
                         message: "advertisedHost and annotations are for listeners of type NodePort or LoadBalancer: clients inside the cluster
                           connect to the names of the pods"
+                      - rule: "!has(self.advertisedPort) || has(self.advertisedHost)"
+                        message: advertisedPort needs advertisedHost
+                      - rule: "!(has(self.nodeAddressType) || has(self.externalTrafficPolicy)) || self.type == 'NodePort' &&
+                          !has(self.advertisedHost)"
+                        message: "nodeAddressType and externalTrafficPolicy are for listeners of type NodePort without advertisedHost: only
+                          their clients connect to the node of each broker"
+                      - rule: "!(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges)) || self.type == 'LoadBalancer'"
+                        message: loadBalancerClass and loadBalancerSourceRanges are for listeners of type LoadBalancer
                       - rule: "!(self.name in ['admin', 'bootstrap', 'brokers'])"
                         message: admin, bootstrap and brokers are names of Services and ports that the operator makes
                   x-kubernetes-list-type: map
@@ -351,12 +412,6 @@ spec:
                     false."
                   default: false
               description: The desired state of the brokers.
-              x-kubernetes-validations:
-                - rule: self.replicas == 0 || !has(self.config) || !('default.replication.factor' in self.config) ||
-                    !string(self.config['default.replication.factor']).matches('^[0-9]{1,4}$') ||
-                    int(string(self.config['default.replication.factor'])) <= self.replicas
-                  message: "default.replication.factor must not be higher than replicas: with more replicas than brokers no topic can be
-                    created"
               default: {}
             status:
               type: object
@@ -378,6 +433,14 @@ spec:
                   type: string
                   maxLength: 512
                   description: The label selector of the pods, for the scale subresource.
+                voters:
+                  type: integer
+                  format: int32
+                  description: The number of brokers that vote in the metadata quorum.
+                notInSync:
+                  type: integer
+                  format: int32
+                  description: The number of replicas that are not in sync.
                 clusterId:
                   type: string
                   maxLength: 63
@@ -415,8 +478,10 @@ spec:
                           - CatchingUp
                           - Restarting
                           - Leaving
+                          - Lost
                         description: "Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows.
-                          Leaving: its data goes to the other brokers."
+                          Leaving: its data goes to the other brokers. Lost: its volume was on a node that no longer
+                          exists."
                       node:
                         type: string
                         maxLength: 253
@@ -572,6 +637,14 @@ spec:
           type: integer
           jsonPath: .status.readyReplicas
           description: Brokers that serve.
+        - name: Voters
+          type: integer
+          jsonPath: .status.voters
+          description: Brokers that vote in the metadata quorum.
+        - name: Not-In-Sync
+          type: integer
+          jsonPath: .status.notInSync
+          description: Replicas that are not in sync.
         - name: Bootstrap
           type: string
           jsonPath: .status.listeners[?(@.type=="Internal")].bootstrapServers

@@ -8,6 +8,7 @@ everywhere:
     resourceNames:
       - brokerclusters.caudal.dev
       - brokerpools.caudal.dev
+      - brokerbackups.caudal.dev
       - topics.caudal.dev
       - consumergroups.caudal.dev
     verbs: [get, patch]

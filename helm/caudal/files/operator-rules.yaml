@@ -7,14 +7,14 @@ watched:
     resources: [brokerclusters]
     verbs: [get, list, watch]
   - apiGroups: [caudal.dev]
-    resources: [brokerpools]
+    resources: [brokerpools, brokerbackups]
     verbs: [list, watch]
   # The operator adds and removes its finalizer with patch.
   - apiGroups: [caudal.dev]
     resources: [topics, consumergroups]
     verbs: [get, list, watch, patch]
   - apiGroups: [caudal.dev]
-    resources: [brokerclusters/status, brokerpools/status, topics/status, consumergroups/status]
+    resources: [brokerclusters/status, brokerpools/status, brokerbackups/status, topics/status, consumergroups/status]
     verbs: [patch]
   # For ownerReferences with blockOwnerDeletion: the API server checks this permission.
   - apiGroups: [caudal.dev]
@@ -26,10 +26,13 @@ watched:
   - apiGroups: [""]
     resources: [serviceaccounts]
     verbs: [list, watch, create, patch]
-  # A claim without a volume is deleted and created again when the storage class or size in the spec changes.
+  # A claim without a volume is deleted and created again when the storage class or size in the spec changes. A restore creates claims.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [list, watch, patch, delete]
+    verbs: [list, watch, create, patch, delete]
+  - apiGroups: [snapshot.storage.k8s.io]
+    resources: [volumesnapshots]
+    verbs: [get, create, patch]
   # Before the operator replaces a broker, it tests the new pod template with a preflight pod.
   - apiGroups: [""]
     resources: [pods]

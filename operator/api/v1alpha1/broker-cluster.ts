@@ -52,6 +52,7 @@ export interface BrokerClusterSpec {
   readonly image?: string;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
   readonly storage: StorageSpec;
+  readonly restoreFrom?: string;
   readonly zones?: readonly string[];
   readonly allowedNamespaces?: readonly string[];
   readonly replaceLostAfterSeconds: number;
@@ -214,6 +215,13 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         description: 'The volumes for the logs of the brokers.',
         default: {},
       },
+    ),
+    restoreFrom: optional(
+      text({
+        description:
+          'A BrokerBackup of a cluster with this name. A new cluster starts with its data. It has no effect on a cluster that has started.',
+        minLength: 1,
+      }),
     ),
     zones: optional(zones('any zone')),
     allowedNamespaces: optional(

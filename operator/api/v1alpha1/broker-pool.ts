@@ -9,12 +9,8 @@ import {
   type TemplateSpec,
   zones,
 } from './broker-spec.ts';
-import { observedGeneration } from './common.ts';
+import { type LocalClusterRef, localClusterRef, observedGeneration } from './common.ts';
 import { type Condition, conditions } from './conditions.ts';
-
-export interface PoolClusterRef {
-  readonly name: string;
-}
 
 export interface PoolStorageSpec {
   readonly size?: string | number;
@@ -23,7 +19,7 @@ export interface PoolStorageSpec {
 
 /** Omitted fields have the value of the BrokerCluster. */
 export interface BrokerPoolSpec {
-  readonly clusterRef: PoolClusterRef;
+  readonly clusterRef: LocalClusterRef;
   readonly replicas: number;
   readonly storage?: PoolStorageSpec;
   readonly zones?: readonly string[];
@@ -39,10 +35,7 @@ export interface BrokerPoolStatus extends BrokerCounts {
 
 export const brokerPoolSpec: Field<BrokerPoolSpec> = fields<BrokerPoolSpec>(
   {
-    clusterRef: fields<PoolClusterRef>(
-      { name: text({ description: 'Its metadata.name.', minLength: 1 }) },
-      { description: 'The BrokerCluster, in the same namespace.', atomic: true },
-    ),
+    clusterRef: localClusterRef,
     replicas: int32({
       description:
         'The number of brokers in this pool. If it falls, brokers are drained and leave the cluster.',

@@ -21,6 +21,13 @@ export const clusterRef: Field<ClusterRef> = fields<ClusterRef>(
   { description: 'The BrokerCluster.', atomic: true },
 );
 
+export type LocalClusterRef = Pick<ClusterRef, 'name'>;
+
+export const localClusterRef: Field<LocalClusterRef> = fields<LocalClusterRef>(
+  { name: text({ description: 'Its metadata.name.', minLength: 1 }) },
+  { description: 'The BrokerCluster, in the same namespace.', atomic: true },
+);
+
 export const paused: Field<boolean> = flag({
   description: 'True stops all changes by the operator until it is false again. The status is still updated.',
   default: false,

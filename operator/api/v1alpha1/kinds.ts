@@ -3,6 +3,7 @@
  * kind. Kinds with a `clusterRef` support a field selector (`--field-selector spec.clusterRef.name=orders`).
  */
 import { type Column, type Kind, readyColumns, type ScalePaths } from '../kind.ts';
+import { brokerBackupSpec, brokerBackupStatus } from './broker-backup.ts';
 import { brokerClusterSpec, brokerClusterStatus } from './broker-cluster.ts';
 import { brokerPoolSpec, brokerPoolStatus } from './broker-pool.ts';
 import { consumerGroupSpec, consumerGroupStatus } from './consumer-group.ts';
@@ -118,6 +119,33 @@ export const brokerPoolKind: Kind = {
   selectableFields: ['.spec.clusterRef.name'],
 };
 
+export const brokerBackupKind: Kind = {
+  kind: 'BrokerBackup',
+  plural: 'brokerbackups',
+  singular: 'brokerbackup',
+  shortNames: ['bkb'],
+  description:
+    'VolumeSnapshots of all brokers of a BrokerCluster, taken together. They are deleted with this resource.',
+  spec: brokerBackupSpec,
+  status: brokerBackupStatus,
+  columns: [
+    {
+      name: 'Cluster',
+      type: 'string',
+      jsonPath: '.spec.clusterRef.name',
+      description: 'The BrokerCluster whose data it has.',
+    },
+    {
+      name: 'Taken',
+      type: 'date',
+      jsonPath: '.status.takenAt',
+      description: 'Time since its first snapshot.',
+    },
+    ...readyColumns,
+  ],
+  selectableFields: ['.spec.clusterRef.name'],
+};
+
 export const topicKind: Kind = {
   kind: 'Topic',
   plural: 'topics',
@@ -223,4 +251,10 @@ export const consumerGroupKind: Kind = {
   selectableFields: ['.spec.clusterRef.name', '.spec.groupId'],
 };
 
-export const kinds: readonly Kind[] = [brokerClusterKind, brokerPoolKind, topicKind, consumerGroupKind];
+export const kinds: readonly Kind[] = [
+  brokerClusterKind,
+  brokerPoolKind,
+  brokerBackupKind,
+  topicKind,
+  consumerGroupKind,
+];

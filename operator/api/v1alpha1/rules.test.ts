@@ -8,7 +8,14 @@ import { admit } from '../../../test/operator/admission.ts';
 import type { Kind } from '../kind.ts';
 import type { CelRule, JsonSchema } from '../schema.ts';
 import { objectSchema } from '../custom-resource-definition.ts';
-import { brokerClusterKind, brokerPoolKind, consumerGroupKind, kinds, topicKind } from './kinds.ts';
+import {
+  brokerBackupKind,
+  brokerClusterKind,
+  brokerPoolKind,
+  consumerGroupKind,
+  kinds,
+  topicKind,
+} from './kinds.ts';
 
 const seen = new Set<string>();
 
@@ -48,6 +55,16 @@ test('BrokerPool: rejects another cluster, and a name that is too long for a lab
   const [error = ''] = admit(brokerPoolKind, named(orders, 'a'.repeat(64))).errors;
   assert.equal(error, ': the name of a BrokerPool has at most 63 characters');
   seen.add(error.slice(2));
+});
+
+test('BrokerBackup: rejects another cluster', () => {
+  takes(brokerBackupKind, { ...orders, withinSeconds: 30 }, orders);
+  refuses(
+    brokerBackupKind,
+    [{ clusterRef: { name: 'other' } }, orders],
+    '',
+    'the cluster of a backup cannot change',
+  );
 });
 
 test('BrokerCluster: rejects listeners with conflicting names, ports or types', () => {

@@ -94,6 +94,7 @@ rules:
     - caudal.dev
     resources:
     - brokerpools
+    - brokerbackups
     verbs:
     - list
     - watch
@@ -112,6 +113,7 @@ rules:
     resources:
     - brokerclusters/status
     - brokerpools/status
+    - brokerbackups/status
     - topics/status
     - consumergroups/status
     verbs:
@@ -149,8 +151,17 @@ rules:
     verbs:
     - list
     - watch
+    - create
     - patch
     - delete
+  - apiGroups:
+    - snapshot.storage.k8s.io
+    resources:
+    - volumesnapshots
+    verbs:
+    - get
+    - create
+    - patch
   - apiGroups:
     - ""
     resources:
@@ -248,6 +259,7 @@ rules:
     resources:
       - brokerclusters
       - brokerpools
+      - brokerbackups
       - topics
       - consumergroups
       - brokerclusters/scale
@@ -273,6 +285,7 @@ rules:
     resources:
       - brokerclusters
       - brokerpools
+      - brokerbackups
       - topics
       - consumergroups
     verbs: ["get","list","watch"]
@@ -622,6 +635,7 @@ rules:
     resourceNames:
     - brokerclusters.caudal.dev
     - brokerpools.caudal.dev
+    - brokerbackups.caudal.dev
     - topics.caudal.dev
     - consumergroups.caudal.dev
     resources:

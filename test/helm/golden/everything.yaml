@@ -128,6 +128,7 @@ rules:
     resources:
       - brokerclusters
       - brokerpools
+      - brokerbackups
       - topics
       - consumergroups
       - brokerclusters/scale
@@ -154,6 +155,7 @@ rules:
     resources:
       - brokerclusters
       - brokerpools
+      - brokerbackups
       - topics
       - consumergroups
     verbs: ["get","list","watch"]
@@ -235,6 +237,7 @@ rules:
     - caudal.dev
     resources:
     - brokerpools
+    - brokerbackups
     verbs:
     - list
     - watch
@@ -253,6 +256,7 @@ rules:
     resources:
     - brokerclusters/status
     - brokerpools/status
+    - brokerbackups/status
     - topics/status
     - consumergroups/status
     verbs:
@@ -290,8 +294,17 @@ rules:
     verbs:
     - list
     - watch
+    - create
     - patch
     - delete
+  - apiGroups:
+    - snapshot.storage.k8s.io
+    resources:
+    - volumesnapshots
+    verbs:
+    - get
+    - create
+    - patch
   - apiGroups:
     - ""
     resources:
@@ -383,6 +396,7 @@ rules:
     - caudal.dev
     resources:
     - brokerpools
+    - brokerbackups
     verbs:
     - list
     - watch
@@ -401,6 +415,7 @@ rules:
     resources:
     - brokerclusters/status
     - brokerpools/status
+    - brokerbackups/status
     - topics/status
     - consumergroups/status
     verbs:
@@ -438,8 +453,17 @@ rules:
     verbs:
     - list
     - watch
+    - create
     - patch
     - delete
+  - apiGroups:
+    - snapshot.storage.k8s.io
+    resources:
+    - volumesnapshots
+    verbs:
+    - get
+    - create
+    - patch
   - apiGroups:
     - ""
     resources:
@@ -1294,6 +1318,7 @@ rules:
     resourceNames:
     - brokerclusters.caudal.dev
     - brokerpools.caudal.dev
+    - brokerbackups.caudal.dev
     - topics.caudal.dev
     - consumergroups.caudal.dev
     resources:
