@@ -45,13 +45,14 @@ kubernetes: $(INSTALLED)
 
 ## e2e: end-to-end tests on Kubernetes: the chart, the examples, the documented commands, and faults under load. For another cluster:
 ## KUBECONFIG=... IMAGE=repository:tag EXAMPLE_IMAGE=repository:tag
-e2e: build $(if $(filter command line,$(origin KUBECONFIG)),,kubernetes)
-	$(if $(filter command line,$(origin KUBECONFIG)),CAUDAL_E2E_KUBECONFIG=$(abspath $(KUBECONFIG)) CAUDAL_E2E_IMAGE=$(IMAGE) CAUDAL_E2E_EXAMPLE_IMAGE=$(EXAMPLE_IMAGE)) \
-	  node scripts/run-tests.ts e2e
+OTHER_CLUSTER = $(if $(filter command line,$(origin KUBECONFIG)),CAUDAL_E2E_KUBECONFIG=$(abspath $(KUBECONFIG)) CAUDAL_E2E_IMAGE=$(IMAGE) CAUDAL_E2E_EXAMPLE_IMAGE=$(EXAMPLE_IMAGE))
+e2e: build $(if $(OTHER_CLUSTER),,kubernetes)
+	$(OTHER_CLUSTER) node scripts/run-tests.ts e2e
 
-## e2e-all: the same, with more faults for clusters
-e2e-all:
-	CAUDAL_E2E_ALL=1 $(MAKE) e2e
+## e2e-all: the same, then all faults with one and with three brokers, and 50 random orders of creation, scaling and deletion
+e2e-all: e2e
+	$(OTHER_CLUSTER) node --test --test-concurrency=1 test/e2e/long/*.ts
+	CAUDAL_SEEDS=50 node --test test/operator/any-order.test.ts
 
 ## suite: runs some suites, such as `make suite SUITES="unit crash"`
 suite: build

@@ -23,8 +23,6 @@ export interface BrokerPod {
 export async function giveAddress(kube: Kube): Promise<string> {
   await kube.wait('jsonpath={.status.hostIP}', 'pod/main-1-0');
   const { status } = await kube.get<BrokerPod>('pod/main-1-0');
-  const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip: status.hostIP }] } } });
-  const how = ['--subresource=status', '--type=merge', '--patch', patch];
-  await kube.kubectl(['patch', 'service', 'main-outside', ...how]);
+  await kube.patchStatus('service/main-outside', { loadBalancer: { ingress: [{ ip: status.hostIP }] } });
   return status.hostIP;
 }

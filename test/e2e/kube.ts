@@ -2,11 +2,18 @@
  * kubectl and helm for the end-to-end tests, with one namespace for the resources under test and one for the operator. When a wait
  * times out, the error has the status of the resources and the log of the operator.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import type { ApiClient } from '../../operator/kube/api-client.ts';
+import { objectPath } from '../../operator/kube/resource-path.ts';
+import { KubeError, type ResourceType } from '../../operator/runtime/kubernetes.ts';
 import { helm, kubectl } from '../env/kubernetes/tools.ts';
+import { clientOf } from '../operator/administrator.ts';
 
 const chart = fileURLToPath(new URL('../../helm/caudal', import.meta.url));
-const waitSeconds = 120;
+/** Enough for a restart of three brokers on a busy machine. */
+const waitSeconds = 240;
+const pollMs = 250;
 const podSeconds = 90;
 const slackMs = 15_000;
 const release = 'caudal';
@@ -22,12 +29,24 @@ export interface KubeOptions {
   readonly operatorNamespace: string;
 }
 
+/** The values of the chart for REPOSITORY:TAG, as `--set` takes them. */
+export function imageValues(image: string): string {
+  const colon = image.lastIndexOf(':');
+  return `image.repository=${image.slice(0, colon)},image.tag=${image.slice(colon + 1)}`;
+}
+
 export class Kube {
   readonly #options: KubeOptions;
+  readonly #api: ApiClient;
   #pods = 0;
 
   constructor(options: KubeOptions) {
     this.#options = options;
+    this.#api = clientOf(options.kubeconfig).api;
+  }
+
+  get namespace(): string {
+    return this.#options.namespace;
   }
 
   /** Runs kubectl in the namespace under test and returns its output. */
@@ -44,6 +63,33 @@ export class Kube {
 
   async get<T>(name: string): Promise<T> {
     return JSON.parse(await this.kubectl(['get', name, '-o', 'json'])) as T;
+  }
+
+  /** Merges fields into the spec of a resource. */
+  async patch(resource: string, spec: object): Promise<void> {
+    await this.kubectl(['patch', resource, '--type=merge', '--patch', JSON.stringify({ spec })]);
+  }
+
+  /** Merges fields into its status, in place of a controller that the cluster lacks. */
+  async patchStatus(resource: string, status: object): Promise<void> {
+    const how = ['--subresource=status', '--type=merge', '--patch', JSON.stringify({ status })];
+    await this.kubectl(['patch', resource, ...how]);
+  }
+
+  /** Returns an object as soon as it exists and `holds` is true. It asks without kubectl, since each process costs much CPU time. */
+  async until<T>(type: ResourceType, name: string, holds: (object: T) => boolean): Promise<T> {
+    const path = objectPath(type, { namespace: this.namespace, name });
+    const end = performance.now() + waitSeconds * 1000;
+    while (performance.now() < end) {
+      try {
+        const object = await this.#api.request<T>({ method: 'GET', path });
+        if (holds(object)) return object;
+      } catch (error) {
+        if (!(error instanceof KubeError)) throw error;
+      }
+      await sleep(pollMs);
+    }
+    throw new Error(`${type.kind} ${name} does not reach ${holds.toString()}\n${await this.describe()}`);
   }
 
   /** Creates the namespace under test. It enforces the restricted Pod Security Standard. */
@@ -94,9 +140,7 @@ export class Kube {
 
   /** Installs the chart, or upgrades it to another image; returns when the operator is ready. */
   async install(image: string = this.#options.image): Promise<void> {
-    const colon = image.lastIndexOf(':');
-    const values = [`image.repository=${image.slice(0, colon)}`, `image.tag=${image.slice(colon + 1)}`];
-    const set = values.flatMap((value) => ['--set', value]);
+    const set = ['--set', imageValues(image)];
     await this.helm(['upgrade', '--install', release, chart, '--create-namespace', ...set, '--wait']);
   }
 

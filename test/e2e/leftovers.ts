@@ -1,13 +1,9 @@
 /** Finds everything of Caudal on a cluster, in given namespaces or by name, and removes it. */
 import assert from 'node:assert/strict';
+import { kinds as ownKinds } from '../../operator/api/v1alpha1/kinds.ts';
 import type { Kube } from './kube.ts';
 
-const definitions = [
-  'brokerclusters.caudal.dev',
-  'brokerpools.caudal.dev',
-  'topics.caudal.dev',
-  'consumergroups.caudal.dev',
-];
+const definitions = ownKinds.map(({ plural }) => `${plural}.caudal.dev`);
 
 /** Objects that Kubernetes creates in each namespace, and objects that expire. */
 const notOurs =
@@ -40,6 +36,6 @@ export function assertNotInstalled(found: readonly string[], namespaces: readonl
 
 /** Removes the namespaces with all that is in them, then the definitions. The chart must be uninstalled. */
 export async function removeAll(kube: Kube, namespaces: readonly string[]): Promise<void> {
-  await kube.kubectl(['delete', 'namespace', ...namespaces, '--timeout=100s']);
-  await kube.kubectl(['delete', 'crd', ...definitions]);
+  await kube.kubectl(['delete', 'namespace', ...namespaces, '--ignore-not-found', '--timeout=200s']);
+  await kube.kubectl(['delete', 'crd', ...definitions, '--ignore-not-found']);
 }

@@ -1,16 +1,23 @@
-/** Finds the pods of the broker and of the operator, and waits until they are replaced. */
+/** Finds the pods of the broker and of the operator, disturbs them, and waits until they are replaced. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { claimName } from '../../operator/broker-cluster/names.ts';
+import { pods } from '../../operator/runtime/resources.ts';
 import type { ClusterNode } from '../env/kubernetes/node.ts';
 import type { Kube } from './kube.ts';
 import type { Platform } from './platform.ts';
 import { clusterName } from './resources.ts';
 
-const replacedLimitMs = 90_000;
-const pollMs = 200;
+const outageMs = 60_000;
+const operatorPods = ['pods', '--selector', 'app.kubernetes.io/component=operator'];
 
 export interface Pod {
-  readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace: string;
+    readonly uid: string;
+    readonly deletionTimestamp?: string;
+  };
   readonly spec: { readonly nodeName: string; readonly containers: readonly { readonly image: string }[] };
   readonly status: {
     readonly podIP: string;
@@ -22,8 +29,9 @@ export const brokerPod = (kube: Kube): Promise<Pod> => kube.get<Pod>(`pod/${clus
 
 /** The pod of the operator that is not terminating. */
 export async function operatorPod(kube: Kube): Promise<Pod> {
-  const pods = ['get', 'pods', '--selector', 'app.kubernetes.io/component=operator', '-o', 'json'];
-  const { items } = JSON.parse(await kube.operator(pods)) as { items: Pod[] };
+  const { items } = JSON.parse(await kube.operator(['get', ...operatorPods, '-o', 'json'])) as {
+    items: Pod[];
+  };
   const [pod, ...others] = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   assert.ok(pod, 'the operator has a pod');
   assert.equal(others.length, 0, 'the operator has one pod');
@@ -39,13 +47,36 @@ export function nodeOf(pod: Pod, { cluster }: Platform): ClusterNode {
 
 /** Waits until another pod has replaced this pod of the broker, and is ready. */
 export async function replaced(kube: Kube, { metadata }: Pod): Promise<void> {
-  const end = performance.now() + replacedLimitMs;
-  while (['', metadata.uid].includes(await uidOfBroker(kube))) {
-    assert.ok(performance.now() < end, `${metadata.name} is not replaced\n${await kube.describe()}`);
-    await sleep(pollMs);
-  }
+  await kube.until<Pod>(pods, metadata.name, (pod) => pod.metadata.uid !== metadata.uid);
   await kube.wait('condition=Ready', `pod/${metadata.name}`);
 }
 
-const uidOfBroker = (kube: Kube): Promise<string> =>
-  kube.kubectl(['get', 'pod', `${clusterName}-1-0`, '--ignore-not-found', '-o', 'jsonpath={.metadata.uid}']);
+/** Like the snapshot of a storage system: the whole volume at one moment, without the broker's knowledge. */
+export async function takeSnapshot(pod: Pod, environment: Platform, snapshot: string): Promise<void> {
+  const claim = { namespace: pod.metadata.namespace, name: claimName(pod.metadata.name) };
+  await nodeOf(pod, environment).whilePaused(pod.status.containerStatuses[0]?.containerID ?? '', async () =>
+    environment.cluster?.volumes.snapshot(claim, snapshot),
+  );
+}
+
+/** Kills the operator. Its Deployment starts another one. */
+export async function killOperator(kube: Kube): Promise<void> {
+  await kube.operator(['delete', ...operatorPods, '--grace-period=0', '--force']);
+}
+
+/** Runs `work` while no packet of the operator arrives, which lasts at least a minute. */
+export async function whileOperatorIsCutOff(
+  kube: Kube,
+  environment: Platform,
+  work: () => Promise<void>,
+): Promise<void> {
+  const operator = await operatorPod(kube);
+  const node = nodeOf(operator, environment);
+  const rule = ['FORWARD', '--source', operator.status.podIP, '--jump', 'DROP'];
+  await node.exec(['iptables', '--insert', ...rule]);
+  try {
+    await Promise.all([work(), sleep(outageMs)]);
+  } finally {
+    await node.exec(['iptables', '--delete', ...rule]);
+  }
+}

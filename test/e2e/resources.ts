@@ -1,5 +1,7 @@
-/** The resources that the end-to-end tests apply, and the addresses for clients. */
-import type { BrokerClusterStatus } from '../../operator/api/v1alpha1/broker-cluster.ts';
+/** The resources that the end-to-end tests apply, and what their status says. */
+import type { BrokerClusterStatus, BrokerStatus } from '../../operator/api/v1alpha1/broker-cluster.ts';
+import { conditionOf } from '../../operator/runtime/conditions.ts';
+import { type BrokerCluster, brokerClusters } from '../../operator/runtime/resources.ts';
 import type { Kube } from './kube.ts';
 
 const apiVersion = 'caudal.dev/v1alpha1';
@@ -8,19 +10,19 @@ export const clusterName = 'main';
 /** A cluster with a listener for pods, and one for clients outside of Kubernetes, through the nodes. */
 export const brokerCluster = (
   config: Readonly<Record<string, string | number>> = {},
-  replicas = 1,
+  spec: object = {},
 ): object => ({
   apiVersion,
   kind: 'BrokerCluster',
   metadata: { name: clusterName },
   spec: {
-    replicas,
     storage: { size: '1Gi' },
     config,
     listeners: [
       { name: 'internal', type: 'Internal', port: 9092 },
       { name: 'outside', type: 'NodePort', port: 9094 },
     ],
+    ...spec,
   },
 });
 
@@ -36,8 +38,8 @@ export const topic = (
   spec: { clusterRef: { name: clusterName }, partitions, config, deletionPolicy },
 });
 
-/** A claim for the data of the broker, on an existing volume. */
-export const claimOn = (volume: string): object => ({
+/** A claim for the data of the broker, with the content of a snapshot. */
+export const claimFrom = (snapshot: string): object => ({
   apiVersion: 'v1',
   kind: 'PersistentVolumeClaim',
   metadata: { name: `data-${clusterName}-1-0` },
@@ -45,7 +47,7 @@ export const claimOn = (volume: string): object => ({
     accessModes: ['ReadWriteOnce'],
     resources: { requests: { storage: '1Gi' } },
     storageClassName: 'local',
-    volumeName: volume,
+    dataSource: { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: snapshot },
   },
 });
 
@@ -64,4 +66,21 @@ export async function bootstrapOf(kube: Kube, listener: 'internal' | 'outside'):
     throw new Error(`the listener ${listener} has no address\n${await kube.describe()}`);
   }
   return found;
+}
+
+/** Waits until the cluster matches its spec, all replicas are in sync, and `holds` is true of every broker. Returns the brokers. */
+export async function untilWhole(
+  kube: Kube,
+  holds: (broker: BrokerStatus) => boolean = () => true,
+): Promise<readonly BrokerStatus[]> {
+  const cluster = await kube.until<BrokerCluster>(
+    brokerClusters,
+    clusterName,
+    ({ metadata, spec, status = {} }) =>
+      status.observedGeneration === metadata.generation &&
+      conditionOf(status.conditions, 'Ready')?.status === 'True' &&
+      status.brokers?.length === spec.replicas &&
+      status.brokers.every((broker) => broker.notInSync === 0 && holds(broker)),
+  );
+  return cluster.status?.brokers ?? [];
 }

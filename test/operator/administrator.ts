@@ -19,6 +19,23 @@ import type { ApiServer } from '../env/kubernetes/api-server.ts';
 import { kubectl } from '../env/kubernetes/tools.ts';
 import type { Rule } from '../helm/rights.ts';
 
+/** The operator's own client, with the account of a kubeconfig file. */
+export function clientOf(kubeconfig: string): {
+  readonly api: ApiClient;
+  readonly transport: HttpsTransport;
+} {
+  const access = new KubeAccess({ file: kubeconfig, context: undefined });
+  const transport = new HttpsTransport({ access, userAgent: 'administrator' });
+  const api = new ApiClient({
+    transport,
+    clock: systemClock,
+    timers: systemTimers,
+    metrics: new MetricRegistry(1000),
+    rate: { perSecond: 1000, burst: 1000 },
+  });
+  return { api, transport };
+}
+
 export class Administrator {
   readonly api: ApiClient;
   readonly #server: ApiServer;
@@ -26,15 +43,9 @@ export class Administrator {
 
   constructor(server: ApiServer) {
     this.#server = server;
-    const access = new KubeAccess({ file: server.kubeconfig, context: undefined });
-    this.#transport = new HttpsTransport({ access, userAgent: 'administrator' });
-    this.api = new ApiClient({
-      transport: this.#transport,
-      clock: systemClock,
-      timers: systemTimers,
-      metrics: new MetricRegistry(1000),
-      rate: { perSecond: 1000, burst: 1000 },
-    });
+    const { api, transport } = clientOf(server.kubeconfig);
+    this.api = api;
+    this.#transport = transport;
   }
 
   close(): void {

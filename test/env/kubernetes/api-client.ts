@@ -2,7 +2,7 @@
  * A minimal client for the requests of the test environment itself: JSON over TLS with a token. Tests and operators use kubectl and
  * real clients.
  */
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 
 const timeoutMs = 5_000;
@@ -16,6 +16,8 @@ export interface Access {
 
 export class ApiClient {
   readonly #access: Access;
+  /** A TLS handshake costs more than a request. */
+  readonly #agent = new Agent({ keepAlive: true });
 
   constructor(access: Access) {
     this.#access = access;
@@ -57,7 +59,7 @@ export class ApiClient {
     const { url, authority, token } = this.#access;
     const headers = { authorization: `Bearer ${token}`, ...(body && { 'content-type': body.type }) };
     return new Promise((resolve, reject) => {
-      const options = { method, ca: authority, headers, agent: false, timeout: timeoutMs } as const;
+      const options = { method, ca: authority, headers, agent: this.#agent, timeout: timeoutMs } as const;
       const sent = request(`${url}${path}`, options, (response) => {
         text(response).then((answer) => resolve({ status: response.statusCode ?? 0, answer }), reject);
       });

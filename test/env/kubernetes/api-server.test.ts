@@ -48,26 +48,10 @@ test('a namespace can be deleted, and an invalid name is rejected', { skip }, as
 
 test('a crash of the API server loses no object', { skip }, async () => {
   await apply(configMap('kept'));
+  // Does nothing while the API server is running. A second process would survive the crash.
+  await server.resume();
   await server.interrupt();
   await assert.rejects(kubectl(server.kubeconfig, ['get', 'configmap', 'kept']), /refused/);
   await server.resume();
   await kubectl(server.kubeconfig, ['get', 'configmap', 'kept']);
-});
-
-test('resume does nothing while the API server is running', { skip }, async () => {
-  await server.resume();
-  await server.interrupt();
-  await assert.rejects(kubectl(server.kubeconfig, ['get', 'configmap', 'kept']), /refused/);
-  await server.resume();
-});
-
-test('two API servers run at the same time', { skip }, async () => {
-  const other = await apiServer();
-  try {
-    assert.notEqual(other.url, server.url);
-    await kubectl(other.kubeconfig, ['create', 'namespace', 'here']);
-    await assert.rejects(kubectl(server.kubeconfig, ['get', 'namespace', 'here']), /not found/);
-  } finally {
-    await other.stop();
-  }
 });

@@ -117,7 +117,7 @@ export class Cluster {
       });
       this.#nodes.push(node);
     }
-    this.#volumes = new Volumes(this.#controlPlane.api, this.#nodes);
+    this.#volumes = new Volumes(this.#controlPlane.api, this.#nodes, join(this.folder, 'snapshots'));
     await this.#volumes.start();
     await Promise.all(this.#nodes.map((node) => node.powerOn()));
     await Promise.all(this.#nodes.map((node) => this.ready(node)));
@@ -132,7 +132,8 @@ export class Cluster {
 
   /** Loads an image on each node, from an archive of `docker save`. */
   async loadImage(archive: string): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => node.loadImage(archive)));
+    // Each import keeps a core busy, and has its own timeout.
+    for (const node of this.#nodes) await node.loadImage(archive);
   }
 
   /** Stops everything and removes the folder. */

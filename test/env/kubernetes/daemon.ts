@@ -7,7 +7,7 @@ import { closeSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { adopt, stopChild, tailOf } from '../process.ts';
 
-const pollMs = 50;
+const pollMs = 200;
 const stopLimitMs = 10_000;
 /** Debian installs network programs in folders that may be missing in PATH. */
 export const administratorPath: string = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
@@ -28,7 +28,8 @@ export class Daemon {
   start(): void {
     if (this.running) return;
     const log = openSync(this.#log, 'a');
-    const env = { ...process.env, PATH: administratorPath };
+    // The programs of Kubernetes collect their garbage less often, which trades memory for CPU time.
+    const env = { ...process.env, PATH: administratorPath, GOGC: '300' };
     const command = ['--pdeathsig', 'KILL', ...this.#command];
     this.#child = adopt(spawn('setpriv', command, { env, stdio: ['ignore', log, log] }));
     closeSync(log);

@@ -41,7 +41,11 @@ async function runTool(
   { args, options }: { readonly args: readonly string[]; readonly options: RunOptions },
 ): Promise<Output> {
   const command = join(await kubernetesTools(), name);
-  return mustRun(command, args, { ...options, env: { ...options.env, KUBECONFIG: kubeconfig } });
+  // Most of these processes end before they need to collect garbage.
+  return mustRun(command, args, {
+    ...options,
+    env: { ...options.env, KUBECONFIG: kubeconfig, GOGC: '1000' },
+  });
 }
 
 async function unpack(folder: string): Promise<void> {

@@ -5,7 +5,7 @@
  * - A claim can grow. Sizes are only numbers, not limits.
  * - A volume is removed after its claim is deleted.
  * - A node whose disk is wiped has lost its volumes.
- * - A volume can be copied, like a snapshot. For a consistent copy, pause the containers that write to it (`ClusterNode.halted`).
+ * - A claim can start with the content of a snapshot, on any node.
  */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ export const provisioner = 'caudal.test/local';
 /** Kubernetes sets this annotation on a claim to name its provisioner. */
 const provisionerAnnotation = 'volume.kubernetes.io/storage-provisioner';
 const selectedNodeAnnotation = 'volume.kubernetes.io/selected-node';
-const pollMs = 300;
+const pollMs = 500;
 /** Folder of the volumes: the path on the node, and the path in the node's folder on this machine. */
 const pathOnNode = '/var/lib/volumes';
 const pathInNodeFolder = 'disk/lib/volumes';
@@ -36,13 +36,9 @@ interface Claim {
     readonly accessModes: readonly string[];
     readonly storageClassName?: string;
     readonly volumeName?: string;
+    readonly dataSource?: { readonly name: string };
     readonly resources: { readonly requests: { readonly storage: string } };
   };
-}
-
-/** The claim of a volume. A claim that does not exist yet has no uid. */
-interface ClaimOfVolume extends Pick<Claim, 'spec'> {
-  readonly metadata: Pick<Claim['metadata'], 'name' | 'namespace'> & { readonly uid?: string | undefined };
 }
 
 interface Volume {
@@ -76,10 +72,13 @@ export interface ClaimKey {
 export class Volumes {
   readonly #api: ApiClient;
   readonly #nodes: readonly ClusterNode[];
+  readonly #snapshots: string;
   readonly #stopping = new AbortController();
   #done: Promise<void> = Promise.resolve();
 
-  constructor(api: ApiClient, nodes: readonly ClusterNode[]) {
+  /** `snapshots` is the folder for snapshots. */
+  constructor(api: ApiClient, nodes: readonly ClusterNode[], snapshots: string) {
+    this.#snapshots = snapshots;
     this.#api = api;
     this.#nodes = nodes;
   }
@@ -102,11 +101,8 @@ export class Volumes {
     await this.#done;
   }
 
-  /**
-   * Copies the volume of a claim to a volume with another name, on the same node. The copy is reserved for the next claim with this
-   * namespace and name, and is removed after that claim.
-   */
-  async copy({ namespace, name }: ClaimKey, to: string): Promise<void> {
+  /** Copies the volume of a claim to the snapshot `to`. Pause the containers that write to it (`ClusterNode.whilePaused`). */
+  async snapshot({ namespace, name }: ClaimKey, to: string): Promise<void> {
     const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`;
     const claim = await this.#api.get<Claim>(path);
     const from = claim.spec.volumeName ?? '';
@@ -115,9 +111,7 @@ export class Volumes {
     if (node === undefined) {
       throw new Error(`${from} is on no node`);
     }
-    const folder = join(node.folder, pathInNodeFolder);
-    await mustRun('cp', ['--archive', '--reflink=auto', join(folder, from), join(folder, to)]);
-    await this.#create(to, node, { ...claim, metadata: { ...claim.metadata, uid: undefined } });
+    await copyFolder(join(node.folder, pathInNodeFolder, from), join(this.#snapshots, to));
   }
 
   async #run(): Promise<void> {
@@ -151,11 +145,14 @@ export class Volumes {
 
   async #provide(claim: Claim, node: ClusterNode): Promise<void> {
     const name = nameOf(claim);
-    await mkdir(join(node.folder, pathInNodeFolder, name), { recursive: true });
+    const folder = join(node.folder, pathInNodeFolder, name);
+    const snapshot = claim.spec.dataSource?.name;
+    if (snapshot === undefined) await mkdir(folder, { recursive: true });
+    else await copyFolder(join(this.#snapshots, snapshot), folder);
     await this.#create(name, node, claim);
   }
 
-  async #create(name: string, node: ClusterNode, { metadata, spec }: ClaimOfVolume): Promise<void> {
+  async #create(name: string, node: ClusterNode, { metadata, spec }: Claim): Promise<void> {
     await this.#api.create('/api/v1/persistentvolumes', {
       metadata: { name, annotations: { 'pv.kubernetes.io/provisioned-by': provisioner } },
       spec: {
@@ -194,6 +191,11 @@ export class Volumes {
     }
     await this.#api.delete(`/api/v1/persistentvolumes/${metadata.name}`);
   }
+}
+
+async function copyFolder(from: string, to: string): Promise<void> {
+  await mkdir(to, { recursive: true });
+  await mustRun('cp', ['--archive', '--reflink=auto', '--no-target-directory', from, to]);
 }
 
 const nameOf = ({ metadata }: Claim): string => `pvc-${metadata.uid}`;

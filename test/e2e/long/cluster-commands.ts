@@ -8,13 +8,13 @@ import { createInterface } from 'node:readline';
 import { after, afterEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { patienceMs } from '../patience.ts';
-import { adopt, mustRun, removeFolder, stopChild, temporaryFolder } from '../process.ts';
-import { skipWithoutCluster } from './packages.ts';
-import { kubectl } from './tools.ts';
+import { patienceMs } from '../../env/patience.ts';
+import { adopt, mustRun, removeFolder, stopChild, temporaryFolder } from '../../env/process.ts';
+import { skipWithoutCluster } from '../../env/kubernetes/packages.ts';
+import { kubectl } from '../../env/kubernetes/tools.ts';
 
 const skip = await skipWithoutCluster();
-const program = fileURLToPath(new URL('main.ts', import.meta.url));
+const program = fileURLToPath(new URL('../../env/kubernetes/main.ts', import.meta.url));
 /** A separate temporary folder, so that a cluster that a developer has started is not affected. */
 const work = await temporaryFolder('by-hand');
 const env = { ...process.env, TMPDIR: work };

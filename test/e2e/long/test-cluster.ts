@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { type Cluster, cluster } from './cluster.ts';
-import { pauseImage } from './node.ts';
-import { skipWithoutCluster } from './packages.ts';
-import { kubectl } from './tools.ts';
+import { type Cluster, cluster } from '../../env/kubernetes/cluster.ts';
+import { pauseImage } from '../../env/kubernetes/node.ts';
+import { skipWithoutCluster } from '../../env/kubernetes/packages.ts';
+import { kubectl } from '../../env/kubernetes/tools.ts';
 
 const skip = await skipWithoutCluster();
 let made: Cluster;

@@ -7,19 +7,28 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Prng } from '../../broker/base/prng.ts';
-import { version } from '../../broker/base/version.ts';
-import type { BrokerClusterStatus } from '../../operator/api/v1alpha1/broker-cluster.ts';
-import type { TopicStatus } from '../../operator/api/v1alpha1/topic.ts';
-import { skipWithout } from '../env/toolchain.ts';
-import { brokerSetting, commit, committed, topicsOfBroker } from './broker-view.ts';
-import { type ImageVersion, laterImage } from './image.ts';
-import { Kube } from './kube.ts';
-import { inventory, assertNotInstalled, removeAll } from './leftovers.ts';
-import { Load } from './load.ts';
-import { type Platform, platform, skipOnOtherClusters, skipWithoutPlatform } from './platform.ts';
-import { brokerPod, nodeOf, operatorPod, type Pod, replaced } from './pods.ts';
-import { bootstrapOf, brokerCluster, claimOn, clusterName, consumerGroup, topic } from './resources.ts';
+import { Prng } from '../../../broker/base/prng.ts';
+import { version } from '../../../broker/base/version.ts';
+import type { BrokerClusterStatus } from '../../../operator/api/v1alpha1/broker-cluster.ts';
+import type { TopicStatus } from '../../../operator/api/v1alpha1/topic.ts';
+import { skipWithout } from '../../env/toolchain.ts';
+import { brokerSetting, commit, committed, topicsOfBroker } from '../broker-view.ts';
+import { type ImageVersion, laterImage } from '../image.ts';
+import { Kube } from '../kube.ts';
+import { inventory, assertNotInstalled, removeAll } from '../leftovers.ts';
+import { Load } from '../load.ts';
+import { type Platform, platform, skipOnOtherClusters, skipWithoutPlatform } from '../platform.ts';
+import {
+  brokerPod,
+  killOperator,
+  nodeOf,
+  operatorPod,
+  type Pod,
+  replaced,
+  takeSnapshot,
+  whileOperatorIsCutOff,
+} from '../pods.ts';
+import { bootstrapOf, brokerCluster, claimFrom, clusterName, consumerGroup, topic } from '../resources.ts';
 
 const skip = (await skipWithoutPlatform()) || (await skipWithout('java', 'go', 'python'));
 const skipFaults = await skipOnOtherClusters();
@@ -29,9 +38,7 @@ const namespace = 'caudal-e2e-year';
 const operatorNamespace = 'caudal-e2e-year-operator';
 const namespaces = [namespace, operatorNamespace];
 const operatorKills = 4;
-/** Name of the volume with the snapshot. */
 const snapshot = 'snapshot-of-the-year';
-const outageMs = 60_000;
 /** Clients try to connect for 30 seconds. */
 const connectionLimitMs = 25_000;
 const partitions = 4;
@@ -111,8 +118,7 @@ describe(`a cluster under load, with faults, changes and upgrades, seed ${seed}`
     for (let kill = 0; kill < operatorKills; kill++) {
       await kube.apply(topic('journal', partitions, { 'retention.ms': String(100_000_000 + kill) }));
       await sleep(random.between(0, 1_500));
-      const { name } = (await operatorPod(kube)).metadata;
-      await kube.operator(['delete', 'pod', name, '--grace-period=0', '--force']);
+      await killOperator(kube);
     }
     await kube.operatorReady();
     await untilHealthy();
@@ -134,13 +140,9 @@ describe(`a cluster under load, with faults, changes and upgrades, seed ${seed}`
 
   test('the volume is copied as a snapshot while clients write', { skip: skipFaults }, async () => {
     const pod = await brokerPod(kube);
-    const key = { namespace, name: `data-${clusterName}-1-0` };
     await commit(kube, 'readers', { topic: 'journal', offset: 7 });
     acknowledgedBySnapshot = load.acknowledgedUntil();
-    // Like the snapshot of a storage system: the whole volume at one moment, without the broker's knowledge.
-    await nodeOf(pod, environment).whilePaused(pod.status.containerStatuses[0]?.containerID ?? '', async () =>
-      environment.cluster?.volumes.copy(key, snapshot),
-    );
+    await takeSnapshot(pod, environment, snapshot);
     await commit(kube, 'readers', { topic: 'journal', offset: 9 });
     await load.goesOn();
   });
@@ -148,25 +150,22 @@ describe(`a cluster under load, with faults, changes and upgrades, seed ${seed}`
   test('changes during a minute in which the operator is disconnected are applied afterwards', {
     skip: skipFaults,
   }, async () => {
-    const operator = await operatorPod(kube);
-    const node = nodeOf(operator, environment);
-    const rule = ['FORWARD', '--source', operator.status.podIP, '--jump', 'DROP'];
     await kube.apply(topic('early', 1, {}, 'Delete'));
     await kube.wait('condition=Ready', 'topic/early');
-    await node.exec(['iptables', '--insert', ...rule]);
-    const minute = sleep(outageMs);
-    await kube.apply(brokerCluster(settings), topic('journal', partitions, { 'retention.ms': '300000000' }));
-    await kube.apply(topic('late', 2));
-    await kube.kubectl(['delete', 'topic/early', '--wait=false']);
-    const former = await brokerPod(kube);
-    await kube.kubectl(['delete', `pod/${former.metadata.name}`, '--wait=false']);
-    await replaced(kube, former);
-    await load.goesOn();
-    await minute;
-    await load.goesOn();
-    // Without the operator, no change was applied.
-    assert.deepEqual(await topicsOfBroker(kube), ['early', 'journal']);
-    await node.exec(['iptables', '--delete', ...rule]);
+    await whileOperatorIsCutOff(kube, environment, async () => {
+      await kube.apply(
+        brokerCluster(settings),
+        topic('journal', partitions, { 'retention.ms': '300000000' }),
+      );
+      await kube.apply(topic('late', 2));
+      await kube.kubectl(['delete', 'topic/early', '--wait=false']);
+      const former = await brokerPod(kube);
+      await kube.kubectl(['delete', `pod/${former.metadata.name}`, '--wait=false']);
+      await replaced(kube, former);
+      await load.goesOn();
+      // Without the operator, no change was applied.
+      assert.deepEqual(await topicsOfBroker(kube), ['early', 'journal']);
+    });
     await kube.settled('topic/journal', brokers);
     await kube.wait('delete', 'topic/early');
     await kube.wait('condition=Ready', 'topic/late');
@@ -214,7 +213,7 @@ describe(`a cluster under load, with faults, changes and upgrades, seed ${seed}`
     await kube.kubectl(['delete', brokers, '--timeout=60s']);
     await kube.wait('delete', `pod/${clusterName}-1-0`);
     await kube.kubectl(['delete', `pvc/data-${clusterName}-1-0`, '--timeout=60s']);
-    await kube.apply(claimOn(snapshot), brokerCluster(settings));
+    await kube.apply(claimFrom(snapshot), brokerCluster(settings));
     await kube.wait('condition=Ready', ...resources, 'topic/late');
     const records = await load.judgeRestored(await bootstrapOf(kube, 'outside'), acknowledgedBySnapshot);
     context.diagnostic(`${records} records in the snapshot`);

@@ -1,101 +1,49 @@
 /**
- * Runs what users apply and type: each file of examples/kubernetes on a real cluster, and the commands of docs/kubernetes.md
- * exactly as the page shows them. One cluster and one operator serve all tests. Examples that need their own brokers run at the
- * same time, in their own namespaces.
+ * Runs what users apply and type: the files of examples/kubernetes, and the commands of docs/kubernetes.md exactly as the page shows
+ * them. Examples that need their own brokers run at the same time, in their own namespaces.
  */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
-import type { BrokerClusterStatus } from '../../operator/api/v1alpha1/broker-cluster.ts';
-import type { ConsumerGroupStatus } from '../../operator/api/v1alpha1/consumer-group.ts';
-import { skipWithout } from '../env/toolchain.ts';
-import { root } from '../tidy/repository.ts';
-import { type BrokerPod, fastClass, giveAddress } from './cloud.ts';
-import { exampleImage, exampleImageArchive } from './example-image.ts';
-import { scaledObjectDefinition, scaledObjects } from './keda.ts';
-import { Kube, type KubeOptions } from './kube.ts';
-import { OutsideClient } from './outside-client.ts';
-import { sectionsOf } from './page.ts';
-import {
-  givenExampleImage,
-  type Platform,
-  platform,
-  skipOnOtherClusters,
-  skipWithoutExampleImage,
-  skipWithoutPlatform,
-} from './platform.ts';
-import { bootstrapOf, brokerCluster } from './resources.ts';
-import { blockOf, commandOf, UserShell } from './shell.ts';
-import { Sizes } from './sizes.ts';
+import type { BrokerClusterStatus } from '../../../operator/api/v1alpha1/broker-cluster.ts';
+import type { ConsumerGroupStatus } from '../../../operator/api/v1alpha1/consumer-group.ts';
+import { skipWithout } from '../../env/toolchain.ts';
+import { type BrokerPod, fastClass, giveAddress } from '../cloud.ts';
+import { example, fileOf } from '../example-files.ts';
+import { exampleImage } from '../example-image.ts';
+import { scaledObjectDefinition, scaledObjects } from '../foreign-definitions.ts';
+import type { Kube } from '../kube.ts';
+import { OutsideClient } from '../outside-client.ts';
+import { givenExampleImage, skipOnOtherClusters, skipWithoutExampleImage } from '../platform.ts';
+import { bootstrapOf, brokerCluster } from '../resources.ts';
+import type { SharedPlatform } from '../shared-platform.ts';
+import { blockOf, commandOf, UserShell } from '../shell.ts';
+import { Sizes } from '../sizes.ts';
 
-const skip = await skipWithoutPlatform();
 const skipElsewhere = await skipOnOtherClusters();
 const skipWithoutImage = await skipWithoutExampleImage();
 const skipWithoutGo = await skipWithout('go');
-const page = 'docs/kubernetes.md';
-const readme = 'examples/kubernetes/README.md';
-const folder = 'examples/kubernetes';
-const operatorNamespace = 'caudal-examples-operator';
+export const page = 'docs/kubernetes.md';
+export const readme = 'examples/kubernetes/README.md';
+export const shopNamespace = 'caudal-examples';
 const partitions = 6;
 
-const fileOf = (name: string): string => join(root, folder, name);
+const apply = (kube: Kube, file: string): Promise<string> => kube.kubectl(['apply', '-f', fileOf(file)]);
 const reasonOf = (condition: string): string => `.status.conditions[?(@.type=="${condition}")].reason`;
 
-/** Files that have a test. */
-const testedFiles = new Set<string>();
+/** The namespace of the shop must exist. Its cluster and its topics stay. */
+export function describeExamples(shared: SharedPlatform): void {
+  describe('examples', { concurrency: true }, () => {
+    let shop: Kube;
+    let shell: UserShell;
+    let outside: OutsideClient;
 
-/** Defines a test that applies these files. */
-function example(
-  files: readonly string[],
-  behaviour: string,
-  skipped: string | false,
-  body: () => Promise<void>,
-): void {
-  for (const file of files) testedFiles.add(file);
-  test(`${files.join(', ')}: ${behaviour}`, { skip: skipped }, body);
-}
+    before(async () => {
+      shop = shared.kube(shopNamespace);
+      shell = await UserShell.open(shared.optionsOf(shopNamespace));
+    });
+    after(() => shell?.close());
 
-describe('examples and documented commands', { skip }, () => {
-  let environment: Platform;
-  let shop: Kube;
-  let shell: UserShell;
-  let outside: OutsideClient;
-
-  const optionsOf = (namespace: string): KubeOptions => ({ ...environment, namespace, operatorNamespace });
-  const apply = (kube: Kube, file: string): Promise<string> => kube.kubectl(['apply', '-f', fileOf(file)]);
-
-  before(async () => {
-    const archive = skipElsewhere === false ? await exampleImageArchive() : undefined;
-    environment = await platform({ nodes: 3, zones: ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'] });
-    if (archive !== undefined) await environment.cluster?.loadImage(archive);
-    shop = new Kube(optionsOf('caudal-examples'));
-    await shop.kubectl(['create', 'namespace', 'caudal-examples']);
-    shell = await UserShell.open(optionsOf('caudal-examples'));
-  });
-  after(async () => {
-    if (environment !== undefined && environment.cluster === undefined) {
-      await shop.kubectl([
-        'delete',
-        'namespace',
-        'caudal-examples',
-        'caudal-examples-pool',
-        operatorNamespace,
-        '--ignore-not-found',
-      ]);
-    }
-    await shell?.close();
-    await environment?.stop();
-  });
-
-  test('helm installs the operator', async () => {
-    const colon = environment.image.lastIndexOf(':');
-    const image = `--set image.repository=${environment.image.slice(0, colon)},image.tag=${environment.image.slice(colon + 1)}`;
-    await shell.run(`${blockOf(page, 'Install').trim()} ${image}`);
-    await shop.operatorReady();
-  });
-
-  describe('at the same time, in separate namespaces', { concurrency: true }, () => {
     describe('a shop', { concurrency: false }, () => {
       example(['quickstart.yaml', 'topic.yaml'], 'a broker and a topic are ready', false, async () => {
         assert.match(await shell.run(blockOf(page, 'The first topic')), /topic\.caudal\.dev\/orders /);
@@ -154,7 +102,7 @@ describe('examples and documented commands', { skip }, () => {
         skipWithoutImage,
         async () => {
           const restricted = 'pod-security.kubernetes.io/enforce=restricted';
-          await shop.kubectl(['label', 'namespace', 'caudal-examples', restricted]);
+          await shop.kubectl(['label', 'namespace', shopNamespace, restricted]);
           const [applied = ''] = blockOf(readme, '', 1).split('\n');
           const renamed = `${applied} --dry-run=client -o yaml | sed 's|${exampleImage}|${givenExampleImage}|' | kubectl apply -f -`;
           await shell.run(givenExampleImage === '' ? applied : renamed);
@@ -195,7 +143,7 @@ describe('examples and documented commands', { skip }, () => {
           scaleDownAfterSeconds: 3,
         };
         const patch = JSON.stringify({ spec: { scale: quickScale } });
-        const sizes = await Sizes.watch(optionsOf('caudal-examples'), 'order-consumer');
+        const sizes = await Sizes.watch(shared.optionsOf(shopNamespace), 'order-consumer');
         try {
           await shop.kubectl(['patch', 'consumergroup', 'billing', '--type=merge', '--patch', patch]);
           const [scale = ''] = blockOf(readme, '', 1)
@@ -229,7 +177,7 @@ describe('examples and documented commands', { skip }, () => {
         skipElsewhere,
         async () => {
           const namespace = 'caudal-examples-balanced';
-          const kube = new Kube(optionsOf(namespace));
+          const kube = shared.kube(namespace);
           await kube.createNamespace();
           await apply(kube, 'load-balancer.yaml');
           await kube.wait(`jsonpath={${reasonOf('Ready')}}=WaitingForAddress`, 'brokercluster/main');
@@ -256,7 +204,7 @@ describe('examples and documented commands', { skip }, () => {
         'zone, resources, volume and settings are as in the file',
         skipElsewhere,
         async () => {
-          const kube = new Kube(optionsOf('streams'));
+          const kube = shared.kube('streams');
           await kube.apply(fastClass);
           await apply(kube, 'production.yaml');
           await kube.wait('create', 'service/main-outside');
@@ -304,7 +252,7 @@ describe('examples and documented commands', { skip }, () => {
       'its brokers join, and the old one leaves with its records',
       false,
       async () => {
-        const kube = new Kube(optionsOf('caudal-examples-pool'));
+        const kube = shared.kube('caudal-examples-pool');
         await kube.createNamespace();
         await kube.apply(brokerCluster());
         await kube.wait('condition=Ready', 'brokercluster/main');
@@ -355,73 +303,9 @@ describe('examples and documented commands', { skip }, () => {
       );
     });
   });
-
-  test('every file has a test', () => {
-    const files = readdirSync(join(root, folder)).filter((name) => name.endsWith('.yaml'));
-    assert.deepEqual([...testedFiles].toSorted(), files.toSorted());
-  });
-
-  test('every block of commands of the page has been run', () => {
-    const withBlocks = sectionsOf(page).flatMap(({ heading, blocks }) => blocks.map(() => heading));
-    assert.deepEqual(withBlocks, ['Install', 'The first topic', 'The first topic', 'Upgrade', 'Remove']);
-    const first = blockOf(page, 'Install') + blockOf(page, 'The first topic');
-    assert.ok(first.startsWith(blockOf(readme, '')), `${readme} starts with the same commands as the page`);
-  });
-
-  test('an upgrade keeps the values and the brokers', async () => {
-    const uid = ['get', 'pod', 'main-1-0', '-o', 'jsonpath={.metadata.uid}'];
-    const broker = await shop.kubectl(uid);
-    assert.match(await shell.run(blockOf(page, 'Upgrade')), /REVISION: 2/);
-    await shop.operatorReady();
-    await shop.wait('condition=Ready', 'brokercluster/main', 'topic/orders');
-    assert.equal(await shop.kubectl(uid), broker);
-  });
-
-  test('the commands for removal remove and keep what the page says', async () => {
-    const remove = (command: string, NAME = ''): Promise<string> =>
-      shell.run(commandOf(page, 'Remove', command, { NAME }));
-    const [withPods = '', rest = ''] = blockOf(readme, '', 2).split('\n');
-    if (skipWithoutImage === false) await shell.run(withPods);
-    await apply(shop, 'consumer-group.yaml');
-    await remove('kubectl delete topic NAME', 'audit');
-    await remove('kubectl delete consumergroup NAME', 'billing');
-    assert.ok((await outside.topics()).includes('audit'), 'its records stay');
-    const policy = JSON.stringify({ spec: { deletionPolicy: 'Delete' } });
-    await shop.kubectl(['patch', 'topic', 'ledger', '--type=merge', '--patch', policy]);
-    await shop.wait('jsonpath={.metadata.finalizers[0]}=caudal.dev/protection', 'topic/ledger');
-    const [withoutHooks = ''] =
-      /--no-hooks/.exec(commandOf(page, 'Remove', 'helm uninstall --no-hooks')) ?? [];
-    const uninstall = commandOf(page, 'Remove', 'helm uninstall caudal --namespace caudal');
-    await shell.run(`${uninstall} ${withoutHooks} --wait`);
-    assert.ok((await outside.topics()).includes('orders'), 'brokers keep running');
-    await shop.kubectl(['delete', 'topic', 'ledger', '--wait=false']);
-    await shop.kubectl(['get', 'topic', 'ledger']);
-    await shell.run(blockOf(page, 'Remove').replace('NAME', 'ledger'));
-    await shop.wait('delete', 'topic/ledger');
-    await removeFinalizers(shop);
-    await shell.run(
-      `${commandOf(page, 'Remove', 'kubectl delete brokercluster NAME', { NAME: 'main' })} --dry-run=server`,
-    );
-    await shell.run(rest);
-    await shop.wait('delete', 'pod/main-1-0');
-    assert.match(await shop.kubectl(['get', 'pvc', '-o', 'name']), /data-main-1-0/, 'its volume stays');
-    await remove('kubectl delete -f crds/');
-    assert.doesNotMatch(await shop.kubectl(['get', 'crd', '-o', 'name']), /caudal/);
-  });
-});
+}
 
 interface BalancedService {
   readonly metadata: { readonly annotations?: Readonly<Record<string, string>> };
   readonly spec: { readonly type: string };
-}
-
-/** Removes the finalizers of all remaining topics and groups, so that they can be deleted without an operator. */
-async function removeFinalizers(kube: Kube): Promise<void> {
-  const columns = 'custom-columns=S:.metadata.namespace,K:.kind,N:.metadata.name';
-  const list = ['get', 'topics,consumergroups', '--all-namespaces', '--no-headers', '-o', columns];
-  const patch = JSON.stringify({ metadata: { finalizers: null } });
-  for (const line of (await kube.kubectl(list)).trim().split('\n')) {
-    const [namespace = '', kind = '', name = ''] = line.split(/\s+/);
-    await kube.kubectl(['patch', '--namespace', namespace, kind, name, '--type=merge', '--patch', patch]);
-  }
 }

@@ -1,0 +1,22 @@
+/** The files of examples/kubernetes, and the tests that apply them. */
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { root } from '../tidy/repository.ts';
+
+export const examplesFolder: string = join(root, 'examples/kubernetes');
+
+export const fileOf = (name: string): string => join(examplesFolder, name);
+
+/** Files that have a test. */
+export const testedFiles: Set<string> = new Set();
+
+/** Defines a test that applies these files. */
+export function example(
+  files: readonly string[],
+  behaviour: string,
+  skipped: string | false,
+  body: () => Promise<void>,
+): void {
+  for (const file of files) testedFiles.add(file);
+  test(`${files.join(', ')}: ${behaviour}`, { skip: skipped }, body);
+}
