@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Prng } from '../../broker/base/prng.ts';
 import { listTopics } from '../../client/topics.ts';
+import { podHost } from '../../operator/broker-cluster/names.ts';
 import type { Pod, PersistentVolumeClaim } from '../../operator/broker-cluster/objects.ts';
 import { conditionOf } from '../../operator/runtime/conditions.ts';
 import { isConflict, isGone, type KubeObject, type ResourceType } from '../../operator/runtime/kubernetes.ts';
@@ -59,6 +60,7 @@ export class AnyOrderWorld {
   readonly #lease: { readonly namespace: string; readonly name: string };
   readonly #began = performance.now();
   #operator: OperatorCommand | undefined;
+  #replicas = 1;
   #lastWords: readonly string[] = [];
 
   constructor(server: AnyOrderServer, seed: number) {
@@ -68,7 +70,7 @@ export class AnyOrderWorld {
     this.#lease = { namespace: 'default', name: this.namespace };
     this.objects = new ForeignObjects(server.administrator);
     this.elsewhere = new ForeignObjects(server.administrator);
-    this.records = new ForeignRecords(server.brokers, `main-bootstrap.${this.namespace}.svc`);
+    this.records = new ForeignRecords(server.brokers, podHost('main', 'main-1-0', this.namespace));
   }
 
   /** The steps and the last log lines of the operator, for the message of a failed seed. */
@@ -168,9 +170,22 @@ export class AnyOrderWorld {
     // With pods of a long grace period, Kubernetes waits longer before it continues the deletion of a namespace.
     const terminationGracePeriodSeconds = 10;
     return this.create(brokerClusters, name, {
+      replicas: name === 'main' ? this.#replicas : 1,
+      // The foreign topic stays on the first broker, whose files are compared.
+      config: { 'auto.replica.rebalance.enable': 'false', 'offsets.topic.num.partitions': 2 },
       storage: { size: '1Gi', deletionPolicy },
       terminationGracePeriodSeconds,
     });
+  }
+
+  /** Gives the cluster `main` three to five brokers. If it does not exist, the next one gets them. */
+  async scale(): Promise<void> {
+    const replicas = (this.#replicas = this.prng.between(3, 5));
+    this.note(`scale to ${replicas}`);
+    const key = { namespace: this.namespace, name: 'main' };
+    await this.#unlessGone(
+      this.#server.administrator.patch(brokerClusters, key, { patch: { spec: { replicas } } }),
+    );
   }
 
   /** `a` and `b` claim the same topic; `c` claims the foreign one. */
@@ -268,8 +283,8 @@ export class AnyOrderWorld {
     return found.flat().filter((words) => !known.has(words));
   }
 
-  async claim(): Promise<string | undefined> {
-    return (await this.find<PersistentVolumeClaim>(volumeClaims, 'data-main-1-0'))?.metadata.uid;
+  claims(): Promise<readonly PersistentVolumeClaim[]> {
+    return this.#server.administrator.list(volumeClaims, this.namespace);
   }
 
   async namespaceIsGone(): Promise<boolean> {

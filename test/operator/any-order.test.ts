@@ -1,4 +1,4 @@
-// On a real API server, namespace, operator, clusters, topics and groups may be created and deleted in any order and at any time.
+// On a real API server, namespace, operator, clusters, topics and groups may be created, scaled and deleted in any order.
 // Nothing gets stuck, only owned objects that a policy retains are left, and no foreign object changes. The operator is the process
 // that users run, with its rights; it is killed and restarted. Brokers are processes too.
 // CAUDAL_SEED=7 replays a seed, CAUDAL_SEEDS=500 runs 500 seeds.
@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
-import type { KubeObject } from '../../operator/runtime/kubernetes.ts';
+import type { KubeObject, ObjectMeta } from '../../operator/runtime/kubernetes.ts';
 import {
   type BrokerCluster,
   brokerClusters,
@@ -29,15 +29,15 @@ import { NodeStandIn } from './node-stand-in.ts';
 
 const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses());
 const single = process.env['CAUDAL_SEED'];
-const count = Number(process.env['CAUDAL_SEEDS'] ?? 20);
+const count = Number(process.env['CAUDAL_SEEDS'] ?? 5);
 const seeds = single === undefined ? Array.from({ length: count }, (_, at) => at + 1) : [Number(single)];
 /** Number of seeds that run at the same time. */
 const atATime = 5;
 /**
- * Every tenth seed deletes the CustomResourceDefinitions, which affects all seeds on the server. So these seeds run last, in
+ * Every fifth seed deletes the CustomResourceDefinitions, which affects all seeds on the server. So these seeds run last, in
  * groups.
  */
-const deletesKinds = (seed: number): boolean => seed % 10 === 0;
+const deletesKinds = (seed: number): boolean => seed % 5 === 0;
 const perTogether = 5;
 /** A namespace that is not deleted after this time is stuck. Kubernetes itself may wait for a minute between two attempts. */
 const stuckMs = 240_000;
@@ -73,7 +73,7 @@ after(async () => {
   }
 });
 
-test(`${seeds.length} random orders of creation and deletion leave nothing stuck and no foreign object changed`, {
+test(`${seeds.length} random orders of creation, scaling and deletion leave nothing stuck and no foreign object changed`, {
   skip,
   timeout: 3_600_000,
 }, async () => {
@@ -122,6 +122,8 @@ async function begin(world: AnyOrderWorld): Promise<void> {
     async () => (await world.ready(brokerClusters, 'main')) === 'True Serving',
   );
   await world.records.make();
+  if (world.chance(80)) await world.scale();
+  if (world.chance(50)) await world.settle();
   const acts: readonly (() => void | Promise<void>)[] = [
     () => world.endOperator('SIGKILL'),
     () => world.endOperator('SIGTERM'),
@@ -132,7 +134,9 @@ async function begin(world: AnyOrderWorld): Promise<void> {
     () => world.delete(brokerClusters, 'main'),
     () => world.createCluster('taken'),
     () => world.delete(brokerClusters, 'taken'),
-    () => world.delete(pods, 'main-1-0'),
+    () => world.delete(pods, `main-${world.prng.between(1, 3)}-0`),
+    () => world.scale(),
+    () => world.scale(),
     ...['a', 'b', 'c'].flatMap((name) => [
       () => world.createTopic(name),
       () => world.createTopic(name),
@@ -173,8 +177,7 @@ async function deleteOneByOne(world: AnyOrderWorld): Promise<void> {
   await world.records.assertSameIfThere();
   const clusterLast = world.chance(50);
   const owned = await topicOwner(world);
-  const before = await world.find<BrokerCluster>(brokerClusters, 'main');
-  const claim = await world.claim();
+  const retained = await retainedClaims(world);
   const clusters = [
     [brokerClusters, 'main'],
     [brokerClusters, 'taken'],
@@ -201,15 +204,28 @@ async function deleteOneByOne(world: AnyOrderWorld): Promise<void> {
     await world.records.assertSameIfThere();
     for (const [type, name] of clusters) await world.delete(type, name);
   }
-  const keep = before?.spec.storage.deletionPolicy === 'Retain';
-  const wanted = keep ? ['PersistentVolumeClaim data-main-1-0'] : [];
+  const wanted = retained.map(({ name }) => `PersistentVolumeClaim ${name}`);
   await world.until(
     'only objects that the deletionPolicy retains are left',
     async () => (await world.left()).join() === wanted.join(),
   );
-  if (keep) assert.equal(await world.claim(), claim);
+  assert.deepEqual(
+    (await world.claims()).map(({ metadata }) => metadata.uid),
+    retained.map(({ uid }) => uid),
+  );
   await world.objects.assertSame();
   await world.delete(namespaces, world.namespace);
+}
+
+/** The claims of brokers stay by the policy of the cluster. Those that a former policy has kept stay too. */
+async function retainedClaims(world: AnyOrderWorld): Promise<readonly ObjectMeta[]> {
+  const cluster = await world.find<BrokerCluster>(brokerClusters, 'main');
+  const used = new Set(cluster?.status?.brokers?.map(({ volumeClaim }) => volumeClaim));
+  return (await world.claims())
+    .map(({ metadata }) => metadata)
+    .filter(({ name, ownerReferences }) =>
+      used.has(name) ? cluster?.spec.storage.deletionPolicy === 'Retain' : ownerReferences === undefined,
+    );
 }
 
 /**

@@ -1,10 +1,11 @@
 /**
  * Runs the brokers of pods as processes on this machine. Each broker has its own loopback address, its own mount namespace, and the
- * ports, settings and data folder of its pod. While it serves, the host names of its pod and of the bootstrap Service resolve to
- * its address. Volumes are kept until the end, also those of deleted claims, so that a test can check what is left on them.
+ * ports, settings and data folder of its pod. The host name of its pod resolves to its address, and that of the bootstrap Service
+ * to any broker that serves. Volumes are kept until the end, also those of deleted claims, so that a test can check what is left on them.
  */
 import { spawn } from 'node:child_process';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { rmSync, writeFileSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -16,7 +17,7 @@ import { CommandProcess } from '../env/command-process.ts';
 import { has } from '../env/debian-package.ts';
 import { patienceMs } from '../env/patience.ts';
 import { removeFolder, run, stopChild, temporaryFolder } from '../env/process.ts';
-import type { NodePod, PodModel } from './node-stand-in.ts';
+import type { ContainerState, NodePod, PodModel } from './node-stand-in.ts';
 
 const preload = fileURLToPath(new URL('pod-names.ts', import.meta.url));
 const script = [
@@ -44,7 +45,8 @@ export const brokerAddress = (count: number): string =>
 
 interface Running {
   readonly command: CommandProcess;
-  readonly hosts: readonly string[];
+  readonly host: string;
+  state: ContainerState;
 }
 
 export class BrokerProcesses implements PodModel {
@@ -89,7 +91,7 @@ export class BrokerProcesses implements PodModel {
     return join(this.#folder, 'volumes', claim);
   }
 
-  async start({ ip, claim, settings, brokerId, advertised, peers }: NodePod): Promise<string | undefined> {
+  async start({ ip, claim, settings, brokerId, advertised, peers }: NodePod): Promise<undefined> {
     const data = this.volume(claim);
     const config = join(this.#folder, `${ip}.yaml`);
     await mkdir(data, { recursive: true });
@@ -109,31 +111,50 @@ export class BrokerProcesses implements PodModel {
       'broker',
       patienceMs,
     );
-    const hosts = hostsOf(advertised);
-    this.#running.set(ip, { command, hosts });
+    const host = /^INTERNAL:\/\/([^:]+):/.exec(advertised)?.[1] ?? '';
+    const running: Running = { command, host, state: { isReady: false, problem: undefined } };
+    const become = (state: ContainerState): void => {
+      running.state = state;
+      this.#publish(host);
+    };
+    this.#running.set(ip, running);
     this.#claims.set(ip, claim);
-    try {
-      await command.untilReady();
-    } catch (error) {
-      this.#running.delete(ip);
-      return command.err.at(-1) ?? String(error);
+    this.#publish(host);
+    void command.untilReady().then(
+      () => become({ isReady: true, problem: undefined }),
+      () => undefined,
+    );
+    void command.ended.then(() => become({ isReady: false, problem: command.err.at(-1) ?? 'ended' }));
+  }
+
+  stateOf(ip: string): ContainerState {
+    return this.#running.get(ip)!.state;
+  }
+
+  /** Updates the addresses of a pod's host name and of its bootstrap Service. */
+  #publish(host: string): void {
+    const bootstrap = bootstrapOf(host);
+    for (const name of [host, bootstrap]) {
+      const [ip] =
+        [...this.#running].findLast(
+          ([, each]) => each.host === name || (each.state.isReady && bootstrapOf(each.host) === name),
+        ) ?? [];
+      const file = join(this.#folder, 'names', name);
+      if (ip === undefined) {
+        this.#hosts.delete(name);
+        rmSync(file, { force: true });
+      } else if (ip !== this.#hosts.get(name)) {
+        this.#hosts.set(name, ip);
+        writeFileSync(file, ip);
+      }
     }
-    for (const host of hosts) {
-      this.#hosts.set(host, ip);
-      await writeFile(join(this.#folder, 'names', host), ip);
-    }
-    return undefined;
   }
 
   async stop(ip: string): Promise<void> {
     const running = this.#running.get(ip);
     if (running === undefined) return;
     this.#running.delete(ip);
-    for (const host of running.hosts) {
-      if (this.#hosts.get(host) !== ip) continue;
-      this.#hosts.delete(host);
-      await rm(join(this.#folder, 'names', host), { force: true });
-    }
+    this.#publish(running.host);
     await stopChild(running.command.child, 'SIGTERM', patienceMs);
   }
 
@@ -143,9 +164,8 @@ export class BrokerProcesses implements PodModel {
   }
 }
 
-/** The host names of the pod and of the bootstrap Service. */
-function hostsOf(advertised: string): readonly string[] {
-  const host = /^INTERNAL:\/\/([^:]+):/.exec(advertised)?.[1] ?? '';
+/** The host name of the bootstrap Service, from that of a pod. */
+function bootstrapOf(host: string): string {
   const [, headless = '', namespace = ''] = host.split('.');
-  return [host, `${bootstrapName(headless.replace(/-brokers$/, ''))}.${namespace}.svc`];
+  return `${bootstrapName(headless.replace(/-brokers$/, ''))}.${namespace}.svc`;
 }

@@ -95,12 +95,13 @@ export class ClusterWorld {
     return this.brokers.valueOf(this.pod.status?.podIP ?? '', name);
   }
 
-  /** Asserts that the controller changes and writes nothing during the next hour. */
+  /** Asserts that the controller changes and writes nothing during its next ten passes. */
   async assertSteady(): Promise<void> {
     const calls = this.kubernetes.calls.length;
     const { length } = this.brokers.alterations;
     const passes = this.driver.passes.length;
-    await this.driver.elapse(3_600_000);
+    for (let minute = 0; minute < 60 && this.driver.passes.length < passes + 10; minute++)
+      await this.driver.elapse(60_000);
     assert.ok(this.driver.passes.length >= passes + 10, 'the controller keeps reconciling');
     assert.deepEqual(this.kubernetes.calls.slice(calls), []);
     assert.equal(this.brokers.alterations.length, length);

@@ -12,7 +12,7 @@ import type { Administrator } from './administrator.ts';
 import { isPreflight, settingsKeyOf, startedPod, type StartedPod } from './memory-workloads.ts';
 
 const nodeName = 'node-a';
-const pauseMs = 150;
+const pauseMs = 300;
 /** Must be much shorter than the time after which Kubernetes regards a silent node as lost. */
 const heartbeatMs = 2000;
 /** Pause before a container that exited is started again. */
@@ -38,20 +38,26 @@ export interface NodePod extends StartedPod {
   readonly claim: string;
 }
 
+export interface ContainerState {
+  readonly isReady: boolean;
+  /** Error message of a container that exited. */
+  readonly problem: string | undefined;
+}
+
 export interface PodModel {
   /** Starts the content of a pod and resolves when it serves. Resolves to the error message if it exits at once. */
   start(pod: NodePod): string | undefined | Promise<string | undefined>;
+  /** For content that needs other pods: `start` resolves at once, and this tells what became of it. */
+  stateOf?(ip: string): ContainerState;
   /** Stops it. Resolves when it has exited. */
   stop(ip: string): void | Promise<void>;
 }
 
 /** A pod that was started on the node. */
-interface Started {
+interface Started extends ContainerState {
   readonly pod: NodePod;
   readonly restarts: number;
-  /** Error message of a container that exited. Undefined if it serves. */
-  readonly problem: string | undefined;
-  /** Time at which the container served or exited. */
+  /** Time at which the container was started. */
   readonly at: number;
 }
 
@@ -238,7 +244,10 @@ export class NodeStandIn {
     } else if (before.problem !== undefined && performance.now() - before.at > restartMs)
       await this.#start(uid, before.pod, before.restarts + 1);
     const started = this.#started.get(uid);
-    if (started !== undefined) await this.#report(pod, started);
+    if (started === undefined) return;
+    const now = { ...started, ...this.#model.stateOf?.(started.pod.ip) };
+    this.#started.set(uid, now);
+    await this.#report(pod, now);
   }
 
   async #runToEnd(pod: Pod): Promise<void> {
@@ -266,11 +275,11 @@ export class NodeStandIn {
 
   async #start(uid: string, pod: NodePod, restarts: number): Promise<void> {
     const problem = await this.#model.start(pod);
-    this.#started.set(uid, { pod, restarts, problem, at: performance.now() });
+    this.#started.set(uid, { pod, restarts, problem, isReady: problem === undefined, at: performance.now() });
   }
 
-  async #report(pod: Pod, { pod: { ip }, restarts, problem }: Started): Promise<void> {
-    const ready = problem === undefined ? 'True' : 'False';
+  async #report(pod: Pod, { pod: { ip }, restarts, problem, isReady }: Started): Promise<void> {
+    const ready = isReady ? 'True' : 'False';
     const restartCount = problem === undefined ? restarts : restarts + 1;
     const { podIP, conditions = [], containerStatuses: [shown] = [] } = pod.status ?? {};
     const shownReady = conditions.find(({ type }) => type === 'Ready')?.status;
@@ -279,7 +288,7 @@ export class NodeStandIn {
       name: 'broker',
       image: 'x',
       imageID: 'x',
-      ready: problem === undefined,
+      ready: isReady,
       restartCount,
       state: problem === undefined ? { running: {} } : { waiting: { reason: 'CrashLoopBackOff' } },
       lastState:
