@@ -12,6 +12,7 @@ import { endToEnd } from './rows/end-to-end.ts';
 import { fetch } from './rows/fetch.ts';
 import { footprint } from './rows/footprint.ts';
 import { groupRows } from './rows/groups.ts';
+import { kubernetes } from './rows/kubernetes.ts';
 import { latency } from './rows/latency.ts';
 import { manyPartitions } from './rows/many-partitions.ts';
 import { operator } from './rows/operator.ts';
@@ -44,4 +45,5 @@ export const experiments: readonly Experiment[] = [
   manyPartitions,
   transactions,
   operator,
+  kubernetes,
 ].flat();

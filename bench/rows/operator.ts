@@ -32,7 +32,7 @@ const recordsRead = 3;
 
 type Ours = Omit<Measure, 'row' | 'oursOnly'>;
 
-const oursOnly = (row: number, measures: readonly Ours[]): readonly Measure[] =>
+export const oursOnly = (row: number, measures: readonly Ours[]): readonly Measure[] =>
   measures.map((measure) => ({ ...measure, row, oursOnly: true }));
 
 const atMost = (absoluteAtMost: number): Target => ({
@@ -41,7 +41,7 @@ const atMost = (absoluteAtMost: number): Target => ({
   absoluteAtMost,
 });
 
-const common = {
+export const common = {
   regime: 'durable',
   usesSharedBrokers: false,
   warmUp: false,
@@ -67,10 +67,10 @@ async function withWorld(
   }
 }
 
-const names = (prefix: string, count: number): string[] =>
+export const names = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
 
-const scaled = (count: number, share: number): number => Math.max(1, Math.ceil(count * share));
+export const scaled = (count: number, share: number): number => Math.max(1, Math.ceil(count * share));
 
 const single: Experiment = {
   ...common,
