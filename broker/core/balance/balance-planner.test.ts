@@ -167,3 +167,15 @@ test('an uneven assignment stays if replicas are not rebalanced', () => {
   cluster.pass(10 * minute);
   assert.ok(cluster.replicaCounts()[4]! > 12);
 });
+
+test('after three brokers in three zones have grown to five, none leads more than 1.3 times the mean', () => {
+  const cluster = new BalancedCluster();
+  for (const id of [1, 2, 3]) cluster.start(id, `zone-${id % 3}`);
+  cluster.create('orders', 100, 3);
+  for (const id of [4, 5]) cluster.start(id, `zone-${id % 3}`);
+  cluster.pass(10 * minute);
+  assert.deepEqual(cluster.replicaCounts(), { 1: 60, 2: 60, 3: 100, 4: 40, 5: 40 });
+  const leads = [1, 2, 3, 4, 5].map((id) => cluster.leaders().filter((leader) => leader === id).length);
+  assert.ok(Math.max(...leads) <= 26, leads.join());
+  assert.deepEqual(cluster.balance().moves, []);
+});

@@ -16,6 +16,7 @@ import { type PartitionSurvey, surveyPartitions } from './broker-loads.ts';
 import { BrokerPresences } from './broker-presence.ts';
 import { planEvacuation } from './evacuation.ts';
 import { planFairShares } from './fair-shares.ts';
+import { planLeaderShares } from './leader-shares.ts';
 import { MovePlan } from './move-plan.ts';
 import { preferredElections } from './preferred-leaders.ts';
 import { Repairs } from './repairs.ts';
@@ -97,8 +98,9 @@ export class BalancePlanner {
         ['__transaction_state', config.transactionStateLogReplicationFactor],
       ]),
     );
-    const needsNothing = survey.isAtRest && plan.moves.length === 0;
-    if (config.autoReplicaRebalanceEnable && needsNothing) planFairShares(topics, plan, settled);
+    if (config.autoReplicaRebalanceEnable && survey.isAtRest)
+      for (const planShares of [planFairShares, planLeaderShares])
+        if (plan.moves.length === 0) planShares(topics, plan, settled);
     return plan.moves;
   }
 
