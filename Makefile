@@ -144,6 +144,7 @@ hours: $(INSTALLED)
 ## faults: tests the operator with 200,000 faults of API server, network and processes
 faults: $(INSTALLED)
 	CAUDAL_FAULTS=200000 CAUDAL_SEED=$${SEED:-1} node --test test/operator/faulty/faults.test.ts
+	CAUDAL_SEEDS=200 node --test test/operator/broker-cluster.test.ts
 
 ## image: builds a container image
 image: build

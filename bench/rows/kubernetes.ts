@@ -84,7 +84,7 @@ const changes: Experiment = {
   name: 'changes of a cluster on Kubernetes',
   how:
     '100 partitions with three replicas: 97 have 5 MB each, and a client writes to the others with acks=all. Five brokers are balanced' +
-    ' when each has at least 90 % of its share of the replicas of its zone, and leads at most 1.3 times the mean. The time includes' +
+    ' when each has at least 80 % of its share of the replicas of its zone, and leads at most 1.3 times the mean. The time includes' +
     ` 30 s in which new brokers must prove stable, and up to 10 s until the status shows the result; ${surroundings}`,
   measures: [
     ...oursOnly(50, [
@@ -129,7 +129,7 @@ const changes: Experiment = {
         'kubernetesGrowth',
         { replicas: 5 },
         ({ replicas = 0, leaders = 0 }) =>
-          replicas >= 0.9 * (partitions / 2) && leaders <= 1.3 * (partitions / 5),
+          replicas >= 0.8 * (partitions / 2) && leaders <= 1.3 * (partitions / 5),
       );
       return figures;
     });

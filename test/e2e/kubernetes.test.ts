@@ -14,7 +14,7 @@ import { OutsideClient } from './outside-client.ts';
 import { sectionsOf } from './page.ts';
 import { skipOnOtherClusters, skipWithoutExampleImage, skipWithoutPlatform } from './platform.ts';
 import { bootstrapOf } from './resources.ts';
-import { operatorNamespace, SharedPlatform } from './shared-platform.ts';
+import { operatorNamespace, StoryPlatform } from './story-platform.ts';
 import { blockOf, commandOf, UserShell } from './shell.ts';
 import { describeExamples, page, readme, shopNamespace } from './stories/examples.ts';
 import { describeFirstSteps, testWithoutOperator } from './stories/first-steps.ts';
@@ -29,7 +29,7 @@ const skipWithoutClients = await skipWithout('java', 'go', 'python');
 const keptKinds = /^(CustomResourceDefinition|APIService|Namespace) /;
 
 describe('from installation to removal', { skip }, () => {
-  const shared = new SharedPlatform();
+  const shared = new StoryPlatform();
   let shop: Kube;
   let shell: UserShell;
   let untouched: string[];

@@ -10,7 +10,7 @@ import type { Kube } from './kube.ts';
 import { Load } from './load.ts';
 import type { Platform } from './platform.ts';
 import { bootstrapOf, brokerCluster, clusterName, topic, untilWhole } from './resources.ts';
-import { doomedNode, onDoomedNode } from './shared-platform.ts';
+import { doomedNode, onDoomedNode } from './story-platform.ts';
 
 export const brokers: string = `brokercluster/${clusterName}`;
 const partitions = 6;

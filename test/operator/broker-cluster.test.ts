@@ -28,6 +28,7 @@ import {
   volumeClaims,
 } from '../../operator/runtime/resources.ts';
 import { createdTypes } from '../../operator/broker-cluster/controller.ts';
+import { countOfRun } from '../env/seed.ts';
 import { ClusterWorld, key, type Spec, started } from './cluster-world.ts';
 
 test('a new cluster has all conditions after the first reconciliation, then it is Ready with all that clients need', async () => {
@@ -411,7 +412,7 @@ async function trouble(world: ClusterWorld, prng: Prng): Promise<void> {
   world.kubernetes.lagging = false;
 }
 
-for (let seed = 1; seed <= 60; seed++) {
+for (let seed = 1; seed <= countOfRun('CAUDAL_SEEDS', 20); seed++) {
   test(`after random errors, edits and pod deletions, the cluster matches its spec (seed ${seed})`, async () => {
     const prng = new Prng(seed);
     const world = new ClusterWorld(prng);

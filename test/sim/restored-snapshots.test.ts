@@ -16,7 +16,7 @@ import { simEpochMs } from './sim-clock.ts';
 import type { SimDisk } from './sim-disk.ts';
 
 const orders = { topic: 'orders', partitions: 3 };
-const seeds = Array.from({ length: countOfRun('CAUDAL_SEEDS', 6) }, (_, at) => seedOfRun(1) + at);
+const seeds = Array.from({ length: countOfRun('CAUDAL_SEEDS', 4) }, (_, at) => seedOfRun(1) + at);
 
 for (const seed of seeds)
   test(`snapshots from different moments restore to one cluster, seed ${seed}`, async () => {

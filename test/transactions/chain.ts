@@ -69,10 +69,11 @@ export class Chain {
       deliveryTimeoutMs: patienceMs,
     });
     let number = 0;
-    for (; this.#isWriting; number++) {
+    while (this.#isWriting) {
       const key = number % keys;
       const record = { key: Buffer.from(`${key}`), value: Buffer.from(`${number}`), headers: [] };
       await producer.send(key % partitions, { ...record, timestamp: Date.now() });
+      number++;
       await sleep(writePauseMs);
     }
     await producer.flush();

@@ -15,7 +15,7 @@ import type { Kube } from '../kube.ts';
 import { brokers, LoadedCluster } from '../loaded-cluster.ts';
 import { skipOnOtherClusters } from '../platform.ts';
 import { brokerPod, killOperator, replaced, whileOperatorIsCutOff } from '../pods.ts';
-import { SharedPlatform } from '../shared-platform.ts';
+import { StoryPlatform } from '../story-platform.ts';
 
 const skip = (await skipOnOtherClusters()) || (await skipWithout('java', 'go', 'python'));
 const seed = freshSeed();
@@ -25,7 +25,7 @@ const killPauseMsMax = 50_000;
 
 describe(`three brokers under load and faults, seed ${seed}`, { skip }, () => {
   const random = new Prng(seed);
-  const shared = new SharedPlatform();
+  const shared = new StoryPlatform();
   let kube: Kube;
   let cluster: LoadedCluster;
 

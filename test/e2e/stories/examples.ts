@@ -16,7 +16,7 @@ import type { Kube } from '../kube.ts';
 import { OutsideClient } from '../outside-client.ts';
 import { givenExampleImage, skipOnOtherClusters, skipWithoutExampleImage } from '../platform.ts';
 import { bootstrapOf, brokerCluster } from '../resources.ts';
-import type { SharedPlatform } from '../shared-platform.ts';
+import type { StoryPlatform } from '../story-platform.ts';
 import { blockOf, commandOf, UserShell } from '../shell.ts';
 import { Sizes } from '../sizes.ts';
 
@@ -32,7 +32,7 @@ const apply = (kube: Kube, file: string): Promise<string> => kube.kubectl(['appl
 const reasonOf = (condition: string): string => `.status.conditions[?(@.type=="${condition}")].reason`;
 
 /** The namespace of the shop must exist. Its cluster and its topics stay. */
-export function describeExamples(shared: SharedPlatform): void {
+export function describeExamples(shared: StoryPlatform): void {
   describe('examples', { concurrency: true }, () => {
     let shop: Kube;
     let shell: UserShell;

@@ -8,7 +8,7 @@ import kafkajs from 'kafkajs';
 import type { Kube } from '../kube.ts';
 import { inventory } from '../leftovers.ts';
 import { bootstrapOf, brokerCluster, clusterName, consumerGroup, topic } from '../resources.ts';
-import type { SharedPlatform } from '../shared-platform.ts';
+import type { StoryPlatform } from '../story-platform.ts';
 
 const { Kafka, logLevel } = kafkajs;
 const namespace = 'caudal-e2e';
@@ -23,7 +23,7 @@ const listeners = [
   },
 ];
 
-export function describeFirstSteps(shared: SharedPlatform): void {
+export function describeFirstSteps(shared: StoryPlatform): void {
   describe('one broker', { concurrency: false }, () => {
     let kube: Kube;
 
@@ -72,7 +72,7 @@ export function describeFirstSteps(shared: SharedPlatform): void {
 }
 
 /** Follows the first steps and an uninstall. */
-export function testWithoutOperator(shared: SharedPlatform): void {
+export function testWithoutOperator(shared: StoryPlatform): void {
   test('without an operator, brokers serve, resources can be deleted, and their data stays', async () => {
     const kube = shared.kube(namespace);
     const kept = await kube.runPod(

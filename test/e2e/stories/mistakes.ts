@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 
 import type { Kube } from '../kube.ts';
 import { brokerCluster, clusterName } from '../resources.ts';
-import type { SharedPlatform } from '../shared-platform.ts';
+import type { StoryPlatform } from '../story-platform.ts';
 
 const resource = `brokercluster/${clusterName}`;
 
@@ -23,7 +23,7 @@ const mistakes: readonly (readonly [string, object, object, string])[] = [
   ],
 ];
 
-export function describeMistakes(shared: SharedPlatform): void {
+export function describeMistakes(shared: StoryPlatform): void {
   describe('mistakes in a spec', { concurrency: false }, () => {
     let kube: Kube;
 

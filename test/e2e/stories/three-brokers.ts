@@ -14,13 +14,13 @@ import { brokers, LoadedCluster, threeBrokers } from '../loaded-cluster.ts';
 import { skipOnOtherClusters } from '../platform.ts';
 import { type Pod, takeSnapshot } from '../pods.ts';
 import { bootstrapOf, untilWhole } from '../resources.ts';
-import { type SharedPlatform, zones } from '../shared-platform.ts';
+import { type StoryPlatform, zones } from '../story-platform.ts';
 
 const skip = await skipWithout('java', 'go', 'python');
 const skipElsewhere = await skipOnOtherClusters();
 const backup = 'before-upgrade';
 
-export function describeThreeBrokers(shared: SharedPlatform): void {
+export function describeThreeBrokers(shared: StoryPlatform): void {
   describe('three brokers under load', { skip, concurrency: false }, () => {
     let kube: Kube;
     let cluster: LoadedCluster;

@@ -28,7 +28,7 @@ export const onDoomedNode: object = {
   },
 };
 
-export class SharedPlatform {
+export class StoryPlatform {
   /** All namespaces that were asked for. */
   readonly namespaces: Set<string> = new Set([operatorNamespace]);
   #environment: Platform | undefined;
