@@ -15,6 +15,7 @@ import { type ClusterFacts, type Member, serves } from './facts.ts';
 import * as names from './names.ts';
 import { nodeAddressOf, nodeAddressReference } from './node-addresses.ts';
 import type { Service, ServicePort } from './objects.ts';
+import { externalListeners } from './services.ts';
 import { controllerListener, listenerName } from './settings.ts';
 
 /** Maximum number of nodes in a bootstrap address. */
@@ -88,15 +89,21 @@ export function peersOf(cluster: BrokerCluster, members: readonly Member[]): str
     .join(',');
 }
 
-/** Returns true if the ports of all NodePort listeners are known. Kubernetes assigns them when the Services are created. */
-export const hasNodePorts = (cluster: BrokerCluster, { services, members }: ClusterFacts): boolean =>
-  cluster.spec.listeners
-    .filter(({ type }) => type === 'NodePort')
-    .every((listener) =>
-      members.every(
-        ({ id }) => portOf(listener, serviceOf(cluster, listener, services), id)?.nodePort !== undefined,
-      ),
-    );
+/**
+ * Returns true if the Services have the ports of all brokers, and Kubernetes has assigned their node ports. A broker that started earlier
+ * would advertise the port that leads to any broker, and would have to restart.
+ */
+export const hasPorts = (cluster: BrokerCluster, { services, members }: ClusterFacts): boolean =>
+  externalListeners(cluster).every((listener) => {
+    const service = serviceOf(cluster, listener, services);
+    // Brokers do not wait for a load balancer that Kubernetes may reject.
+    if (service === undefined) return listener.type === 'LoadBalancer';
+    return members.every(({ id }) => {
+      const port = portOf(listener, service, id);
+      if (port === undefined || (members.length > 1 && port.name === listener.name)) return false;
+      return listener.type === 'LoadBalancer' || port.nodePort !== undefined;
+    });
+  });
 
 function bootstrapServers(cluster: BrokerCluster, listener: ListenerSpec, facts: ClusterFacts): string {
   const { name, namespace = '' } = cluster.metadata;

@@ -22,7 +22,7 @@ import {
   volumeClaims,
 } from '../runtime/resources.ts';
 import type { Summary } from '../runtime/summary.ts';
-import { advertisedListeners, hasNodePorts } from './addresses.ts';
+import { advertisedListeners, hasPorts } from './addresses.ts';
 import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
 import { clusterIdOf } from './cluster-identity.ts';
 import { type Desired, desiredFor, type ClusterDefaults } from './desired.ts';
@@ -294,11 +294,11 @@ function brokersPlan(
   const { preflight, held } = templatePlan(cluster, facts, { desired, updated, restarts });
   const lost = lostVolume(cluster, facts);
   const taken = takenNames(desired, facts);
-  // A new broker waits until Kubernetes has assigned its node ports, which takes only a moment.
-  const awaitsNodePorts = !hasNodePorts(cluster, facts);
+  // A new broker waits until Kubernetes has assigned its ports, which takes only a moment.
+  const awaitsPorts = !hasPorts(cluster, facts);
   const setSteps = updated
     .filter((member) => taken.length === 0 && !held.includes(member))
-    .filter(({ id }) => sets.has(id) || !awaitsNodePorts)
+    .filter(({ id }) => sets.has(id) || !awaitsPorts)
     .flatMap(({ id }) => statefulSetSteps(desired.statefulSets.get(id)!, sets.get(id), needsApply));
   // Pods and claims are only replaced when the StatefulSets are up to date, since these create the new ones.
   const isUpToDate = setSteps.length === 0 && members.every(({ id }) => sets.has(id));

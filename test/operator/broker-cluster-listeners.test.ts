@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 import type { ListenerSpec } from '../../operator/api/v1alpha1/listener.ts';
 import type { Pod, Service } from '../../operator/broker-cluster/objects.ts';
-import { pods, services } from '../../operator/runtime/resources.ts';
+import { pods, services, statefulSets } from '../../operator/runtime/resources.ts';
 import { type ClusterWorld, key, started } from './cluster-world.ts';
 import { variableOf } from './memory-workloads.ts';
 
@@ -65,4 +65,20 @@ test('with nodeAddressType, pods wait for that address of their node, and advert
 test('a node without an address of that type gives its primary one', async () => {
   const world = await withListener({ type: 'NodePort', nodePort: 30_094, nodeAddressType: 'ExternalDNS' });
   assert.match(bootstrapOf(world), /^10\.0\.0\.1:/);
+});
+
+test('new brokers advertise their own ports from their first start', async () => {
+  const world = await withListener({ type: 'LoadBalancer', advertisedHost: 'kafka' });
+  const templates: string[] = [];
+  world.kubernetes.onChange(({ type, before, after }) => {
+    if (type === statefulSets && before === undefined) templates.push(JSON.stringify(after));
+  });
+  for (const replicas of [2, 3]) {
+    world.edit(() => ({ replicas }));
+    await world.settle();
+  }
+  assert.deepEqual(
+    templates.map((text) => /kafka:\d+/.exec(text)?.[0]),
+    ['kafka:9096', 'kafka:9097'],
+  );
 });
