@@ -49,8 +49,9 @@ OTHER_CLUSTER = $(if $(filter command line,$(origin KUBECONFIG)),CAUDAL_E2E_KUBE
 e2e: build $(if $(OTHER_CLUSTER),,kubernetes)
 	$(OTHER_CLUSTER) node scripts/run-tests.ts e2e
 
-## e2e-all: the same, then all faults with one and with three brokers, and 50 random orders of creation, scaling and deletion
-e2e-all: e2e
+## e2e-all: the same with all examples, then all faults with one and with three brokers, and 50 random orders of creation, scaling and deletion
+e2e-all:
+	CAUDAL_E2E_ALL=1 $(MAKE) e2e
 	$(OTHER_CLUSTER) node --test --test-concurrency=1 test/e2e/long/*.ts
 	CAUDAL_SEEDS=50 node --test test/operator/any-order.test.ts
 

@@ -20,3 +20,9 @@ export function example(
   for (const file of files) testedFiles.add(file);
   test(`${files.join(', ')}: ${behaviour}`, { skip: skipped }, body);
 }
+
+/** The same for files that need several brokers of their own. Only `make e2e-all` has their tests. */
+export const longExample: typeof example = (files, ...rest) => {
+  if (process.env['CAUDAL_E2E_ALL'] === '1') example(files, ...rest);
+  else for (const file of files) testedFiles.add(file);
+};

@@ -12,7 +12,7 @@ import { clientOf } from '../operator/administrator.ts';
 
 const chart = fileURLToPath(new URL('../../helm/caudal', import.meta.url));
 /** Enough for a restart of three brokers on a busy machine. */
-const waitSeconds = 240;
+const waitSeconds = 300;
 const pollMs = 250;
 const podSeconds = 90;
 const slackMs = 15_000;

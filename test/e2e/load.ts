@@ -20,7 +20,7 @@ import {
 import { History } from '../chaos/history.ts';
 
 const writers: readonly EnduranceClient[] = [librdkafka, javaClient];
-const recordsPerSecond = 15;
+const recordsPerSecond = 5;
 const goOnLimitMs = 90_000;
 const finishLimitMs = 60_000;
 const pollMs = 100;

@@ -14,7 +14,7 @@ import { doomedNode, onDoomedNode } from './story-platform.ts';
 
 export const brokers: string = `brokercluster/${clusterName}`;
 const partitions = 6;
-const chainPauseMs = 500;
+const chainPauseMs = 1_000;
 
 /** The internal topics have few partitions, so that a change of the size moves few replicas. */
 export const threeBrokers = (spec: object = {}): object =>

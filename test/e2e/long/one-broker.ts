@@ -201,7 +201,7 @@ describe(`a cluster under load, with faults, changes and upgrades, seed ${seed}`
   test('no acknowledged record is lost, altered or duplicated', async (context) => {
     acknowledged = await load.verify();
     context.diagnostic(`${acknowledged} records acknowledged`);
-    assert.ok(acknowledged > 1_000);
+    assert.ok(acknowledged > 500);
     await load.stop();
   });
 

@@ -9,7 +9,7 @@ import type { BrokerClusterStatus } from '../../../operator/api/v1alpha1/broker-
 import type { ConsumerGroupStatus } from '../../../operator/api/v1alpha1/consumer-group.ts';
 import { skipWithout } from '../../env/toolchain.ts';
 import { type BrokerPod, fastClass, giveAddress } from '../cloud.ts';
-import { example, fileOf } from '../example-files.ts';
+import { example, fileOf, longExample } from '../example-files.ts';
 import { exampleImage } from '../example-image.ts';
 import { scaledObjectDefinition, scaledObjects } from '../foreign-definitions.ts';
 import type { Kube } from '../kube.ts';
@@ -171,7 +171,7 @@ export function describeExamples(shared: StoryPlatform): void {
 
     // Both clusters may get the address of the same node, with the same port.
     describe('load balancers, one after the other', { concurrency: false }, () => {
-      example(
+      longExample(
         ['load-balancer.yaml'],
         'its address is advertised once it is known',
         skipElsewhere,
@@ -199,7 +199,7 @@ export function describeExamples(shared: StoryPlatform): void {
         },
       );
 
-      example(
+      longExample(
         ['production.yaml'],
         'zone, resources, volume and settings are as in the file',
         skipElsewhere,
@@ -247,7 +247,7 @@ export function describeExamples(shared: StoryPlatform): void {
       );
     });
 
-    example(
+    longExample(
       ['broker-pool.yaml'],
       'its brokers join, and the old one leaves with its records',
       false,

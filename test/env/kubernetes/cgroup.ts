@@ -18,6 +18,15 @@ export async function createCgroup(name: string): Promise<void> {
   }
 }
 
+/** On a busy machine, a cgroup gets as much CPU time as this number of processes. By default, all its pods together count as one. */
+export async function weighCgroup(name: string, processes: number): Promise<void> {
+  for (const hierarchy of await hierarchies())
+    for (const [file, ofOne] of Object.entries({ 'cpu.shares': 1024, 'cpu.weight': 100 })) {
+      const path = join(hierarchy, name, file);
+      if (existsSync(path)) await writeFile(path, String(processes * ofOne));
+    }
+}
+
 /** Removes a cgroup and all its children. Their processes must have ended. */
 export async function removeCgroup(name: string): Promise<void> {
   for (const hierarchy of await hierarchies()) {

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeFolder, temporaryFolder } from '../process.ts';
 import { kubernetesBinary, type KubernetesProgram, kubernetesPrograms } from './binaries.ts';
-import { removeCgroup } from './cgroup.ts';
+import { removeCgroup, weighCgroup } from './cgroup.ts';
 import { ControlPlane } from './control-plane.ts';
 import { dns, nodeUser, proxy, scheduler } from './credentials.ts';
 import type { Daemon } from './daemon.ts';
@@ -23,6 +23,7 @@ import { Volumes } from './volumes.ts';
 const folderName = 'cluster';
 const ownerFile = 'owner';
 const readyLimit = '90s';
+const busyPodsPerNode = 3;
 
 export interface ClusterOptions {
   /** Number of nodes; 3 by default. */
@@ -120,6 +121,7 @@ export class Cluster {
     this.#volumes = new Volumes(this.#controlPlane.api, this.#nodes, join(this.folder, 'snapshots'));
     await this.#volumes.start();
     await Promise.all(this.#nodes.map((node) => node.powerOn()));
+    await weighCgroup(`caudal-${site.octet}`, nodes * busyPodsPerNode);
     await Promise.all(this.#nodes.map((node) => this.ready(node)));
   }
 
