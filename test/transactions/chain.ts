@@ -86,6 +86,8 @@ export class Chain {
     await eventually(
       async () => this.#processors,
       (processors) => processors.every(({ processed }, at) => processed > before[at]!),
+      // Each program waits for the one before it.
+      links.length * patienceMs,
     );
   }
 
