@@ -33,6 +33,9 @@ export interface Service extends KubeObject {
     readonly type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly clusterIP?: string;
     readonly publishNotReadyAddresses?: boolean;
+    readonly externalTrafficPolicy?: string;
+    readonly loadBalancerClass?: string;
+    readonly loadBalancerSourceRanges?: readonly string[];
     readonly selector?: StringMap;
     readonly ports: readonly ServicePort[];
   };
@@ -71,7 +74,7 @@ export interface PersistentVolumeClaimSpec {
   readonly storageClassName?: string;
   readonly volumeName?: string;
   readonly volumeAttributesClassName?: string;
-  readonly dataSource?: object;
+  readonly dataSource?: { readonly apiGroup?: string; readonly kind: string; readonly name: string };
   readonly dataSourceRef?: object;
   readonly resources?: { readonly requests?: Quantities };
 }

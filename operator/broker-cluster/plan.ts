@@ -21,8 +21,9 @@ import {
   statefulSets,
   volumeClaims,
 } from '../runtime/resources.ts';
-import { advertisedListeners, hasNodePorts } from './addresses.ts';
-import { brokerSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
+import type { Summary } from '../runtime/summary.ts';
+import { advertisedListeners, hasPorts } from './addresses.ts';
+import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
 import { clusterIdOf } from './cluster-identity.ts';
 import { type Desired, desiredFor, type ClusterDefaults } from './desired.ts';
 import { differs } from './drift.ts';
@@ -31,12 +32,14 @@ import { fingerprintOf } from './fingerprint.ts';
 import { advertisedInUse, keptSettings } from './kept-settings.ts';
 import { type LostVolume, lostVolume } from './lost-volumes.ts';
 import * as names from './names.ts';
+import { nodeAddressSteps } from './node-addresses.ts';
 import type { Pod, PodSpec, StatefulSet } from './objects.ts';
 import { isOwned, kindAndName } from './ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
 import { needsPreflight, noPreflight, type Preflight, preflightFor } from './preflight.ts';
 import { brokerPod } from './preflight-pod.ts';
 import { type PodMarks, type RestartPlan, restartPlan } from './restart-plan.ts';
+import { restorePlan } from './restore-plan.ts';
 import { type ScalePlan, scalePlan } from './scale-plan.ts';
 import type { SettingsPlan } from './settings-plan.ts';
 import type { Step } from './steps.ts';
@@ -48,6 +51,8 @@ export interface ClusterPlan {
   readonly restarts: RestartPlan;
   readonly preflight: Preflight;
   readonly scaling: ScalePlan;
+  /** The state of a restore that the brokers wait for. */
+  readonly restore?: Summary | undefined;
   /** A broker whose volume will never return. */
   readonly lost: LostVolume | undefined;
   /** Foreign objects whose names the cluster needs, as `Kind name`. No pods are created while there are any. */
@@ -270,12 +275,11 @@ function desiredObjects(
   });
 }
 
-/** Builds the plan. `needsApply` returns true if an existing object must be applied again. */
-export function planFor(
+function brokersPlan(
   cluster: BrokerCluster,
   facts: ClusterFacts,
   defaults: ClusterDefaults,
-  needsApply: Differs = differs,
+  needsApply: Differs,
 ): ClusterPlan {
   const { members, statefulSets: sets } = facts;
   const desired = desiredObjects(cluster, facts, defaults);
@@ -290,11 +294,11 @@ export function planFor(
   const { preflight, held } = templatePlan(cluster, facts, { desired, updated, restarts });
   const lost = lostVolume(cluster, facts);
   const taken = takenNames(desired, facts);
-  // A new broker waits until Kubernetes has assigned its node ports, which takes only a moment.
-  const awaitsNodePorts = !hasNodePorts(cluster, facts);
+  // A new broker waits until Kubernetes has assigned its ports, which takes only a moment.
+  const awaitsPorts = !hasPorts(cluster, facts);
   const setSteps = updated
     .filter((member) => taken.length === 0 && !held.includes(member))
-    .filter(({ id }) => sets.has(id) || !awaitsNodePorts)
+    .filter(({ id }) => sets.has(id) || !awaitsPorts)
     .flatMap(({ id }) => statefulSetSteps(desired.statefulSets.get(id)!, sets.get(id), needsApply));
   // Pods and claims are only replaced when the StatefulSets are up to date, since these create the new ones.
   const isUpToDate = setSteps.length === 0 && members.every(({ id }) => sets.has(id));
@@ -319,7 +323,9 @@ export function planFor(
     ),
     ...(missing === undefined ? [] : [{ do: 'ask' as const, pod: missing }]),
     ...alterations,
+    ...featureSteps(cluster, facts, restarts),
     ...identitySteps(facts, desired),
+    ...nodeAddressSteps(cluster, facts),
     ...preflight.spent.map((object): Step => ({ do: 'delete', type: pods, object })),
     ...(next === undefined ? [] : [{ do: 'restart' as const, ...next, together }]),
     ...replacementOf(lost),
@@ -330,7 +336,7 @@ export function planFor(
     step.do === 'alter' ? [step.broker.pod.metadata.name] : [],
   );
   return {
-    steps: cluster.spec.paused ? [] : steps,
+    steps,
     restarts,
     preflight,
     scaling,
@@ -339,4 +345,16 @@ export function planFor(
     altering,
     settingsProblems: problemsOf(facts.verdict),
   };
+}
+
+/** Builds the plan. `needsApply` returns true if an existing object must be applied again. */
+export function planFor(
+  cluster: BrokerCluster,
+  facts: ClusterFacts,
+  defaults: ClusterDefaults,
+  needsApply: Differs = differs,
+): ClusterPlan {
+  const plan = brokersPlan(cluster, facts, defaults, needsApply);
+  const restore = restorePlan(cluster, facts);
+  return { ...plan, restore: restore?.summary, steps: cluster.spec.paused ? [] : (restore ?? plan).steps };
 }

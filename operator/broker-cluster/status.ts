@@ -11,12 +11,13 @@ import type { BrokerClusterStatus, BrokerState, BrokerStatus } from '../api/v1al
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
 import { mergeConditions } from '../runtime/conditions.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
+import { summaryConditions } from '../runtime/summary.ts';
 import { listenerStatuses } from './addresses.ts';
 import { clusterIdOf } from './cluster-identity.ts';
 import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from './facts.ts';
 import * as names from './names.ts';
 import type { ClusterPlan } from './plan.ts';
-import { type StepProblems, type ClusterSummary, summaryOf } from './cluster-summary.ts';
+import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from './pool-volumes.ts';
 import { sizeOf } from './storage-plan.ts';
 import { zoneOfNode } from './zones.ts';
@@ -39,7 +40,7 @@ function stateOf(broker: BrokerFacts, { members, overview }: ClusterFacts): Brok
   return overview?.brokers.some(({ id }) => id === broker.id) === true ? 'CatchingUp' : 'Joining';
 }
 
-function brokerStatus(cluster: BrokerCluster, broker: BrokerFacts, facts: ClusterFacts): BrokerStatus {
+function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStatusInput): BrokerStatus {
   const { pod, identity } = broker;
   const { name } = pod.metadata;
   const before = cluster.status?.brokers?.find((known) => known.pod === name);
@@ -54,7 +55,7 @@ function brokerStatus(cluster: BrokerCluster, broker: BrokerFacts, facts: Cluste
     id: identity?.id ?? broker.id,
     pod: name,
     ...(pool === undefined ? {} : { pool }),
-    state: stateOf(broker, facts),
+    state: plan.lost?.id === broker.id ? 'Lost' : stateOf(broker, facts),
     ...(node === undefined ? {} : { node }),
     ...(zone === undefined ? {} : { zone }),
     ...(claim === undefined ? {} : { volumeClaim: claim.metadata.name, volumeSize: sizeOf(claim) }),
@@ -75,18 +76,13 @@ function brokerStatus(cluster: BrokerCluster, broker: BrokerFacts, facts: Cluste
 const judge = (
   type: NewCondition['type'],
   status: NewCondition['status'],
-  { reason, message }: Pick<ClusterSummary, 'reason' | 'message'>,
+  { reason, message }: Pick<NewCondition, 'reason' | 'message'>,
 ): NewCondition => ({ type, status, reason, message });
 
 function conditionsOf({ cluster, facts, plan, outcome }: ClusterStatusInput): NewCondition[] {
-  const summary = summaryOf({ cluster, facts, plan, outcome });
-  const cause = { reason: summary.reason, message: summary.message };
-  const flag = (value: boolean): NewCondition['status'] => (value ? 'True' : 'False');
   const { paused } = cluster.spec;
   return [
-    judge('Ready', flag(summary.kind === 'ready'), cause),
-    judge('Reconciling', flag(summary.kind === 'working'), cause),
-    judge('Stalled', flag(summary.kind === 'stalled'), cause),
+    ...summaryConditions(summaryOf({ cluster, facts, plan, outcome })),
     paused
       ? judge('Paused', 'True', {
           reason: 'AsAsked',
@@ -95,6 +91,14 @@ function conditionsOf({ cluster, facts, plan, outcome }: ClusterStatusInput): Ne
       : judge('Paused', 'False', { reason: 'NotAsked', message: 'The operator applies the spec.' }),
     commonStorageCondition(cluster, facts, outcome.refusedVolumeChange),
   ];
+}
+
+function totalsOf({ overview }: ClusterFacts): Pick<BrokerClusterStatus, 'voters' | 'notInSync'> {
+  if (overview === undefined) return {};
+  return {
+    voters: overview.brokers.filter(({ voter }) => voter).length,
+    notInSync: overview.brokers.reduce((sum, { notInSync }) => sum + notInSync, 0),
+  };
 }
 
 function commonVersion(brokers: readonly BrokerStatus[]): string {
@@ -107,7 +111,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
   const { cluster, facts, now, operatorVersion } = input;
   const { metadata, status: before } = cluster;
   const generation = metadata.generation ?? 0;
-  const brokers = facts.brokers.map((broker) => brokerStatus(cluster, broker, facts));
+  const brokers = facts.brokers.map((broker) => brokerStatus(broker, input));
   const conditions = mergeConditions(before?.conditions, conditionsOf(input), { generation, now });
   const ready = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
   const clusterId = clusterIdOf(cluster, facts) ?? before?.clusterId;
@@ -120,6 +124,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     replicas: facts.brokers.length,
     readyReplicas: facts.brokers.filter(serves).length,
     selector: selector.join(','),
+    ...totalsOf(facts),
     ...(clusterId === undefined ? {} : { clusterId }),
     version: commonVersion(brokers),
     ...(reconciledBy === undefined ? {} : { operatorVersion: reconciledBy }),

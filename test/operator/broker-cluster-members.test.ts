@@ -55,6 +55,7 @@ test('three brokers have an id, a volume and a zone of their own, and know each 
   }
   assert.equal(world.inForce('default.replication.factor'), '3');
   assert.equal(world.inForce('min.insync.replicas'), '2');
+  assert.partialDeepStrictEqual(world.cluster.status, { voters: 3, notInSync: 0 });
   await world.assertSteady();
 });
 
@@ -314,10 +315,38 @@ test('a broker whose volume was on a node that no longer exists gets an empty on
   world.workloads.step();
   await world.driver.elapse(300_000);
   assert.equal(world.condition('Reconciling'), 'True BrokerLost');
+  assert.equal(world.cluster.status?.brokers?.filter(({ state }) => state === 'Lost').length, 1);
   assert.equal(uid(), before);
   await world.driver.elapse(400_000);
   await world.settle();
   assert.notEqual(uid(), before);
   assert.equal(world.condition('Ready'), 'True Serving');
   assert.ok(world.events.recorded.some(({ reason }) => reason === 'VolumeReplaced'));
+});
+
+test('a cluster that is created again with fewer brokers starts all that have data, and then drains those that are too many', async () => {
+  const world = await started({ replicas: 3 });
+  world.kubernetes.remove(brokerClusters, key);
+  await world.settle();
+  world.create({ replicas: 1 });
+  await world.driver.settle();
+  world.workloads.settle();
+  assert.equal(namesOf(world), three);
+  await scale(world, 1);
+  assert.equal(namesOf(world), 'orders-1-0');
+  assert.deepEqual([...world.brokers.registered], [1]);
+});
+
+test('feature levels change only after an update has reached all brokers, and a rejected one is reported', async () => {
+  const world = await started({ replicas: 3 });
+  world.brokers.losses = 'under-min-isr (orders-0)';
+  world.edit(() => ({ image: 'caudal:2', featureLevels: { 'transaction.version': 2 } }));
+  await world.settle();
+  assert.equal(world.brokers.featureLevels.get('transaction.version'), 1);
+  world.brokers.losses = '';
+  await world.settle();
+  assert.equal(world.brokers.featureLevels.get('transaction.version'), 2);
+  world.edit(() => ({ featureLevels: { other: 1 } }));
+  await world.settle();
+  assert.match(world.message('Stalled'), /level 1 of other: .*no such feature\. Correct spec\.featureLevels/);
 });

@@ -89,9 +89,8 @@ export class SimMachine {
     this.#world.network.onPowerCut(this.#end().ports.network);
   }
 
-  /** `kept`: the unsynced data that has survived. By default, the seed decides. */
-  powerOn(kept?: LossModel): void {
-    const { disk } = this.#life;
+  /** `kept`: the unsynced data that has survived; by default, the seed decides. `disk`: the machine's own, or a snapshot of it. */
+  powerOn(kept?: LossModel, disk: SimDisk = this.disk): void {
     this.#life = this.#begin((process) => disk.survivor(this.#prng, { timers: process }, kept));
     this.#world.network.onPowerBack(this.address);
   }

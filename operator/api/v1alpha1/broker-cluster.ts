@@ -5,10 +5,9 @@ import {
   fields,
   flag,
   int32,
-  jsonObject,
-  type JsonObject,
+  integerMap,
+  type IntegerMap,
   keyedList,
-  list,
   optional,
   quantity,
   set,
@@ -30,19 +29,7 @@ import {
 } from './broker-spec.ts';
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
 import { type Condition, conditions } from './conditions.ts';
-
-/** `Internal`: for clients inside the Kubernetes cluster. The other two are for clients outside. */
-export type ListenerType = 'Internal' | 'NodePort' | 'LoadBalancer';
-
-export interface ListenerSpec {
-  readonly name: string;
-  readonly type: ListenerType;
-  readonly port: number;
-  readonly nodePort?: number;
-  readonly advertisedHost?: string;
-  readonly annotations?: StringMap;
-  readonly networkPolicyPeers?: readonly JsonObject[];
-}
+import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
 
 export interface StorageSpec {
   readonly size: string | number;
@@ -61,9 +48,11 @@ export interface BrokerClusterSpec {
   readonly updateWindows?: readonly string[];
   readonly updateByZone?: boolean;
   readonly updateApproval?: 'Automatic' | 'Manual';
+  readonly featureLevels?: IntegerMap;
   readonly image?: string;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
   readonly storage: StorageSpec;
+  readonly restoreFrom?: string;
   readonly zones?: readonly string[];
   readonly allowedNamespaces?: readonly string[];
   readonly replaceLostAfterSeconds: number;
@@ -80,8 +69,9 @@ export interface BrokerClusterSpec {
  * - `CatchingUp`: it starts, or copies what it has missed.
  * - `Restarting`: its pod ends, and another one follows.
  * - `Leaving`: its data goes to the other brokers, because the cluster shrinks.
+ * - `Lost`: its volume was on a node that no longer exists.
  */
-export type BrokerState = 'Joining' | 'Serving' | 'CatchingUp' | 'Restarting' | 'Leaving';
+export type BrokerState = 'Joining' | 'Serving' | 'CatchingUp' | 'Restarting' | 'Leaving' | 'Lost';
 
 export interface BrokerStatus {
   readonly id: number;
@@ -101,14 +91,10 @@ export interface BrokerStatus {
   readonly adminUrl?: string;
 }
 
-export interface ListenerStatus {
-  readonly name: string;
-  readonly type: ListenerType;
-  readonly bootstrapServers: string;
-}
-
 export interface BrokerClusterStatus extends BrokerCounts {
   readonly observedGeneration?: number;
+  readonly voters?: number;
+  readonly notInSync?: number;
   readonly clusterId?: string;
   readonly version?: string;
   readonly operatorVersion?: string;
@@ -116,66 +102,6 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly listeners?: readonly ListenerStatus[];
   readonly conditions?: readonly Condition[];
 }
-
-const listener: Field<ListenerSpec> = fields<ListenerSpec>(
-  {
-    // Kubernetes limits the names of container ports to 15 characters.
-    name: text({
-      description: 'The unique name of the listener.',
-      maxLength: 15,
-      minLength: 1,
-      pattern: '^[a-z][a-z0-9]*$',
-    }),
-    type: word<ListenerType>(['Internal', 'NodePort', 'LoadBalancer'], {
-      description:
-        'How clients reach it: from pods of this Kubernetes cluster, through a port of its nodes, or through a load balancer.',
-      default: 'Internal',
-    }),
-    port: int32({ description: 'The port in the pods and of the Service.', minimum: 1024, maximum: 65_535 }),
-    nodePort: optional(
-      int32({
-        description: 'The port on the nodes. If omitted, Kubernetes chooses one.',
-        minimum: 1,
-        maximum: 65_535,
-      }),
-    ),
-    advertisedHost: optional(
-      text({
-        description:
-          'The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer.',
-        minLength: 1,
-        pattern: '^[a-zA-Z0-9._:-]+$',
-      }),
-    ),
-    annotations: optional(stringMap({ description: 'Annotations of its Service.' })),
-    networkPolicyPeers: optional(
-      list(jsonObject({ description: 'A peer, such as {namespaceSelector: ..., podSelector: ...}.' }), {
-        description:
-          'The clients that may connect, as peers of a NetworkPolicy. If omitted, all. Brokers and the operator always may.',
-        minItems: 1,
-        maxItems: 64,
-      }),
-    ),
-  },
-  {
-    description: 'A listener of the brokers.',
-    rules: [
-      {
-        rule: "!has(self.nodePort) || self.type != 'Internal'",
-        message: 'nodePort is for listeners of type NodePort or LoadBalancer',
-      },
-      {
-        rule: "!(has(self.advertisedHost) || has(self.annotations)) || self.type != 'Internal'",
-        message:
-          'advertisedHost and annotations are for listeners of type NodePort or LoadBalancer: clients inside the cluster connect to the names of the pods',
-      },
-      {
-        rule: "!(self.name in ['admin', 'bootstrap', 'brokers'])",
-        message: 'admin, bootstrap and brokers are names of Services and ports that the operator makes',
-      },
-    ],
-  },
-);
 
 /** Settings that the operator derives from other fields of the spec, or that a broker keeps on its volume. */
 const reservedSettings: CelRule = {
@@ -187,14 +113,6 @@ const reservedSettings: CelRule = {
 /** A day, a time and a duration, such as `Sat 02:00/4h`. */
 export const updateWindowPattern =
   '^(Daily|Mon|Tue|Wed|Thu|Fri|Sat|Sun) ([01][0-9]|2[0-3]):[0-5][0-9]/([1-9]|1[0-9]|2[0-4])h$';
-
-const replicationFactor = "'default.replication.factor'";
-/** CEL can compare integers and texts, but not convert a text that is no number. */
-const enoughBrokers: CelRule = {
-  rule: `self.replicas == 0 || !has(self.config) || !(${replicationFactor} in self.config) || !string(self.config[${replicationFactor}]).matches('^[0-9]{1,4}$') || int(string(self.config[${replicationFactor}])) <= self.replicas`,
-  message:
-    'default.replication.factor must not be higher than replicas: with more replicas than brokers no topic can be created',
-};
 
 export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterSpec>(
   {
@@ -246,6 +164,12 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
           'Manual: healthy brokers are restarted for an update only after you have approved it. The condition Ready has the annotation to set.',
       }),
     ),
+    featureLevels: optional(
+      integerMap(32_767, {
+        description:
+          'Levels of features by name, such as metadata.version. They change when all brokers run the image of the spec. Other features keep their level, so that an update can be rolled back.',
+      }),
+    ),
     image: optional(
       text({
         description: 'The image of the brokers. If omitted, the image of the operator.',
@@ -291,6 +215,13 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         description: 'The volumes for the logs of the brokers.',
         default: {},
       },
+    ),
+    restoreFrom: optional(
+      text({
+        description:
+          'A BrokerBackup of a cluster with this name. A new cluster starts with its data. It has no effect on a cluster that has started.',
+        minLength: 1,
+      }),
     ),
     zones: optional(zones('any zone')),
     allowedNamespaces: optional(
@@ -339,7 +270,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     }),
     paused,
   },
-  { description: 'The desired state of the brokers.', rules: [enoughBrokers] },
+  { description: 'The desired state of the brokers.' },
 );
 
 const broker: Field<BrokerStatus> = fields<BrokerStatus>(
@@ -348,9 +279,9 @@ const broker: Field<BrokerStatus> = fields<BrokerStatus>(
     pod: text({ description: 'The pod that it runs in.' }),
     pool: optional(text({ description: 'The BrokerPool that it belongs to.', maxLength: 63 })),
     state: optional(
-      word<BrokerState>(['Joining', 'Serving', 'CatchingUp', 'Restarting', 'Leaving'], {
+      word<BrokerState>(['Joining', 'Serving', 'CatchingUp', 'Restarting', 'Leaving', 'Lost'], {
         description:
-          'Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows. Leaving: its data goes to the other brokers.',
+          'Joining: it is new. CatchingUp: it starts, or copies what it has missed. Restarting: another pod follows. Leaving: its data goes to the other brokers. Lost: its volume was on a node that no longer exists.',
       }),
     ),
     node: optional(text({ description: 'The node that the pod is on.' })),
@@ -368,24 +299,12 @@ const broker: Field<BrokerStatus> = fields<BrokerStatus>(
   { description: 'A broker.' },
 );
 
-const listenerStatus: Field<ListenerStatus> = fields<ListenerStatus>(
-  {
-    name: text({ description: 'The listener of spec.listeners.', maxLength: 25 }),
-    type: word<ListenerType>(['Internal', 'NodePort', 'LoadBalancer'], {
-      description: 'How clients reach it.',
-    }),
-    bootstrapServers: text({
-      description: 'The value for bootstrap.servers of a client. Empty until the address is known.',
-      maxLength: 2048,
-    }),
-  },
-  { description: 'A listener with its address for clients.' },
-);
-
 export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClusterStatus>(
   {
     observedGeneration,
     ...brokerCounts,
+    voters: optional(int32({ description: 'The number of brokers that vote in the metadata quorum.' })),
+    notInSync: optional(int32({ description: 'The number of replicas that are not in sync.' })),
     clusterId: optional(text({ description: 'The Kafka cluster id.', maxLength: 63 })),
     version: optional(
       text({ description: 'The version that all brokers run. Empty while they differ.', maxLength: 63 }),

@@ -8,7 +8,14 @@ import { admit } from '../../../test/operator/admission.ts';
 import type { Kind } from '../kind.ts';
 import type { CelRule, JsonSchema } from '../schema.ts';
 import { objectSchema } from '../custom-resource-definition.ts';
-import { brokerClusterKind, brokerPoolKind, consumerGroupKind, kinds, topicKind } from './kinds.ts';
+import {
+  brokerBackupKind,
+  brokerClusterKind,
+  brokerPoolKind,
+  consumerGroupKind,
+  kinds,
+  topicKind,
+} from './kinds.ts';
 
 const seen = new Set<string>();
 
@@ -48,6 +55,16 @@ test('BrokerPool: rejects another cluster, and a name that is too long for a lab
   const [error = ''] = admit(brokerPoolKind, named(orders, 'a'.repeat(64))).errors;
   assert.equal(error, ': the name of a BrokerPool has at most 63 characters');
   seen.add(error.slice(2));
+});
+
+test('BrokerBackup: rejects another cluster', () => {
+  takes(brokerBackupKind, { ...orders, withinSeconds: 30 }, orders);
+  refuses(
+    brokerBackupKind,
+    [{ clusterRef: { name: 'other' } }, orders],
+    '',
+    'the cluster of a backup cannot change',
+  );
 });
 
 test('BrokerCluster: rejects listeners with conflicting names, ports or types', () => {
@@ -95,6 +112,35 @@ test('BrokerCluster: rejects listeners with conflicting names, ports or types', 
   );
 });
 
+test('BrokerCluster: rejects fields of a listener that would have no effect, or would lose connections', () => {
+  const outside = (type: string, more: object): object => ({
+    listeners: [
+      { name: 'internal', port: 9092 },
+      { name: 'outside', type, port: 9094, ...more },
+    ],
+  });
+  const refusesAll = (specs: readonly object[], message: string): void => {
+    for (const spec of specs) refuses(brokerClusterKind, [spec], '.listeners[1]', message);
+  };
+  const proxy = { advertisedHost: 'kafka.example.org', advertisedPort: 443 };
+  takes(brokerClusterKind, outside('NodePort', proxy));
+  refusesAll([outside('NodePort', { advertisedPort: 443 })], 'advertisedPort needs advertisedHost');
+  for (const field of [{ nodeAddressType: 'ExternalIP' }, { externalTrafficPolicy: 'Local' }]) {
+    takes(brokerClusterKind, outside('NodePort', field));
+    refusesAll(
+      [outside('LoadBalancer', field), outside('NodePort', { ...proxy, ...field })],
+      'nodeAddressType and externalTrafficPolicy are for listeners of type NodePort without advertisedHost: only their clients connect to the node of each broker',
+    );
+  }
+  for (const field of [{ loadBalancerClass: 'a.b/c' }, { loadBalancerSourceRanges: ['10.0.0.0/8'] }]) {
+    takes(brokerClusterKind, outside('LoadBalancer', field));
+    refusesAll(
+      [outside('NodePort', field)],
+      'loadBalancerClass and loadBalancerSourceRanges are for listeners of type LoadBalancer',
+    );
+  }
+});
+
 test('BrokerCluster: rejects settings that the operator sets itself', () => {
   takes(brokerClusterKind, { config: { 'log.retention.hours': 48, 'num.partitions': '3' } });
   refuses(
@@ -102,22 +148,6 @@ test('BrokerCluster: rejects settings that the operator sets itself', () => {
     [{ config: { 'node.id': 4 } }],
     '.config',
     'listeners, addresses, folders, ids and racks of the brokers are set by the operator: see spec.listeners, spec.storage and spec.zones',
-  );
-});
-
-test('BrokerCluster: rejects a default.replication.factor above the number of brokers', () => {
-  const specOf = (replicas: number, factor: number | string): object => ({
-    replicas,
-    config: { 'default.replication.factor': factor },
-  });
-  for (const factor of [1, '1', 3, '3', 'no number', '99999999999999999999'])
-    takes(brokerClusterKind, specOf(3, factor));
-  takes(brokerClusterKind, specOf(0, 3));
-  refuses(
-    brokerClusterKind,
-    [specOf(1, 2), specOf(2, '3')],
-    '',
-    'default.replication.factor must not be higher than replicas: with more replicas than brokers no topic can be created',
   );
 });
 

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeFolder, temporaryFolder } from '../process.ts';
 import { kubernetesBinary, type KubernetesProgram, kubernetesPrograms } from './binaries.ts';
-import { removeCgroup } from './cgroup.ts';
+import { removeCgroup, weighCgroup } from './cgroup.ts';
 import { ControlPlane } from './control-plane.ts';
 import { dns, nodeUser, proxy, scheduler } from './credentials.ts';
 import type { Daemon } from './daemon.ts';
@@ -23,6 +23,7 @@ import { Volumes } from './volumes.ts';
 const folderName = 'cluster';
 const ownerFile = 'owner';
 const readyLimit = '90s';
+const busyPodsPerNode = 3;
 
 export interface ClusterOptions {
   /** Number of nodes; 3 by default. */
@@ -117,9 +118,10 @@ export class Cluster {
       });
       this.#nodes.push(node);
     }
-    this.#volumes = new Volumes(this.#controlPlane.api, this.#nodes);
+    this.#volumes = new Volumes(this.#controlPlane.api, this.#nodes, join(this.folder, 'snapshots'));
     await this.#volumes.start();
     await Promise.all(this.#nodes.map((node) => node.powerOn()));
+    await weighCgroup(`caudal-${site.octet}`, nodes * busyPodsPerNode);
     await Promise.all(this.#nodes.map((node) => this.ready(node)));
   }
 
@@ -132,7 +134,8 @@ export class Cluster {
 
   /** Loads an image on each node, from an archive of `docker save`. */
   async loadImage(archive: string): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => node.loadImage(archive)));
+    // Each import keeps a core busy, and has its own timeout.
+    for (const node of this.#nodes) await node.loadImage(archive);
   }
 
   /** Stops everything and removes the folder. */
