@@ -45,6 +45,8 @@ export const batched: readonly Experiment[] = [
         unit: 'CPU-s/GB',
         metric: '16 KB batches, 4 connections: broker CPU',
         target: { ratio: 'at most', value: 0.35 },
+        limit:
+          'Copies in the kernel, from sockets and into new pages of the page cache, take most of the time. Their cost depends on the host: on another one, Caudal needed 1 CPU-s/GB, and the ratio was 0.33.',
       },
     ],
     figures: ({ payloadMBPerSecond }, { cpuSecondsPerGB }) => ({

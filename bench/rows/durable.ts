@@ -88,6 +88,8 @@ export const durable: readonly Experiment[] = [
         unit: 'us',
         metric: '1 KB, depth 1, default settings: p50',
         target: { ratio: 'at most', value: 3 },
+        limit:
+          'One write to the disk, for which Kafka does not wait. So the ratio depends on the disk: with a faster one, it was 2.3.',
       },
     ],
     figures: ({ p50Us }) => ({ asItComesP50: p50Us }),

@@ -89,7 +89,7 @@ export const fetch: readonly Experiment[] = [
         metric: 'fetch, 8 MB responses',
         target: { ratio: 'at least', value: 1 },
         limit:
-          'Copies into sockets take a third of the time. Checksums take 11 %: they are verified at each read from a file, so sendfile cannot be used. The rest is copies out of the page cache in the thread pool. Kafka sends from the page cache without reading the bytes.',
+          'Kafka sends from the page cache without reading the bytes. Caudal verifies their checksums, so it copies them twice, like the C server. Ten readers drift further apart than the 32 MB that are read in advance, so most bytes are read and verified for each of them.',
       },
       {
         key: 'fetchLargeCpu',
@@ -113,6 +113,8 @@ export const fetch: readonly Experiment[] = [
         unit: 'MB/s',
         metric: 'fetch, 64 KB responses',
         target: { ratio: 'at least', value: 1 },
+        limit:
+          'Writes to the socket and checksums take 40 % of the time of the event loop. Most of the rest is work for the 16 partitions of each request, which has no fetch session. A response has three whole batches of 16 KB.',
       },
     ],
   }),

@@ -42,6 +42,8 @@ export const latency: readonly Experiment[] = [
         unit,
         metric: '2,000 requests/s open loop: p50',
         target: { ratio: 'at most', value: 0.7 },
+        limit:
+          'Each request wakes an idle processor and needs new pages of the page cache, with both brokers. On a host where this is cheaper, the ratio was 0.69.',
       },
       {
         key: 'steadyP99',

@@ -16,6 +16,8 @@ const alone = (regime: Durability, row: number, key: string): Experiment =>
       unit: 'us',
       metric: `three replicas, 1 KB, depth 1: ${percentile.toLowerCase()}`,
       target: { ratio: 'at most', value: 0.4 },
+      limit:
+        'Three brokers and the client share two cores and one disk. A record needs four hops between processes, and in the regime `durable` three writes to that disk.',
     })),
     figures: ({ p50Us, p99Us }) => ({ [`${key}P50`]: p50Us, [`${key}P99`]: p99Us }),
   });
