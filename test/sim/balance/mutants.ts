@@ -31,7 +31,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a new broker gets no share',
     file: `${folder}/balance-planner.ts`,
-    find: 'config.autoReplicaRebalanceEnable && needsNothing',
+    find: 'config.autoReplicaRebalanceEnable && survey.isAtRest',
     replace: 'false',
   },
   {
