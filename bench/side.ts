@@ -30,6 +30,8 @@ const regimeSettings: RegimeConfigs = {
 };
 
 const clusterSize = 3;
+/** The experiments choose leaders and replicas. Caudal would spread them evenly. */
+const fixedPlacement = { 'auto.replica.rebalance.enable': 'false' };
 
 /** Set explicitly, because the defaults of the two brokers differ. */
 const commonSettings = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.num.partitions': '50' };
@@ -96,7 +98,7 @@ export class Side {
     const settings = this.#settings(options);
     const started = await (this.kind === 'kafka'
       ? KafkaCluster.start(clusterSize, { jvmFlags: kafkaJvmFlags, settings })
-      : CaudalCluster.start(clusterSize, settings));
+      : CaudalCluster.start(clusterSize, { ...settings, ...fixedPlacement }));
     const peers: ReadonlyMap<number, Peer> = started.brokers;
     const brokers = new Map<number, Broker>();
     for (const [id, peer] of peers) {
