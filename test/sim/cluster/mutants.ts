@@ -18,7 +18,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   },
   {
     name: 'the controller elects a leader outside the ISR',
-    seed: 101,
+    words: ['kill', 'kill all'],
     file: 'broker/core/controller/partition-change.ts',
     find: 'if (!facts.config.uncleanLeaderElectionEnable) return { ...partition, leader: noLeader };',
     replace: '',

@@ -9,7 +9,8 @@ export interface ClusterRun extends Run {
 }
 
 interface Pace extends ClientPace {
-  readonly kinds: number;
+  /** The kinds of faults, or their number. */
+  readonly kinds: readonly string[] | number;
   readonly faults: number;
   /** Longest pause between two faults. */
   readonly pauseMsMax: number;
@@ -28,7 +29,7 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
       const { kinds, faults, pauseMsMax, ...clients } = paceOf(prng);
       const cluster = new BrokersUnderFaults(world, brokers, clients);
       await cluster.begin();
-      const names = someFaults(cluster, kinds);
+      const names = typeof kinds === 'number' ? someFaults(cluster, kinds) : kinds;
       for (let count = faults; count > 0; count--) {
         await world.sleep(prng.below(pauseMsMax));
         onFault(disturb(cluster, names));
@@ -42,10 +43,10 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
   return { ...result, leaderChanges };
 }
 
-/** A short run with many faults and busy clients. The faults are of few kinds, so that these meet often. */
-export const run = (seed: number): Promise<ClusterRun> =>
+/** A short run with many faults and busy clients. The faults are of few kinds, so that these meet often. By default, the seed selects them. */
+export const run = (seed: number, kinds: readonly string[] = []): Promise<ClusterRun> =>
   runAt(seed, 'test/sim/cluster/cluster.test.ts', (prng) => ({
-    kinds: prng.between(1, 6),
+    kinds: kinds.length > 0 ? kinds : prng.between(1, 6),
     faults: prng.between(3, 15),
     pauseMsMax: prng.pick([300, 1_000, 3_000]),
     writePauseMsMax: 500,
