@@ -16,7 +16,8 @@ async function pattern(trial: ScenarioRun): Promise<void> {
   await trial.write(other, 1);
   const written = [...(await trial.write(one, 2)), ...(await trial.write(two, 2))];
   await trial.untilRead([member], written);
-  assert.deepEqual(member.places.toSorted(), written.toSorted());
+  const { places, history, failures } = member;
+  assert.deepEqual(places.toSorted(), written.toSorted(), JSON.stringify({ places, history, failures }));
 }
 
 async function newTopic(trial: ScenarioRun): Promise<void> {
