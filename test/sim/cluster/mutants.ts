@@ -11,6 +11,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   },
   {
     name: 'a follower truncates its log to its high watermark',
+    seed: 26,
     file: 'broker/host/replication/replica.ts',
     find: 'this.#follower = new PartitionFollower(this, image, context);',
     replace:
@@ -37,6 +38,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   },
   {
     name: 'a follower joins the ISR before it has the committed records',
+    seed: 15,
     file: 'broker/core/partition/isr.ts',
     find: 'one.replicatedOffset >= neededOffset && ',
     replace: '',

@@ -20,7 +20,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   },
   {
     name: 'the fetch offset of a follower with a diverged log counts as replicated',
-    seed: 19,
+    seed: 46,
     file: `${host}/partition-leader.ts`,
     find: '|| positionProblem(this, position) !== undefined',
     replace: '',
@@ -51,12 +51,14 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   },
   {
     name: 'a restarted leader continues its old leader epoch',
+    seed: 54,
     file: `${host}/replica-manager.ts`,
     find: 'peers?.isRegistered() === false || ',
     replace: '',
   },
   {
     name: 'consumers read records that are not committed',
+    seed: 22,
     file: `${host}/delayed-fetch.ts`,
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.writtenOffset',
@@ -69,7 +71,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   },
   {
     name: 'a follower still copies from a leader that was replaced',
-    seed: 402,
+    seed: 449,
     file: `${host}/partition-follower.ts`,
     find: 'if (this.#hasEnded || !this.canFetch)',
     replace: 'if (!this.canFetch)',
