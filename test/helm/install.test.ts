@@ -15,6 +15,8 @@ const skip = (await skipWithoutApiServer()) || (await skipWithoutBrokerProcesses
 
 /** No request uses this right directly. A plugin of the API server checks it when an owner reference blocks a deletion. */
 const indirectRight = 'caudal: update brokerclusters/finalizers.caudal.dev';
+/** The same plugin checks these when an object gets another owner. */
+const adoptionRights = ['caudal: delete poddisruptionbudgets.policy', 'caudal: delete serviceaccounts'];
 
 describe('the chart is installed, used and uninstalled', { skip, timeout: 300_000 }, () => {
   let results: ScenarioResults;
@@ -49,7 +51,7 @@ describe('the chart is installed, used and uninstalled', { skip, timeout: 300_00
   });
 
   test('each right of each account is used', () => {
-    assert.deepEqual(unusedRights(results.grants, results.requests), [indirectRight]);
+    assert.deepEqual(unusedRights(results.grants, results.requests), [...adoptionRights, indirectRight]);
     const accounts = new Set(results.grants.map((grant) => grant.account));
     assert.deepEqual([...accounts].toSorted(), ['caudal', 'caudal-crds', 'caudal-release']);
     assert.ok(rightsOf(results.grants).size > 60);
@@ -64,6 +66,7 @@ describe('the chart is installed, used and uninstalled', { skip, timeout: 300_00
       [
         'caudal: list deployments',
         'caudal: list pods.apps',
+        ...adoptionRights,
         indirectRight,
         'caudal: update deployments',
         'caudal: update deployments.apps',

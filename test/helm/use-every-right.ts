@@ -167,9 +167,10 @@ class Scenario {
     await this.ready(installation, 'brokerbackup/misplaced');
     await installation.patch('brokerbackup/misplaced', { spec: { withinSeconds: 20 } });
     await this.asked(['get', 'volumesnapshots']);
+    // The new cluster must adopt all objects that are left.
+    await installation.ask('delete', 'brokercluster/misplaced', '--cascade=orphan', waitFlag);
     await installation.ask(
       'delete',
-      'brokercluster/misplaced',
       'statefulset/misplaced-1',
       'pvc/data-misplaced-1-0',
       '--ignore-not-found',

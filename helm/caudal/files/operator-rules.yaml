@@ -20,12 +20,10 @@ watched:
   - apiGroups: [caudal.dev]
     resources: [brokerclusters/finalizers]
     verbs: [update]
+  # To adopt an object of a former cluster, the operator changes its owner. The API server may demand the permission to delete it for that.
   - apiGroups: [""]
-    resources: [services, configmaps]
+    resources: [services, configmaps, serviceaccounts]
     verbs: [list, watch, create, patch, delete]
-  - apiGroups: [""]
-    resources: [serviceaccounts]
-    verbs: [list, watch, create, patch]
   # A claim without a volume is deleted and created again when the storage class or size in the spec changes. A restore creates claims.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
@@ -48,7 +46,7 @@ watched:
     verbs: [patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
-    verbs: [list, watch, create, patch]
+    verbs: [list, watch, create, patch, delete]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, watch, create, patch, delete]

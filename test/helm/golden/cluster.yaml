@@ -129,21 +129,13 @@ rules:
     resources:
     - services
     - configmaps
-    verbs:
-    - list
-    - watch
-    - create
-    - patch
-    - delete
-  - apiGroups:
-    - ""
-    resources:
     - serviceaccounts
     verbs:
     - list
     - watch
     - create
     - patch
+    - delete
   - apiGroups:
     - ""
     resources:
@@ -207,6 +199,7 @@ rules:
     - watch
     - create
     - patch
+    - delete
   - apiGroups:
     - networking.k8s.io
     resources:

@@ -272,21 +272,13 @@ rules:
     resources:
     - services
     - configmaps
-    verbs:
-    - list
-    - watch
-    - create
-    - patch
-    - delete
-  - apiGroups:
-    - ""
-    resources:
     - serviceaccounts
     verbs:
     - list
     - watch
     - create
     - patch
+    - delete
   - apiGroups:
     - ""
     resources:
@@ -350,6 +342,7 @@ rules:
     - watch
     - create
     - patch
+    - delete
   - apiGroups:
     - networking.k8s.io
     resources:
@@ -431,21 +424,13 @@ rules:
     resources:
     - services
     - configmaps
-    verbs:
-    - list
-    - watch
-    - create
-    - patch
-    - delete
-  - apiGroups:
-    - ""
-    resources:
     - serviceaccounts
     verbs:
     - list
     - watch
     - create
     - patch
+    - delete
   - apiGroups:
     - ""
     resources:
@@ -509,6 +494,7 @@ rules:
     - watch
     - create
     - patch
+    - delete
   - apiGroups:
     - networking.k8s.io
     resources:
