@@ -156,9 +156,9 @@ export class FollowerFetcher implements FollowerSource {
     this.#isRunning = true;
     let failures = 0;
     while (this.#followers.size > 0) {
+      this.#isInterrupted = false;
       try {
         this.#connection = await this.#connect();
-        this.#isInterrupted = false;
         await this.#fetchFrom(this.#connection, () => {
           failures = 0;
         });
