@@ -73,7 +73,9 @@ export async function runTests(
       if (skip !== undefined && skip !== false) skipped.push(`${name}: ${skip}`);
       else if (details?.type !== 'suite') passed++;
     } else if (event.type === 'test:fail' && (details?.type !== 'suite' || isOfHook(details.error))) {
-      failures.push({ file: relative(process.cwd(), file ?? files[0]!), test: name });
+      // The test may be declared in a module that its file imports.
+      const testFile = (isOne ? undefined : file) ?? files[0]!;
+      failures.push({ file: relative(process.cwd(), testFile), test: name });
       output += `\n✖ ${name} (${file}:${event.data.line})\n${errorText(details?.error)}\n`;
       hasViolation ||= isViolation(details?.error) || (isSimulated && isThrown(details?.error));
     }
