@@ -26,6 +26,8 @@ export const catchUp: readonly Experiment[] = [
         unit: '%',
         metric: 'empty follower: time of writers for the same bytes, compared with before',
         target: { ratio: 'at most', value: Infinity, absoluteAtMost: 200 },
+        limit:
+          'A copy without a throttle does not give way to writers. Both share two cores and one disk here.',
       },
     ],
     run: async (side, { seconds, bytesMax }) => {

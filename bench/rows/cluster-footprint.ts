@@ -45,7 +45,7 @@ export const clusterFootprint: readonly Experiment[] = [
         metric: 'idle cluster of three: resident memory',
         target: { ratio: 'at most', value: 0.2 },
         limit:
-          'Pages of the Node binary are 47 of the 82 MB of each broker. The three processes share them, but RSS counts them three times. Heap and buffers have 30 MB.',
+          'Pages of the Node binary are 47 of the 80 MB of each broker. The three processes share them, but RSS counts them three times. Heap and buffers have 30 MB.',
       },
     ],
     run: async (side, { seconds }) => {
