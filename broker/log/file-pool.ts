@@ -33,6 +33,8 @@ export class FilePool {
 
   #entry(path: string): Entry {
     let entry = this.#entries.get(path);
+    // The order of use matters only near the limit.
+    if (entry !== undefined && this.#entries.size < this.#filesMax / 2) return entry;
     if (entry === undefined) {
       this.#makeRoom();
       entry = { file: this.#disk.open(path, 'create'), leases: 0, dropped: false };

@@ -7,6 +7,7 @@
 import type { Uuid } from '../base/brand.ts';
 import { uuidFromBytes, zeroUuid } from '../base/uuid.ts';
 import { ProtocolError } from './protocol-error.ts';
+import { nameBytesMax, RecentNames } from './recent-names.ts';
 
 /**
  * Maximum number of array elements and tagged fields in one message, including nested ones. It limits the memory that a frame of
@@ -26,6 +27,8 @@ export interface UnknownTag {
 }
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+const texts = new RecentNames((bytes) => decoder.decode(bytes));
+const uuids = new RecentNames((bytes) => uuidFromBytes(bytes, 0));
 
 export class Reader {
   bytes: Uint8Array;
@@ -115,7 +118,7 @@ export class Reader {
       view.getInt32(at + 12) === 0
     )
       return zeroUuid;
-    return uuidFromBytes(this.bytes, at);
+    return uuids.of(this.bytes, at, 16);
   }
 
   /** Unsigned base-128 varint of at most five bytes. */
@@ -161,16 +164,8 @@ export class Reader {
   }
 
   #text(length: number): string {
-    const at = this.#take(length);
-    const bytes = this.bytes;
-    if (length > 48) return decoder.decode(bytes.subarray(at, at + length));
-    let text = '';
-    for (let index = at; index < at + length; index++) {
-      const code = bytes[index]!;
-      if (code > 127) return decoder.decode(bytes.subarray(at, at + length));
-      text += String.fromCharCode(code);
-    }
-    return text;
+    if (length > nameBytesMax) return decoder.decode(this.#slice(length));
+    return texts.of(this.bytes, this.#take(length), length);
   }
 
   #slice(length: number): Uint8Array {

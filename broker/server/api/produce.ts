@@ -216,30 +216,19 @@ class ProduceHandler {
     const response: ProduceResponse = { responses: [], throttleTimeMs: 0, nodeEndpoints: [] };
     const delayed = new DelayedProduce(response, this.#dependencies, context);
     const sampling = this.#samplingOf(context);
-    for (const topicData of request.topicData) {
-      const byId = context.apiVersion >= topicIdVersion;
+    const unknown =
+      context.apiVersion >= topicIdVersion
+        ? errorCode.UNKNOWN_TOPIC_ID
+        : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    response.responses = request.topicData.map((topicData) => {
       const topic = this.#topicOf(topicData, context);
-      const partitionResponses: ProduceResponsePartitionResponse[] = [];
-      for (const data of topicData.partitionData) {
-        if (topic === undefined)
-          partitionResponses.push(
-            this.#refused(
-              undefined,
-              data,
-              partitionAnswer(
-                data.index,
-                byId ? errorCode.UNKNOWN_TOPIC_ID : errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                null,
-              ),
-            ),
-          );
-        else
-          partitionResponses.push(
-            this.#append({ request, context, topic, delayed, prepared, sampling }, data),
-          );
-      }
-      response.responses.push({ name: topicData.name, topicId: topicData.topicId, partitionResponses });
-    }
+      const partitionResponses = topicData.partitionData.map((data) =>
+        topic === undefined
+          ? this.#refused(undefined, data, partitionAnswer(data.index, unknown, null))
+          : this.#append({ request, context, topic, delayed, prepared, sampling }, data),
+      );
+      return { name: topicData.name, topicId: topicData.topicId, partitionResponses };
+    });
     if (request.acks === 0) {
       const codes = errorCodesIn(response);
       if (codes !== '')
