@@ -242,6 +242,8 @@ export async function withDurableFloor<Result>(
 export async function copyFloor(options: {
   folder: string;
   megabytes: number;
+  responseBytes: number;
+  readers: number;
   seconds: number;
 }): Promise<CopyFigures> {
   return (await runTool('copy-server', options)) as CopyFigures;

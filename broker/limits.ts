@@ -94,6 +94,8 @@ export interface SequentialReadLimits {
   readonly blockBytesMax: number;
   /** Maximum total size of the blocks. Readers that find no room get normal reads. */
   readonly bytesMax: number;
+  /** Replaces `bytesMax` while readers share blocks: it is how far they may be apart. */
+  readonly sharedBytesMax: number;
   /** Blocks that nobody uses for this time are dropped. */
   readonly idleMs: number;
 }
@@ -162,6 +164,7 @@ export const storageLimits: StorageLimits = {
     blockBytesMin: 256 * kib,
     blockBytesMax: 1 * mib,
     bytesMax: 32 * mib,
+    sharedBytesMax: 128 * mib,
     idleMs: 5_000,
   },
   timeLookUpsMax: 2,

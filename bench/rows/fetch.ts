@@ -3,7 +3,7 @@
  * filled once per side and read in every pair.
  */
 import { tmpdir } from 'node:os';
-import type { Experiment } from '../experiment.ts';
+import type { Experiment, Measure } from '../experiment.ts';
 import { copyFloor, fetchLoad, produceLoad } from '../load-tools.ts';
 import { cpuSecondsOf } from '../process-facts.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
@@ -47,15 +47,22 @@ interface FetchExperiment {
   readonly readers?: number;
   readonly measures: Experiment['measures'];
   readonly keys: { readonly throughput: string; readonly cpu?: string };
+  /** Bytes of the whole batches that fit into a response. */
+  readonly responseBytes: number;
 }
 
+/** The same measure for the C server. */
+const floorOf = ({ key, row, unit, metric }: Measure): Measure => {
+  return { key: `${key}Floor`, row, unit, metric: `${metric}, C server`, oursOnly: true };
+};
+
 function fetchExperiment(options: FetchExperiment): Experiment {
-  const { name, how, measures, keys, partitionMaxBytes, maxBytes, readers = 1 } = options;
+  const { name, how, measures, keys, partitionMaxBytes, maxBytes, responseBytes, readers = 1 } = options;
   const filled = new FilledTopics();
   return {
     name,
-    how,
-    measures,
+    how: `${how}. The C server reads each byte once from the page cache, computes its checksum, and sends it to all readers`,
+    measures: [...measures, ...measures.map(floorOf)],
     regime: 'page cache',
     usesSharedBrokers: true,
     run: async (side, { seconds, bytesMax }) => {
@@ -68,6 +75,12 @@ function fetchExperiment(options: FetchExperiment): Experiment {
         loads.reduce((sum, figures) => sum + figures[key], 0);
       const values: Record<string, number> = { [keys.throughput]: total('MBPerSecond') };
       if (keys.cpu !== undefined) values[keys.cpu] = cpuSeconds / (total('bytes') / 1e9);
+      if (side.ours) {
+        const megabytes = Math.ceil(Math.min(filledBytes, bytesMax) / 1e6);
+        const floor = await copyFloor({ folder: tmpdir(), megabytes, responseBytes, readers, seconds });
+        values[`${keys.throughput}Floor`] = floor.MBPerSecond;
+        if (keys.cpu !== undefined) values[`${keys.cpu}Floor`] = floor.cpuSecondsPerGB;
+      }
       return { figures: values, clientCpu: Math.max(...loads.map(({ clientCpu }) => clientCpu)) };
     },
     finish: () => filled.remove(),
@@ -80,6 +93,7 @@ export const fetch: readonly Experiment[] = [
     how: '16 partitions of 25 MB, up to 1 MB of each in a response, 1 connection',
     partitionMaxBytes: 1 << 20,
     maxBytes: 8 << 20,
+    responseBytes: 8 << 20,
     keys: { throughput: 'fetchLarge', cpu: 'fetchLargeCpu' },
     measures: [
       {
@@ -89,7 +103,7 @@ export const fetch: readonly Experiment[] = [
         metric: 'fetch, 8 MB responses',
         target: { ratio: 'at least', value: 1 },
         limit:
-          'Kafka sends from the page cache without reading the bytes. Caudal verifies their checksums, so it copies them twice, like the C server. Ten readers drift further apart than the 32 MB that are read in advance, so most bytes are read and verified for each of them.',
+          'Kafka sends from the page cache without reading the bytes. Caudal verifies their checksums, so it copies them twice, like the C server.',
       },
       {
         key: 'fetchLargeCpu',
@@ -105,6 +119,7 @@ export const fetch: readonly Experiment[] = [
     how: '16 partitions of 25 MB, 64 KB in a response, 1 connection',
     partitionMaxBytes: 64 << 10,
     maxBytes: 64 << 10,
+    responseBytes: 48 << 10,
     keys: { throughput: 'fetchSmall' },
     measures: [
       {
@@ -124,6 +139,7 @@ export const fetch: readonly Experiment[] = [
     partitionMaxBytes: 1 << 20,
     maxBytes: 8 << 20,
     readers: 10,
+    responseBytes: 8 << 20,
     keys: { throughput: 'fetchShared' },
     measures: [
       {
@@ -135,27 +151,4 @@ export const fetch: readonly Experiment[] = [
       },
     ],
   }),
-  {
-    name: 'fetch, C server',
-    how: 'a C server reads 400 MB from the page cache into memory and sends them in responses of 8 MB, without checksums',
-    regime: 'page cache',
-    // They keep running, because the next rows need them.
-    usesSharedBrokers: true,
-    measures: [
-      { key: 'fetchFloor', row: 14, unit: 'MB/s', metric: 'fetch, 8 MB responses, C server', oursOnly: true },
-      {
-        key: 'fetchFloorCpu',
-        row: 14,
-        unit: 'CPU-s/GB',
-        metric: 'fetch, 8 MB responses, C server: CPU',
-        oursOnly: true,
-      },
-    ],
-    run: async (side, { seconds, bytesMax }) => {
-      if (!side.ours) return { figures: {} };
-      const megabytes = Math.ceil(Math.min(filledBytes, bytesMax) / 1e6);
-      const floor = await copyFloor({ folder: tmpdir(), megabytes, seconds });
-      return { figures: { fetchFloor: floor.MBPerSecond, fetchFloorCpu: floor.cpuSecondsPerGB } };
-    },
-  },
 ];

@@ -20,7 +20,7 @@ class Bench {
   readonly batches: Uint8Array[] = [];
   fileReads = 0;
 
-  constructor(config: Partial<LogConfig> = {}, bytesMax = 1 << 20) {
+  constructor(config: Partial<LogConfig> = {}, bytesMax = 1 << 20, sharedBytesMax = bytesMax) {
     this.fixture = new LogFixture(config);
     const { pool } = this.fixture;
     const timers = {
@@ -31,7 +31,7 @@ class Bench {
       },
       atEndOfTurn: () => assert.fail('not used'),
     };
-    const limits = { blockBytesMin: 2048, blockBytesMax: 4096, bytesMax, idleMs };
+    const limits = { blockBytesMin: 2048, blockBytesMax: 4096, bytesMax, sharedBytesMax, idleMs };
     this.readPath = new ReadPath({ pool, crc32c, coldReadsMax: 2, inAdvance: { timers, limits } });
     const { files } = this.fixture.log.context;
     const lease = files.lease.bind(files);
@@ -83,6 +83,20 @@ test('a second reader close behind needs no reads from files', async () => {
   const { fileReads } = bench;
   assert.ok((await bench.readOn(30)).equals(Buffer.concat(bench.batches.slice(10))));
   assert.equal(bench.fileReads, fileReads);
+});
+
+test('readers that have shared a block get more memory, so they may drift apart', async () => {
+  for (const isShared of [false, true]) {
+    const bench = new Bench({}, 16_384, 1 << 20);
+    bench.append(400);
+    const second = nextOffsetOf([await bench.read(0)]);
+    const third = nextOffsetOf([await bench.read(second, 4096)]);
+    if (isShared) await bench.read(second, 4096);
+    await bench.readOn(third);
+    const { fileReads } = bench;
+    await bench.readOn(third);
+    assert.equal(bench.fileReads === fileReads, isShared);
+  }
 });
 
 test('records that were truncated are never returned, even if others have their offsets now', async () => {

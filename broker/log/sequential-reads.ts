@@ -60,6 +60,8 @@ export class SequentialReads {
   readonly #finished = new Map<Block, PartitionLog>();
   #bytes = 0;
   #checksIdle = false;
+  /** Number of checks for idle blocks since a second reader has finished a block. */
+  #checksSinceShared = Infinity;
 
   constructor(options: SequentialReadsOptions) {
     this.#options = options;
@@ -143,6 +145,7 @@ export class SequentialReads {
         block = this.#find(log, content.nextOffset);
         break;
       }
+      if (this.#finished.has(block)) this.#checksSinceShared = 0;
       this.#finished.set(block, log);
       block = this.#find(log, content.nextOffset);
     }
@@ -183,7 +186,8 @@ export class SequentialReads {
   }
 
   #makeRoom(bytes: number): boolean {
-    const { bytesMax } = this.#options.limits;
+    const { limits } = this.#options;
+    const bytesMax = this.#checksSinceShared <= 1 ? limits.sharedBytesMax : limits.bytesMax;
     for (const [block, log] of this.#finished) {
       if (this.#bytes + bytes <= bytesMax) break;
       this.#drop(log, block);
@@ -208,6 +212,7 @@ export class SequentialReads {
         block.isUsed = false;
       }
     this.#checksIdle = false;
+    this.#checksSinceShared++;
     if (this.#blocks.size > 0) this.#scheduleIdleCheck();
   }
 }

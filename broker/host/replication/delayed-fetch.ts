@@ -303,10 +303,15 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
         left -= Math.min(left, target.maxBytes, target.partition.stored.log.size);
       } else {
         any ||= result.read.bytes > 0;
-        left -= Math.min(left, result.read.bytes);
+        left = this.#hasFilled(target, result.read, left) ? 0 : left - Math.min(left, result.read.bytes);
       }
     }
     return cold ? Promise.all(results.map((one) => Promise.resolve(one))) : (results as FetchResult[]);
+  }
+
+  /** True if the read took most of the space that was `left`, and more records follow. The rest is not worth a look at other partitions. */
+  #hasFilled(target: FetchTarget, { bytes, parts }: ReadResult, left: number): boolean {
+    return left <= target.maxBytes && 2 * bytes > left && nextOffsetOf(parts) < this.#limit(target);
   }
 
   #readOne(target: FetchTarget, left: number, minOneBatch: boolean): FetchResult | Promise<FetchResult> {
