@@ -26,8 +26,7 @@ export const catchUp: readonly Experiment[] = [
         unit: '%',
         metric: 'empty follower: time of writers for the same bytes, compared with before',
         target: { ratio: 'at most', value: Infinity, absoluteAtMost: 200 },
-        limit:
-          'A copy without a throttle does not give way to writers. Both share two cores and one disk here.',
+        limit: 'The copy runs a fifth of the time, but its checkpoints also use the disk during its pauses.',
       },
     ],
     run: async (side, { seconds, bytesMax }) => {

@@ -1,7 +1,8 @@
 /**
  * Fetches from one broker for all partitions that it leads and this broker follows, with one request at a time.
  *
- * - The next request leaves as soon as everything that came is on the disk. In the `copy` lane, it leaves at once.
+ * - The next request leaves as soon as everything that came is on the disk. The `copy` lane does not wait for the disk, but
+ *   gives way to producers (`catch-up-pace.ts`).
  * - A partition that cannot go on, or that is throttled, rests for a while, and the others continue.
  * - After a failure, the next connection is opened within 50 ms to 1 s, to the address that the broker has then.
  */
@@ -19,6 +20,7 @@ import {
   type FetchResponse,
 } from '../../protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../protocol/writer.ts';
+import type { CatchUpPace } from './catch-up-pace.ts';
 import { FollowerSession, keyOf, type SessionChanges } from './follower-session.ts';
 import type { FollowerLane, FollowerSource, FollowerStep, PartitionFollower } from './partition-follower.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
@@ -40,6 +42,7 @@ export interface FollowerFetcherOptions {
   readonly brokerEpoch: () => number;
   /** The rate of this broker for replicas that catch up. */
   readonly throttle: ReplicationThrottle;
+  readonly catchUp: CatchUpPace;
   /** The present address of a broker; undefined if it is unknown. */
   readonly endpointOf: (broker: BrokerId) => Endpoint | undefined;
   readonly config: () => FollowerFetchConfig;
@@ -64,6 +67,14 @@ const sessionErrors: ReadonlySet<number> = new Set([
   errorCode.INVALID_FETCH_SESSION_EPOCH,
   errorCode.FETCH_SESSION_TOPIC_ID_ERROR,
 ]);
+
+interface ProcessedResponse {
+  /** Error code of the whole response. */
+  readonly code: number;
+  readonly bytes: number;
+  /** All partitions with records catch up fast enough to afford a pause. */
+  readonly canGiveWay: boolean;
+}
 
 export class FollowerFetcher implements FollowerSource {
   readonly #leader: BrokerId;
@@ -193,11 +204,22 @@ export class FollowerFetcher implements FollowerSource {
         await this.#pause(this.#waitMs());
         continue;
       }
-      const code = await this.#ask(connection, session, fields);
+      const beganAt = this.#now;
+      const { code, bytes, canGiveWay } = await this.#ask(connection, session, fields);
       if (!sessionErrors.has(code))
         throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
       onSuccess();
+      if (this.#lane !== 'copy') this.#options.catchUp.onProduced(bytes);
+      else if (bytes > 0 && canGiveWay) await this.#giveWay(bytes, beganAt);
     }
+  }
+
+  async #giveWay(bytes: number, beganAt: MonotonicMs): Promise<void> {
+    const { ports, catchUp } = this.#options;
+    // The records are written at the end of the turn. That time counts too.
+    await new Promise<void>((resolve) => ports.timers.atEndOfTurn(resolve));
+    const pauseMs = catchUp.pauseAfter(bytes, this.#now - beganAt);
+    if (pauseMs > 0) await this.#pause(pauseMs);
   }
 
   /** The partitions whose state in the session must change; for a new session, all partitions. */
@@ -236,12 +258,12 @@ export class FollowerFetcher implements FollowerSource {
     this.#changed.add(keyOfFollower(follower));
   }
 
-  /** Sends a request and processes its response. Returns the error code of the whole response. */
+  /** Sends a request and processes its response. */
   #ask(
     connection: PeerConnection,
     session: FollowerSession,
     fields: ReturnType<FollowerSession['next']>,
-  ): Promise<number> {
+  ): Promise<ProcessedResponse> {
     const { brokerId, brokerEpoch, config } = this.#options;
     const maxWaitMs = this.#waitMs();
     const request = fetchRequest({
@@ -263,8 +285,7 @@ export class FollowerFetcher implements FollowerSource {
       read: (reader, chunk) => {
         const response = fetchApi.readResponse(reader, version);
         session.onResponse(response);
-        if (response.errorCode === errorCode.NONE) this.#process(session, response, chunk);
-        return response.errorCode;
+        return this.#process(session, response, chunk);
       },
     });
   }
@@ -279,22 +300,28 @@ export class FollowerFetcher implements FollowerSource {
     return Math.max(0, Math.ceil(waitMs));
   }
 
-  #process(session: FollowerSession, { responses }: FetchResponse, chunk: Chunk | undefined): void {
+  #process(session: FollowerSession, response: FetchResponse, chunk: Chunk | undefined): ProcessedResponse {
     const { throttle, brokerId } = this.#options;
-    for (const { topicId, partitions } of responses) {
+    const processed = { code: response.errorCode, bytes: 0, canGiveWay: true };
+    if (response.errorCode !== errorCode.NONE) return processed;
+    for (const { topicId, partitions } of response.responses) {
       for (const partition of partitions) {
         const follower = session.find(topicId, partition.partitionIndex);
         if (follower === undefined) continue;
-        throttle.onCopied(follower, brokerId, wholeRecordBytes(partition.records).length);
-        const step = follower.onResponse(partition, chunk);
-        if (!(step instanceof Promise)) {
-          this.#onStep(follower, step);
-          continue;
-        }
-        this.#rest(follower);
-        void step.then((result) => this.#onStep(follower, result));
+        const bytes = wholeRecordBytes(partition.records).length;
+        throttle.onCopied(follower, brokerId, bytes);
+        this.#awaitStep(follower, follower.onResponse(partition, chunk));
+        processed.bytes += bytes;
+        processed.canGiveWay &&= bytes === 0 || follower.catchesUpFast;
       }
     }
+    return processed;
+  }
+
+  #awaitStep(follower: PartitionFollower, step: FollowerStep | Promise<FollowerStep>): void {
+    if (!(step instanceof Promise)) return this.#onStep(follower, step);
+    this.#rest(follower);
+    void step.then((result) => this.#onStep(follower, result));
   }
 
   #onStep(follower: PartitionFollower, step: FollowerStep): void {

@@ -68,7 +68,7 @@ export interface FollowerSource {
  */
 export type FollowerStep = 'moved' | 'same' | 'failed';
 
-/** A follower that is still behind after this number of responses is far behind. */
+/** A follower is far behind if it needs this number of responses to catch up. */
 const responsesBehindMax = 8;
 
 /** The leader does not know about its leadership yet, or no longer has it. This is normal during an election. */
@@ -95,6 +95,8 @@ export class PartitionFollower implements ReadablePartition {
   #hasEnded = false;
   /** Number of responses since the follower had all committed records. */
   #responsesBehind = 0;
+  /** The positions at which the follower was found to be far behind. Undefined once it has all committed records. */
+  #catchUpStart: { readonly logEndOffset: number; readonly leaderHighWatermark: number } | undefined;
   /** The log start offset has moved, and is not durable yet. */
   #isStartPending = false;
   /** The last step has failed, and this was logged. */
@@ -142,7 +144,7 @@ export class PartitionFollower implements ReadablePartition {
 
   get lane(): FollowerLane {
     const { acksAfter, log } = this.#replica.stored;
-    return acksAfter === 'checkpoint' ? 'copy' : log.config.flushMode;
+    return acksAfter === 'checkpoint' || this.#catchUpStart !== undefined ? 'copy' : log.config.flushMode;
   }
 
   /** Another leader epoch has begun, or the partition has left this broker. */
@@ -153,6 +155,14 @@ export class PartitionFollower implements ReadablePartition {
   /** Number of committed records that this broker lacks. */
   get lag(): number {
     return Math.max(0, this.#leaderHighWatermark - this.#replica.stored.log.logEndOffset);
+  }
+
+  /** True if the follower is far behind, and copies at least twice as fast as the log of the leader grows. */
+  get catchesUpFast(): boolean {
+    const start = this.#catchUpStart;
+    if (start === undefined) return false;
+    const copied = this.stored.log.logEndOffset - start.logEndOffset;
+    return copied >= 2 * (this.#leaderHighWatermark - start.leaderHighWatermark);
   }
 
   /**
@@ -231,16 +241,27 @@ export class PartitionFollower implements ReadablePartition {
     this.#leaderHighWatermark = response.highWatermark;
     const committed = Math.min(response.highWatermark, stored.log.logEndOffset) as Offset;
     if (this.#replica.advanceHighWatermark(committed)) this.fetches.wake();
-    this.#chooseLane(committed < response.highWatermark);
+    this.#chooseLane(stored.log.logEndOffset - position.logEndOffset);
     return batches.length > 0 || hasNewStart ? 'moved' : 'same';
   }
 
-  #chooseLane(isBehind: boolean): void {
+  /** `copied`: number of records in the last response. */
+  #chooseLane(copied: number): void {
     const { store } = this.#context;
-    const { stored } = this.#replica;
-    this.#responsesBehind = isBehind ? this.#responsesBehind + 1 : 0;
-    if (this.#responsesBehind === responsesBehindMax && this.lane === 'durable') store.beginCopy(stored);
-    if (!isBehind && this.lane === 'copy' && !stored.returnsToWal) store.endCopy(stored);
+    const { stored, lag } = this;
+    if (lag === 0) {
+      this.#responsesBehind = 0;
+      this.#catchUpStart = undefined;
+      if (this.lane === 'copy' && !stored.returnsToWal) store.endCopy(stored);
+      return;
+    }
+    const responsesNeeded = ++this.#responsesBehind + (copied > 0 ? lag / copied : 0);
+    if (responsesNeeded < responsesBehindMax || this.#catchUpStart !== undefined) return;
+    if (this.lane === 'durable') store.beginCopy(stored);
+    this.#catchUpStart = {
+      logEndOffset: stored.log.logEndOffset,
+      leaderHighWatermark: this.#leaderHighWatermark,
+    };
   }
 
   /**

@@ -19,6 +19,7 @@ import type { Timers } from '../../port/timers.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import type { PartitionsOfTopic } from '../quorum/broker-membership.ts';
 import type { ReadablePartition } from './delayed-fetch.ts';
+import type { CatchUpPace } from './catch-up-pace.ts';
 import type { FollowerFetchers } from './follower-fetchers.ts';
 import type { FollowerContext } from './partition-follower.ts';
 import type { IsrProposals, LeaderContext, PartitionLeader } from './partition-leader.ts';
@@ -50,6 +51,7 @@ export interface ReplicationPeers {
   readonly fetchers: FollowerFetchers;
   /** The rate of this broker for followers that catch up. */
   readonly leaderThrottle: ReplicationThrottle;
+  readonly catchUp: CatchUpPace;
   readonly brokers: () => BrokersImage;
   /**
    * True once the metadata has the registration of this process. Before, this broker must not lead: the previous process may have
@@ -170,6 +172,7 @@ export class ReplicaManager {
   append(partition: PartitionLeader, batch: Uint8Array, owner: Chunk | undefined): PlacedBatch {
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
+    this.#options.peers?.catchUp.onProduced(batch.length);
     this.scheduleFlush();
     return placed;
   }

@@ -9,6 +9,7 @@ import type { Endpoint } from '../../port/network.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { ControllerGate } from '../quorum/controller-gate.ts';
 import type { MetadataView } from '../quorum/metadata-view.ts';
+import { CatchUpPace } from './catch-up-pace.ts';
 import type { FollowerFetchConfig } from './follower-fetcher.ts';
 import { FollowerFetchers } from './follower-fetchers.ts';
 import { IsrProposer } from './isr-proposer.ts';
@@ -38,6 +39,7 @@ export class Replication implements ReplicationPeers {
   readonly proposals: IsrProposer;
   readonly fetchers: FollowerFetchers;
   readonly leaderThrottle: ReplicationThrottle;
+  readonly catchUp: CatchUpPace;
 
   constructor(options: ReplicationOptions) {
     this.#options = options;
@@ -55,12 +57,14 @@ export class Replication implements ReplicationPeers {
       clock,
       rate: () => config().leaderReplicationThrottledRate,
     });
+    this.catchUp = new CatchUpPace(clock);
     this.fetchers = new FollowerFetchers({
       ports,
       pool,
       brokerId,
       brokerEpoch,
       throttle,
+      catchUp: this.catchUp,
       endpointOf,
       config,
     });
