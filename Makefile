@@ -125,7 +125,7 @@ fuzz: build
 chaos: chaos-cluster
 	CAUDAL_KILLS=300 node --test test/chaos/kill.test.ts
 	CAUDAL_RECOVERY_MB=2048 node --test test/chaos/recovery.test.ts
-	CAUDAL_ROUNDS=10 node --test test/cluster/transaction-chain.test.ts
+	CAUDAL_MINUTES=30 node --test test/cluster/transaction-chain.test.ts
 	CAUDAL_RECORDS=100000 node --test test/cluster/franz-go.test.ts
 
 ## chaos-cluster: causes faults of the network, processes and disks of 3 and 5 brokers; MINUTES=120 repeats that for two hours
@@ -145,7 +145,7 @@ worlds: $(INSTALLED)
 ## hours: simulates 100 hours of clusters with random faults, HOURS=n for others; the first seed is SEED
 hours: $(INSTALLED)
 	first=$${SEED:-1}; seq $$first $$((first + $${HOURS:-100} - 1)) | \
-	  xargs -P "$$(nproc)" -I{} env CAUDAL_SEED={} node test/sim/cluster/hour.ts
+	  xargs -P "$$(nproc)" -I{} env CAUDAL_SEED={} node --max-semi-space-size=32 test/sim/cluster/hour.ts
 
 ## faults: tests the operator with 200,000 faults of API server, network and processes
 faults: $(INSTALLED)

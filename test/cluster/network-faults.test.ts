@@ -5,7 +5,8 @@
  * - When the network is whole again, all copies are in sync again, and all groups go on. No committed offset moves back.
  * - Every acknowledged record is there, at the acknowledged offset, with the same bytes, and only once. The groups have read it.
  * CAUDAL_ROUNDS sets how often each fault occurs (1). With more than one, also processes and disks fail, in random order.
- * CAUDAL_BROKERS sets the size of the cluster (3), CAUDAL_SEED the order and the brokers.
+ * CAUDAL_BROKERS sets the size of the cluster (3), CAUDAL_SEED the order and the brokers, CAUDAL_RATE the records per second of
+ * each writer (200).
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -27,6 +28,7 @@ import { ReadingGroup } from './reading-group.ts';
 
 const rounds = countOfRun('CAUDAL_ROUNDS', 1);
 const size = countOfRun('CAUDAL_BROKERS', 3);
+const recordsPerSecond = countOfRun('CAUDAL_RATE', 200);
 const seed = freshSeed();
 const replay = `CAUDAL_SEED=${seed}`;
 const kinds = [
@@ -53,7 +55,7 @@ describe(`${size} brokers with a network of their own, seed ${seed}`, { skip }, 
     network = await BrokerNetwork.create(size);
     cluster = await CaudalCluster.start(size, { 'min.insync.replicas': '2' }, (id) => network.host(id));
     const writers = [librdkafka, javaClient, franzGo, platformatic];
-    load = await ClusterLoad.start({ cluster, writers, recordsPerSecond: 200, seed });
+    load = await ClusterLoad.start({ cluster, writers, recordsPerSecond, seed });
     await Promise.all(
       kinds.map(async (kind) => groups.push(await ReadingGroup.start(kind, cluster.bootstrap))),
     );

@@ -1,7 +1,8 @@
 /**
  * Three programs copy records in transactions, each one from the topic that the program before it writes. Meanwhile one broker at a time is
  * killed, paused or cut off from the network. The last topic has each record of the first one exactly once, and in order.
- * CAUDAL_ROUNDS sets how often each fault occurs (1), CAUDAL_SEED the order and the brokers.
+ * Each fault occurs once, or again and again for CAUDAL_MINUTES. CAUDAL_SEED sets the order and the brokers, CAUDAL_RATE the
+ * records per second (100).
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -14,11 +15,11 @@ import { countOfRun, freshSeed } from '../env/seed.ts';
 import { skipWithout } from '../env/toolchain.ts';
 import { Chain, chainTools } from '../transactions/chain.ts';
 
-const rounds = countOfRun('CAUDAL_ROUNDS', 1);
+const durationMs = countOfRun('CAUDAL_MINUTES', 0) * 60_000;
 const seed = freshSeed();
 /** Longer than `broker.session.timeout.ms`, so others take over the work of the broker. */
 const awayMs = 6_000;
-const writePauseMs = 10;
+const writePauseMs = 1_000 / countOfRun('CAUDAL_RATE', 100);
 
 const skip = (await skipWithoutBrokerNetwork()) || (await skipWithout(...chainTools));
 
@@ -45,7 +46,7 @@ const faults: Readonly<Record<string, Fault>> = {
 
 test(`a chain of programs copies each record exactly once while brokers fail, seed ${seed}`, {
   skip,
-  timeout: (6 + 3 * rounds) * patienceMs,
+  timeout: durationMs + 9 * patienceMs,
 }, async (context) => {
   const prng = new Prng(seed);
   const network = await BrokerNetwork.create(3);
@@ -56,7 +57,8 @@ test(`a chain of programs copies each record exactly once while brokers fail, se
   const chain = await Chain.start(cluster.bootstrap, writePauseMs);
   context.after(() => chain.stop());
   await chain.goesOn();
-  for (let round = 0; round < rounds; round++)
+  const endMs = performance.now() + durationMs;
+  for (let round = 0; round === 0 || performance.now() < endMs; round++)
     for (const name of prng.shuffle(Object.keys(faults))) {
       const id = prng.between(1, 3);
       const began = performance.now();

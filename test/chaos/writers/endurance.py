@@ -89,7 +89,9 @@ while not stopping.is_set():
         )
         in_flight += 1
         n += 1
-    producer.poll(0.01)
+    # With a timeout, poll uses a third of a core while it waits.
+    time.sleep(0.01)
+    producer.poll(0)
     sys.stdout.flush()
 while producer.flush(1) > 0:
     sys.stdout.flush()
