@@ -17,7 +17,10 @@ async function pattern(trial: ScenarioRun): Promise<void> {
   const written = [...(await trial.write(one, 2)), ...(await trial.write(two, 2))];
   await trial.untilRead([member], written);
   const { places, history, failures } = member;
-  assert.deepEqual(places.toSorted(), written.toSorted(), JSON.stringify({ places, history, failures }));
+  // A member that has lost its partitions, as after a failure of the coordinator, reads uncommitted positions again.
+  const hasRebalanced = history.some(({ event }) => event !== 'assigned');
+  const read = hasRebalanced ? [...new Set(places)] : places;
+  assert.deepEqual(read.toSorted(), written.toSorted(), JSON.stringify({ places, history, failures }));
 }
 
 async function newTopic(trial: ScenarioRun): Promise<void> {
