@@ -65,8 +65,9 @@ export class SimNetwork {
       delayMs: (from, to) =>
         delayMsMin +
         (delayMsMax - delayMsMin) * (prng.uint32() / 2 ** 32) +
-        (this.#delaysMs.get(linkName(from, to)) ?? 0),
-      isOpen: (from, to) => !this.#withoutPower.has(to) && !this.#cut.has(linkName(from, to)),
+        (this.#delaysMs.size === 0 ? 0 : (this.#delaysMs.get(linkName(from, to)) ?? 0)),
+      isOpen: (from, to) =>
+        !this.#withoutPower.has(to) && (this.#cut.size === 0 || !this.#cut.has(linkName(from, to))),
     };
   }
 

@@ -14,6 +14,8 @@ export class SimWorld {
   readonly network: SimNetwork;
   readonly #awaited: { readonly isTrue: () => boolean; readonly resolve: () => void }[] = [];
   #failure: { readonly error: unknown } | undefined;
+  /** Checks invariants. If it throws, the story fails. */
+  afterEachEvent: () => void = () => {};
 
   constructor(seed: number) {
     this.prng = new Prng(seed);
@@ -45,7 +47,10 @@ export class SimWorld {
     // Each run begins with the promise callbacks, so the story continues before the next event.
     while (!hasEnded() && this.timers.nowMs < untilMs) {
       await this.timers.run({
-        until: () => hasEnded() || this.#awaited.some(({ isTrue }) => isTrue()),
+        until: () => {
+          this.afterEachEvent();
+          return hasEnded() || this.#awaited.some(({ isTrue }) => isTrue());
+        },
         untilMs,
       });
       const at = this.#awaited.findIndex(({ isTrue }) => isTrue());

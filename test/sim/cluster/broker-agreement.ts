@@ -1,47 +1,98 @@
-/** What running brokers must have in common at any time, although some have older metadata than others. */
+/**
+ * What running brokers must have in common after each event, although some have older metadata than others.
+ *
+ * - Metadata of the same offset is equal.
+ * - Each leader epoch of a partition has one leader: one process of one broker. A broker that restarts needs a new epoch.
+ * - Each member of the ISR that knows the same partition epoch as its leader has all committed records on its disk.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Broker } from '../../../broker/broker.ts';
 import { imageRecords, type MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { PartitionLeader } from '../../../broker/host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../broker/host/replication/replica-manager.ts';
 import { Violation } from '../../env/violation.ts';
 
-export class BrokerAgreement {
-  readonly #compared = new WeakSet<MetadataImage>();
+/** One partition on one broker. */
+interface Copy {
+  readonly broker: Broker;
+  readonly topic: HostedTopic;
+  readonly index: number;
+  /** The leader whose epoch was checked last. */
+  checked: PartitionLeader | undefined;
+}
 
-  check(brokers: readonly Broker[]): void {
-    for (const broker of brokers) {
-      this.#checkImage(broker.metadata.image(), brokers);
-      for (const { leader } of broker.replicas.replicas())
-        if (leader !== undefined) checkIsr(leader, brokers);
-    }
+export class BrokerAgreement {
+  readonly #servers: readonly { readonly serving: Broker | undefined }[];
+  /** The metadata of each server at the last check. */
+  readonly #images: (MetadataImage | undefined)[] = [];
+  /** The copies of each partition. They are looked up only when metadata changes, since an hour has millions of events. */
+  #partitions: readonly (readonly Copy[])[] = [];
+  readonly #leaders = new Map<string, Broker>();
+  readonly #ledPartitions = new Set<string>();
+
+  constructor(servers: readonly { readonly serving: Broker | undefined }[]) {
+    this.#servers = servers;
   }
 
-  /** Images of the same offset are equal. */
-  #checkImage(image: MetadataImage, brokers: readonly Broker[]): void {
-    if (this.#compared.has(image)) return;
-    const other = brokers
-      .map(({ metadata }) => metadata.image())
-      .find((one) => one.lastContainedOffset === image.lastContainedOffset && this.#compared.has(one));
-    this.#compared.add(image);
+  /** Number of times that a partition got another leader, or the same one in a new epoch. */
+  get leaderChanges(): number {
+    return this.#leaders.size - this.#ledPartitions.size;
+  }
+
+  check(): void {
+    for (let at = 0; at < this.#servers.length; at++) {
+      const image = this.#servers[at]!.serving?.metadata.image();
+      if (image === this.#images[at]) continue;
+      if (image !== undefined) this.#checkImage(image);
+      this.#images[at] = image;
+      this.#findCopies();
+    }
+    for (const copies of this.#partitions)
+      for (const copy of copies) {
+        const leader = copy.topic.replicas[copy.index]?.leader;
+        if (leader === undefined) continue;
+        if (leader !== copy.checked) this.#checkEpoch(leader, copy.broker);
+        copy.checked = leader;
+        checkIsr(leader, copies);
+      }
+  }
+
+  #findCopies(): void {
+    const copies = this.#servers.flatMap(({ serving }) => (serving === undefined ? [] : copiesOn(serving)));
+    this.#partitions = [...Map.groupBy(copies, ({ topic, index }) => `${topic.id}/${index}`).values()];
+  }
+
+  #checkImage(image: MetadataImage): void {
+    const other = this.#images.find((one) => one?.lastContainedOffset === image.lastContainedOffset);
     if (other !== undefined && !isDeepStrictEqual([...imageRecords(image)], [...imageRecords(other)]))
       throw new Violation(`two brokers have different metadata at offset ${image.lastContainedOffset}`);
   }
+
+  #checkEpoch({ leaderEpoch, stored: { log } }: PartitionLeader, broker: Broker): void {
+    const name = `${log.name} (${log.topicId})`;
+    const term = `${name} in leader epoch ${leaderEpoch}`;
+    if ((this.#leaders.get(term) ?? broker) !== broker) throw new Violation(`two processes lead ${term}`);
+    this.#ledPartitions.add(name);
+    this.#leaders.set(term, broker);
+  }
 }
 
-/** Each member of the ISR that knows the same partition epoch as its leader has all committed records on its disk. */
-function checkIsr(
-  { isr, highWatermark, stored: { log } }: PartitionLeader,
-  brokers: readonly Broker[],
-): void {
-  for (const { replicas, storage } of brokers) {
-    const { nodeId } = storage.identity;
-    const topic = replicas.topicById(log.topicId);
-    const follower = topic?.replicas[log.partition]?.follower;
-    if (follower === undefined || follower.stored.acknowledgeableOffset >= highWatermark) continue;
-    if (
-      topic!.image.partitions[log.partition]!.partitionEpoch === isr.partitionEpoch &&
-      isr.committed.some((id) => id === nodeId)
-    )
-      throw new Violation(`broker ${nodeId} is in the ISR of ${log.name}, and lacks committed records`);
+function copiesOn(broker: Broker): Copy[] {
+  return [...broker.metadata.image().topics.byName.values()].flatMap(({ name, partitions }) => {
+    const topic = broker.replicas.topicByName(name)!;
+    return partitions.map((_, index) => ({ broker, topic, index, checked: undefined }));
+  });
+}
+
+function checkIsr({ isr, highWatermark }: PartitionLeader, copies: readonly Copy[]): void {
+  for (const { broker, topic, index } of copies) {
+    const stored = topic.replicas[index]?.follower?.stored;
+    if (stored === undefined || stored.acknowledgeableOffset >= highWatermark) continue;
+    const { nodeId } = broker.storage.identity;
+    const knowsIsr = topic.image.partitions[index]!.partitionEpoch === isr.partitionEpoch;
+    if (knowsIsr && isr.committed.some((id) => id === nodeId))
+      throw new Violation(
+        `broker ${nodeId} is in the ISR of ${stored.log.name}, and lacks committed records`,
+      );
   }
 }

@@ -31,7 +31,6 @@ import type { SimWorld } from '../sim-world.ts';
 import { BrokerAgreement } from './broker-agreement.ts';
 import { CommittedPositions } from './committed-positions.ts';
 import { GroupMember } from './group-member.ts';
-import { LeaderTerms } from './leader-terms.ts';
 import { ShortLivedTopic, shortLivedTopic } from './short-lived-topic.ts';
 
 export const orders: AuditedTopic = { topic: 'orders', partitions: 3 };
@@ -39,16 +38,17 @@ const groupId = 'billing';
 const healingMsMax = 90_000;
 /** A broker that does not return with the others stays away for this time. */
 const absenceMs = 30_000;
-const inspectionMs = 20;
 const readPauseMs = 200;
 
 export interface ClientPace {
   readonly writePauseMsMax: number;
   /** Factor for the pauses of all other clients. */
   readonly calmness: number;
+  /** Factor for the polls and timeouts of followers and group members. Idle requests are most of the work in a long run. */
+  readonly patience: number;
 }
 
-const settingsOf = (id: number, brokers: number): readonly string[] => [
+const settingsOf = (id: number, brokers: number, patience: number): readonly string[] => [
   `node.id=${id}`,
   `listeners=PLAINTEXT://10.0.0.${id}:9092,CONTROLLER://10.0.0.${id}:9093`,
   'controller.listener.names=CONTROLLER',
@@ -58,11 +58,12 @@ const settingsOf = (id: number, brokers: number): readonly string[] => [
   'auto.create.topics.enable=false',
   'broker.gone.grace.ms=3000',
   'metadata.log.max.record.bytes.between.snapshots=5000',
-  'replica.lag.time.max.ms=2000',
+  `replica.fetch.wait.max.ms=${500 * patience}`,
+  `replica.lag.time.max.ms=${2_000 * patience}`,
   'offsets.topic.num.partitions=2',
   'transaction.state.log.num.partitions=2',
   'group.consumer.min.session.timeout.ms=6000',
-  'group.consumer.session.timeout.ms=6000',
+  `group.consumer.session.timeout.ms=${6_000 * patience}`,
 ];
 
 export class BrokersUnderFaults {
@@ -72,8 +73,7 @@ export class BrokersUnderFaults {
   readonly admin: SimClient;
   readonly #history: History = new History({ exactlyOnce: () => true });
   readonly #auditor = new Auditor(this.#history, simEpochMs, [orders]);
-  readonly leaderTerms: LeaderTerms = new LeaderTerms();
-  readonly #agreement = new BrokerAgreement();
+  readonly agreement: BrokerAgreement;
   readonly #committed = new CommittedPositions();
   readonly #shortLived: ShortLivedTopic;
   /** Addresses of the clients. */
@@ -84,18 +84,24 @@ export class BrokersUnderFaults {
   #transactions: TransactionTraffic | undefined;
   /** No new fault may begin. */
   isSettling = false;
+  /** A replica has a damaged byte. */
+  hasDamage = false;
   readonly #writePauseMsMax: number;
   readonly #calmness: number;
+  readonly #memberPauseMsMax: number;
 
-  constructor(world: SimWorld, brokers: number, { writePauseMsMax, calmness }: ClientPace) {
+  constructor(world: SimWorld, brokers: number, { writePauseMsMax, calmness, patience }: ClientPace) {
     this.world = world;
     this.#writePauseMsMax = writePauseMsMax;
     this.#calmness = calmness;
+    this.#memberPauseMsMax = Math.min(500 * calmness, 3_000 * patience);
     this.prng = world.prng.fork();
     this.servers = Array.from(
       { length: brokers },
-      (_, at) => new SimServer(world, `10.0.0.${at + 1}`, settingsOf(at + 1, brokers)),
+      (_, at) => new SimServer(world, `10.0.0.${at + 1}`, settingsOf(at + 1, brokers, patience)),
     );
+    this.agreement = new BrokerAgreement(this.servers);
+    world.afterEachEvent = () => this.agreement.check();
     this.admin = this.#client(10);
     this.#shortLived = new ShortLivedTopic(world, this.#client(11), calmness);
   }
@@ -167,11 +173,10 @@ export class BrokersUnderFaults {
     const reader = { topic: orders, auditor: this.#auditor, history, name: 'reader', pauseMs };
     world.watch(readForever({ ...reader, world, client: this.#client(16) }));
     world.watch(this.#shortLived.run());
-    this.#inspect();
   }
 
   #joinGroup(machine: SimMachine): void {
-    const group = { groupId, topic: orders, positions: this.#committed, calmness: this.#calmness };
+    const group = { groupId, topic: orders, positions: this.#committed, pauseMsMax: this.#memberPauseMsMax };
     const member = new GroupMember({ ...group, machine, brokers: this.machines, auditor: this.#auditor });
     this.world.watch(member.done);
   }
@@ -181,16 +186,6 @@ export class BrokersUnderFaults {
     const machine = this.prng.pick(this.#members);
     machine.kill();
     this.#joinGroup(machine);
-  }
-
-  #inspect(): void {
-    try {
-      for (const broker of this.brokers) this.leaderTerms.check(broker);
-      this.#agreement.check(this.brokers);
-    } catch (error) {
-      this.world.fail(error);
-    }
-    this.world.timers.after(inspectionMs, () => this.#inspect());
   }
 
   async until(what: string, isTrue: () => boolean, timeoutMs: number = healingMsMax): Promise<void> {
@@ -214,7 +209,7 @@ export class BrokersUnderFaults {
   }
 
   /**
-   * True if a disk can be lost now: all replicas are in sync, and the quorum has the present disks of all voters.
+   * True if a disk can be lost now: all replicas are in sync and intact, and the quorum has the present disks of all voters.
    */
   async canLoseDisk(): Promise<boolean> {
     const partitions = [describeQuorumRequestPartition({ partitionIndex: 0 })];
@@ -224,7 +219,7 @@ export class BrokersUnderFaults {
     const response = await cluster.retry(() => cluster.askAdmin(describeQuorumApi, request));
     const voters = response.topics[0]?.partitions[0]?.currentVoters ?? [];
     const disks = new Set(this.brokers.map(({ storage }) => storage.identity.directoryId));
-    if (disks.size < this.servers.length || !this.#areReplicasInSync) return false;
+    if (disks.size < this.servers.length || !this.#areReplicasInSync || this.hasDamage) return false;
     return voters.length >= 3 && voters.every(({ replicaDirectoryId }) => disks.has(replicaDirectoryId));
   }
 
@@ -269,6 +264,7 @@ export class BrokersUnderFaults {
     for (const writer of this.#writers) await writer.finish();
     await this.#transactions!.finish();
     await this.until('all transactions have ended', () => this.#transactions!.areEnded(this.brokers));
+    await this.until('damaged bytes are replaced', () => !this.hasDamage);
     await this.until('all replicas are in sync', () => this.#areReplicasInSync);
     await this.#checkMetadata();
     await this.#checkLogs();

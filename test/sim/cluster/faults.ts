@@ -9,6 +9,7 @@ import {
 import { electLeadersApi, electLeadersRequest } from '../../../broker/protocol/generated/elect-leaders.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import type { SimServer } from '../brokers/sim-server.ts';
+import { invertBit } from './bit-rot.ts';
 import { type BrokersUnderFaults, orders } from './brokers-under-faults.ts';
 
 /** Faults are shorter or longer than the session of a broker, which takes 4 seconds. */
@@ -21,6 +22,7 @@ const freeBytesMax = 20_000;
 const diskCheckMs = 100;
 
 const erasedDisk = 'erased disk';
+const bitRot = 'bit rot';
 const reassignment = 'reassignment';
 
 type Fault = (cluster: BrokersUnderFaults, durationMs: number) => void | Promise<void>;
@@ -36,6 +38,12 @@ function cut({ world }: BrokersUnderFaults, links: readonly Link[], durationMs: 
 }
 
 const anyServer = ({ prng, servers }: BrokersUnderFaults): SimServer => prng.pick(servers);
+
+/** Waits until the cluster can afford the loss of a copy. Returns false if the time of faults has ended. */
+async function untilCanLoseDisk(cluster: BrokersUnderFaults): Promise<boolean> {
+  while (!cluster.isSettling && !(await cluster.canLoseDisk())) await cluster.world.sleep(diskCheckMs);
+  return !cluster.isSettling;
+}
 
 const faults: Readonly<Record<string, Fault>> = {
   kill: (cluster, durationMs) => anyServer(cluster).kill(durationMs),
@@ -75,10 +83,16 @@ const faults: Readonly<Record<string, Fault>> = {
     timers.after(durationMs, () => network.restore(from, to));
   },
   [erasedDisk]: async (cluster, durationMs) => {
-    while (!cluster.isSettling && !(await cluster.canLoseDisk())) await cluster.world.sleep(diskCheckMs);
-    if (!cluster.isSettling) anyServer(cluster).erase(durationMs);
+    if (await untilCanLoseDisk(cluster)) anyServer(cluster).erase(durationMs);
   },
-  'damaged bytes': (cluster) => {
+  [bitRot]: async (cluster, durationMs) => {
+    if (!(await untilCanLoseDisk(cluster))) return;
+    cluster.hasDamage = true;
+    await invertBit(cluster, durationMs);
+    cluster.hasDamage = false;
+  },
+  // The bytes on the disk are intact, so this may hit any number of replicas.
+  'read with a wrong checksum': (cluster) => {
     const replicas = [...(anyServer(cluster).serving?.replicas.replicas() ?? [])];
     if (replicas.length === 0) return;
     const { log } = cluster.prng.pick(replicas).stored;
@@ -126,7 +140,7 @@ export const someFaults = ({ prng }: BrokersUnderFaults, kinds: number): readonl
 
 /** False if partitions or the quorum may need a certain broker, because the others have too few copies. */
 export const canLoseBroker = (names: readonly string[]): boolean =>
-  !names.includes(erasedDisk) && !names.includes(reassignment);
+  ![erasedDisk, bitRot, reassignment].some((name) => names.includes(name));
 
 /** Injects one of the faults. Returns its name. */
 export function disturb(cluster: BrokersUnderFaults, names: readonly string[]): string {

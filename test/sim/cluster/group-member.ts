@@ -15,9 +15,6 @@ import type { SimMachine } from '../sim-machine.ts';
 import type { CommittedPositions } from './committed-positions.ts';
 import { GroupSession } from './group-session.ts';
 
-const pauseMsMax = 500;
-const pauseMsLimit = 2_000;
-
 export interface GroupMemberOptions {
   readonly machine: SimMachine;
   readonly brokers: readonly SimMachine[];
@@ -25,8 +22,8 @@ export interface GroupMemberOptions {
   readonly topic: AuditedTopic;
   readonly auditor: Auditor;
   readonly positions: CommittedPositions;
-  /** Pauses are longer by this factor, but heartbeats arrive within the session timeout. */
-  readonly calmness: number;
+  /** Longest pause between two heartbeats. */
+  readonly pauseMsMax: number;
 }
 
 interface OwnedPartition {
@@ -84,10 +81,9 @@ export class GroupMember {
   }
 
   #pause(): Promise<void> {
-    const { machine, calmness } = this.#options;
+    const { machine, pauseMsMax } = this.#options;
     const { random, timers } = machine.ports;
-    const longest = Math.min(pauseMsMax * calmness, pauseMsLimit);
-    return new Promise((resolve) => void timers.after(random.uint32() % longest, resolve));
+    return new Promise((resolve) => void timers.after(random.uint32() % pauseMsMax, resolve));
   }
 
   /** Returns false if the coordinator does not know the member any more. */

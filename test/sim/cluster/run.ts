@@ -14,6 +14,8 @@ interface Pace extends ClientPace {
   readonly faults: number;
   /** Longest pause between two faults. */
   readonly pauseMsMax: number;
+  /** More faults follow until the run is this long. */
+  readonly durationMsMin?: number;
 }
 
 const limitMs = 7_200_000;
@@ -26,16 +28,16 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
     async (world, onFault) => {
       const { prng } = world;
       const brokers = prng.chance(0.2) ? 5 : 3;
-      const { kinds, faults, pauseMsMax, ...clients } = paceOf(prng);
+      const { kinds, faults, pauseMsMax, durationMsMin = 0, ...clients } = paceOf(prng);
       const cluster = new BrokersUnderFaults(world, brokers, clients);
       await cluster.begin();
       const names = typeof kinds === 'number' ? someFaults(cluster, kinds) : kinds;
-      for (let count = faults; count > 0; count--) {
+      for (let count = faults; count > 0 || world.timers.nowMs < durationMsMin; count--) {
         await world.sleep(prng.below(pauseMsMax));
         onFault(disturb(cluster, names));
       }
       const acknowledgements = await cluster.settle(canLoseBroker(names));
-      leaderChanges = cluster.leaderTerms.changes;
+      leaderChanges = cluster.agreement.leaderChanges;
       return acknowledgements;
     },
     limitMs,
@@ -51,14 +53,17 @@ export const run = (seed: number, kinds: readonly string[] = []): Promise<Cluste
     pauseMsMax: prng.pick([300, 1_000, 3_000]),
     writePauseMsMax: 500,
     calmness: 1,
+    patience: 1,
   }));
 
-/** About an hour. The cluster recovers from most faults before the next one. */
+/** One hour. The cluster recovers from most faults before the next one. */
 export const runHour = (seed: number): Promise<ClusterRun> =>
   runAt(seed, 'test/sim/cluster/hour.ts', (prng) => ({
     kinds: prng.between(10, 20),
-    faults: 120,
+    faults: 100,
+    durationMsMin: 3_600_000,
     pauseMsMax: 60_000,
     writePauseMsMax: 6_000,
     calmness: 40,
+    patience: 3,
   }));
