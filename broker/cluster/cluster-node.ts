@@ -161,18 +161,13 @@ export class ClusterNode {
       isLeaving: (id) => isDraining(publisher.image(), brokerId(id)),
       votersMax: () => configs.brokerConfig(publisher.image()).quorumVotersMax,
     });
-    const balancer = new ClusterBalancer({
-      ports,
-      metadata: publisher,
-      controller: quorum,
-      config: (image) => configs.brokerConfig(image),
-    });
+    const balancer = this.#balancerOf(quorum, publisher, configs);
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
     await this.#listen();
     const close = async (): Promise<void> => {
       registrar?.stop();
       upkeep.stop();
-      balancer.end();
+      balancer.close();
       controller.close();
       await quorum.close();
       await this.#endpoint.close();
@@ -190,6 +185,23 @@ export class ClusterNode {
     isStarting = false;
     this.#options.onWait?.(() => undefined);
     return { ...this.#partsForBroker(publisher, controller, identity), removedTopics, close };
+  }
+
+  #balancerOf(
+    controller: QuorumMetadata,
+    metadata: MetadataPublisher,
+    configs: ConfigCache,
+  ): ClusterBalancer {
+    const { ports, cluster, owner } = this.#options;
+    const clientId = `controller-${owner.brokerId}-balancer`;
+    const brokers = new BrokerPeers({ ports, metadata, listenerName: cluster.interBrokerListener, clientId });
+    return new ClusterBalancer({
+      ports,
+      metadata,
+      controller,
+      brokers,
+      config: (image) => configs.brokerConfig(image),
+    });
   }
 
   #partsForBroker(

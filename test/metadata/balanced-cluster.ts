@@ -11,6 +11,7 @@ import {
   BalancePlanner,
 } from '../../broker/core/balance/balance-planner.ts';
 import { moveRequest, preferredElectionRequest } from '../../broker/core/balance/balance-requests.ts';
+import { DiskUses } from '../../broker/core/balance/disk-uses.ts';
 import {
   Controller,
   type ControllerCommandName,
@@ -37,6 +38,7 @@ export class BalancedCluster {
   #planner = new BalancePlanner();
   #nextOffset = 0;
   nowMs = 0;
+  disks: DiskUses = new DiskUses();
   image: MetadataImage = emptyImage;
 
   readonly #onPlan: (plan: BalancePlan) => void;
@@ -140,7 +142,7 @@ export class BalancedCluster {
   /** Plans once, and executes the plan. */
   balance(): BalancePlan {
     const config: BalanceConfig = this.#configs.brokerConfig(this.image);
-    const plan = this.#planner.plan(this.image, config, monotonicMs(this.nowMs));
+    const plan = this.#planner.plan(this.image, config, monotonicMs(this.nowMs), this.disks);
     this.#onPlan(plan);
     if (plan.elections.length > 0) this.do('electLeaders', preferredElectionRequest(plan.elections));
     if (plan.moves.length > 0) {

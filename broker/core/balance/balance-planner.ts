@@ -2,8 +2,8 @@
 // administrators, and asks again when the metadata has changed. So each plan starts from facts, and a new controller continues where
 // the last one has stopped.
 //
-// The most urgent moves come first: away from brokers that must be empty or are gone, then more replicas of internal topics. Only a
-// cluster at rest gets fair shares.
+// The most urgent moves come first: away from brokers that must be empty or are gone, then more replicas of internal topics, then away
+// from nearly full disks. Only a cluster at rest gets fair shares.
 
 import { assertNever } from '../../base/assert.ts';
 import type { BrokerId, MonotonicMs } from '../../base/brand.ts';
@@ -14,6 +14,8 @@ import type { MetadataImage } from '../metadata/image.ts';
 import type { Move, PartitionRef } from './balance-requests.ts';
 import { type PartitionSurvey, surveyPartitions } from './broker-loads.ts';
 import { BrokerPresences } from './broker-presence.ts';
+import { planDiskRelief } from './disk-relief.ts';
+import { DiskUses } from './disk-uses.ts';
 import { planEvacuation } from './evacuation.ts';
 import { planFairShares } from './fair-shares.ts';
 import { planLeaderShares } from './leader-shares.ts';
@@ -51,11 +53,28 @@ export const settledMs = 30_000;
 const changesMaxOf = (partitionCount: number): number =>
   Math.min(100, Math.max(5, Math.ceil(partitionCount / 100)));
 
+/** Time from the end of a move until the reports of the brokers show it: its files are deleted after a minute. */
+const reliefPauseMs = 180_000;
+
+interface Findings {
+  readonly survey: PartitionSurvey;
+  readonly settled: ReadonlySet<BrokerId>;
+  readonly disks: DiskUses;
+  readonly now: MonotonicMs;
+}
+
 export class BalancePlanner {
   readonly #presences = new BrokerPresences();
   readonly #repairs = new Repairs();
+  /** Earliest time to relieve a disk. Infinity while replicas leave one. */
+  #nextReliefAt = 0;
 
-  plan(image: MetadataImage, config: BalanceConfig, now: MonotonicMs): BalancePlan {
+  plan(
+    image: MetadataImage,
+    config: BalanceConfig,
+    now: MonotonicMs,
+    disks: DiskUses = new DiskUses(),
+  ): BalancePlan {
     const { brokers, topics } = image;
     const survey = surveyPartitions(image);
     this.#presences.observe(brokers, survey.loads, now);
@@ -67,7 +86,7 @@ export class BalancePlanner {
     const elections = config.autoLeaderRebalanceEnable
       ? preferredElections(topics, settled, changesMaxOf(topics.partitionCount))
       : [];
-    const moves = this.#planMoves(image, config, { survey, settled });
+    const moves = this.#planMoves(image, config, { survey, settled, disks, now });
     const absences = this.#planAbsences(image, config);
     return { elections, moves, absences, nextAt: this.#presences.nextAt };
   }
@@ -85,11 +104,7 @@ export class BalancePlanner {
     return absences;
   }
 
-  #planMoves(
-    image: MetadataImage,
-    config: BalanceConfig,
-    { survey, settled }: { readonly survey: PartitionSurvey; readonly settled: ReadonlySet<BrokerId> },
-  ): Move[] {
+  #planMoves(image: MetadataImage, config: BalanceConfig, { survey, settled, disks, now }: Findings): Move[] {
     const { brokers, topics } = image;
     const isUsable = (id: BrokerId): boolean =>
       brokerStateOf(brokers, id) === 'active' && !isDraining(image, id);
@@ -101,6 +116,7 @@ export class BalancePlanner {
       brokers,
       takers: [...brokers.values()].filter(({ id }) => isUsable(id)),
       loads: survey.loads,
+      disks,
       movesMax: changesMaxOf(topics.partitionCount) - survey.moving,
     });
     const remaining = [...brokers.keys()].filter((id) => !leaving.has(id)).length;
@@ -114,10 +130,20 @@ export class BalancePlanner {
         ['__transaction_state', config.transactionStateLogReplicationFactor],
       ]),
     );
-    if (config.autoReplicaRebalanceEnable && survey.isAtRest)
+    if (!config.autoReplicaRebalanceEnable) return plan.moves;
+    if (survey.moving + plan.moves.length === 0) this.#relieve(image, plan, now);
+    if (survey.isAtRest)
       for (const planShares of [planFairShares, planLeaderShares])
         if (plan.moves.length === 0) planShares(topics, plan, settled);
     return plan.moves;
+  }
+
+  /** No replica moves at the moment. */
+  #relieve({ topics, brokers }: MetadataImage, plan: MovePlan, now: MonotonicMs): void {
+    this.#nextReliefAt = Math.min(this.#nextReliefAt, now + reliefPauseMs);
+    if (now < this.#nextReliefAt) return;
+    planDiskRelief(topics, plan, brokers.keys());
+    if (plan.moves.length > 0) this.#nextReliefAt = Infinity;
   }
 
   /** True if other brokers must replace the replicas of this broker. An administrator has removed it, or its grace has ended. */

@@ -4,10 +4,11 @@
 // - to a broker that has clearly fewer replicas than the average, for example a new one
 //
 // No move brings replicas into fewer zones. The broker that gets a replica has fewer than the one that loses it, also afterwards. So
-// these moves come to an end.
+// these moves come to an end. A broker whose disk has little room gets nothing.
 
 import type { BrokerId } from '../../base/brand.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
+import type { PartitionRef } from './balance-requests.ts';
 import type { MovePlan } from './move-plan.ts';
 
 /** A tenth less than the average is normal, and so is a single replica. */
@@ -32,8 +33,8 @@ export function planFairShares(
       if (plan.isFull) return;
       const swap =
         (hasZones ? swapForZones(plan, replicas, takers) : undefined) ??
-        swapForShares(plan, replicas, { below, averages });
-      if (swap === undefined) continue;
+        swapForShares(plan, replicas, { below, averages }, { topic, partition });
+      if (swap === undefined || plan.disks.wouldCrowd({ topic, partition }, swap.from, swap.to)) continue;
       const after = replicas.map((id) => (id === swap.from ? swap.to : id));
       plan.add({ topic, partition, replicas: after }, replicas);
     }
@@ -77,6 +78,7 @@ function swapForShares(
   plan: MovePlan,
   replicas: readonly BrokerId[],
   { below, averages }: Shares,
+  partition: PartitionRef,
 ): Swap | undefined {
   for (const to of below) {
     const target = plan.held(to);
@@ -86,8 +88,7 @@ function swapForShares(
       if (source.replicas <= averages.replicas) return false;
       const mayLead = source.preferred > averages.preferred && target.preferred < averages.preferred;
       if (place === 0 && !mayLead) return false;
-      const others = replicas.filter((other) => other !== id);
-      return plan.copiesInZone(others, to) <= plan.copiesInZone(others, id);
+      return plan.keepsZones(replicas, id, to) && !plan.disks.wouldCrowd(partition, id, to);
     });
     if (from !== undefined) return { from, to };
   }

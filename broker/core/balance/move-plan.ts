@@ -5,6 +5,7 @@ import type { BrokerId } from '../../base/brand.ts';
 import type { BrokerImage, BrokersImage } from '../metadata/brokers.ts';
 import type { Move } from './balance-requests.ts';
 import { loadOf, type PartitionSurvey } from './broker-loads.ts';
+import type { DiskUses } from './disk-uses.ts';
 
 export interface MovePlanOptions {
   readonly brokers: BrokersImage;
@@ -12,6 +13,7 @@ export interface MovePlanOptions {
   readonly takers: readonly BrokerImage[];
   /** Without the moves of this plan. */
   readonly loads: PartitionSurvey['loads'];
+  readonly disks: DiskUses;
   readonly movesMax: number;
 }
 
@@ -21,6 +23,8 @@ type Held = { replicas: number; preferred: number };
 export class MovePlan {
   readonly moves: Move[] = [];
   readonly takers: readonly BrokerImage[];
+  /** With the moves of this plan. */
+  readonly disks: DiskUses;
   readonly #options: MovePlanOptions;
   /** Loads of the takers and of brokers that lose replicas, with the moves of this plan. */
   readonly #held = new Map<BrokerId, Held>();
@@ -28,6 +32,7 @@ export class MovePlan {
   constructor(options: MovePlanOptions) {
     this.#options = options;
     this.takers = options.takers;
+    this.disks = options.disks;
   }
 
   get isFull(): boolean {
@@ -65,12 +70,19 @@ export class MovePlan {
     return replicas.filter((id) => this.zoneOf(id) === zone).length;
   }
 
+  /** True if `replicas` are in as many zones as before, when `to` replaces `from`. */
+  keepsZones(replicas: readonly BrokerId[], from: BrokerId, to: BrokerId): boolean {
+    const others = replicas.filter((id) => id !== from);
+    return this.copiesInZone(others, to) <= this.copiesInZone(others, from);
+  }
+
   zoneOf(id: BrokerId): string | null {
     return this.#options.brokers.get(id)?.rack ?? null;
   }
 
   add(move: Move, before: readonly BrokerId[]): void {
     this.moves.push(move);
+    this.disks.onMove(move, before);
     this.#count(before, -1);
     this.#count(move.replicas, 1);
   }

@@ -58,6 +58,6 @@ export const brokerBalanceConfigDefinitions = [
     importance: 'medium',
     scope: 'cluster-wide',
     documentation:
-      'Moves replicas to brokers that have clearly fewer than others, and into zones without a replica of their partition. Set it to false if you assign replicas yourself.',
+      'Moves replicas away from nearly full disks, to brokers that have clearly fewer than others, and into zones without a replica of their partition. Set it to false if you assign replicas yourself.',
   },
 ] as const;

@@ -1,5 +1,6 @@
 // Improves the distribution of replicas and leaderships, on the active controller only. The planner decides (core/balance). This part
 // asks it when the metadata has changed, or when a waiting time has ended, and executes its plan like a request of an administrator.
+// Once a minute, it asks the brokers how full their disks are.
 
 import { type BalanceConfig, BalancePlanner } from '../../core/balance/balance-planner.ts';
 import {
@@ -8,10 +9,14 @@ import {
   type PartitionRef,
   preferredElectionRequest,
 } from '../../core/balance/balance-requests.ts';
+import { DiskUses } from '../../core/balance/disk-uses.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
+import { isPeerFailure } from '../../peer/peer-connection.ts';
 import type { TimerHandle } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
+import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.ts';
+import type { BrokerPeers } from '../broker-peers.ts';
 import { storeAbsence } from './absence-reports.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataView } from './metadata-view.ts';
@@ -22,6 +27,7 @@ export interface ClusterBalancerOptions {
   readonly metadata: MetadataView;
   /** The controller of this node. */
   readonly controller: ControllerGate;
+  readonly brokers: BrokerPeers;
   readonly config: (image: MetadataImage) => BalanceConfig;
 }
 
@@ -33,6 +39,7 @@ const partitionsPerPauseMs = 100;
 const refusedMs = 60_000;
 /** There is a plan at least every hour. A grace can be longer than a timer can wait. */
 const pauseMsMax = 3_600_000;
+const diskReportMs = 60_000;
 
 export class ClusterBalancer {
   readonly #options: ClusterBalancerOptions;
@@ -41,6 +48,8 @@ export class ClusterBalancer {
   #timer: TimerHandle | undefined;
   /** Monotonic time of the timer. */
   #dueAt = Infinity;
+  #disks = new DiskUses();
+  #diskTimer: TimerHandle | undefined;
 
   constructor(options: ClusterBalancerOptions) {
     this.#options = options;
@@ -49,13 +58,44 @@ export class ClusterBalancer {
 
   begin(): void {
     this.#planner = new BalancePlanner();
+    this.#disks = new DiskUses();
+    this.#askForDisksLater();
     this.#planSoon();
   }
 
   end(): void {
     this.#planner = undefined;
+    this.#diskTimer?.cancel();
     this.#timer?.cancel();
     this.#dueAt = Infinity;
+  }
+
+  close(): void {
+    this.end();
+    this.#options.brokers.close();
+  }
+
+  #askForDisksLater(): void {
+    this.#diskTimer = this.#options.ports.timers.after(diskReportMs, () => void this.#askForDisks());
+  }
+
+  async #askForDisks(): Promise<void> {
+    const { brokers, metadata, config } = this.#options;
+    this.#askForDisksLater();
+    const image = metadata.image();
+    if (!config(image).autoReplicaRebalanceEnable) return;
+    const disks = new DiskUses();
+    const call = { request: { topics: null }, timeoutMs: diskReportMs / 6 };
+    const reports = Array.from(image.brokers.values(), async ({ id, fenced }) => {
+      try {
+        if (!fenced) disks.onReport(id, await brokers.call(id, describeLogDirsApi, call));
+      } catch (error) {
+        if (!isPeerFailure(error)) throw error;
+      }
+    });
+    await Promise.all(reports);
+    this.#disks = disks;
+    this.#planSoon();
   }
 
   #planSoon(): void {
@@ -78,7 +118,7 @@ export class ClusterBalancer {
     const { ports, metadata, controller, config } = this.#options;
     const image = metadata.image();
     this.#dueAt = Infinity;
-    const plan = this.#planner!.plan(image, config(image), ports.clock.monotonic());
+    const plan = this.#planner!.plan(image, config(image), ports.clock.monotonic(), this.#disks);
     this.#planAt(plan.nextAt);
     try {
       if (plan.elections.length > 0) await this.#elect(plan.elections);

@@ -203,3 +203,19 @@ scenario(
     assert.deepEqual(await untilDrained(admin.client, 3), { movable: 0, stuck: [], others: 3 });
   },
 );
+
+scenario(
+  'replicas leave a full disk within about a minute, with their records',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2]);
+    await client.write(2, kilobyte);
+    const { disk } = cluster.machine(2);
+    disk.capacityBytes = disk.usedBytes;
+    await assertWithin(
+      cluster,
+      70_000,
+      cluster.until(() => replicasOn(cluster, 2) === 0),
+    );
+    assert.deepEqual(await cluster.client.read(orders), [kilobyte]);
+  },
+);
