@@ -3,10 +3,12 @@
  * them. Examples that need their own brokers run at the same time, in their own namespaces.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { BrokerClusterStatus } from '../../../operator/api/v1alpha1/broker-cluster.ts';
 import type { ConsumerGroupStatus } from '../../../operator/api/v1alpha1/consumer-group.ts';
+import { removeFolder, temporaryFolder } from '../../env/process.ts';
 import { skipWithout } from '../../env/toolchain.ts';
 import { type BrokerPod, fastClass, giveAddress } from '../cloud.ts';
 import { example, fileOf, longExample } from '../example-files.ts';
@@ -276,6 +278,20 @@ export function describeExamples(shared: StoryPlatform): void {
       const keys = await shop.kubectl(['get', 'configmap', 'argocd-cm', '-o', 'jsonpath={.data}']);
       assert.match(keys, /"other":"kept"/);
       assert.match(keys, /caudal\.dev_BrokerCluster.*caudal\.dev_ConsumerGroup.*caudal\.dev_Topic/);
+    });
+
+    example(['kustomize-names.yaml'], 'references follow namePrefix', false, async () => {
+      const folder = await temporaryFolder('kustomize');
+      const resources = ['quickstart.yaml', 'topic.yaml', 'consumer.yaml', 'consumer-group.yaml'];
+      const configurations = ['kustomize-names.yaml'];
+      for (const file of [...resources, ...configurations]) copyFileSync(fileOf(file), join(folder, file));
+      writeFileSync(
+        join(folder, 'kustomization.yaml'),
+        JSON.stringify({ namePrefix: 'a-', resources, configurations }),
+      );
+      const built = await shop.kubectl(['kustomize', folder]).finally(() => removeFolder(folder));
+      assert.equal(built.match(/clusterRef:\s+name: a-main/g)?.length, 2);
+      assert.match(built, /targetRef:\s+kind: Deployment\s+name: a-order-consumer/);
     });
 
     describe('KEDA', () => {
