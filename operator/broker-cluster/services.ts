@@ -84,6 +84,8 @@ function listenerService(
       ...(externalTrafficPolicy === undefined ? {} : { externalTrafficPolicy }),
       ...(loadBalancerClass === undefined ? {} : { loadBalancerClass }),
       ...(loadBalancerSourceRanges === undefined ? {} : { loadBalancerSourceRanges }),
+      // A broker that still catches up is not ready, but may already lead partitions.
+      ...(members.length < 2 ? {} : { publishNotReadyAddresses: true }),
       selector: names.selectorLabels(name),
       ports: [
         nodePort === undefined ? portOf(listener) : { ...portOf(listener), nodePort },
