@@ -26,7 +26,8 @@ export type LoadTool =
   | 'fetch'
   | 'echo-server'
   | 'durable-server'
-  | 'copy-server';
+  | 'copy-server'
+  | 'replica-server';
 
 export interface ProduceLoad {
   readonly topic: string;
@@ -247,6 +248,17 @@ export async function copyFloor(options: {
   seconds: number;
 }): Promise<CopyFigures> {
   return (await runTool('copy-server', options)) as CopyFigures;
+}
+
+type Latencies = Pick<ProduceFigures, 'p50Us' | 'p99Us'>;
+
+/** The latency of C servers that store one record at a time on three replicas. */
+export async function replicaFloor(options: {
+  folder: string;
+  durable: boolean;
+  seconds: number;
+}): Promise<Latencies> {
+  return (await runTool('replica-server', options)) as Latencies;
 }
 
 async function withServer<Result>(

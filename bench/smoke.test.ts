@@ -35,6 +35,7 @@ const tools: readonly LoadTool[] = [
   'echo-server',
   'durable-server',
   'copy-server',
+  'replica-server',
 ];
 const skipTools = await skipWithout('cc', 'librdkafka');
 const skipPairs = await skipWithout('cc', 'librdkafka', 'java');

@@ -6,8 +6,7 @@
  * Prints one line of JSON with the throughput, and the CPU time of the server.
  */
 #define _GNU_SOURCE
-#include "wire.h"
-#include <sys/wait.h>
+#include "child-peer.h"
 
 enum { BLOCK_BYTES = 1 << 20, READERS_MAX = 64 };
 static int responseBytes = 8 << 20;
@@ -35,33 +34,12 @@ __attribute__((target("sse4.2"))) static uint64_t checksums(const uint64_t *word
 #define checksums(words, count) 0
 #endif
 
-static void must(bool isDone, const char *action) {
-  if (isDone) return;
-  perror(action);
-  exit(EXIT_TRANSPORT);
-}
-
 /* Asks for one response after the other, until the server closes the connection. */
-static void runClient(int port) {
-  int server = connectLoopback(port), buffer = 4 << 20;
+static void runClient(int server) {
+  int buffer = 4 << 20;
   setsockopt(server, SOL_SOCKET, SO_RCVBUF, &buffer, sizeof buffer);
-  fcntl(server, F_SETFL, 0);
   uint8_t *response = memset(allocate(1, responseBytes), 1, responseBytes);
   while (write(server, "?", 1) == 1 && recv(server, response, responseBytes, MSG_WAITALL) > 0) continue;
-  exit(0);
-}
-
-/* Returns the connection to a new client. */
-static int startClient(void) {
-  int on = 1, listener = socket(AF_INET, SOCK_STREAM, 0);
-  struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-  socklen_t addressBytes = sizeof address;
-  must(!bind(listener, (struct sockaddr *)&address, addressBytes) && !listen(listener, 1), "listen");
-  must(!getsockname(listener, (struct sockaddr *)&address, &addressBytes), "getsockname");
-  if (fork() == 0) runClient(ntohs(address.sin_port));
-  int client = accept(listener, NULL, NULL);
-  setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  return client;
 }
 
 int main(int count, char **arguments) {
@@ -87,7 +65,7 @@ int main(int count, char **arguments) {
   for (int at = 0; at < blocks; at++) must(write(file, block, BLOCK_BYTES) == BLOCK_BYTES, folder);
 
   int clients[READERS_MAX];
-  for (int at = 0; at < readers; at++) clients[at] = startClient();
+  for (int at = 0; at < readers; at++) clients[at] = startPeer(runClient);
   off_t position = 0, fileBytes = (off_t)blocks * BLOCK_BYTES / step * step;
   double began = nowSeconds(), cpuBefore = cpuSeconds();
   while (nowSeconds() - began < seconds) {
@@ -101,7 +79,6 @@ int main(int count, char **arguments) {
   double sent = (double)position * readers;
   printf("{\"MBPerSecond\":%.1f,\"cpuSecondsPerGB\":%.4f}\n", sent / 1e6 / (nowSeconds() - began),
          (cpuSeconds() - cpuBefore) / (sent / 1e9));
-  for (int at = 0; at < readers; at++) shutdown(clients[at], SHUT_RDWR);
-  while (wait(NULL) > 0) continue;
+  endPeers(clients, readers);
   return 0;
 }

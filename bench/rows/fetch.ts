@@ -3,7 +3,8 @@
  * filled once per side and read in every pair.
  */
 import { tmpdir } from 'node:os';
-import type { Experiment, Measure } from '../experiment.ts';
+import type { Experiment } from '../experiment.ts';
+import { withFloor } from '../floor.ts';
 import { copyFloor, fetchLoad, produceLoad } from '../load-tools.ts';
 import { cpuSecondsOf } from '../process-facts.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
@@ -51,18 +52,13 @@ interface FetchExperiment {
   readonly responseBytes: number;
 }
 
-/** The same measure for the C server. */
-const floorOf = ({ key, row, unit, metric }: Measure): Measure => {
-  return { key: `${key}Floor`, row, unit, metric: `${metric}, C server`, oursOnly: true };
-};
-
 function fetchExperiment(options: FetchExperiment): Experiment {
   const { name, how, measures, keys, partitionMaxBytes, maxBytes, responseBytes, readers = 1 } = options;
   const filled = new FilledTopics();
-  return {
+  const experiment: Experiment = {
     name,
-    how: `${how}. The C server reads each byte once from the page cache, computes its checksum, and sends it to all readers`,
-    measures: [...measures, ...measures.map(floorOf)],
+    how,
+    measures,
     regime: 'page cache',
     usesSharedBrokers: true,
     run: async (side, { seconds, bytesMax }) => {
@@ -75,16 +71,17 @@ function fetchExperiment(options: FetchExperiment): Experiment {
         loads.reduce((sum, figures) => sum + figures[key], 0);
       const values: Record<string, number> = { [keys.throughput]: total('MBPerSecond') };
       if (keys.cpu !== undefined) values[keys.cpu] = cpuSeconds / (total('bytes') / 1e9);
-      if (side.ours) {
-        const megabytes = Math.ceil(Math.min(filledBytes, bytesMax) / 1e6);
-        const floor = await copyFloor({ folder: tmpdir(), megabytes, responseBytes, readers, seconds });
-        values[`${keys.throughput}Floor`] = floor.MBPerSecond;
-        if (keys.cpu !== undefined) values[`${keys.cpu}Floor`] = floor.cpuSecondsPerGB;
-      }
       return { figures: values, clientCpu: Math.max(...loads.map(({ clientCpu }) => clientCpu)) };
     },
     finish: () => filled.remove(),
   };
+  const floorHow =
+    'The C server reads each byte once from the page cache, computes its checksum, and sends it to all readers';
+  return withFloor(experiment, floorHow, async ({ seconds, bytesMax }) => {
+    const megabytes = Math.ceil(Math.min(filledBytes, bytesMax) / 1e6);
+    const floor = await copyFloor({ folder: tmpdir(), megabytes, responseBytes, readers, seconds });
+    return [floor.MBPerSecond, floor.cpuSecondsPerGB];
+  });
 }
 
 export const fetch: readonly Experiment[] = [
@@ -129,7 +126,7 @@ export const fetch: readonly Experiment[] = [
         metric: 'fetch, 64 KB responses',
         target: { ratio: 'at least', value: 1 },
         limit:
-          'Writes to the socket and checksums take 40 % of the time of the event loop. Most of the rest is work for the 16 partitions of each request, which has no fetch session. A response has three whole batches of 16 KB.',
+          'The broker decodes 16 partitions in each request, which has no fetch session. A response has three whole batches of 16 KB.',
       },
     ],
   }),

@@ -1,9 +1,12 @@
 /** Rows 30 to 33: produce to three replicas with acks=all. */
+import { tmpdir } from 'node:os';
 import type { Experiment } from '../experiment.ts';
+import { withFloor } from '../floor.ts';
+import { replicaFloor } from '../load-tools.ts';
 import { batchOf16Kilobytes, produceExperiment } from '../produce-experiment.ts';
 import type { Durability } from '../broker.ts';
 
-const alone = (regime: Durability, row: number, key: string): Experiment =>
+const brokersAlone = (regime: Durability, row: number, key: string): Experiment =>
   produceExperiment({
     name: `three replicas, one request at a time, ${regime}`,
     how: '1 KB, depth 1, acks=all, three brokers with a replica each',
@@ -17,10 +20,24 @@ const alone = (regime: Durability, row: number, key: string): Experiment =>
       metric: `three replicas, 1 KB, depth 1: ${percentile.toLowerCase()}`,
       target: { ratio: 'at most', value: 0.4 },
       limit:
-        'Three brokers and the client share two cores and one disk. A record needs four hops between processes, and in the regime `durable` three writes to that disk.',
+        'Three brokers and the client share two cores. A record needs one Produce and two Fetch requests, and two thirds of their CPU time are JavaScript and Node, without a hot spot. In the regime `durable`, this machine stops writes for about 15 ms, at most every 100 ms; that decides the p99.',
     })),
     figures: ({ p50Us, p99Us }) => ({ [`${key}P50`]: p50Us, [`${key}P99`]: p99Us }),
   });
+
+const alone = (regime: Durability, row: number, key: string): Experiment =>
+  withFloor(
+    brokersAlone(regime, row, key),
+    'Three C servers pass the record on and store it, without a protocol',
+    async ({ seconds }) => {
+      const { p50Us, p99Us } = await replicaFloor({
+        folder: tmpdir(),
+        durable: regime === 'durable',
+        seconds,
+      });
+      return [p50Us, p99Us];
+    },
+  );
 
 const batched = (regime: Durability, row: number, key: string): Experiment =>
   produceExperiment({
