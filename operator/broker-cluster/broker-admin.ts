@@ -52,6 +52,12 @@ export interface SettingsChange {
   readonly remove: readonly string[];
 }
 
+export interface BrokerDisk {
+  /** Size of all replicas. */
+  readonly storedBytes: number;
+  readonly freeBytes: number;
+}
+
 export interface BrokerAdmin {
   identity(address: BrokerAddress): Promise<BrokerIdentity>;
   /**
@@ -61,6 +67,8 @@ export interface BrokerAdmin {
   settings(address: BrokerAddress, brokerId: number): Promise<readonly Setting[]>;
   /** `brokerId` may be another broker than the one that is asked. */
   alter(address: BrokerAddress, brokerId: number, change: SettingsChange): Promise<void>;
+  /** Undefined if the disk has failed. */
+  disk(address: BrokerAddress): Promise<BrokerDisk | undefined>;
   overview(address: BrokerAddress): Promise<ClusterOverview>;
   /**
    * Returns what would become unavailable if these brokers stopped now, but not if they stopped later or one after the other; empty if

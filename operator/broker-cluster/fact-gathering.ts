@@ -98,6 +98,7 @@ export class FactGatherer {
     const members = membersOf(cluster, present);
     return {
       ...present,
+      brokers: members.some(({ isLeaving }) => isLeaving) ? await this.#withDisks(cluster, brokers) : brokers,
       members,
       volumes: this.#byName<PersistentVolume>(persistentVolumes),
       backup: this.#stores
@@ -124,6 +125,14 @@ export class FactGatherer {
       return id === undefined ? [] : [this.#ask(cluster, pod, id)];
     });
     return (await Promise.all(found)).toSorted((left, right) => left.id - right.id);
+  }
+
+  #withDisks(cluster: BrokerCluster, brokers: readonly BrokerFacts[]): Promise<readonly BrokerFacts[]> {
+    const found = brokers.map(async (broker) => {
+      const address = serves(broker) ? addressOf(cluster, broker.pod) : undefined;
+      return { ...broker, disk: address && (await responseOf(this.#admin.disk(address))) };
+    });
+    return Promise.all(found);
   }
 
   #objectsOfBrokers(cluster: BrokerCluster): Pick<ClusterFacts, 'statefulSets' | 'claims'> {

@@ -7,7 +7,7 @@ import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
-import type { BrokerIdentity, Setting } from './broker-admin.ts';
+import type { BrokerDisk, BrokerIdentity, Setting } from './broker-admin.ts';
 import * as names from './names.ts';
 import type {
   ConfigMap,
@@ -30,6 +30,8 @@ export interface BrokerFacts {
   readonly identity: BrokerIdentity | undefined;
   /** Undefined if the settings were not read, or the broker did not respond. */
   readonly settings: readonly Setting[] | undefined;
+  /** Only read while brokers leave the cluster. */
+  readonly disk?: BrokerDisk | undefined;
 }
 
 /** A broker that the cluster has or will have (members.ts). */

@@ -5,10 +5,12 @@
  * 2. Its StatefulSet is deleted, and its volume by `deletionPolicy`.
  * 3. The cluster forgets the broker.
  *
- * If `spec.replicas` is raised again before step 2, the broker stays. The cluster cannot shrink below the number of replicas of a topic.
+ * If `spec.replicas` is raised again before step 2, the broker stays. The cluster cannot shrink below the number of replicas of a topic,
+ * or if the other disks have no room for the data.
  */
 import { statefulSets, volumeClaims } from '../runtime/resources.ts';
 import type { BrokerOverview } from '../../broker/port/cluster-overview.ts';
+import type { BrokerDisk } from './broker-admin.ts';
 import { type ClusterFacts, hasAnnotation, type Member, serves } from './facts.ts';
 import * as names from './names.ts';
 import type { Step } from './steps.ts';
@@ -23,7 +25,29 @@ export interface ScalePlan {
   readonly progress: string;
 }
 
-function refusalOf({ members, overview }: ClusterFacts): string {
+/** The sum over the disks of these members. Undefined if one of them has not answered. */
+export function diskTotal(
+  { brokers }: ClusterFacts,
+  members: readonly Member[],
+  field: keyof BrokerDisk,
+): number | undefined {
+  const sizes = members.flatMap(({ id }) => brokers.find((broker) => broker.id === id)?.disk?.[field] ?? []);
+  return sizes.length < members.length ? undefined : sizes.reduce((sum, bytes) => sum + bytes, 0);
+}
+
+/** Not checked once all drains have begun: replicas that are being copied would count twice. */
+function lackOfSpace(facts: ClusterFacts): string {
+  const { members, statefulSets: sets } = facts;
+  const leaving = members.filter(({ isLeaving }) => isLeaving);
+  if (leaving.every(({ id }) => hasAnnotation(sets.get(id), names.leavingAnnotation))) return '';
+  const staying = members.filter(({ isLeaving }) => !isLeaving);
+  const needed = diskTotal(facts, leaving, 'storedBytes') ?? 0;
+  const free = diskTotal(facts, staying, 'freeBytes') ?? Infinity;
+  if (needed <= free) return '';
+  return `the disks that stay lack ${Math.ceil((needed - free) / 1e9)} GB for the topics of those that leave`;
+}
+
+function lackOfBrokers({ members, overview }: ClusterFacts): string {
   const remaining = members.filter(({ isLeaving }) => !isLeaving).length;
   if (remaining === members.length || overview === undefined || overview.replicationFactorMax <= remaining)
     return '';
@@ -98,7 +122,7 @@ const removedBrokers = ({ members, overview }: ClusterFacts): readonly BrokerOve
 
 export function scalePlan(facts: ClusterFacts): ScalePlan {
   const { members, overview } = facts;
-  const refusal = refusalOf(facts);
+  const refusal = lackOfBrokers(facts) || lackOfSpace(facts);
   const leaving = refusal === '' ? members.filter(({ isLeaving }) => isLeaving) : [];
   const removed = removedBrokers(facts);
   const staying = members.filter((member) => !leaving.includes(member));

@@ -20,6 +20,7 @@ import type { ClusterPlan } from './plan.ts';
 import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from './pool-volumes.ts';
 import { sizeOf } from './storage-plan.ts';
+import { workOf } from './work-status.ts';
 import { zoneOfNode } from './zones.ts';
 
 export interface ClusterStatusInput {
@@ -116,6 +117,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
   const ready = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
   const clusterId = clusterIdOf(cluster, facts) ?? before?.clusterId;
   const reconciledBy = ready ? operatorVersion : before?.operatorVersion;
+  const work = workOf(input, now);
   const selector = Object.entries(names.selectorLabels(metadata.name)).map(
     ([name, value]) => `${name}=${value}`,
   );
@@ -128,6 +130,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     ...(clusterId === undefined ? {} : { clusterId }),
     version: commonVersion(brokers),
     ...(reconciledBy === undefined ? {} : { operatorVersion: reconciledBy }),
+    ...(work === undefined ? {} : { work }),
     brokers,
     listeners: listenerStatuses(cluster, facts),
     conditions,

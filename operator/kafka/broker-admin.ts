@@ -24,10 +24,12 @@ import { errorCode } from '../../broker/protocol/error-codes.ts';
 import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
 import { describeFeatures, setFeatureLevel } from '../../client/features.ts';
+import { describeLogDirsApi } from '../../broker/protocol/generated/describe-log-dirs.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type {
   BrokerAddress,
   BrokerAdmin,
+  BrokerDisk,
   BrokerIdentity,
   Setting,
   SettingsChange,
@@ -145,6 +147,17 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
       const { responses } = await connection.request(incrementalAlterConfigsApi, request);
       throwUnlessNone(brokerId, responses[0]);
     });
+  }
+
+  async disk(address: BrokerAddress): Promise<BrokerDisk | undefined> {
+    const { results } = await this.#connected(address, (connection) =>
+      connection.request(describeLogDirsApi, { topics: null }),
+    );
+    const [folder] = results;
+    if (folder?.errorCode !== errorCode.NONE || folder.usableBytes < 0) return undefined;
+    const replicas = folder.topics.flatMap(({ partitions }) => partitions);
+    const storedBytes = replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0);
+    return { storedBytes, freeBytes: folder.usableBytes };
   }
 
   async overview(address: BrokerAddress): Promise<ClusterOverview> {

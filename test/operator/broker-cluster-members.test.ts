@@ -209,6 +209,37 @@ test('a cluster does not shrink below the number of replicas of a topic', async 
   await world.assertSteady();
 });
 
+test('a drain begins only if the other disks have room, and status.work shows its progress', async () => {
+  const world = await started({ replicas: 4 });
+  const { brokers, driver } = world;
+  const drained = brokers.volumes.get('a/data-orders-4-0')!;
+  Object.assign(brokers, { movesReplicas: false, freeBytes: 2e9 });
+  drained.replicas = 8;
+  await scale(world, 3);
+  assert.equal(world.condition('Stalled'), 'True CannotShrink');
+  assert.match(world.message('Stalled'), /the disks that stay lack 2 GB/);
+  assert.deepEqual(brokers.alterations, []);
+
+  brokers.freeBytes = 3e9;
+  const work = () => world.cluster.status?.work;
+  for (let seconds = 0; seconds < 600 && work() === undefined; seconds++) await driver.elapse(1_000);
+  assert.partialDeepStrictEqual(work(), { kind: 'Drain', brokers: [4], megabytesLeft: 8_000, waitsFor: '' });
+  await driver.elapse(100_000);
+  drained.replicas = 6;
+  brokers.freeBytes = 1e9;
+  await driver.elapse(20_000);
+  assert.partialDeepStrictEqual(work(), { replicasLeft: 6, megabytes: 8_000, megabytesLeft: 6_000 });
+  assert.ok(work()!.secondsLeft! >= 300 && work()!.secondsLeft! <= 366, JSON.stringify(work()));
+
+  brokers.movesReplicas = true;
+  await driver.elapse(20_000);
+  await scale(world, 3);
+  assert.deepEqual([namesOf(world), work()], [three, undefined]);
+  world.edit(() => ({ replicas: 5 }));
+  await driver.elapse(6_000);
+  assert.partialDeepStrictEqual(work(), { kind: 'Grow', brokers: [4, 5] });
+});
+
 test('a new template reaches one broker after the other, the leader of the quorum last', async () => {
   const world = await started({ replicas: 3 });
   const order: string[] = [];
@@ -244,6 +275,8 @@ test('a restart waits while the brokers say that something would be unavailable'
   })();
   assert.deepEqual(uidsOf(world), uids);
   assert.match(world.message('Ready'), /it waits for under-min-isr \(orders-0\)/);
+  assert.partialDeepStrictEqual(world.cluster.status?.work, { kind: 'Roll', brokers: [2, 3, 1] });
+  assert.match(world.cluster.status!.work!.waitsFor, /under-min-isr/);
   world.brokers.losses = '';
   await world.settle();
   assert.equal(world.condition('Ready'), 'True Serving');

@@ -12,6 +12,7 @@ import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type {
   BrokerAddress,
   BrokerAdmin,
+  BrokerDisk,
   BrokerIdentity,
   Setting,
   SettingsChange,
@@ -66,6 +67,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   lossesOfSeveral = '';
   /** False: a drained broker keeps its replicas. */
   movesReplicas = true;
+  /** Free space of each broker. A replica has 1 GB. */
+  freeBytes = 1e12;
   /** The highest number of replicas of a topic. */
   replicationFactorMax = 1;
   /** Ids of the brokers that the cluster knows. */
@@ -142,6 +145,11 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
       value,
       ...settingLayers(name, synonyms),
     }));
+  }
+
+  async disk({ host }: BrokerAddress): Promise<BrokerDisk> {
+    const replicas = this.#volumeOf(this.#at(host).id)?.replicas ?? 0;
+    return { storedBytes: replicas * 1e9, freeBytes: this.freeBytes };
   }
 
   async overview({ host }: BrokerAddress): Promise<ClusterOverview> {

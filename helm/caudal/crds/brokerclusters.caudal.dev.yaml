@@ -453,6 +453,56 @@ spec:
                   type: string
                   maxLength: 63
                   description: The version of the operator that last reconciled the cluster completely.
+                work:
+                  type: object
+                  properties:
+                    kind:
+                      type: string
+                      enum:
+                        - Roll
+                        - Grow
+                        - Drain
+                        - Replace
+                      description: "Roll: brokers restart. Grow: brokers join. Drain: brokers leave. Replace: brokers get other volumes."
+                    since:
+                      type: string
+                      maxLength: 32
+                      description: When it began, in RFC 3339 format.
+                    brokers:
+                      type: array
+                      items:
+                        type: integer
+                        format: int32
+                        description: The id of a broker.
+                      x-kubernetes-list-type: set
+                      description: The brokers that are not done yet.
+                      maxItems: 1000
+                    waitsFor:
+                      type: string
+                      maxLength: 1024
+                      description: What the next step waits for. Empty if it runs.
+                    replicasLeft:
+                      type: integer
+                      format: int32
+                      description: Replicas that must still leave these brokers.
+                    megabytes:
+                      type: integer
+                      format: int32
+                      description: The size of all replicas that move.
+                    megabytesLeft:
+                      type: integer
+                      format: int32
+                      description: The size of those that must still leave.
+                    secondsLeft:
+                      type: integer
+                      format: int32
+                      description: Remaining time, estimated when the last replica had moved.
+                  required:
+                    - kind
+                    - since
+                    - brokers
+                    - waitsFor
+                  description: The change of the brokers that runs. Absent if there is none.
                 brokers:
                   type: array
                   items:

@@ -28,6 +28,7 @@ import {
   zones,
 } from './broker-spec.ts';
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
+import { type WorkStatus, workStatus } from './work.ts';
 import { type Condition, conditions } from './conditions.ts';
 import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
 
@@ -98,6 +99,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly clusterId?: string;
   readonly version?: string;
   readonly operatorVersion?: string;
+  readonly work?: WorkStatus;
   readonly brokers?: readonly BrokerStatus[];
   readonly listeners?: readonly ListenerStatus[];
   readonly conditions?: readonly Condition[];
@@ -315,6 +317,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
         maxLength: 63,
       }),
     ),
+    work: optional(workStatus),
     brokers: optional(keyedList(broker, { description: 'The brokers.', maxItems: 1000, keys: ['pod'] })),
     listeners: optional(
       keyedList(listenerStatus, { description: 'Where clients connect.', maxItems: 8, keys: ['name'] }),
