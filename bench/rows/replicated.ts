@@ -20,7 +20,7 @@ const brokersAlone = (regime: Durability, row: number, key: string): Experiment 
       metric: `three replicas, 1 KB, depth 1: ${percentile.toLowerCase()}`,
       target: { ratio: 'at most', value: 0.4 },
       limit:
-        'Three brokers and the client share two cores. A record needs one Produce and two Fetch requests, and two thirds of their CPU time are JavaScript and Node, without a hot spot. In the regime `durable`, this machine stops writes for about 15 ms, at most every 100 ms; that decides the p99.',
+        'Three brokers and the client share two cores. A record needs one Produce and two Fetch requests, and two thirds of their CPU time are JavaScript and Node, without a hot spot. In the regime `durable`, the machine decides the p99: while both cores are awake, it stops the disk writes of any program for about 12 ms in every 100 ms.',
     })),
     figures: ({ p50Us, p99Us }) => ({ [`${key}P50`]: p50Us, [`${key}P99`]: p99Us }),
   });

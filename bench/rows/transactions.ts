@@ -29,6 +29,9 @@ const how =
   ' last record. One broker leads all partitions of the topic. Kafka has add.partitions.to.txn.retry.backoff.ms=1 instead of 20, and' +
   ' log.flush.interval.messages=1 in the regime `durable`';
 
+const limit =
+  'Large transactions reach the disk twice, in the write-ahead log and in a segment. The p99 has the pauses of the disk of row 31.';
+
 function transactionExperiment(
   row: number,
   where: 'one broker' | 'three brokers',
@@ -59,6 +62,7 @@ function transactionExperiment(
     unit,
     metric: `transactions, ${where}: ${metric}`,
     target,
+    ...(regime === 'durable' ? { limit } : {}),
   });
   const asMuch = { ratio: 'at least', value: 1 } as const;
   const sooner = { ratio: 'at most', value: regime === 'durable' ? 0.5 : 1 } as const;
