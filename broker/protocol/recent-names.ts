@@ -9,7 +9,7 @@ export class RecentNames<Name extends string> {
   readonly #decode: (bytes: Uint8Array) => Name;
   /** For each slot: the length, then the bytes. */
   readonly #keys = new Uint8Array(slots * (1 + nameBytesMax));
-  readonly #names = new Array<Name | undefined>(slots).fill(undefined);
+  readonly #names = Array.from<Name | undefined>({ length: slots });
 
   constructor(decode: (bytes: Uint8Array) => Name) {
     this.#decode = decode;

@@ -10,13 +10,13 @@ import {
 } from '../../protocol/generated/describe-log-dirs.ts';
 import { DiskUses } from './disk-uses.ts';
 
-/** Runs a cluster for half an hour. Each of its brokers begins with 12 replicas of one byte, which are in two zones. */
-function outcomeOf(capacities: readonly number[], racks: string): { counts: number[]; moves: number } {
+/** Runs a cluster for half an hour. It has two brokers in each of two zones. Each begins with 12 replicas of one byte. */
+function outcomeOf(capacities: readonly number[]): { counts: number[]; moves: number } {
   let moves = 0;
   const cluster = new BalancedCluster(1, (plan) => {
     moves += plan.moves.length;
   });
-  for (const [at, rack] of [...racks].entries()) cluster.start(at + 1, rack);
+  for (const [at, rack] of ['a', 'a', 'b', 'b'].entries()) cluster.start(at + 1, rack);
   cluster.create('orders', 24, 2);
   const partitions = cluster
     .partitions()
@@ -35,10 +35,10 @@ function outcomeOf(capacities: readonly number[], racks: string): { counts: numb
 }
 
 test('a nearly full disk loses replicas until a quarter is free, and does not get them back as its fair share', () => {
-  assert.deepEqual(outcomeOf([13, 100, 100, 100], 'aabb'), { counts: [9, 15, 12, 12], moves: 3 });
+  assert.deepEqual(outcomeOf([13, 100, 100, 100]), { counts: [9, 15, 12, 12], moves: 3 });
 });
 
 test('relief fills no other disk, and gives up no zone', () => {
-  assert.deepEqual(outcomeOf([13, 18, 100, 100], 'aabb'), { counts: [11, 13, 12, 12], moves: 1 });
-  assert.equal(outcomeOf([13, 13, 100, 100], 'aabb').moves, 0);
+  assert.deepEqual(outcomeOf([13, 18, 100, 100]), { counts: [11, 13, 12, 12], moves: 1 });
+  assert.equal(outcomeOf([13, 13, 100, 100]).moves, 0);
 });

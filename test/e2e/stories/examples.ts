@@ -289,7 +289,8 @@ export function describeExamples(shared: StoryPlatform): void {
         join(folder, 'kustomization.yaml'),
         JSON.stringify({ namePrefix: 'a-', resources, configurations }),
       );
-      const built = await shop.kubectl(['kustomize', folder]).finally(() => removeFolder(folder));
+      const built = await shop.kubectl(['kustomize', folder]);
+      await removeFolder(folder);
       assert.equal(built.match(/clusterRef:\s+name: a-main/g)?.length, 2);
       assert.match(built, /targetRef:\s+kind: Deployment\s+name: a-order-consumer/);
     });

@@ -13,8 +13,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a fair share is more important than a zone',
     file: `${folder}/fair-shares.ts`,
-    find: 'return plan.copiesInZone(others, to) <= plan.copiesInZone(others, id);',
-    replace: 'return true;',
+    find: 'plan.keepsZones(replicas, id, to)',
+    replace: 'true',
   },
   {
     name: 'a drained broker gets replicas',
@@ -31,7 +31,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a new broker gets no share',
     file: `${folder}/balance-planner.ts`,
-    find: 'config.autoReplicaRebalanceEnable && survey.isAtRest',
+    find: 'survey.isAtRest',
     replace: 'false',
   },
   {
