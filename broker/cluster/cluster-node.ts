@@ -164,7 +164,9 @@ export class ClusterNode {
     const balancer = this.#balancerOf(quorum, publisher, configs);
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
     await this.#listen();
+    let isClosing = false;
     const close = async (): Promise<void> => {
+      isClosing = true;
       registrar?.stop();
       upkeep.stop();
       balancer.close();
@@ -178,7 +180,8 @@ export class ClusterNode {
     upkeep.start();
     const removedTopics = await quorum.start((isActive) => {
       for (const part of [controller.sessions, balancer]) {
-        if (isActive) part.begin();
+        // A node can be elected while it closes. Timers that began then would keep the process alive.
+        if (isActive && !isClosing) part.begin();
         else part.end();
       }
     });

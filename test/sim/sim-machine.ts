@@ -71,6 +71,10 @@ export class SimMachine {
     return this.#life.disk;
   }
 
+  get pendingTimers(): number {
+    return this.#life.process.pendingTimers;
+  }
+
   pause(): void {
     this.#life.process.stop();
   }

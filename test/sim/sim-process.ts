@@ -9,6 +9,8 @@ export class SimProcess implements Timers {
   readonly #timers: Timers;
   #delayed: (() => void)[] | undefined;
   dead = false;
+  /** Timers that have neither fired nor been cancelled. In Node, each one keeps the process alive. */
+  pendingTimers = 0;
 
   constructor(name: string, timers: Timers) {
     this.name = name;
@@ -16,15 +18,22 @@ export class SimProcess implements Timers {
   }
 
   after(delayMs: number, callback: () => void): TimerHandle {
-    let cancelled = false;
+    let isPending = true;
+    this.pendingTimers++;
+    const end = (): void => {
+      if (isPending) this.pendingTimers--;
+      isPending = false;
+    };
     const timer = this.#timers.after(delayMs, () =>
       this.deliver(() => {
-        if (!cancelled) callback();
+        if (!isPending) return;
+        end();
+        callback();
       }),
     );
     return {
       cancel: () => {
-        cancelled = true;
+        end();
         timer.cancel();
       },
     };

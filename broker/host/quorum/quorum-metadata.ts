@@ -171,7 +171,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
   async #applyNews(): Promise<void> {
     this.#isApplying = true;
     try {
-      while (this.#hasNews) {
+      while (this.#hasNews && !this.isHere) {
         this.#hasNews = false;
         await this.#apply();
       }

@@ -221,3 +221,23 @@ scenario(
     );
   },
 );
+
+scenario(
+  'all brokers and their timers end within seconds when the whole cluster stops, at any intervals',
+  async ({ cluster }) => {
+    const { world } = cluster;
+    await cluster.create(orders, 3);
+    for (let round = 0; round < 20; round++) {
+      const spreadMs = world.prng.pick([10, 100, 300, 1_000]);
+      const stops = [1, 2, 3].map(async (id) => {
+        await world.sleep(world.prng.below(spreadMs));
+        await cluster.broker(id).stop();
+        await cluster.until(() => cluster.machine(id).pendingTimers === 0);
+        cluster.kill(id);
+      });
+      await assertWithin(cluster, 10_000, Promise.all(stops));
+      await cluster.start([1, 2, 3]);
+      await cluster.untilWhole();
+    }
+  },
+);
