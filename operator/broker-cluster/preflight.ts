@@ -102,6 +102,9 @@ export function preflightFor(
   const beside = brokers.find(
     ({ id, pod }) => id === member.id && pod.spec?.nodeName !== undefined && !isTerminating(pod),
   )?.pod;
+  // The pod of the broker is about to get a node. With both there, its resources would count twice, and the scheduler might evict others.
+  if (beside === undefined && brokers.some(({ id }) => id === member.id))
+    return { passed: tried.some(hasPassed), missing: [], spent, failure: undefined };
   const claim = names.claimName(names.podName(member.name));
   const here = { name: names.preflightName(cluster.metadata.name), claim, beside };
   const elsewhere = { name: `${here.name}-elsewhere`, claim, beside: undefined };

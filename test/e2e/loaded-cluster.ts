@@ -70,7 +70,11 @@ export class LoadedCluster {
       await this.#kube.kubectl(['scale', brokers, `--replicas=${count}`]);
       await this.untilWhole(({ voter, replicas = 0 }) => voter === true && replicas > 0);
     }
-    assert.deepEqual(await this.podUids(), before, 'the first three brokers went on');
+    assert.deepEqual(
+      await this.podUids(),
+      before,
+      `one of the first three brokers was restarted\n${await this.#kube.describe()}`,
+    );
   }
 
   /** The node of the first broker loses its power and its disk, and is deleted. */

@@ -132,3 +132,21 @@ test('a quota that rejects the preflight pod is reported with its message; the u
   const [broker] = world.kubernetes.all<Pod>(pods);
   assert.match(JSON.stringify(broker?.spec), /caudal:2/);
 });
+
+test('no preflight pod competes for a node with a broker that is about to get one', async () => {
+  const world = await started();
+  const { nodeName, ...unplaced } = world.pod.spec!;
+  const place = (spec: NonNullable<Pod['spec']>): void =>
+    void world.kubernetes.edit<Pod>(pods, { ...key, name: 'orders-1-0' }, (pod) => ({
+      ...pod,
+      spec,
+      status: {},
+    }));
+  place(unplaced);
+  world.edit(() => ({ image: 'caudal:2' }));
+  await world.driver.elapse(20_000);
+  assert.equal(world.kubernetes.all(pods).length, 1);
+  place({ ...unplaced, nodeName: nodeName! });
+  await world.driver.elapse(20_000);
+  assert.equal(world.kubernetes.all(pods).length, 2);
+});
