@@ -73,7 +73,7 @@ const measures: ReadonlyMap<string, Measure> = new Map(
 );
 
 /** Replaces the stored descriptions by those in the code. Figures without a measure in the code are left out. */
-function withCurrentTexts(result: ExperimentResult): ExperimentResult {
+export function withCurrentTexts(result: ExperimentResult): ExperimentResult {
   const { how, regime } = experiments.find(({ name }) => name === result.name) ?? result;
   const results = result.results.flatMap((one): MeasureResult[] => {
     const measure = measures.get(one.measure.key);

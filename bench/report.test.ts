@@ -1,7 +1,7 @@
 /** Tests that the report explains every missed target, and takes metric names and targets from the code. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type StoredResults, readKept, reportOf } from './kept-results.ts';
+import { type StoredResults, readKept, reportOf, withCurrentTexts } from './kept-results.ts';
 import { isReached } from './report.ts';
 
 const sides = { theirs: 'kafka', ours: 'caudal' } as const;
@@ -15,7 +15,7 @@ async function committed(): Promise<StoredResults> {
 test('the report states a limit for each row that misses its target', async () => {
   const kept = await committed();
   const short = kept.results
-    .flatMap(({ results }) => results)
+    .flatMap((result) => withCurrentTexts(result).results)
     .filter((result) => isReached(result) === false);
   const told = reportOf(sides, kept).split('\n');
   for (const { measure } of short) {
