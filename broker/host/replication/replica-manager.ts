@@ -301,7 +301,8 @@ export class ReplicaManager {
     const key = `${topic.id}/${index}`;
     this.#leaving.add(key);
     this.#end(replica);
-    this.#options.store.drop(replica.stored, () => this.#onLeft(topic, index));
+    // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
+    this.#options.store.drop(replica.stored, () => this.#onLeft(topic, index), replica.stored.log.isDamaged);
   }
 
   /** The partition may have returned, or was never meant to leave. */

@@ -220,6 +220,8 @@ export class BrokersUnderFaults {
     const voters = response.topics[0]?.partitions[0]?.currentVoters ?? [];
     const disks = new Set(this.brokers.map(({ storage }) => storage.identity.directoryId));
     if (disks.size < this.servers.length || !this.#areReplicasInSync || this.hasDamage) return false;
+    const replicas = this.brokers.flatMap((broker) => [...broker.replicas.replicas()]);
+    if (replicas.some(({ stored }) => stored.log.isDamaged)) return false;
     return voters.length >= 3 && voters.every(({ replicaDirectoryId }) => disks.has(replicaDirectoryId));
   }
 

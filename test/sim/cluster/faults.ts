@@ -91,10 +91,10 @@ const faults: Readonly<Record<string, Fault>> = {
     await invertBit(cluster, durationMs);
     cluster.hasDamage = false;
   },
-  // The bytes on the disk are intact, so this may hit any number of replicas.
+  // The bytes on the disk are intact, so this may hit any number of replicas. With bit rot elsewhere, it could be the last good one.
   'read with a wrong checksum': (cluster) => {
     const replicas = [...(anyServer(cluster).serving?.replicas.replicas() ?? [])];
-    if (replicas.length === 0) return;
+    if (replicas.length === 0 || cluster.hasDamage) return;
     const { log } = cluster.prng.pick(replicas).stored;
     log.quarantine(new CorruptLogError(log.active.logPath, 0, 'the checksum is wrong'));
   },

@@ -155,6 +155,7 @@ scenario(
 
     assert.deepEqual(await cluster.client.read(orders), ['first', 'second']);
     await cluster.until(() => cluster.warnings.includes('2: a damaged replica is copied again'));
+    assert.ok(cluster.folders(2).includes('orders-0 stray'), 'its other records stay');
   },
 );
 
