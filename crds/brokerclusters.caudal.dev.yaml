@@ -80,6 +80,13 @@ spec:
                   type: boolean
                   description: Whether all brokers of a zone may restart at the same time for an update, if nothing becomes unavailable.
                     If omitted, one broker restarts after the other.
+                updateMaxUnavailable:
+                  type: integer
+                  format: int32
+                  description: Most brokers that restart at the same time for an update, if no partition becomes unavailable. If omitted,
+                    one, or a whole zone with updateByZone. From 1 to 1000.
+                  minimum: 1
+                  maximum: 1000
                 updateApproval:
                   type: string
                   enum:

@@ -11,6 +11,7 @@ const brokerSchema = Type.Object({
   state: Type.Union([Type.Literal('active'), Type.Literal('shutting-down'), Type.Literal('fenced')], {
     description: 'shutting-down: or it cannot write to its disk. fenced: it is away.',
   }),
+  absence: Type.String({ description: 'broker.absence: why it is away, if it is.' }),
   rack: Type.Union([Type.String(), Type.Null()]),
   voter: Type.Boolean({ description: 'It votes in the metadata quorum.' }),
   draining: Type.Boolean({ description: 'Its replicas move to other brokers.' }),
@@ -33,6 +34,9 @@ const routeSchema = {
           description: 'The highest number of replicas of a partition. The cluster needs as many brokers.',
         }),
         topicsAtMax: Type.Array(Type.String(), { description: 'The first 20 topics with so many replicas.' }),
+        unreplicatedTopics: Type.Array(Type.String(), {
+          description: 'The first 20 topics with a single replica.',
+        }),
         brokers: Type.Array(brokerSchema),
       }),
       description: 'Brokers that are registered, also those that are away.',

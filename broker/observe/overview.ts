@@ -1,7 +1,7 @@
 // Counts the partitions of each broker, from the metadata that this broker has. Loaded at the first request.
 
 import type { BrokerId } from '../base/brand.ts';
-import { isDraining } from '../core/metadata/broker-marks.ts';
+import { absenceOf, isDraining } from '../core/metadata/broker-marks.ts';
 import { brokerStateOf } from '../core/metadata/brokers.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { originalReplicas, targetReplicas } from '../core/metadata/partition-image.ts';
@@ -16,6 +16,12 @@ interface Content {
   replicas: number;
   notInSync: number;
 }
+
+const unreplicatedTopics = ({ topics }: MetadataImage): string[] =>
+  [...topics.byName.values()]
+    .filter(({ partitions }) => partitions.some((partition) => targetReplicas(partition).length === 1))
+    .slice(0, namedMax)
+    .map(({ name }) => name);
 
 /** `quorum` is undefined if this broker is a cluster of its own. */
 export function clusterOverview(image: MetadataImage, quorum: QuorumMetadata | undefined): ClusterOverview {
@@ -46,6 +52,7 @@ export function clusterOverview(image: MetadataImage, quorum: QuorumMetadata | u
     ({ id, rack }): BrokerOverview => ({
       id,
       state: brokerStateOf(image.brokers, id),
+      absence: absenceOf(image, id),
       rack,
       voter: raft === undefined || raft.voters.find(id) !== undefined,
       draining: isDraining(image, id),
@@ -53,5 +60,11 @@ export function clusterOverview(image: MetadataImage, quorum: QuorumMetadata | u
     }),
   );
   const quorumLeader = raft === undefined ? brokers[0]?.id : raft.leaderId;
-  return { quorumLeader: quorumLeader ?? -1, replicationFactorMax, topicsAtMax: [...topicsAtMax], brokers };
+  return {
+    quorumLeader: quorumLeader ?? -1,
+    replicationFactorMax,
+    topicsAtMax: [...topicsAtMax],
+    unreplicatedTopics: unreplicatedTopics(image),
+    brokers,
+  };
 }

@@ -4,6 +4,8 @@ export interface BrokerOverview {
   readonly id: number;
   /** `shutting-down`: it also cannot write to its disk. `fenced`: it is away. */
   readonly state: 'active' | 'shutting-down' | 'fenced';
+  /** `broker.absence`: why it is away, if it is. */
+  readonly absence?: 'restarting' | 'gone' | 'volume-lost' | 'expired';
   readonly rack: string | null;
   /** It votes in the metadata quorum. */
   readonly voter: boolean;
@@ -23,5 +25,7 @@ export interface ClusterOverview {
   readonly replicationFactorMax: number;
   /** The first 20 topics with so many replicas. */
   readonly topicsAtMax: readonly string[];
+  /** The first 20 topics with a single replica. */
+  readonly unreplicatedTopics?: readonly string[];
   readonly brokers: readonly BrokerOverview[];
 }

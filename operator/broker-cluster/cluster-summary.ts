@@ -10,6 +10,7 @@ import { listenerStatuses } from './addresses.ts';
 import type { Refusal } from './applying.ts';
 import { lossOf } from './cluster-identity.ts';
 import {
+  type BrokerFacts,
   claimsOf,
   type ClusterFacts,
   type Failure,
@@ -18,6 +19,7 @@ import {
   isTerminating,
   serves,
 } from './facts.ts';
+import { cordonedNodeOf } from './lost-volumes.ts';
 import type { ClusterPlan } from './plan.ts';
 import { allMigrationWords } from './pool-volumes.ts';
 import { classWords, isUnbound, type RefusedVolumeChange } from './storage-plan.ts';
@@ -80,6 +82,16 @@ function volumeSummary(pod: string, message: string, facts: ClusterFacts): Summa
     'VolumePending',
     `Pod ${pod} waits for the volume of claim ${name}${classWords(claim)}; kubectl describe persistentvolumeclaim ${name} shows the reason. ` +
       'Correct spec.storage if its class does not exist (kubectl get storageclasses) or its size is not available.',
+  );
+}
+
+function cordonSummary({ id, pod }: BrokerFacts, facts: ClusterFacts): Summary | undefined {
+  const node = failureOf(pod)?.kind === 'unschedulable' ? cordonedNodeOf(id, facts) : undefined;
+  if (node === undefined) return undefined;
+  const volume = facts.claims.get(id)?.spec.volumeName;
+  return working(
+    'Unschedulable',
+    `Pod ${pod.metadata.name} needs volume ${volume}, which exists only on the cordoned node ${node}. It starts after kubectl uncordon ${node}.`,
   );
 }
 
@@ -192,11 +204,16 @@ function replicationSummary({ cluster: { spec } }: SummaryInput): Summary | unde
 
 /** Reasons why a broker is not ready. */
 function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
-  for (const { pod } of facts.brokers) {
+  for (const broker of facts.brokers) {
+    const { pod } = broker;
     const failure = isTerminating(pod) ? undefined : failureOf(pod);
     if (failure === undefined) continue;
     const { name } = pod.metadata;
-    return volumeSummary(name, failure.message, facts) ?? failureSummary(name, failure);
+    return (
+      cordonSummary(broker, facts) ??
+      volumeSummary(name, failure.message, facts) ??
+      failureSummary(name, failure)
+    );
   }
   const replicas = facts.members.length;
   const terminating = facts.brokers.find(({ pod }) => isTerminating(pod));
@@ -314,6 +331,12 @@ function foundSummary(input: SummaryInput): Summary | undefined {
   );
 }
 
+function unreplicatedWords({ members, overview }: ClusterFacts): string {
+  const topics = overview?.unreplicatedTopics ?? [];
+  if (members.length < 2 || topics.length === 0) return '';
+  return ` Topics with a single replica are unavailable while their broker restarts: ${topics.join(', ')}.`;
+}
+
 export function summaryOf(input: SummaryInput): Summary {
   const { cluster, facts } = input;
   const { replicas, paused } = cluster.spec;
@@ -321,7 +344,10 @@ export function summaryOf(input: SummaryInput): Summary {
   if (found === undefined) {
     const { updatesWaitFor } = input.plan.restarts;
     const update = updatesWaitFor === '' ? '' : ` An update waits for ${updatesWaitFor}.`;
-    return ready('Serving', `${replicas} of ${replicas} brokers are ready.${update}`);
+    return ready(
+      'Serving',
+      `${replicas} of ${replicas} brokers are ready.${update}${unreplicatedWords(facts)}`,
+    );
   }
   if (found.kind !== 'working') return found;
   const message = [found.message, allMigrationWords(cluster, facts)].join(' ').trimEnd();

@@ -35,6 +35,14 @@ function hostsOf({ spec }: PersistentVolume): readonly string[] | undefined {
 
 const hostOf = ({ metadata }: Node): string => metadata.labels?.[hostLabel] ?? metadata.name;
 
+/** Returns the name of a cordoned node, if the volume of a broker exists only there. */
+export function cordonedNodeOf(id: number, { claims, volumes, nodes }: ClusterFacts): string | undefined {
+  const volume = volumes.get(claims.get(id)?.spec.volumeName ?? '');
+  const hosts = (volume && hostsOf(volume)) ?? [];
+  const possible = [...nodes.values()].filter((node) => hosts.includes(hostOf(node)));
+  return possible.every(({ spec }) => spec?.unschedulable === true) ? possible[0]?.metadata.name : undefined;
+}
+
 function lostVolumeOf({ id, pod }: BrokerFacts, facts: ClusterFacts): Omit<LostVolume, 'isDue'> | undefined {
   const claim = facts.claims.get(id);
   const volume = facts.volumes.get(claim?.spec.volumeName ?? '');

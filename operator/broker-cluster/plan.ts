@@ -22,6 +22,7 @@ import {
   volumeClaims,
 } from '../runtime/resources.ts';
 import type { Summary } from '../runtime/summary.ts';
+import { absenceSteps, emptyVolumeSteps } from './absences.ts';
 import { advertisedListeners, hasPorts } from './addresses.ts';
 import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
 import { clusterIdOf } from './cluster-identity.ts';
@@ -186,6 +187,7 @@ function restartsFor(
       updated.map(({ id }) => desired.statefulSets.get(id)!),
     ),
     zones: cluster.spec.updateByZone === true ? zonesOf(facts.members) : new Map(),
+    unavailableMax: cluster.spec.updateMaxUnavailable,
     restartSettingsOf: (broker) => plans.get(broker)?.restart ?? [],
   });
 }
@@ -240,7 +242,7 @@ function missingPod(cluster: BrokerCluster, facts: ClusterFacts, desired: Desire
 const replacementOf = (lost: LostVolume | undefined): Step[] =>
   lost?.isDue === true
     ? [
-        { do: 'replace', id: lost.id, node: lost.node },
+        { do: 'replace', id: lost.id, why: `node ${lost.node} no longer exists` },
         { do: 'delete', type: volumeClaims, object: lost.claim },
         { do: 'delete', type: pods, object: lost.pod },
       ]
@@ -328,6 +330,8 @@ function brokersPlan(
     ...nodeAddressSteps(cluster, facts),
     ...preflight.spent.map((object): Step => ({ do: 'delete', type: pods, object })),
     ...(next === undefined ? [] : [{ do: 'restart' as const, ...next, together }]),
+    ...absenceSteps(facts, lost),
+    ...emptyVolumeSteps(facts),
     ...replacementOf(lost),
     ...scaling.steps,
     ...leftovers(cluster, desired, facts),

@@ -238,10 +238,12 @@ export class BrokerClusterReconciler {
         await this.#drain(cluster, facts, step);
         return;
       case 'replace': {
-        const message = `Broker ${step.id} gets an empty volume and copies its data from the others, because node ${step.node} no longer exists`;
+        const message = `Broker ${step.id} gets an empty volume and copies its data from the others, because ${step.why}`;
         this.#deps.events.warning(cluster, 'VolumeReplaced', message);
         return;
       }
+      case 'report-absence':
+        return this.#reportAbsence(cluster, facts, step);
       case 'set-feature':
         await this.#setFeature(cluster, facts, step, found);
         return;
@@ -329,6 +331,20 @@ export class BrokerClusterReconciler {
     const why = isReplaced ? 'another one takes its place' : `${cluster.spec.replicas} brokers are requested`;
     const message = `Broker ${id} ${isDraining ? 'is drained' : 'stays'}, because ${why}`;
     events.normal(cluster, isDraining ? 'BrokerDraining' : 'BrokerStays', message);
+  }
+
+  async #reportAbsence(
+    cluster: BrokerCluster,
+    facts: ClusterFacts,
+    { id, reason }: Step & { do: 'report-absence' },
+  ): Promise<void> {
+    const change = { set: new Map([['broker.absence', reason]]), remove: [] };
+    try {
+      await this.#askAny(cluster, facts, (address) => this.#deps.admin.alter(address, id, change));
+    } catch (error) {
+      // A cluster without a controller refuses. The other steps may help it, and the next reconciliation reports again.
+      if (!(error instanceof BrokerRefusal)) throw error;
+    }
   }
 
   async #setFeature(

@@ -1,5 +1,5 @@
 /**
- * Selects the next pod to replace. Only one pod is replaced at a time. Each reconciliation decides again from the pods and the
+ * Selects the next pod to replace. By default, one pod is replaced at a time. Each reconciliation decides again from the pods and the
  * responses of their brokers. No state of a rolling restart is stored, so a new operator continues where the last one stopped.
  *
  * - A failing pod, or one that has not started yet, is replaced first. It serves no clients, and it might never become ready.
@@ -22,7 +22,7 @@ export interface RestartWish {
 
 export interface RestartPlan {
   readonly next: RestartWish | undefined;
-  /** Brokers in the zone of the next one that may restart at the same time. */
+  /** Further brokers that may restart at the same time. */
   readonly together: readonly RestartWish[];
   /** All outdated pods, including the next one. */
   readonly outdated: readonly RestartWish[];
@@ -53,8 +53,10 @@ export interface RestartInput {
   readonly now: WallMs;
   /** What updates of ready brokers wait for (update-permission.ts). Empty if they are allowed. */
   readonly updatesWaitFor: string;
-  /** The zones of the brokers if a whole zone may restart at the same time. Otherwise one broker restarts at a time. */
+  /** The zones of the brokers if a whole zone may restart at the same time. Otherwise empty. */
   readonly zones: ReadonlyMap<number, string>;
+  /** Most brokers that restart at the same time. By default one, or a whole zone. */
+  readonly unavailableMax?: number | undefined;
   /** Returns the changed settings of a broker that need a restart. */
   restartSettingsOf(broker: BrokerFacts): readonly string[];
 }
@@ -136,5 +138,7 @@ export function restartPlan(input: RestartInput): RestartPlan {
   if (next === undefined) return { ...plan, updatesWaitFor: input.updatesWaitFor };
   const waitsFor = waitingFor(input);
   if (waitsFor !== '') return { ...plan, waitsFor };
-  return { ...plan, next, together: others.filter(({ broker }) => inOneZone(broker.id, next.broker.id)) };
+  const { unavailableMax = zones.size > 0 ? Infinity : 1 } = input;
+  const together = others.filter(({ broker }) => zones.size === 0 || inOneZone(broker.id, next.broker.id));
+  return { ...plan, next, together: together.slice(0, unavailableMax - 1) };
 }

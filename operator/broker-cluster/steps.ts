@@ -26,8 +26,10 @@ export type Step =
   | ({ readonly do: 'restart'; readonly together: readonly RestartWish[] } & RestartWish)
   /** Moves the replicas and the vote of a broker to the others, or ends this. */
   | { readonly do: 'drain'; readonly id: number; readonly isDraining: boolean }
-  /** Tells that a broker gets an empty volume, since its volume was on this node. */
-  | { readonly do: 'replace'; readonly id: number; readonly node: string }
+  /** Tells that a broker gets an empty volume. */
+  | { readonly do: 'replace'; readonly id: number; readonly why: string }
+  /** Tells the cluster why a broker is away. */
+  | { readonly do: 'report-absence'; readonly id: number; readonly reason: string }
   /** Sets the level of a feature, unless the cluster has it. */
   | { readonly do: 'set-feature'; readonly name: string; readonly level: number }
   /** Removes a broker from the cluster that no longer exists. */

@@ -168,6 +168,33 @@ test('with `updateByZone`, the brokers of a zone restart together if that is saf
   assert.equal((await restartsFor(world, 'caudal:3')).length, 6);
 });
 
+test('with `updateMaxUnavailable`, so many brokers restart together if that is safe', async () => {
+  const world = await started({ replicas: 6, updateMaxUnavailable: 2 });
+  assert.equal((await restartsFor(world, 'caudal:2')).length, 3);
+  world.brokers.lossesOfSeveral = 'under-min-isr (orders-0)';
+  assert.equal((await restartsFor(world, 'caudal:3')).length, 6);
+});
+
+test('the condition names topics with a single replica', async () => {
+  const world = await started({ replicas: 3 });
+  world.brokers.unreplicatedTopics = ['old', 'older'];
+  await world.driver.elapse(20_000);
+  assert.equal(world.condition('Ready'), 'True Serving');
+  assert.match(world.message('Ready'), /single replica .*: old, older\.$/);
+});
+
+test('the cluster learns once that a broker fails to restart, and the reason ends with its return', async () => {
+  const world = await started({ replicas: 3 });
+  world.brokers.passing = { words: 'read-only file system', starts: 1 };
+  for (let start = 0; start < 2; start++) {
+    world.kubernetes.remove(pods, { ...key, name: 'orders-2-0' });
+    await world.settle();
+    await world.driver.elapse(60_000);
+  }
+  assert.equal(world.condition('Ready'), 'True Serving');
+  assert.deepEqual(world.brokers.alterations, ['broker.absence=restarting', 'broker.absence=gone']);
+});
+
 test('the number of voters changes without a restart', async () => {
   const world = await started({ replicas: 5 });
   const uids = uidsOf(world);
@@ -342,11 +369,20 @@ test('a broker whose volume was on a node that no longer exists gets an empty on
   }));
   world.workloads.unschedulable = ({ metadata }) =>
     metadata.name === broker.name && uid() === before ? 'volume node affinity conflict' : undefined;
-  world.kubernetes.remove(nodes, { namespace: '', name: node });
+  world.kubernetes.edit(nodes, { namespace: '', name: node }, (object) => ({
+    ...object,
+    spec: { unschedulable: true },
+  }));
   world.kubernetes.remove(pods, broker);
   world.workloads.step();
   world.workloads.step();
+  await world.driver.elapse(20_000);
+  assert.match(world.message('Ready'), new RegExp(`volume disk-of-node, .* cordoned node ${node}`));
+  assert.equal(world.brokers.alterations.length, 0);
+
+  world.kubernetes.remove(nodes, { namespace: '', name: node });
   await world.driver.elapse(300_000);
+  assert.deepEqual(world.brokers.alterations, ['broker.absence=volume-lost']);
   assert.equal(world.condition('Reconciling'), 'True BrokerLost');
   assert.equal(world.cluster.status?.brokers?.filter(({ state }) => state === 'Lost').length, 1);
   assert.equal(uid(), before);
@@ -355,6 +391,23 @@ test('a broker whose volume was on a node that no longer exists gets an empty on
   assert.notEqual(uid(), before);
   assert.equal(world.condition('Ready'), 'True Serving');
   assert.ok(world.events.recorded.some(({ reason }) => reason === 'VolumeReplaced'));
+});
+
+test('an Event tells that a broker with replicas has a new claim', async () => {
+  const world = await started({ replicas: 3 });
+  world.brokers.volumes.get('a/data-orders-2-0')!.replicas = 5;
+  world.brokers.stop(podsOf(world).get('orders-2-0')!.status!.podIP!);
+  const told = (): boolean =>
+    world.events.recorded.some(({ message }) => /Broker 2 gets an empty volume/.test(message));
+  await world.driver.elapse(20_000);
+  assert.equal(told(), false);
+  world.kubernetes.edit<PersistentVolumeClaim>(
+    volumeClaims,
+    { ...key, name: 'data-orders-2-0' },
+    (claim) => ({ ...claim, spec: { ...claim.spec, volumeName: '' }, status: { phase: 'Pending' } }),
+  );
+  await world.driver.elapse(20_000);
+  assert.equal(told(), true);
 });
 
 test('a cluster that is created again with fewer brokers starts all that have data, and then drains those that are too many', async () => {

@@ -8,7 +8,7 @@ import { settingsProblems } from '../../broker/process/settings.ts';
 import { brokerAlterProblem } from '../../broker/core/metadata/config-validation.ts';
 import { brokerConfigEntries, type BrokerConfigLayers } from '../../broker/core/metadata/effective-config.ts';
 import { settingLayers } from '../../operator/broker-cluster/setting-layers.ts';
-import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
+import type { BrokerOverview, ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type {
   BrokerAddress,
   BrokerAdmin,
@@ -71,6 +71,7 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   freeBytes = 1e12;
   /** The highest number of replicas of a topic. */
   replicationFactorMax = 1;
+  unreplicatedTopics: readonly string[] = [];
   /** Ids of the brokers that the cluster knows. */
   readonly registered: Set<number> = new Set();
   /** Called before each request. It may throw to simulate a broker that does not answer. */
@@ -159,6 +160,7 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
       quorumLeader: Math.min(...running),
       replicationFactorMax: this.replicationFactorMax,
       topicsAtMax: ['orders'],
+      unreplicatedTopics: this.unreplicatedTopics,
       brokers: [...this.registered].map((id) => {
         const volume = this.#volumeOf(id);
         const draining = volume?.altered.get('broker.drain') === 'true';
@@ -166,6 +168,7 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
         return {
           id,
           state: running.has(id) ? 'active' : 'fenced',
+          absence: (volume?.altered.get('broker.absence') as BrokerOverview['absence']) ?? 'gone',
           rack: null,
           voter: !draining,
           draining,

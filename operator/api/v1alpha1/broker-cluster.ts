@@ -48,6 +48,7 @@ export interface BrokerClusterSpec {
   readonly voters?: number;
   readonly updateWindows?: readonly string[];
   readonly updateByZone?: boolean;
+  readonly updateMaxUnavailable?: number;
   readonly updateApproval?: 'Automatic' | 'Manual';
   readonly featureLevels?: IntegerMap;
   readonly image?: string;
@@ -158,6 +159,14 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
       flag({
         description:
           'Whether all brokers of a zone may restart at the same time for an update, if nothing becomes unavailable. If omitted, one broker restarts after the other.',
+      }),
+    ),
+    updateMaxUnavailable: optional(
+      int32({
+        description:
+          'Most brokers that restart at the same time for an update, if no partition becomes unavailable. If omitted, one, or a whole zone with updateByZone.',
+        minimum: 1,
+        maximum: 1000,
       }),
     ),
     updateApproval: optional(

@@ -7,6 +7,8 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '../../../broker/base/prng.ts';
 import { version } from '../../../broker/base/version.ts';
+import { conditionOf } from '../../../operator/runtime/conditions.ts';
+import { type BrokerCluster, brokerClusters } from '../../../operator/runtime/resources.ts';
 import { freshSeed } from '../../env/seed.ts';
 import { skipWithout } from '../../env/toolchain.ts';
 import { brokerSetting } from '../broker-view.ts';
@@ -15,6 +17,7 @@ import type { Kube } from '../kube.ts';
 import { brokers, LoadedCluster } from '../loaded-cluster.ts';
 import { skipOnOtherClusters } from '../platform.ts';
 import { brokerPod, killOperator, replaced, whileOperatorIsCutOff } from '../pods.ts';
+import { clusterName, topic } from '../resources.ts';
 import { StoryPlatform } from '../story-platform.ts';
 
 const skip = (await skipOnOtherClusters()) || (await skipWithout('java', 'go', 'python'));
@@ -101,6 +104,17 @@ describe(`three brokers under load and faults, seed ${seed}`, { skip }, () => {
     await cluster.untilWhole();
     assert.equal(await brokerSetting(kube, 'log.retention.ms'), '86400000');
     assert.deepEqual(await cluster.podUids(), uids, 'a dynamic setting needs no restart');
+  });
+
+  test('the condition names a topic with a single replica', async () => {
+    const single = topic('single', 1, {}, 'Delete') as { spec: object };
+    await kube.apply({ ...single, spec: { ...single.spec, replicas: 1 } });
+    await kube.until<BrokerCluster>(
+      brokerClusters,
+      clusterName,
+      ({ status }) => conditionOf(status?.conditions, 'Ready')?.message.endsWith(': single.') === true,
+    );
+    await kube.kubectl(['delete', 'topic/single']);
   });
 
   test('a node is lost for ever: its broker gets an empty volume on another node of the zone', () =>

@@ -1,0 +1,45 @@
+/**
+ * Tells the cluster what Kubernetes knows about a broker that is away. This decides when other brokers replace its replicas.
+ *
+ * - `volume-lost`: its volume was on a node that no longer exists.
+ * - `restarting`: its node works, but its pod fails to start.
+ * - `gone`, the default: anything else, such as a node without power.
+ */
+import type { BrokerOverview } from '../../broker/port/cluster-overview.ts';
+import { type ClusterFacts, failureOf } from './facts.ts';
+import type { LostVolume } from './lost-volumes.ts';
+import type { PersistentVolumeClaim } from './objects.ts';
+import type { Step } from './steps.ts';
+import { isUnbound } from './storage-plan.ts';
+
+function reasonOf(
+  { id, state, absence }: BrokerOverview,
+  facts: ClusterFacts,
+  lost: LostVolume | undefined,
+): BrokerOverview['absence'] {
+  // A report may have arrived after the broker had returned.
+  if (state !== 'fenced') return 'gone';
+  if (absence === 'volume-lost' || absence === 'expired') return absence;
+  if (id === lost?.id) return 'volume-lost';
+  const pod = facts.brokers.find((broker) => broker.id === id)?.pod;
+  const failure = pod && failureOf(pod);
+  if (failure === undefined) return absence;
+  return failure.kind === 'unschedulable' ? 'gone' : 'restarting';
+}
+
+export const absenceSteps = (facts: ClusterFacts, lost: LostVolume | undefined): Step[] =>
+  (facts.overview?.brokers ?? []).flatMap((broker): Step[] => {
+    const reason = reasonOf(broker, facts, lost);
+    // Older brokers do not tell the present reason.
+    if (reason === undefined || broker.absence === undefined || reason === broker.absence) return [];
+    return [{ do: 'report-absence', id: broker.id, reason }];
+  });
+
+const isNewAndEmpty = (claim: PersistentVolumeClaim | undefined): boolean =>
+  claim !== undefined && isUnbound(claim) && !('dataSource' in claim.spec);
+
+/** Finds brokers that had replicas, and whose claims are new. */
+export const emptyVolumeSteps = ({ overview, claims }: ClusterFacts): Step[] =>
+  (overview?.brokers ?? [])
+    .filter(({ id, state, replicas }) => state === 'fenced' && replicas > 0 && isNewAndEmpty(claims.get(id)))
+    .map(({ id }) => ({ do: 'replace', id, why: 'its volume claim was deleted' }));
