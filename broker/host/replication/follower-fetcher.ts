@@ -328,7 +328,7 @@ export class FollowerFetcher implements FollowerSource {
     if (follower.hasEnded) return;
     if (step === 'failed') return this.#rest(follower);
     this.#resting.delete(follower);
-    if (step === 'same') return;
+    if (step === 'same' && follower.lane === this.#lane) return;
     this.#changed.add(keyOfFollower(follower));
     if (follower.lane === this.#lane) this.#awaitDisk(follower);
     else this.#options.onLaneChange(follower);

@@ -257,7 +257,7 @@ export class PartitionFollower implements ReadablePartition {
     }
     const responsesNeeded = ++this.#responsesBehind + (copied > 0 ? lag / copied : 0);
     if (responsesNeeded < responsesBehindMax || this.#catchUpStart !== undefined) return;
-    if (this.lane === 'durable') store.beginCopy(stored);
+    if (stored.log.config.flushMode === 'durable') store.beginCopy(stored);
     this.#catchUpStart = {
       logEndOffset: stored.log.logEndOffset,
       leaderHighWatermark: this.#leaderHighWatermark,

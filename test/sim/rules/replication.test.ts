@@ -208,6 +208,23 @@ withSmallFetches(
   },
 );
 
+for (const mode of ['durable', 'replicated'])
+  withSmallFetches(
+    `a follower joins the ISR if all records are deleted during its catch-up, with flush.mode=${mode}`,
+    async ({ cluster, client }) => {
+      await cluster.create(orders, [2, 3], { 'flush.mode': mode });
+      await cluster.stop(3);
+      for (let count = 0; count < 50; count++) await client.write(2, 'x'.repeat(1_000));
+      cluster.world.network.delay('10.0.0.2', '10.0.0.3', 50);
+      await cluster.start([3]);
+      await cluster.until(() => cluster.replica(3).follower?.lane === 'copy');
+      const { stored } = cluster.replica(2);
+      await cluster.broker(2).storage.store.deleteRecordsBefore(stored, stored.log.logEndOffset);
+      await cluster.untilWhole();
+      assert.equal(cluster.log(3).logStartOffset, 50);
+    },
+  );
+
 scenario(
   'rule 37: a broker whose disk is erased under load gets back its replicas, its vote and its leaderships',
   async ({ cluster, client }) => {
