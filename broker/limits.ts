@@ -94,7 +94,7 @@ export interface SequentialReadLimits {
   readonly blockBytesMax: number;
   /** Maximum total size of the blocks. Readers that find no room get normal reads. */
   readonly bytesMax: number;
-  /** Replaces `bytesMax` while readers share blocks: it is how far they may be apart. */
+  /** Replaces `bytesMax` while readers share blocks. Slower readers then still find the blocks of faster ones. */
   readonly sharedBytesMax: number;
   /** Blocks that nobody uses for this time are dropped. */
   readonly idleMs: number;

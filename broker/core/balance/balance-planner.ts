@@ -138,7 +138,7 @@ export class BalancePlanner {
     return plan.moves;
   }
 
-  /** No replica moves at the moment. */
+  /** Call it only while no replica moves. The first call after a relief begins the pause. */
   #relieve({ topics, brokers }: MetadataImage, plan: MovePlan, now: MonotonicMs): void {
     this.#nextReliefAt = Math.min(this.#nextReliefAt, now + reliefPauseMs);
     if (now < this.#nextReliefAt) return;

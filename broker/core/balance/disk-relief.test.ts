@@ -10,14 +10,16 @@ import {
 } from '../../protocol/generated/describe-log-dirs.ts';
 import { DiskUses } from './disk-uses.ts';
 
-/** Runs a cluster for half an hour. It has two brokers in each of two zones. Each begins with 12 replicas of one byte. */
-function outcomeOf(capacities: readonly number[]): { counts: number[]; moves: number } {
+/** Runs a cluster for half an hour. It has four brokers, in two zones unless one is drained. Each begins with 12 replicas of one byte. */
+function outcomeOf(capacities: readonly number[], drained?: number): { counts: number[]; moves: number } {
   let moves = 0;
   const cluster = new BalancedCluster(1, (plan) => {
     moves += plan.moves.length;
   });
-  for (const [at, rack] of ['a', 'a', 'b', 'b'].entries()) cluster.start(at + 1, rack);
+  for (const [at, rack] of ['a', 'a', 'b', 'b'].entries())
+    cluster.start(at + 1, drained === undefined ? rack : null);
   cluster.create('orders', 24, 2);
+  if (drained !== undefined) cluster.configure(drained, 'broker.drain', 'true');
   const partitions = cluster
     .partitions()
     .map((_, partitionIndex) => ({ partitionIndex, partitionSize: 1, offsetLag: 0, isFutureKey: false }));
@@ -41,4 +43,9 @@ test('a nearly full disk loses replicas until a quarter is free, and does not ge
 test('relief fills no other disk, and gives up no zone', () => {
   assert.deepEqual(outcomeOf([13, 18, 100, 100]), { counts: [11, 13, 12, 12], moves: 1 });
   assert.equal(outcomeOf([13, 13, 100, 100]).moves, 0);
+});
+
+test('the replicas of a drained broker avoid a disk with little room', () => {
+  const { counts, moves } = outcomeOf([15, 100, 100, 100], 4);
+  assert.deepEqual([counts[0], counts[3], moves], [12, 0, 12]);
 });

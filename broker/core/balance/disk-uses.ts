@@ -5,7 +5,7 @@ import { errorCode } from '../../protocol/error-codes.ts';
 import type { DescribeLogDirsResponse } from '../../protocol/generated/describe-log-dirs.ts';
 import type { Move, PartitionRef } from './balance-requests.ts';
 
-/** Moves fill a disk up to this share, and relieve one down to it. */
+/** A disk has room while at most this part of it is used. */
 export const roomyShare = 0.75;
 /** Shares that differ by less count as equal. */
 const shareTolerance = 0.01;
@@ -47,9 +47,11 @@ export class DiskUses {
     return disk && (disk.usedBytes + moreBytes) / disk.totalBytes;
   }
 
-  /** True if the replica would leave `to` with little room, and with less than `from` has now. */
+  /** True if the replica would leave `to` with little room, and with less than `from`. Also true if only other brokers have reported. */
   wouldCrowd(partition: PartitionRef, from: BrokerId, to: BrokerId): boolean {
-    const shareMax = Math.max(roomyShare, (this.shareOf(from) ?? 0) + shareTolerance);
-    return (this.shareOf(to, this.bytesOf(partition)) ?? 0) > shareMax;
+    if (this.#disks.size === 0) return false;
+    const bytes = this.bytesOf(partition);
+    const shareMax = Math.max(roomyShare, (this.shareOf(from, -bytes) ?? 0) + shareTolerance);
+    return (this.shareOf(to, bytes) ?? Infinity) > shareMax;
   }
 }

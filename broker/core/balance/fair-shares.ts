@@ -4,7 +4,7 @@
 // - to a broker that has clearly fewer replicas than the average, for example a new one
 //
 // No move brings replicas into fewer zones. The broker that gets a replica has fewer than the one that loses it, also afterwards. So
-// these moves come to an end. A broker whose disk has little room gets nothing.
+// these moves come to an end. A disk with little room gets replicas only from a disk that is at least as full.
 
 import type { BrokerId } from '../../base/brand.ts';
 import type { TopicsImage } from '../metadata/topics.ts';

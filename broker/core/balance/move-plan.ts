@@ -1,11 +1,11 @@
 // Collects the moves of one plan, and selects the brokers that get replicas. Zones (`broker.rack`) come first, so that the replicas of a
-// partition are in as many of them as before. Then comes the broker with the fewest replicas.
+// partition are in as many of them as before. Then come disks with room, and then the broker with the fewest replicas.
 
 import type { BrokerId } from '../../base/brand.ts';
 import type { BrokerImage, BrokersImage } from '../metadata/brokers.ts';
 import type { Move } from './balance-requests.ts';
 import { loadOf, type PartitionSurvey } from './broker-loads.ts';
-import type { DiskUses } from './disk-uses.ts';
+import { type DiskUses, roomyShare } from './disk-uses.ts';
 
 export interface MovePlanOptions {
   readonly brokers: BrokersImage;
@@ -52,16 +52,15 @@ export class MovePlan {
 
   /** Returns the best broker for another replica of a partition. Undefined if every taker has one. */
   chooseTaker(others: readonly BrokerId[]): BrokerId | undefined {
-    let best: { readonly id: BrokerId; readonly copies: number; readonly replicas: number } | undefined;
-    for (const { id } of this.takers) {
-      if (others.includes(id)) continue;
-      const copies = this.copiesInZone(others, id);
-      const { replicas } = this.held(id);
-      const isBetter =
-        best === undefined || copies < best.copies || (copies === best.copies && replicas < best.replicas);
-      if (isBetter) best = { id, copies, replicas };
-    }
-    return best?.id;
+    const fullness = (id: BrokerId): number => Number((this.disks.shareOf(id) ?? 0) > roomyShare);
+    const compare = (left: BrokerId, right: BrokerId): number =>
+      this.copiesInZone(others, left) - this.copiesInZone(others, right) ||
+      fullness(left) - fullness(right) ||
+      this.held(left).replicas - this.held(right).replicas;
+    return this.takers
+      .map(({ id }) => id)
+      .filter((id) => !others.includes(id))
+      .sort(compare)[0];
   }
 
   /** Number of `replicas` that are in the zone of a broker. */

@@ -2,7 +2,7 @@
 // asks it when the metadata has changed, or when a waiting time has ended, and executes its plan like a request of an administrator.
 // Once a minute, it asks the brokers how full their disks are.
 
-import { type BalanceConfig, BalancePlanner } from '../../core/balance/balance-planner.ts';
+import { type BalanceConfig, BalancePlanner, settledMs } from '../../core/balance/balance-planner.ts';
 import {
   type Move,
   moveRequest,
@@ -49,6 +49,8 @@ export class ClusterBalancer {
   /** Monotonic time of the timer. */
   #dueAt = Infinity;
   #disks = new DiskUses();
+  /** The brokers at the last plan. */
+  #plannedBrokers: MetadataImage['brokers'] | undefined;
   #diskTimer: TimerHandle | undefined;
 
   constructor(options: ClusterBalancerOptions) {
@@ -59,7 +61,7 @@ export class ClusterBalancer {
   begin(): void {
     this.#planner = new BalancePlanner();
     this.#disks = new DiskUses();
-    this.#askForDisksLater();
+    this.#plannedBrokers = undefined;
     this.#planSoon();
   }
 
@@ -75,13 +77,14 @@ export class ClusterBalancer {
     this.#options.brokers.close();
   }
 
-  #askForDisksLater(): void {
-    this.#diskTimer = this.#options.ports.timers.after(diskReportMs, () => void this.#askForDisks());
+  #askForDisksIn(delayMs: number): void {
+    this.#diskTimer?.cancel();
+    this.#diskTimer = this.#options.ports.timers.after(delayMs, () => void this.#askForDisks());
   }
 
   async #askForDisks(): Promise<void> {
     const { brokers, metadata, config } = this.#options;
-    this.#askForDisksLater();
+    this.#askForDisksIn(diskReportMs);
     const image = metadata.image();
     if (!config(image).autoReplicaRebalanceEnable) return;
     const disks = new DiskUses();
@@ -118,6 +121,9 @@ export class ClusterBalancer {
     const { ports, metadata, controller, config } = this.#options;
     const image = metadata.image();
     this.#dueAt = Infinity;
+    // A new broker must have reported before it gets its fair share.
+    if (image.brokers !== this.#plannedBrokers) this.#askForDisksIn(settledMs / 2);
+    this.#plannedBrokers = image.brokers;
     const plan = this.#planner!.plan(image, config(image), ports.clock.monotonic(), this.#disks);
     this.#planAt(plan.nextAt);
     try {

@@ -7,8 +7,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a replica moves to the emptiest broker, whatever its zone',
     file: `${folder}/move-plan.ts`,
-    find: 'const copies = this.copiesInZone(others, id);',
-    replace: 'const copies = 0;',
+    find: 'this.copiesInZone(others, left) - this.copiesInZone(others, right)',
+    replace: '0',
   },
   {
     name: 'a fair share is more important than a zone',
