@@ -17,14 +17,13 @@ function reasonOf(
   facts: ClusterFacts,
   lost: LostVolume | undefined,
 ): BrokerOverview['absence'] {
-  // A report may have arrived after the broker had returned.
+  // A running broker gets the default again. A report may have arrived after its return.
   if (state !== 'fenced') return 'gone';
   if (absence === 'volume-lost' || absence === 'expired') return absence;
   if (id === lost?.id) return 'volume-lost';
   const pod = facts.brokers.find((broker) => broker.id === id)?.pod;
   const failure = pod && failureOf(pod);
-  if (failure === undefined) return absence;
-  return failure.kind === 'unschedulable' ? 'gone' : 'restarting';
+  return failure === undefined || failure.kind === 'unschedulable' ? absence : 'restarting';
 }
 
 export const absenceSteps = (facts: ClusterFacts, lost: LostVolume | undefined): Step[] =>
@@ -38,8 +37,8 @@ export const absenceSteps = (facts: ClusterFacts, lost: LostVolume | undefined):
 const isNewAndEmpty = (claim: PersistentVolumeClaim | undefined): boolean =>
   claim !== undefined && isUnbound(claim) && !('dataSource' in claim.spec);
 
-/** Finds brokers that had replicas, and whose claims are new. */
+/** An Event for each broker that had replicas, and whose claim is new. */
 export const emptyVolumeSteps = ({ overview, claims }: ClusterFacts): Step[] =>
   (overview?.brokers ?? [])
     .filter(({ id, state, replicas }) => state === 'fenced' && replicas > 0 && isNewAndEmpty(claims.get(id)))
-    .map(({ id }) => ({ do: 'replace', id, why: 'its volume claim was deleted' }));
+    .map(({ id }) => ({ do: 'tell-empty-volume', id, why: 'its volume claim is new' }));

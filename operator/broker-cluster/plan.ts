@@ -7,7 +7,7 @@
  * 3. The StatefulSets are applied. A changed template is used for one broker after the other, after a preflight pod has tested it. If
  *    immutable fields differ, the StatefulSet is first deleted without its pod, and created again in the next reconciliation.
  * 4. Dynamic settings are changed in the running brokers. A pod whose broker has all settings gets their fingerprint as annotation.
- * 5. At most one pod is replaced.
+ * 5. Pods are replaced, by default one at a time. The cluster learns why brokers are away.
  * 6. Brokers leave if there are too many (scale-plan.ts).
  * 7. Objects that are no longer needed are deleted.
  */
@@ -242,7 +242,7 @@ function missingPod(cluster: BrokerCluster, facts: ClusterFacts, desired: Desire
 const replacementOf = (lost: LostVolume | undefined): Step[] =>
   lost?.isDue === true
     ? [
-        { do: 'replace', id: lost.id, why: `node ${lost.node} no longer exists` },
+        { do: 'tell-empty-volume', id: lost.id, why: `node ${lost.node} no longer exists` },
         { do: 'delete', type: volumeClaims, object: lost.claim },
         { do: 'delete', type: pods, object: lost.pod },
       ]

@@ -102,7 +102,7 @@ export function preflightFor(
   const beside = brokers.find(
     ({ id, pod }) => id === member.id && pod.spec?.nodeName !== undefined && !isTerminating(pod),
   )?.pod;
-  // The pod of the broker is about to get a node. With both there, its resources would count twice, and the scheduler might evict others.
+  // A pod of the broker will soon need a node. A preflight pod would request the same resources again, and might evict other pods.
   if (beside === undefined && brokers.some(({ id }) => id === member.id))
     return { passed: tried.some(hasPassed), missing: [], spent, failure: undefined };
   const claim = names.claimName(names.podName(member.name));

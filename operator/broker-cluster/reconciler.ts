@@ -237,7 +237,7 @@ export class BrokerClusterReconciler {
       case 'drain':
         await this.#drain(cluster, facts, step);
         return;
-      case 'replace': {
+      case 'tell-empty-volume': {
         const message = `Broker ${step.id} gets an empty volume and copies its data from the others, because ${step.why}`;
         this.#deps.events.warning(cluster, 'VolumeReplaced', message);
         return;

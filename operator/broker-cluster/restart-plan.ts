@@ -139,6 +139,9 @@ export function restartPlan(input: RestartInput): RestartPlan {
   const waitsFor = waitingFor(input);
   if (waitsFor !== '') return { ...plan, waitsFor };
   const { unavailableMax = zones.size > 0 ? Infinity : 1 } = input;
-  const together = others.filter(({ broker }) => zones.size === 0 || inOneZone(broker.id, next.broker.id));
+  // The preflight pod tests only the template of one pool.
+  const together = others
+    .filter(({ broker }) => names.poolOf(broker.pod) === names.poolOf(next.broker.pod))
+    .filter(({ broker }) => zones.size === 0 || inOneZone(broker.id, next.broker.id));
   return { ...plan, next, together: together.slice(0, unavailableMax - 1) };
 }

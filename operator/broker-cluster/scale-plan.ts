@@ -35,16 +35,16 @@ export function diskTotal(
   return sizes.length < members.length ? undefined : sizes.reduce((sum, bytes) => sum + bytes, 0);
 }
 
-/** Not checked once all drains have begun: replicas that are being copied would count twice. */
+/** Not checked once a drain has begun: replicas that are being copied would count twice. */
 function lackOfSpace(facts: ClusterFacts): string {
   const { members, statefulSets: sets } = facts;
   const leaving = members.filter(({ isLeaving }) => isLeaving);
-  if (leaving.every(({ id }) => hasAnnotation(sets.get(id), names.leavingAnnotation))) return '';
+  if (leaving.some(({ id }) => hasAnnotation(sets.get(id), names.leavingAnnotation))) return '';
   const staying = members.filter(({ isLeaving }) => !isLeaving);
   const needed = diskTotal(facts, leaving, 'storedBytes') ?? 0;
   const free = diskTotal(facts, staying, 'freeBytes') ?? Infinity;
   if (needed <= free) return '';
-  return `the disks that stay lack ${Math.ceil((needed - free) / 1e9)} GB for the topics of those that leave`;
+  return `the disks that stay lack ${Math.ceil((needed - free) / 1e9)} GB for the topics of those that leave, unless their volumes grow`;
 }
 
 function lackOfBrokers({ members, overview }: ClusterFacts): string {
@@ -89,14 +89,18 @@ function leave({ id }: Member, facts: ClusterFacts): Step[] {
   ];
 }
 
-/** Returns true if a broker must not start to leave yet. All that stay must serve, since some of them may take its place. */
+/**
+ * Returns true if a broker must not start to leave yet. All that stay must serve, since some of them may take its place. And the sizes of
+ * the disks must be known.
+ */
 const mustWait = (
   { id }: Member,
   staying: readonly Member[],
   { statefulSets: sets, brokers }: ClusterFacts,
 ): boolean =>
   !hasAnnotation(sets.get(id), names.leavingAnnotation) &&
-  !staying.every((other) => brokers.some((broker) => broker.id === other.id && serves(broker)));
+  (!staying.every((other) => brokers.some((broker) => broker.id === other.id && serves(broker))) ||
+    brokers.some((broker) => serves(broker) && broker.disk === undefined));
 
 /** A broker that was to leave stays. The mark is deleted last, so that no broker remains drained. */
 function stay({ id }: Member, { statefulSets: sets, overview }: ClusterFacts): Step[] {

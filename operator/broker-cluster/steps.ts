@@ -27,7 +27,7 @@ export type Step =
   /** Moves the replicas and the vote of a broker to the others, or ends this. */
   | { readonly do: 'drain'; readonly id: number; readonly isDraining: boolean }
   /** Tells that a broker gets an empty volume. */
-  | { readonly do: 'replace'; readonly id: number; readonly why: string }
+  | { readonly do: 'tell-empty-volume'; readonly id: number; readonly why: string }
   /** Tells the cluster why a broker is away. */
   | { readonly do: 'report-absence'; readonly id: number; readonly reason: string }
   /** Sets the level of a feature, unless the cluster has it. */

@@ -48,7 +48,7 @@ function growth({ facts }: SummaryInput): Work | undefined {
     : { kind: 'Grow', brokers: idsOf(joining), waitsFor: 'their pods to start' };
 }
 
-/** Producers change the sizes all the time. So the figures change only when a replica has moved. */
+/** The figures change only when a replica has moved. Otherwise each new record would cause a write of the status. */
 function withProgress(work: WorkStatus, before: WorkStatus | undefined, now: number): WorkStatus {
   const { megabytesLeft: left, replicasLeft, since, brokers, waitsFor } = work;
   if (before?.megabytes !== undefined && (left === undefined || before.replicasLeft === replicasLeft))
@@ -68,7 +68,7 @@ function withProgress(work: WorkStatus, before: WorkStatus | undefined, now: num
 export function workOf(input: SummaryInput, now: string): WorkStatus | undefined {
   const { cluster, facts } = input;
   if (cluster.spec.replicas === 0) return undefined;
-  const work = replacement(input) ?? roll(input) ?? drain(input) ?? growth(input);
+  const work = replacement(input) ?? drain(input) ?? growth(input) ?? roll(input);
   if (work === undefined) return undefined;
   const before = cluster.status?.work?.kind === work.kind ? cluster.status.work : undefined;
   const waitsFor = cluster.spec.paused

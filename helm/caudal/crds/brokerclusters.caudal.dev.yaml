@@ -79,7 +79,7 @@ spec:
                 updateByZone:
                   type: boolean
                   description: Whether all brokers of a zone may restart at the same time for an update, if nothing becomes unavailable.
-                    If omitted, one broker restarts after the other.
+                    If omitted, updateMaxUnavailable decides.
                 updateMaxUnavailable:
                   type: integer
                   format: int32

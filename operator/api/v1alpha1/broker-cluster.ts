@@ -158,7 +158,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     updateByZone: optional(
       flag({
         description:
-          'Whether all brokers of a zone may restart at the same time for an update, if nothing becomes unavailable. If omitted, one broker restarts after the other.',
+          'Whether all brokers of a zone may restart at the same time for an update, if nothing becomes unavailable. If omitted, updateMaxUnavailable decides.',
       }),
     ),
     updateMaxUnavailable: optional(
