@@ -127,6 +127,13 @@ export class TxnMachine implements ReplicatedMachine<TxnCommands, TransactionRec
     return this.#deadlines.next()?.at;
   }
 
+  /** Call it after a load. The clock of the former coordinator may have been ahead, but no transaction has begun in the future. */
+  limitDeadlines(now: WallMs): void {
+    for (const { transactionalId, state, startMs, timeoutMs } of this.#transactions.values())
+      if (state === 'Ongoing' && startMs > now)
+        this.#deadlines.set(transactionalId, timeout, (now + timeoutMs) as WallMs);
+  }
+
   shiftDeadlines(ms: number): void {
     this.#deadlines.shift(ms);
   }

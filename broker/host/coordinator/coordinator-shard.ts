@@ -105,7 +105,7 @@ export abstract class CoordinatorShard<
   protected abstract newMachine(): Machine;
   protected abstract replayInto(machine: Machine): BatchReplay;
   /** The machine was loaded and is active. */
-  protected abstract onLoaded(seconds: number): void;
+  protected abstract onLoaded(seconds: number, now: WallMs): void;
   /** Encodes the records that belong into the log. */
   protected abstract encode(records: readonly Rec[], now: WallMs): readonly Uint8Array[];
   protected abstract apply(machine: Machine, name: keyof Commands, records: readonly Rec[]): void;
@@ -157,9 +157,11 @@ export abstract class CoordinatorShard<
     }
     // The leader may have changed during the load, or the topic was deleted.
     if ((this.#state as ShardState) === 'closed' || log.closed) return;
+    // Comes first: an earlier jump of the clock must not shift the deadlines of this machine.
+    const now = this.#dependencies.time.now();
     this.#machine = machine;
     this.#state = 'active';
-    this.onLoaded((clock.monotonic() - began) / 1000);
+    this.onLoaded((clock.monotonic() - began) / 1000, now);
     const { topic, partition, logEndOffset: endOffset } = log;
     if (endOffset > 0) logger.debug('coordinator loaded', { topic, partition, endOffset });
   }

@@ -68,7 +68,8 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
     return (bytes, start) => batches.read(bytes, start, (record) => machine.apply(record));
   }
 
-  protected override onLoaded(): void {
+  protected override onLoaded(_seconds: number, now: WallMs): void {
+    this.machine!.limitDeadlines(now);
     for (const transaction of this.machine!.transactions())
       if (isPrepared(transaction)) this.#sendWhenCommitted(transaction);
     this.#dependencies.time.watch(this);

@@ -55,6 +55,27 @@ async function vanishedClient(stage: Stage): Promise<void> {
   assert.deepEqual(await stage.outcome(), { values: ['behind', '', ''], offset: 0 });
 }
 
+/** All clocks jump by an hour before the transaction. That of the first coordinator is then ahead of the others, in the last round. */
+async function jumpingClocks(stage: Stage): Promise<void> {
+  const { producer, world, machines } = stage;
+  const hourMs = 3_600_000;
+  const timeoutMs = 10_000;
+  for (const [skewMs, aheadMs] of [
+    [-hourMs, 0],
+    [0, 0],
+    [hourMs, hourMs],
+  ] as const) {
+    for (const { clock } of machines) clock.skewMs = skewMs;
+    machines[stage.coordinator - 1]!.clock.skewMs += aheadMs;
+    await producer.write(await producer.init(timeoutMs), { topic, value: 'abandoned' });
+    const beganMs = world.timers.nowMs;
+    await stage.restart(stage.coordinator);
+    await stage.outcome();
+    const openMs = world.timers.nowMs - beganMs;
+    assert.ok(openMs > timeoutMs - 2_000 && openMs <= timeoutMs + 10_000, `open for ${openMs} ms`);
+  }
+}
+
 async function rivalProducers(stage: Stage): Promise<void> {
   const { producer } = stage;
   const rounds = [1, 2, 3, 4];
@@ -132,6 +153,8 @@ export const scenarios: Readonly<Record<string, (stage: Stage) => Promise<void>>
   'requests of a transaction that arrive during the next one are rejected, and leave it intact': lateRequests,
   'a client that vanishes holds up consumers for its timeout only, also if the coordinator moves':
     vanishedClient,
+  'a transaction keeps its timeout if the next coordinator has a clock that has jumped, or is behind':
+    jumpingClocks,
   'of two producers that take a transactional id from each other, only the newer one can write and commit':
     rivalProducers,
   'a transaction has one result in all partitions, at whichever step of its end the coordinator is killed':
