@@ -258,3 +258,9 @@ test('equal seeds give equal disks, and a change of a surviving disk does not af
   };
   assert.equal(await run(), await run());
 });
+
+test('a write into a page of zeros changes no other page', async () => {
+  const disk = await makeDisk();
+  writeFile(disk, '/d/zeros', filled(2 * pageBytes, 0)).writeSync([filled(1, 7)], 0);
+  assert.equal(disk.readFile('/d/zeros').lastIndexOf(7), 0);
+});

@@ -14,7 +14,7 @@ export const sectorBytes = 512;
 type Page = Uint8Array | undefined;
 
 /** Shared by all pages of zeros, because preallocated files consist of them. */
-const zeroPage = Buffer.alloc(pageBytes);
+const zeroPage = new Uint8Array(pageBytes);
 
 export interface InFlightWrite {
   readonly bytes: Uint8Array;
@@ -203,7 +203,7 @@ function overlay(pages: Page[], bytes: Uint8Array, position: number): void {
   for (let at = 0; at < bytes.byteLength; ) {
     const [index, within, length] = pieceAt(position + at, bytes.byteLength - at);
     const piece = bytes.subarray(at, at + length);
-    if (length === pageBytes && zeroPage.equals(piece)) pages[index] = zeroPage;
+    if (length === pageBytes && Buffer.compare(zeroPage, piece) === 0) pages[index] = zeroPage;
     else {
       const page = pages[index]?.slice() ?? new Uint8Array(pageBytes);
       page.set(piece, within);
