@@ -317,7 +317,7 @@ function foundSummary(input: SummaryInput): Summary | undefined {
   return (
     namesSummary(input) ??
     refusalSummary(input) ??
-    input.plan.restore ??
+    input.plan.prerequisite ??
     lossSummary(input) ??
     lostVolumeSummary(input) ??
     serviceSummary(input) ??

@@ -30,6 +30,7 @@ import { type Desired, desiredFor, type ClusterDefaults } from './desired.ts';
 import { differs } from './drift.ts';
 import { type BrokerFacts, type ClusterFacts, type Member, serves, type SettingsVerdict } from './facts.ts';
 import { fingerprintOf } from './fingerprint.ts';
+import { formerClusterPlan } from './former-cluster.ts';
 import { advertisedInUse, keptSettings } from './kept-settings.ts';
 import { type LostVolume, lostVolume } from './lost-volumes.ts';
 import * as names from './names.ts';
@@ -52,8 +53,8 @@ export interface ClusterPlan {
   readonly restarts: RestartPlan;
   readonly preflight: Preflight;
   readonly scaling: ScalePlan;
-  /** The state of a restore that the brokers wait for. */
-  readonly restore?: Summary | undefined;
+  /** The state of the work that must end before any broker starts. */
+  readonly prerequisite?: Summary | undefined;
   /** A broker whose volume will never return. */
   readonly lost: LostVolume | undefined;
   /** Foreign objects whose names the cluster needs, as `Kind name`. No pods are created while there are any. */
@@ -359,6 +360,6 @@ export function planFor(
   needsApply: Differs = differs,
 ): ClusterPlan {
   const plan = brokersPlan(cluster, facts, defaults, needsApply);
-  const restore = restorePlan(cluster, facts);
-  return { ...plan, restore: restore?.summary, steps: cluster.spec.paused ? [] : (restore ?? plan).steps };
+  const first = formerClusterPlan(cluster, facts) ?? restorePlan(cluster, facts);
+  return { ...plan, prerequisite: first?.summary, steps: cluster.spec.paused ? [] : (first ?? plan).steps };
 }

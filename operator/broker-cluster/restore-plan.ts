@@ -7,19 +7,13 @@
 import type { BackupVolume } from '../api/v1alpha1/broker-backup.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { type BrokerCluster, snapshotGroup, volumeClaims, volumeSnapshots } from '../runtime/resources.ts';
-import { stalled, type Summary, working } from '../runtime/summary.ts';
+import { stalled, working } from '../runtime/summary.ts';
 import type { ClusterFacts } from './facts.ts';
 import type { PersistentVolumeClaim } from './objects.ts';
 import { isOwned } from './ownership.ts';
 import { clusterFor } from './pools.ts';
 import { claimTemplate } from './stateful-set.ts';
-import type { Step } from './steps.ts';
-
-/** It takes the place of all other steps. */
-export interface RestorePlan {
-  readonly steps: readonly Step[];
-  readonly summary: Summary;
-}
+import type { Prerequisite, Step } from './steps.ts';
 
 function claimFor(
   cluster: BrokerCluster,
@@ -63,7 +57,7 @@ function obstacleOf(cluster: BrokerCluster, { backup, pools, claims }: ClusterFa
 }
 
 /** Returns undefined if the brokers may start. */
-export function restorePlan(cluster: BrokerCluster, facts: ClusterFacts): RestorePlan | undefined {
+export function restorePlan(cluster: BrokerCluster, facts: ClusterFacts): Prerequisite | undefined {
   const { restoreFrom } = cluster.spec;
   const hasStarted =
     cluster.status?.clusterId !== undefined ||

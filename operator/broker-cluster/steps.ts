@@ -1,5 +1,6 @@
 /** The steps that a plan consists of. The reconciler executes them in order. */
 import type { KubeObject, ResourceType } from '../runtime/kubernetes.ts';
+import type { Summary } from '../runtime/summary.ts';
 import type { SettingsChange } from './broker-admin.ts';
 import type { BrokerFacts } from './facts.ts';
 import type { Pod, StatefulSet } from './objects.ts';
@@ -35,3 +36,9 @@ export type Step =
   /** Removes a broker from the cluster that no longer exists. */
   | { readonly do: 'unregister'; readonly id: number }
   | { readonly do: 'delete'; readonly type: ResourceType; readonly object: KubeObject };
+
+/** Work that must end before any broker starts. It takes the place of all other steps. */
+export interface Prerequisite {
+  readonly steps: readonly Step[];
+  readonly summary: Summary;
+}

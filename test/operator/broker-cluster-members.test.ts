@@ -423,6 +423,32 @@ test('a cluster that is created again with fewer brokers starts all that have da
   assert.deepEqual([...world.brokers.registered], [1]);
 });
 
+test('a cluster that is created again takes none of the objects that Kubernetes has yet to delete', async () => {
+  const world = await started({ replicas: 3 });
+  const { kubernetes } = world;
+  const former = kubernetes.all<StatefulSet>(statefulSets);
+  // Kubernetes does this for `deletionPolicy: Delete`.
+  for (const { apiVersion, kind, metadata } of former) {
+    const ownerReferences = [{ apiVersion, kind, name: metadata.name, uid: metadata.uid! }];
+    kubernetes.edit(volumeClaims, { ...key, name: `data-${metadata.name}-0` }, (claim) => ({
+      ...claim,
+      metadata: { ...claim.metadata, ownerReferences },
+    }));
+  }
+  kubernetes.collectsGarbage = false;
+  kubernetes.remove(brokerClusters, key);
+  world.create({ replicas: 3 });
+  await world.driver.settle();
+  assert.deepEqual(kubernetes.all(statefulSets), former);
+  for (const { metadata } of former) kubernetes.remove(statefulSets, { ...key, name: metadata.name });
+  await world.driver.settle();
+  assert.deepEqual(kubernetes.all(statefulSets), []);
+  assert.match(world.message('Ready'), /deleted the former PersistentVolumeClaim data-orders-1-0/);
+  kubernetes.collectGarbage();
+  await world.settle();
+  assert.equal(world.condition('Ready'), 'True Serving');
+});
+
 test('feature levels change only after an update has reached all brokers, and a rejected one is reported', async () => {
   const world = await started({ replicas: 3 });
   world.brokers.losses = 'under-min-isr (orders-0)';

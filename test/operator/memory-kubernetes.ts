@@ -81,6 +81,8 @@ export class MemoryKubernetes implements Kubernetes, Stores {
   onRead: ((object: KubeObject, path: string) => void) | undefined;
   /** While true, stores show the state of the last `sync`. */
   lagging = false;
+  /** False: the garbage collector is late, so dependents outlive their owners. */
+  collectsGarbage = true;
   /** RFC 3339; for creation and deletion timestamps. */
   now = '2026-01-01T00:00:00Z';
 
@@ -384,7 +386,7 @@ export class MemoryKubernetes implements Kubernetes, Stores {
     const before = this.#entries.get(place);
     this.#entries.delete(place);
     if (!this.lagging) this.#tell(before ?? entry, undefined);
-    this.collectGarbage();
+    if (this.collectsGarbage) this.collectGarbage();
   }
 
   /** Deletes objects that had owners and have none left. Also runs after each deletion. */

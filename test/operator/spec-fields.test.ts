@@ -47,6 +47,7 @@ const full: BrokerClusterSpec = {
   voters: 3,
   updateWindows: ['Daily 00:00/24h'],
   updateByZone: true,
+  updateMaxUnavailable: 2,
   updateApproval: 'Automatic',
   allowedNamespaces: ['billing'],
   featureLevels: { 'transaction.version': 2 },
