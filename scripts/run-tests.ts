@@ -36,7 +36,8 @@ const ended = new AbortController();
 const signal = AbortSignal.any([ended.signal, AbortSignal.timeout(runLimitMs)]);
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
-const titled = ({ file, test }: Failure): string => `${file}: ${test}`;
+const titled = ({ file, test, reason }: Failure): string =>
+  `${file}: ${test}${reason === undefined ? '' : `\n  ${reason}`}`;
 
 function printResult(suite: string, files: readonly string[], run: TestRun): void {
   const verdict = run.failures.length === 0 ? 'ok    ' : 'FAILED';

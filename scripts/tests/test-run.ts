@@ -11,6 +11,8 @@ import { inspect } from 'node:util';
 export interface Failure {
   readonly file: string;
   readonly test: string;
+  /** The first line of the error. */
+  readonly reason?: string;
 }
 
 export interface TestRun {
@@ -75,8 +77,13 @@ export async function runTests(
     } else if (event.type === 'test:fail' && (details?.type !== 'suite' || isOfHook(details.error))) {
       // The test may be declared in a module that its file imports.
       const testFile = (isOne ? undefined : file) ?? files[0]!;
-      failures.push({ file: relative(process.cwd(), testFile), test: name });
-      output += `\n✖ ${name} (${file}:${event.data.line})\n${errorText(details?.error)}\n`;
+      const error = errorText(details?.error);
+      failures.push({
+        file: relative(process.cwd(), testFile),
+        test: name,
+        reason: error.split('\n')[0]!.slice(0, 300),
+      });
+      output += `\n✖ ${name} (${file}:${event.data.line})\n${error}\n`;
       hasViolation ||= isViolation(details?.error) || (isSimulated && isThrown(details?.error));
     }
   }
