@@ -7,6 +7,7 @@ import { assert } from '../base/assert.ts';
 import { DiskError, type DiskFile, type OpenMode } from '../port/disk.ts';
 import { blockBytes, isAligned } from './aligned-memory.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
+import type { DirectWrite, QuickWrites } from './quick-writes.ts';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC, O_DIRECT } = fs.constants;
 
@@ -16,6 +17,32 @@ const flagsOf: Readonly<Record<OpenMode, number>> = {
   create: O_RDWR | O_CREAT,
   'create-durable': O_RDWR | O_CREAT,
 };
+
+const smallWriteBytesMax = 8192;
+/** A broker that seldom writes does not load the code for quick writes. */
+let smallWritesUntilLoad = 100;
+let quickWrites: QuickWrites | undefined;
+/** A sync keeps the device busy, so no write is quick meanwhile. */
+let syncsInFlight = 0;
+
+async function loadQuickWrites(): Promise<void> {
+  const kernel = (await import('./linux-aio.ts')).openLinuxAio();
+  quickWrites = kernel && new (await import('./quick-writes.ts')).QuickWrites(kernel, writeInThreadPool);
+}
+
+const writeInThreadPool = ({ descriptor, bytes, position }: DirectWrite): Promise<number> =>
+  new Promise((resolve, reject) => {
+    fs.write(descriptor, bytes, 0, bytes.byteLength, position, (error, written) =>
+      error === null ? resolve(written) : reject(error),
+    );
+  });
+
+function writeDirect(write: DirectWrite): Promise<number> {
+  if (write.bytes.byteLength > smallWriteBytesMax || syncsInFlight > 0) return writeInThreadPool(write);
+  // If the load fails, the thread pool goes on with all writes.
+  if (--smallWritesUntilLoad === 0) loadQuickWrites().catch(() => undefined);
+  return quickWrites?.write(write) ?? writeInThreadPool(write);
+}
 
 export class NodeDiskFile implements DiskFile {
   readonly path: string;
@@ -121,9 +148,11 @@ export class NodeDiskFile implements DiskFile {
   async sync(): Promise<void> {
     this.#assertOpen();
     this.#inFlight++;
+    syncsInFlight++;
     try {
       await callInThreadPool(this.path, (done) => fs.fdatasync(this.#descriptor, done));
     } finally {
+      syncsInFlight--;
       this.#endCall();
     }
   }
@@ -158,11 +187,7 @@ export class NodeDiskFile implements DiskFile {
     let count: number;
     try {
       // The error is not converted yet, because EINVAL (wrong alignment) must be distinguished from a device error.
-      count = await new Promise<number>((resolve, reject) => {
-        fs.write(descriptor, bytes, 0, bytes.byteLength, position, (error, written) =>
-          error === null ? resolve(written) : reject(error),
-        );
-      });
+      count = await writeDirect({ descriptor, bytes, position });
     } catch (error) {
       if (errnoOf(error) !== 'EINVAL') return withDiskErrors(this.path, () => rethrow(error));
       // The device rejects this memory or block size, and nothing was written. From now on, writes are buffered.

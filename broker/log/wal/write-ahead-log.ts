@@ -2,7 +2,7 @@
 // has reported it. The format is in wal-format.ts, the files are in wal-ring.ts, recovery is in wal-recovery.ts.
 //
 // Rules:
-// - At most one write is in flight, in the thread pool. Appends during that write form the next group. There is no timer: an idle
+// - At most one write is in flight. Appends during that write form the next group. There is no timer: an idle
 //   disk commits at once, a slow one gets larger groups.
 // - `onDurable(nextOffset)` is called at most once per client and group, in order. Truncated batches are never reported, even if
 //   they were in flight.

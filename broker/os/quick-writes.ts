@@ -1,0 +1,65 @@
+// Small writes to a quick device, without the thread pool. Its two thread switches take almost as long as such a write.
+//
+// The event loop waits for a write only once, for `waitMs` at most. It goes on if the device is slower, and asks again each millisecond.
+// Later writes then use the thread pool, until the device is quick again.
+
+import { getSystemErrorName } from 'node:util';
+import type { KernelWrite } from './linux-aio.ts';
+
+const waitMs = 1;
+/** The event loop waits again after so many quick writes in a row. */
+const quickWritesMin = 4;
+
+export interface DirectWrite {
+  readonly descriptor: number;
+  readonly bytes: Uint8Array;
+  readonly position: number;
+}
+
+export class QuickWrites {
+  readonly #kernel: KernelWrite;
+  readonly #inThreadPool: (write: DirectWrite) => Promise<number>;
+  /** The kernel reads its bytes, so they must not be collected. */
+  #inFlight: DirectWrite | undefined;
+  #quickWrites = 0;
+
+  constructor(kernel: KernelWrite, inThreadPool: (write: DirectWrite) => Promise<number>) {
+    this.#kernel = kernel;
+    this.#inThreadPool = inThreadPool;
+  }
+
+  /** Resolves to the number of written bytes. Rejects like `fs.write`. */
+  write(write: DirectWrite): Promise<number> {
+    const mayWait = this.#inFlight === undefined && this.#quickWrites >= quickWritesMin;
+    if (!mayWait || !this.#kernel.start(write.descriptor, write.bytes, write.position))
+      return this.#measure(write);
+    this.#inFlight = write;
+    return new Promise((resolve, reject) => {
+      const collect = (timeoutMs: number): void => {
+        const result = this.#kernel.wait(timeoutMs);
+        if (result === undefined) {
+          this.#quickWrites = 0;
+          setTimeout(collect, 1, 0);
+          return;
+        }
+        this.#inFlight = undefined;
+        if (result >= 0) resolve(result);
+        else reject(errorOf(result));
+      };
+      // Responses and requests of this turn leave first. Followers so get the records while the device writes them.
+      setImmediate(() => setImmediate(collect, waitMs));
+    });
+  }
+
+  async #measure(write: DirectWrite): Promise<number> {
+    const began = performance.now();
+    const count = await this.#inThreadPool(write);
+    this.#quickWrites = performance.now() - began < waitMs ? this.#quickWrites + 1 : 0;
+    return count;
+  }
+}
+
+function errorOf(errno: number): Error {
+  const code = getSystemErrorName(errno);
+  return Object.assign(new Error(`${code}: write failed`), { code });
+}
