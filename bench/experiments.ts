@@ -18,6 +18,7 @@ import { manyPartitions } from './rows/many-partitions.ts';
 import { operator } from './rows/operator.ts';
 import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
+import { performanceLevels } from './rows/performance-level.ts';
 import { replicated } from './rows/replicated.ts';
 import { start } from './rows/start.ts';
 import { sustained } from './rows/sustained.ts';
@@ -44,6 +45,7 @@ export const experiments: readonly Experiment[] = [
   clusterFootprint,
   manyPartitions,
   transactions,
+  performanceLevels,
   operator,
   kubernetes,
 ].flat();

@@ -30,6 +30,7 @@ import type { QuorumMetadata } from './host/quorum/quorum-metadata.ts';
 import type { BrokerMembership } from './host/quorum/broker-membership.ts';
 import { openOwnMetadata } from './host/quorum/node-metadata.ts';
 import { ProducerIdAllocator } from './host/quorum/producer-id-allocator.ts';
+import { Readers } from './host/readers/readers.ts';
 import { LeaderOffsets } from './host/replication/leader-offsets.ts';
 import type { Replication } from './host/replication/replication.ts';
 import { RequestDeadlines } from './host/replication/request-deadlines.ts';
@@ -75,6 +76,7 @@ export class Broker {
   readonly configs: ConfigCache;
   readonly sessions: FetchSessionCache;
   readonly groups: CoordinatorHost;
+  readonly readers: Readers;
   readonly markers: TransactionMarkers;
   readonly partitionVerifier: PartitionVerifier;
   readonly transactions: Transactions;
@@ -128,7 +130,6 @@ export class Broker {
     this.changes = new ChangeFeed({ timers, processId, limits: changeFeedLimits });
     this.rebalances = new RebalanceHistory(ports.clock);
     const { replicas } = this;
-    this.#backgroundWork = new BackgroundWork({ ports, storage, replicas, config });
     this.partitionVerifier = this.#newPartitionVerifier();
     this.#producerIds = new ProducerIdAllocator({
       metadata: this.metadata,
@@ -141,6 +142,8 @@ export class Broker {
       coldReadsMax: storageLimits.coordinatorLoadsMax,
     });
     this.groups = this.#groupCoordinator(readPath);
+    this.readers = this.#newReaders();
+    this.#backgroundWork = new BackgroundWork({ ports, storage, replicas, readers: this.readers, config });
     this.markers = new TransactionMarkers({ ...ports, replicas, groups: this.groups });
     this.transactions = this.#transactionCoordinator(readPath);
     this.leaderOffsets = new LeaderOffsets({
@@ -183,6 +186,7 @@ export class Broker {
       markers,
       partitionVerifier,
       transactions,
+      readers: this.readers,
       producerIds: this.#producerIds,
       housekeeping: this.#backgroundWork.housekeeping,
       deadlines: this.#deadlines,
@@ -210,6 +214,14 @@ export class Broker {
       partitionVerifier: this.partitionVerifier,
       batchBytesMax,
     });
+  }
+
+  #newReaders(): Readers {
+    const { ports } = this.#options;
+    const { storage, metadata, groups, replicas } = this;
+    const readPath = new ReadPath({ ...ports, pool: storage.pool, coldReadsMax: storageLimits.lagReadsMax });
+    const options = { ...ports, brokerId: storage.identity.nodeId, metadata, groups, replicas, readPath };
+    return new Readers(options, (clientId) => storage.metadata.peers?.(clientId));
   }
 
   #groupControl(): CoordinatorControl {
@@ -379,6 +391,7 @@ export class Broker {
     this.#replication?.close();
     this.partitionVerifier.close();
     this.leaderOffsets.close();
+    this.readers.close();
     this.changes.close();
     this.groups.stop();
     this.transactions.stop();

@@ -79,6 +79,44 @@ spec:
                     brokers. From 1 to 100.
                   minimum: 1
                   maximum: 100
+                performance:
+                  anyOf:
+                    - type: integer
+                    - type: string
+                  x-kubernetes-int-or-string: true
+                  maxLength: 32
+                  pattern: ^(latency|balanced|throughput)$
+                  description: From 0 (latency) over 50 (balanced) to 100 (throughput). It replaces caudal.performance in config.
+                  minimum: 0
+                  maximum: 100
+                retention:
+                  type: object
+                  properties:
+                    keepFor:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 249
+                        description: A group id.
+                        minLength: 1
+                        pattern: ^[^,]+$
+                      x-kubernetes-list-type: set
+                      description: Records stay until these groups have committed them. A group without commits holds all records.
+                      maxItems: 32
+                    limitMs:
+                      type: integer
+                      format: int64
+                      description: Older records are deleted anyway; -1 means no limit. If omitted, four weeks. At least -1.
+                      minimum: -1
+                    limitBytes:
+                      type: integer
+                      format: int64
+                      description: Size of a partition above which records are deleted anyway. If omitted, there is no limit. At least -1.
+                      minimum: -1
+                  required:
+                    - keepFor
+                  description: Keeps unread records beyond retention.ms and retention.bytes, while a tenth of each disk is free. It
+                    replaces caudal.retention.keep.* in config.
                 config:
                   type: object
                   additionalProperties:

@@ -50,6 +50,8 @@ async function body(): Promise<string> {
     '',
     table(['Key', 'API', 'Versions', 'Flexible'], routes.map(servedRow)),
     '',
+    'Kafka does not have the keys from 1000 on. ApiVersions lists them only for the `caudal` command and the operator.',
+    '',
     `## APIs that are not supported (${others.length})`,
     '',
     'Caudal has codecs for all versions of these APIs. They are tested against the Java classes of Kafka.',

@@ -34,6 +34,25 @@ const lagSchema = Type.Object(
   { description: 'Unknown values are absent.' },
 );
 
+const lossSchema = Type.Object({
+  fromOffset: Type.Integer(),
+  endOffset: Type.Integer({ description: 'The first offset that is not lost.' }),
+  firstTimestamp: Type.Integer({ description: 'The records were written from this time on; -1 if unknown.' }),
+  lastTimestamp: Type.Integer(),
+  expiredAt: Type.Integer(),
+});
+
+const retentionSchema = Type.Object(
+  {
+    expiresInSeconds: optional('Time until unread records expire, at the present speed.'),
+    lostRecords: Type.Integer({
+      description: 'Offsets that were deleted before the group had committed them.',
+    }),
+    losses: Type.Array(lossSchema),
+  },
+  { description: 'Absent while no records are lost, and none are known to be in danger.' },
+);
+
 const partitionSchema = Type.Object({
   topic: Type.String(),
   partition: Type.Integer(),
@@ -42,6 +61,7 @@ const partitionSchema = Type.Object({
   endOffset: optional('High watermark.'),
   memberId: Type.Optional(Type.String({ description: 'Member that the partition is assigned to.' })),
   lag: lagSchema,
+  retention: Type.Optional(retentionSchema),
 });
 
 const memberSchema = Type.Object({

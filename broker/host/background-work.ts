@@ -6,15 +6,17 @@ import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';
 import { Housekeeping } from '../log/housekeeping.ts';
-import type { StoredPartition } from '../log/stored-partition.ts';
 import type { TimerHandle } from '../port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
+import type { Readers } from './readers/readers.ts';
 import type { Storage } from './storage.ts';
 
 export interface UpkeepOptions {
   readonly ports: BrokerPorts;
   readonly storage: Storage;
   readonly replicas: ReplicaManager;
+  /** Without it, no records expire. */
+  readonly readers?: Pick<Readers, 'decisions' | 'watch'>;
   readonly config: () => BrokerConfig;
 }
 
@@ -62,7 +64,7 @@ export class BackgroundWork {
   }
 
   start(): void {
-    const { config, storage } = this.#options;
+    const { config, storage, replicas, readers } = this.#options;
     const intervalMs = (): number => (this.#isIdle ? idleCheckMs : checkpointCheckMs);
     const checks: readonly Pass[] = [
       { name: 'checkpoint', intervalMs, run: (waitedMs) => this.#checkpoint(waitedMs) },
@@ -79,6 +81,12 @@ export class BackgroundWork {
       intervalMs: () => config().logRetentionCheckIntervalMs,
       run: () => this.#retain(),
     });
+    this.#schedule({
+      name: 'backlogs of groups',
+      intervalMs: () => config().logRetentionCheckIntervalMs,
+      run: async () => readers?.watch.refreshAll(),
+    });
+    replicas.onStartFollowed = (stored) => this.housekeeping.onStartMoved(stored);
     if (config().logCleanerEnable)
       this.#schedule({
         name: 'compaction',
@@ -133,10 +141,10 @@ export class BackgroundWork {
   }
 
   async #retain(): Promise<void> {
-    const { replicas } = this.#options;
-    const highWatermarks = new Map<StoredPartition, Offset>();
-    for (const replica of replicas.replicas()) highWatermarks.set(replica.stored, replica.highWatermark);
-    await this.housekeeping.retain((stored) => highWatermarks.get(stored) ?? stored.log.logStartOffset);
+    const starts = await this.#options.readers?.decisions.decide(this.housekeeping);
+    await this.housekeeping.retain(
+      (stored) => Math.max(starts?.get(stored) ?? 0, stored.log.logStartOffset) as Offset,
+    );
   }
 }
 

@@ -37,7 +37,7 @@ export class Housekeeping {
   #checkpointedBytes = 0;
   #checkpointedAt = 0;
   #testedAt = 0;
-  /** Logs whose expired segments wait for a checkpoint, with the high watermark of that moment. */
+  /** Logs whose expired segments wait for a checkpoint, with the offset up to which they may be deleted. */
   readonly #retentionDue = new Map<StoredPartition, Offset>();
   /** The same logs after the checkpoint. */
   readonly #retentionCovered = new Map<StoredPartition, Offset>();
@@ -78,9 +78,9 @@ export class Housekeeping {
     const due = new Map(this.#retentionDue);
     try {
       await this.#checkpointer.run();
-      for (const [stored, highWatermark] of due) {
+      for (const [stored, limit] of due) {
         this.#retentionDue.delete(stored);
-        this.#retentionCovered.set(stored, highWatermark);
+        this.#retentionCovered.set(stored, limit);
         this.#store.onActivity();
       }
     } catch (error) {
@@ -95,9 +95,9 @@ export class Housekeeping {
    */
   async retainCovered(): Promise<void> {
     try {
-      for (const [stored, highWatermark] of this.#retentionCovered) {
+      for (const [stored, limit] of this.#retentionCovered) {
         this.#retentionCovered.delete(stored);
-        if (!stored.log.closed) await this.retainOne(stored, highWatermark);
+        if (!stored.log.closed) await this.retainOne(stored, limit);
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -105,13 +105,13 @@ export class Housekeeping {
     }
   }
 
-  /** Deletes expired segments and unlinks files whose delay has passed. Returns the number of deleted segments. */
-  async retain(highWatermark: (stored: StoredPartition) => Offset): Promise<number> {
+  /** Deletes expired segments up to the `limit` of each log, and unlinks files whose delay has passed. Returns the number of deleted segments. */
+  async retain(limit: (stored: StoredPartition) => Offset): Promise<number> {
     let count = 0;
     try {
       for (const stored of this.#store.partitions()) {
         if (stored.log.closed) continue;
-        count += await this.retainOne(stored, highWatermark(stored));
+        count += await this.retainOne(stored, limit(stored));
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -131,23 +131,46 @@ export class Housekeeping {
     }
   }
 
-  /** Retention of one log. Throws DiskError. */
-  async retainOne(stored: StoredPartition, highWatermark: Offset): Promise<number> {
-    const { log } = stored;
+  /** Seals the active segment if it is due, and describes the log. Undefined if the log is closed or the disk fails. */
+  async retentionFacts({ log }: StoredPartition, limit: Offset): Promise<RetentionFacts | undefined> {
+    try {
+      return (await this.#prepare(log, limit)) ? { ...factsOf(log, limit), highWatermark: limit } : undefined;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#store.onWriteFailure(error);
+      return undefined;
+    }
+  }
+
+  /** Returns false if the log is closed. */
+  async #prepare(log: PartitionLog, limit: Offset): Promise<boolean> {
     const { clock } = this.#store.context;
-    await this.#learnTimes(log, clock.wall());
-    if (log.closed) return 0;
-    const now = clock.wall();
-    if (this.#rollsByAge(log, now, highWatermark) || rollsBySize(log)) {
+    if (!log.closed) await this.#learnTimes(log, clock.wall());
+    if (log.closed) return false;
+    if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) {
       this.#store.endOfTurn();
       log.roll();
     }
+    return true;
+  }
+
+  /** Deletes the segments below the log start offset soon. */
+  onStartMoved(stored: StoredPartition): void {
+    this.#retentionCovered.set(stored, stored.log.logStartOffset);
+    this.#store.onActivity();
+  }
+
+  /** Deletes the expired segments of one log that end at or below `limit`. Throws DiskError. */
+  async retainOne(stored: StoredPartition, limit: Offset): Promise<number> {
+    const { log } = stored;
+    if (!(await this.#prepare(log, limit)) || log.closed) return 0;
+    const now = this.#store.context.clock.wall();
     log.producers.expire(now, this.#limits.producerIdExpirationMs());
-    const facts = factsOf(log, highWatermark);
+    const facts = factsOf(log, limit);
     const count = expiredSegments(facts, now);
     // Segments that only wait for a checkpoint get one soon.
-    if (count < expiredSegments({ ...facts, highWatermark }, now)) {
-      this.#retentionDue.set(stored, highWatermark);
+    if (count < expiredSegments({ ...facts, highWatermark: limit }, now)) {
+      this.#retentionDue.set(stored, limit);
       this.#store.onActivity();
     }
     if (count === 0) return 0;
@@ -186,9 +209,9 @@ export class Housekeeping {
   }
 
   /** True when all records of the active segment have expired: it is rolled so that it can be deleted. */
-  #rollsByAge(log: PartitionLog, now: number, highWatermark: Offset): boolean {
+  #rollsByAge(log: PartitionLog, now: number, limit: Offset): boolean {
     const { active } = log;
-    if (active.size === 0 || log.writtenOffset > highWatermark) return false;
+    if (active.size === 0 || log.writtenOffset > limit) return false;
     const newest = active.newestTime;
     const expired = newest !== undefined && isExpired(log, newest, now);
     return expired || (log.logStartOffset >= log.writtenOffset && log.logStartOffset > active.baseOffset);
@@ -221,14 +244,14 @@ function rollsBySize({ active, config: { cleanupPolicy, retentionBytes } }: Part
   return cleanupPolicy.includes('delete') && retentionBytes > 0 && active.size >= retentionBytes;
 }
 
-function factsOf(log: PartitionLog, highWatermark: Offset): RetentionFacts {
+function factsOf(log: PartitionLog, limit: Offset): RetentionFacts {
   return {
     sealed: sealedSegments(log),
     activeBytes: log.active.size,
     logStartOffset: log.logStartOffset,
     // Only records below the last checkpoint may be deleted. So a log without a checkpoint always starts at 0. Recovery can then
     // distinguish a deleted segment from one whose directory entry was never synced.
-    highWatermark: Math.min(highWatermark, log.recoveryPoint),
+    highWatermark: Math.min(limit, log.recoveryPoint),
     config: log.config,
   };
 }

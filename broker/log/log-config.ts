@@ -24,6 +24,7 @@ export interface LogConfig {
   /** `durable`: acknowledged records are on the disk. `replicated`: they are in the page cache, as in Kafka. */
   readonly flushMode: 'durable' | 'replicated';
   readonly maxDecompressedMessageBytes: number;
+  readonly caudalPerformance?: number;
 }
 
 export const isCompacted = (config: Pick<LogConfig, 'cleanupPolicy'>): boolean =>

@@ -11,7 +11,7 @@ import type { LogConfig } from './log-config.ts';
 import type { SealedSegment } from './sealed-segments.ts';
 
 /** A sealed segment. It does not expire by time while its newest timestamp is unknown. */
-export type RetainedSegment = Omit<SealedSegment, 'firstTimestamp'>;
+export type RetainedSegment = Omit<SealedSegment, 'firstTimestamp'> & Partial<SealedSegment>;
 
 export interface RetentionFacts {
   /** All but the active segment, oldest first. */

@@ -35,6 +35,10 @@ class World {
     };
     const broker = {
       groups: { shards: () => [{ machine }].values() },
+      readers: {
+        watch: { retentionOf: () => ({ lostRecords: 0, losses: [] }) },
+        decisions: { warnings: () => [] },
+      },
       replicas: { topicByName: (name: string) => (name === 't' ? topic : undefined) },
     };
     new GroupGauges(broker as unknown as Broker, { wall: () => 0 }).observe(this.registry);

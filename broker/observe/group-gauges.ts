@@ -13,17 +13,24 @@ import {
   memberStates,
 } from '../core/group/group-overview.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
+import type { Readers } from '../host/readers/readers.ts';
 import type { LeaderOffsets } from '../host/replication/leader-offsets.ts';
 import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { groupPartitionsShownMax, groupsShownMax } from '../limits.ts';
 import { groupMetrics as metrics } from '../port/group-metrics.ts';
+import type { GroupRetention } from '../port/group-status.ts';
 import { secondsBehind } from './partition-lag.ts';
-import { noCommittedOffset, type CommittedTopic, committedTopics } from './committed-topics.ts';
+import {
+  noCommittedOffset,
+  type CommittedTopic,
+  committedTopics,
+} from '../host/coordinator/committed-topics.ts';
 
 export interface GroupSources {
   readonly groups: Pick<CoordinatorHost, 'shards'>;
   readonly replicas: Pick<ReplicaManager, 'topicByName'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
+  readonly readers: Pick<Readers, 'watch' | 'decisions'>;
 }
 
 interface ShownGroup {
@@ -63,6 +70,31 @@ export class GroupGauges {
       [metrics.lagSum, (read, partition) => this.#lagOf(read, partition)],
     ];
     for (const [definition, value] of perTopic) registry.observe(definition, () => this.#perTopic(value));
+    this.#observeRetention(registry);
+  }
+
+  #observeRetention(registry: MetricRegistry): void {
+    const { readers } = this.#sources;
+    const values: [MetricDefinition, (retention: GroupRetention) => number | undefined][] = [
+      [
+        metrics.expirySeconds,
+        ({ expiresInSeconds: seconds }) => (seconds === Infinity ? undefined : seconds),
+      ],
+      [metrics.lostRecords, ({ lostRecords }) => (lostRecords > 0 ? lostRecords : undefined)],
+      [metrics.lossTime, ({ losses }) => losses.map(({ expiredAt }) => expiredAt / 1000).at(-1)],
+    ];
+    for (const [definition, value] of values)
+      registry.observe(definition, () =>
+        this.#perPartition(({ topic }, partition, groupId) =>
+          value(readers.watch.retentionOf(groupId, topic, partition)),
+        ),
+      );
+    registry.observe(metrics.holdWarnings, () =>
+      Array.from(
+        readers.decisions.warnings(),
+        ({ group, topic, reason }): MetricSample => [[group, topic, reason], 1],
+      ),
+    );
   }
 
   *#machines(): Generator<GroupMachine> {
@@ -116,13 +148,13 @@ export class GroupGauges {
   }
 
   *#perPartition(
-    value: (topic: CommittedTopic, partition: number) => number | undefined,
+    value: (topic: CommittedTopic, partition: number, groupId: string) => number | undefined,
   ): Generator<MetricSample> {
     for (const { groupId, topics } of this.#groups()) {
       for (const read of topics) {
         const { name, replicas } = read.topic;
         for (let partition = 0; partition < replicas.length; partition++) {
-          const found = value(read, partition);
+          const found = value(read, partition, groupId);
           if (found !== undefined) yield [[groupId, name, String(partition)], found];
         }
       }

@@ -9,6 +9,7 @@ import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
 import type { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import type { MetadataView } from '../host/quorum/metadata-view.ts';
+import type { RetentionWatch } from '../host/readers/retention-watch.ts';
 import type { LeaderOffsets, PartitionEnds } from '../host/replication/leader-offsets.ts';
 import type { HostedTopic, ReplicaManager } from '../host/replication/replica-manager.ts';
 import type {
@@ -21,7 +22,11 @@ import type {
 } from '../port/group-status.ts';
 import type { LogEndReader } from './log-end-reader.ts';
 import { consumableLag } from './partition-lag.ts';
-import { noCommittedOffset, type CommittedTopic, committedTopics } from './committed-topics.ts';
+import {
+  noCommittedOffset,
+  type CommittedTopic,
+  committedTopics,
+} from '../host/coordinator/committed-topics.ts';
 
 const unknownLag: GroupLag = { records: undefined, bytes: undefined, seconds: undefined };
 
@@ -34,6 +39,7 @@ export interface GroupStatusDependencies {
   readonly groups: CoordinatorHost;
   readonly replicas: ReplicaManager;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
+  readonly watch: Pick<RetentionWatch, 'retentionOf'>;
   readonly rebalances: RebalanceHistory;
   readonly clock: { wall(): number };
   readonly logEndReader: LogEndReader;
@@ -101,14 +107,24 @@ export class GroupStatuses implements GroupStatusView {
     }
     return [...topics.keys()]
       .sort()
-      .flatMap((name) => this.#partitionsOf(topics.get(name)!, owners.get(name) ?? new Map()));
+      .flatMap((name) => this.#partitionsOf(groupId, topics.get(name)!, owners.get(name) ?? new Map()));
   }
 
-  #partitionsOf({ topic, committed }: CommittedTopic, owners: ReadonlyMap<number, string>): GroupPartition[] {
+  #partitionsOf(
+    groupId: string,
+    { topic, committed }: CommittedTopic,
+    owners: ReadonlyMap<number, string>,
+  ): GroupPartition[] {
     return Array.from({ length: topic.replicas.length }, (_, partition) => {
       const offset = committed(partition);
       const place = { topic: topic.name, partition, memberId: owners.get(partition) };
-      return { ...place, ...this.#positionsOf(topic, partition, offset < 0 ? undefined : offset) };
+      const found = this.#dependencies.watch.retentionOf(groupId, topic, partition);
+      const expiresInSeconds = found.expiresInSeconds === Infinity ? undefined : found.expiresInSeconds;
+      const retention =
+        found.lostRecords === 0 && expiresInSeconds === undefined
+          ? undefined
+          : { ...found, expiresInSeconds };
+      return { ...place, retention, ...this.#positionsOf(topic, partition, offset < 0 ? undefined : offset) };
     });
   }
 
@@ -116,7 +132,7 @@ export class GroupStatuses implements GroupStatusView {
     topic: HostedTopic,
     partition: number,
     committedOffset: number | undefined,
-  ): Omit<GroupPartition, 'topic' | 'partition' | 'memberId'> {
+  ): Omit<GroupPartition, 'topic' | 'partition' | 'memberId' | 'retention'> {
     // A follower knows nearly as much as the leader.
     const hosted = topic.replicas[partition];
     if (hosted === undefined) {

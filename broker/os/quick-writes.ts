@@ -7,7 +7,7 @@ import { getSystemErrorName } from 'node:util';
 import type { KernelWrite } from './linux-aio.ts';
 
 const waitMs = 1;
-/** The event loop waits again after so many quick writes in a row. */
+/** The event loop waits again after this many quick writes in a row. */
 const quickWritesMin = 4;
 
 export interface DirectWrite {
@@ -46,7 +46,7 @@ export class QuickWrites {
         if (result >= 0) resolve(result);
         else reject(errorOf(result));
       };
-      // Responses and requests of this turn leave first. Followers so get the records while the device writes them.
+      // The responses of this turn leave with the first callbacks. So followers get the records before the wait begins.
       setImmediate(() => setImmediate(collect, waitMs));
     });
   }

@@ -16,6 +16,10 @@ export const groupMetrics: Readonly<
     | 'lag'
     | 'lagSum'
     | 'lagSeconds'
+    | 'expirySeconds'
+    | 'lostRecords'
+    | 'lossTime'
+    | 'holdWarnings'
     | 'groups'
     | 'membersByState'
     | 'groupsHidden'
@@ -53,6 +57,26 @@ export const groupMetrics: Readonly<
     'kafka_consumergroup_lag_seconds',
     'Age of the next record that the group will read, by its timestamp; absent if unknown.',
     groupPartition,
+  ),
+  expirySeconds: gauge(
+    'caudal_group_expiry_seconds',
+    'Time until unread records expire, at the present speed; absent if the group keeps up, or if unknown.',
+    groupPartition,
+  ),
+  lostRecords: gauge(
+    'caudal_group_lost_records',
+    'Offsets that were deleted before the group had committed them; absent if there are none.',
+    groupPartition,
+  ),
+  lossTime: gauge(
+    'caudal_group_last_loss_timestamp_seconds',
+    'Time at which the group last lost records.',
+    groupPartition,
+  ),
+  holdWarnings: gauge(
+    'caudal_retention_hold_warning',
+    '1 if caudal.retention.keep.for does not work as intended for a group: no-commits, coordinator-away or disk-full.',
+    [...groupTopic, 'reason'],
   ),
   groups: gauge('caudal_groups', 'Groups in each state.', ['type', 'state']),
   membersByState: gauge(

@@ -10,6 +10,25 @@ export interface GroupLag {
   readonly seconds: number | undefined;
 }
 
+/** Records that were deleted before the group had committed them. */
+export interface RecordLoss {
+  readonly fromOffset: number;
+  /** The first offset that is not lost. */
+  readonly endOffset: number;
+  /** They were written between these times, which are those of their segments. -1: unknown. */
+  readonly firstTimestamp: number;
+  readonly lastTimestamp: number;
+  readonly expiredAt: number;
+}
+
+export interface GroupRetention {
+  /** Time until unread records expire, at the present speed. Infinity if the group keeps up. */
+  readonly expiresInSeconds: number | undefined;
+  readonly lostRecords: number;
+  /** The latest ones, oldest first. */
+  readonly losses: readonly RecordLoss[];
+}
+
 export interface GroupPartition {
   readonly topic: string;
   readonly partition: number;
@@ -21,6 +40,8 @@ export interface GroupPartition {
   /** Member that owns the partition, as far as the coordinator knows. */
   readonly memberId: string | undefined;
   readonly lag: GroupLag;
+  /** Undefined while no records are lost, and none are known to be in danger. */
+  readonly retention: GroupRetention | undefined;
 }
 
 export interface GroupMember {

@@ -210,6 +210,7 @@ function groupStatuses(
     groups,
     replicas,
     leaderOffsets,
+    watch: broker.readers.watch,
     rebalances,
     clock,
     logEndReader: new LogEndReader(reader),

@@ -10,6 +10,7 @@ import type { TransactionMarkers } from '../host/coordinator/transaction-markers
 import { InternalTopics } from '../host/coordinator/internal-topics.ts';
 import type { ControllerGate } from '../host/quorum/controller-gate.ts';
 import type { MetadataView } from '../host/quorum/metadata-view.ts';
+import type { Readers } from '../host/readers/readers.ts';
 import { AppendPath } from '../host/replication/append-path.ts';
 import type { RequestDeadlines } from '../host/replication/request-deadlines.ts';
 import type { BrokerMembership } from '../host/quorum/broker-membership.ts';
@@ -25,9 +26,14 @@ import { batchBytesMax, storageLimits as limits } from '../limits.ts';
 import type { Housekeeping } from '../log/housekeeping.ts';
 import type { Random } from '../port/random.ts';
 import type { BrokerPorts } from '../ports.ts';
+import { createPartitionsApi } from '../protocol/generated/create-partitions.ts';
 import type { AdminDependencies } from './api/admin-dependencies.ts';
 import { addOffsetsToTxnRoute } from './api/add-offsets-to-txn.ts';
 import { addPartitionsToTxnRoute } from './api/add-partitions-to-txn.ts';
+import { announceChangesRoute } from './api/announce-changes.ts';
+import { afterGroupsKnow } from './api/create-partitions.ts';
+import { describeBacklogsRoute } from './api/describe-backlogs.ts';
+import { describeGroupRetentionRoute } from './api/describe-group-retention.ts';
 import { apiVersionsRoute, featuresOf } from './api/api-versions.ts';
 import { createAclsRoute } from './api/create-acls.ts';
 import { deleteAclsRoute } from './api/delete-acls.ts';
@@ -82,6 +88,7 @@ export interface RouteOptions {
   readonly lookUps: TimestampLookups;
   readonly sessions: FetchSessionCache;
   readonly groups: CoordinatorHost;
+  readonly readers: Readers;
   readonly markers: TransactionMarkers;
   readonly partitionVerifier: PartitionVerifier;
   readonly transactions: Transactions;
@@ -158,7 +165,7 @@ function dataRoutes(options: RouteOptions): AnyRoute[] {
       deadlines,
       clock,
       retain: async (partition) => {
-        await housekeeping.retainOne(partition.stored, partition.highWatermark);
+        await housekeeping.retainOne(partition.stored, partition.stored.log.logStartOffset);
       },
     }),
     describeProducersRoute(replicas),
@@ -172,7 +179,9 @@ function adminRoutes(options: RouteOptions): AnyRoute[] {
   const dependencies: AdminDependencies = { ...options, random: options.ports.random, clusterId, brokerId };
   const { commands = commandRoutes } = options;
   return [
-    ...commands(dependencies),
+    ...commands(dependencies).map((command) =>
+      command.api === createPartitionsApi ? afterGroupsKnow(command, options.readers) : command,
+    ),
     createAclsRoute(),
     deleteAclsRoute(),
     describeAclsRoute(),
@@ -185,9 +194,12 @@ function adminRoutes(options: RouteOptions): AnyRoute[] {
   ];
 }
 
-function groupRoutes({ groups, metadata }: RouteOptions): AnyRoute[] {
+function groupRoutes({ groups, metadata, readers }: RouteOptions): AnyRoute[] {
   const dependencies: GroupDependencies = { groups, image: () => metadata.image() };
   return [
+    announceChangesRoute(readers),
+    describeBacklogsRoute(readers),
+    describeGroupRetentionRoute(readers),
     consumerGroupDescribeRoute(dependencies),
     consumerGroupHeartbeatRoute(dependencies),
     deleteGroupsRoute(dependencies),

@@ -11,6 +11,7 @@ import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { type Cell, table } from '../terminal/table.ts';
 import { type GroupPartition, type GroupState, groupState, totalLag } from './group-state.ts';
+import { retentionText, retentionValue } from './retention.ts';
 import { TopicLogs } from './topic-logs.ts';
 
 /** Types of groups that the command can describe. */
@@ -78,7 +79,9 @@ function textOf(state: GroupState, wide: boolean): string {
     ...partitions.map((partition) => partitionRow(partition, wide)),
     ...idle.map((member) => [...idleCells(wide), ...memberCells(member, wide)]),
   ];
-  return rows.length === 0 ? lines : `${lines}\n${table(headerOf(wide), rows)}`;
+  return rows.length === 0
+    ? lines
+    : `${lines}\n${table(headerOf(wide), rows)}${retentionText(state.retention)}`;
 }
 
 const headerOf = (wide: boolean): string[] => [
@@ -148,5 +151,6 @@ function valueOf(state: GroupState): unknown {
       metadata: committed?.metadata ?? null,
       memberId: member?.memberId ?? null,
     })),
+    retention: retentionValue(state.retention),
   };
 }

@@ -4,6 +4,7 @@ import { nodeCompression } from '../../broker/os/compression.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { GroupDescription, GroupMember } from '../../client/group-description.ts';
 import { byTopicAndPartition, type CommittedOffset } from '../../client/group-offsets.ts';
+import { groupRetention, type PartitionRetention } from '../../client/group-retention.ts';
 import { type Lag, lagIn, unknownLag } from './lag.ts';
 import type { TopicLog, TopicLogs } from './topic-logs.ts';
 
@@ -23,6 +24,7 @@ export interface GroupState {
   readonly description: GroupDescription;
   /** Sorted by topic and partition. */
   readonly partitions: readonly GroupPartition[];
+  readonly retention: readonly PartitionRetention[];
 }
 
 /** Number of concurrent lookups. It is below the limit of in-flight requests of a connection. */
@@ -49,7 +51,7 @@ export async function groupState(
     const chunk = places.slice(from, from + lookupsMax);
     partitions.push(...(await Promise.all(chunk.map((place) => lookUp(cluster, place, logs, nowMs)))));
   }
-  return { description, partitions };
+  return { description, partitions, retention: await groupRetention(cluster, description.groupId) };
 }
 
 /** Returns all partitions that have a committed offset or an assigned member. */

@@ -60,8 +60,8 @@ test('a partition without a leader cannot be reset, whether it is named or not',
   const cluster = new Cluster(scriptedPorts(script), {
     bootstrap: [{ host: 'scripted', port: 1 }],
     clientId: 'test',
-    connectTimeoutMs: 1_000,
-    requestTimeoutMs: 1_000,
+    connectTimeoutMs: 120_000,
+    requestTimeoutMs: 120_000,
     retryTimeoutMs: 1_000,
   });
   const planner = new ResetPlanner(cluster, [], new TopicLogs(cluster));

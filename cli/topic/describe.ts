@@ -1,6 +1,7 @@
 /**
  * `caudal topic describe`. The text output equals that of kafka-topics, byte for byte, because scripts parse it. The `wide` output
- * is a table that also has leader epochs, offline replicas, and the start and end of each log.
+ * is a table that also has leader epochs, offline replicas, and the start and end of each log. For a topic with
+ * `caudal.performance`, both add the client settings that go with it.
  */
 import type { Cluster } from '../../client/cluster.ts';
 import { type ConfigEntry, describeTopicConfigs } from '../../client/configs.ts';
@@ -14,6 +15,7 @@ import {
 import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
+import { clientSettingsText } from './client-settings.ts';
 
 interface Described {
   readonly topic: TopicDescription;
@@ -71,7 +73,12 @@ function textOf({ topic, configs }: Described): string {
     `ReplicationFactor: ${replicas}`,
     `Configs: ${settings}`,
   ].join('\t');
-  return `${head}\n${topic.partitions.map((partition) => partitionText(topic.name, partition)).join('')}`;
+  return `${head}\n${topic.partitions.map((partition) => partitionText(topic.name, partition)).join('')}${adviceOf(configs)}`;
+}
+
+function adviceOf(configs: readonly ConfigEntry[]): string {
+  const value = configs.find(({ name }) => name === 'caudal.performance')?.value;
+  return typeof value === 'string' ? `\n${clientSettingsText(value)}` : '';
 }
 
 function partitionText(name: string, partition: PartitionDescription): string {
@@ -127,7 +134,7 @@ async function wideText(cluster: Cluster, described: readonly Described[]): Prom
       ends.get(partition.partition) ?? '-',
     ]);
     const settings = configs.map(({ name, value }) => `  ${name}=${value ?? ''}\n`).join('');
-    blocks.push(`${topic.name}  ${topic.topicId}\n${settings}${table(header, rows)}`);
+    blocks.push(`${topic.name}  ${topic.topicId}\n${settings}${table(header, rows)}${adviceOf(configs)}`);
   }
   return blocks.join('\n');
 }

@@ -184,6 +184,12 @@ export const quantity = (options: FieldOptions): Field<string | number> =>
     options,
   );
 
+/** An integer, or one of the words. */
+export const integerOrWord = <W extends string>(
+  words: readonly W[],
+  options: NumberOptions,
+): Field<number | W> => field({ ...intOrString, maxLength: 32, pattern: `^(${words.join('|')})$` }, options);
+
 /** Kubernetes quantities by name, such as `memory: 2Gi`. */
 export type Quantities = Readonly<Record<string, string | number>>;
 

@@ -4,6 +4,7 @@
  *
  * Invariant: an unknown number is omitted, never 0.
  */
+import type { GroupRetention } from '../../broker/port/group-status.ts';
 import type { OffsetMove, PartitionOffset } from '../api/v1alpha1/consumer-group.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 
@@ -23,6 +24,7 @@ export interface GroupPartition {
   readonly endOffset?: number;
   readonly memberId?: string;
   readonly lag: Lag;
+  readonly retention?: GroupRetention;
 }
 
 export interface GroupMember {

@@ -10,6 +10,7 @@
  */
 import type { LagStatus, PartitionLag } from '../api/v1alpha1/consumer-group.ts';
 import { type GroupFacts, type GroupPartition } from './admin.ts';
+import { retentionDiffers, shownRetention } from './retention.ts';
 import { recordsBehind } from './scale.ts';
 
 /** Minimum interval between two writes of a changed lag. */
@@ -91,7 +92,7 @@ export const shownLag = (facts: GroupFacts): ShownLag => ({
 });
 
 function shownPartition(partition: GroupPartition): PartitionLag {
-  const { topic, committedOffset, endOffset, memberId, lag } = partition;
+  const { topic, committedOffset, endOffset, memberId, lag, retention } = partition;
   return {
     topic,
     partition: partition.partition,
@@ -99,6 +100,7 @@ function shownPartition(partition: GroupPartition): PartitionLag {
     ...optionalField('endOffset', endOffset),
     ...(memberId === undefined ? {} : { memberId }),
     lag: rounded({ ...lag, ...optionalField('records', recordsBehind(partition)) }),
+    ...(retention && { retention: shownRetention(retention) }),
   };
 }
 
@@ -126,7 +128,9 @@ export function nextLag(facts: GroupFacts, { before, sinceWrittenMs, atRest }: L
   if (before.lag?.records === undefined && total.records !== undefined) return next;
   if (sinceWrittenMs !== undefined && sinceWrittenMs < lagEveryMs - graceMs) return before;
   const moved = atRest && offsetsOf(next.partitions) !== offsetsOf(before.partitions);
-  return moved || lagDiffers(before.lag, total) ? next : before;
+  return moved || lagDiffers(before.lag, total) || retentionDiffers(before.partitions, next.partitions)
+    ? next
+    : before;
 }
 
 /**

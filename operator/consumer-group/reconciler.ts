@@ -32,6 +32,7 @@ import {
   type PassDependencies,
 } from './group-reconciliation.ts';
 import { actingResource } from './plan.ts';
+import { losingCondition } from './retention.ts';
 import { carryOutScale, type Scaling } from './scaling.ts';
 import { statusOf, type ObservedGroup } from './status.ts';
 import { applySettings, carryOutRebalance, carryOutReset, type Refused } from './steps.ts';
@@ -106,12 +107,13 @@ export class GroupReconciler {
     const told = facts === undefined ? undefined : this.#observedState(pass, facts);
     const before = group.status?.conditions;
     const lagging = laggingCondition(group.spec, facts === undefined ? undefined : totalLag(facts), before);
-    const found = [...conditionsOf(outcome, group.spec), lagging, scaling?.condition];
+    const now = dependencies.clock.wall();
+    const losing = facts && losingCondition(group.spec, facts, now);
+    const found = [...conditionsOf(outcome, group.spec), lagging, losing, scaling?.condition];
     const newConditions = withStableMessages(
       found.filter((condition) => condition !== undefined),
       before,
     );
-    const now = dependencies.clock.wall();
     const status = statusOf({ group, kept: pass.kept, told, newConditions, now });
     const lagShown = status.lag !== group.status?.lag;
     await pass.write(status);
@@ -169,7 +171,7 @@ async function applySpec(pass: GroupReconciliation, facts: GroupFacts): Promise<
   return refusals[0] ?? { kind: 'told', facts };
 }
 
-/** Records an Event for each change of the conditions Lagging and Stalled. */
+/** Records an Event for each change of the conditions Lagging, LosingRecords and Stalled. */
 function recordEvents(
   pass: GroupReconciliation,
   before: ConsumerGroup,
@@ -183,7 +185,7 @@ function recordEvents(
       else if (previous?.status === 'True') events.normal(before, 'CaughtUp', message);
     }
     if (
-      type === 'Stalled' &&
+      (type === 'Stalled' || type === 'LosingRecords') &&
       status === 'True' &&
       (previous?.status !== status || previous.reason !== reason)
     ) {

@@ -2,6 +2,7 @@
  * Parses the responses of the admin endpoint about groups. Invalid optional fields are omitted. A response without its required
  * fields throws BrokersUnavailableError. Pure.
  */
+import type { GroupRetention } from '../../broker/port/group-status.ts';
 import type { OffsetMove } from '../api/v1alpha1/consumer-group.ts';
 import type {
   GroupFacts,
@@ -89,6 +90,19 @@ const partitionIn = (partition: Json): GroupPartition => ({
   ...number(partition, 'endOffset'),
   ...text(partition, 'memberId'),
   lag: lagIn(partition['lag']),
+  ...(isObject(partition['retention']) && { retention: retentionIn(partition['retention']) }),
+});
+
+const retentionIn = (retention: Json): GroupRetention => ({
+  expiresInSeconds: number(retention, 'expiresInSeconds').expiresInSeconds,
+  lostRecords: number(retention, 'lostRecords').lostRecords ?? misread('a number of lost records'),
+  losses: objects(retention['losses']).map((loss) => ({
+    fromOffset: number(loss, 'fromOffset').fromOffset ?? misread('an offset'),
+    endOffset: number(loss, 'endOffset').endOffset ?? misread('an offset'),
+    firstTimestamp: number(loss, 'firstTimestamp').firstTimestamp ?? -1,
+    lastTimestamp: number(loss, 'lastTimestamp').lastTimestamp ?? -1,
+    expiredAt: number(loss, 'expiredAt').expiredAt ?? misread('a time'),
+  })),
 });
 
 function byPlace(left: GroupPartition, right: GroupPartition): number {

@@ -6,12 +6,19 @@
 import type { Topic } from '../runtime/resources.ts';
 import { type ConfigurationChange, type ObservedTopic, ownerConfig } from './admin.ts';
 
+const configOfFields = ({ performance, retention }: Topic['spec']): Topic['spec']['config'] => ({
+  ...(performance !== undefined && { 'caudal.performance': performance }),
+  ...(retention && { 'caudal.retention.keep.for': retention.keepFor.join(',') }),
+  ...(retention?.limitMs !== undefined && { 'caudal.retention.keep.ms': retention.limitMs }),
+  ...(retention?.limitBytes !== undefined && { 'caudal.retention.keep.bytes': retention.limitBytes }),
+});
+
 /**
  * Returns the configurations of the spec, sorted by name, so that plans do not depend on the order in the manifest. Those in
  * `heldBack` are omitted.
  */
 export function wantedConfig({ spec }: Topic, heldBack: readonly string[] = []): ReadonlyMap<string, string> {
-  const entries = Object.entries(spec.config ?? {}).filter(
+  const entries = Object.entries({ ...spec.config, ...configOfFields(spec) }).filter(
     ([key]) => key !== ownerConfig && !heldBack.includes(key),
   );
   return new Map(

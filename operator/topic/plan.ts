@@ -239,7 +239,7 @@ function effectOf(actions: readonly Action[]): string | undefined {
       const percent = remappedPercent(action.from, action.to);
       effects.push(
         `For ${percent} % of keys, new records go to another partition than old ones. The order between old and new records of such a key is lost. ` +
-          'Consumers that start at the latest offset may miss the first records of a new partition. No records are moved.',
+          'Existing groups read the new partitions from their start. No records are moved.',
       );
     }
     if (action.kind === 'configure') {

@@ -19,6 +19,7 @@ const settlePollMs = 150;
 /** Settings whose defaults differ from those of Kafka on purpose. Both brokers get the values of Caudal. */
 const settings = {
   'log.retention.hours': '336',
+  'offsets.retention.minutes': '40320',
   'broker.heartbeat.interval.ms': '500',
   'broker.session.timeout.ms': '4000',
 };

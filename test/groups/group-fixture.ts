@@ -32,6 +32,7 @@ export const testConfig: GroupConfig = {
   groupConsumerMaxSize: 1_000,
   groupConsumerAssignors: ['uniform', 'range'],
   groupConsumerMigrationPolicy: 'bidirectional',
+  holdsRetention: () => false,
   consumerSettings: () => ({
     sessionTimeoutMs: 45_000,
     heartbeatIntervalMs: 5_000,

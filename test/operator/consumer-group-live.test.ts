@@ -1,5 +1,6 @@
 // ConsumerGroups on a real API server and a broker process, with members of real clients:
 // - The status lists the members, and is not written while nothing changes.
+// - Records that will expire unread, or have, are reported.
 // - Settings, rebalance requests and deletion take effect.
 // - Offsets are reset while members (kafkajs; Java and librdkafka in one group) read and commit. All members resume at the first
 //   record at or after the given time, and no late commit overwrites the reset.
@@ -8,13 +9,15 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../client/cluster.ts';
-import { describeConfigs } from '../../client/configs.ts';
+import { alterTopicConfigs, describeConfigs } from '../../client/configs.ts';
 import { committedOffsets } from '../../client/group-offsets.ts';
 import { listGroups } from '../../client/groups.ts';
 import { type ClientKind, confluent, java, kafkajs } from '../conformance/clients.ts';
 import type { GroupClient, Member } from '../conformance/group/member.ts';
+import { caudalCommand } from '../env/caudal.ts';
 import { skipWithoutApiServer } from '../env/kubernetes/packages.ts';
 import { patienceMs } from '../env/patience.ts';
+import { mustRun } from '../env/process.ts';
 import { skipWithout } from '../env/toolchain.ts';
 import { ownClient } from '../env/own-client.ts';
 import { batchOf, record } from '../wire/batch.ts';
@@ -43,6 +46,7 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
     cluster = await GroupCluster.start({
       settings: {
         'group.initial.rebalance.delay.ms': '100',
+        'log.retention.check.interval.ms': '500',
         'group.consumer.min.session.timeout.ms': '10000',
       },
     });
@@ -97,6 +101,61 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
     await member.leave();
     const left = await cluster.until('told', 'no member is left', ({ memberCount }) => memberCount === 0);
     assert.deepEqual([left.state, left.members ?? []], ['Empty', []]);
+  });
+
+  test('status, Events, metrics and the command warn a late group, and then name the records that it has lost', async () => {
+    const timestamp = Math.floor(Date.now() / 1000) * 1000 - 3_600_000;
+    const twoOld = batchOf([record('a', { timestamp }), record('b', { timestamp })]);
+    await wire.createTopic('late', { configs: { 'retention.ms': '7200000' } });
+    await wire.append('late', twoOld);
+    const client = await started(kafkajs);
+    const readTo = async (end: number): Promise<void> => {
+      const member = await client.join({ groupId: 'late', topics: ['late'] });
+      await until(
+        'the group has committed',
+        async () => (await committedOffsets(kafka, 'late'))[0]?.offset === end,
+      );
+      await member.leave();
+    };
+    const metrics = async (): Promise<string> =>
+      (await fetch(`http://${cluster.broker.admin}/metrics`)).text();
+    await readTo(2);
+    await wire.append('late', twoOld);
+    await until('about an hour is left', async () =>
+      /^caudal_group_expiry_seconds.*"late".* 3[2-5]\d\d$/m.test(await metrics()),
+    );
+    await cluster.applyGroup('late', { retentionWarningSeconds: 4000 });
+    await until('an Event warns', async () =>
+      (await cluster.kubectl('get', 'events')).includes('RecordsExpireSoon'),
+    );
+
+    await alterTopicConfigs(kafka, 'late', { set: new Map([['retention.ms', '1800000']]), remove: [] });
+    await until('the records are deleted', async () =>
+      /^kafka_topic_partition_oldest_offset.*"late".* 4$/m.test(await metrics()),
+    );
+    await wire.append('late', batchOf([record('new', { timestamp: Date.now() })]));
+    await readTo(5);
+    const { partitions } = await cluster.until(
+      'late',
+      'the loss is shown',
+      (now) => now.partitions?.[0]?.retention?.lostRecords === 2,
+    );
+    const written = new Date(timestamp).toISOString().slice(0, 19);
+    const loss = { firstOffset: 2, lastOffset: 3, writtenFrom: `${written}Z`, writtenUntil: `${written}Z` };
+    assert.deepEqual(partitions?.[0]?.retention?.losses, [loss]);
+    await until('an Event tells', async () =>
+      /RecordsLost.*Offsets 2 to 3 of late-0/.test(await cluster.kubectl('get', 'events')),
+    );
+    assert.match(await metrics(), /^caudal_group_lost_records.*"late".* 2$/m);
+    assert.match(await metrics(), /^caudal_group_last_loss_timestamp_seconds.*"late"/m);
+    const { stdout } = await mustRun(caudalCommand, [
+      'group',
+      'describe',
+      'late',
+      '--bootstrap-server',
+      cluster.broker.bootstrap,
+    ]);
+    assert.match(stdout.toString(), new RegExp(`^late +0 +2 +3 +${written}`, 'm'));
   });
 
   test('settings of the spec are applied to the group, and removed when the spec no longer names them', async () => {

@@ -155,6 +155,8 @@ test('every field of the Topic spec is used by a controller', async () => {
       topicName: 'orders.v1',
       partitions: 3,
       replicas: 1,
+      performance: 'balanced',
+      retention: { keepFor: ['readers'], limitMs: 10, limitBytes: 10 },
       config: { 'retention.ms': 5 },
       deletionPolicy: 'Delete',
       deleteIfEmpty: true,
@@ -182,6 +184,7 @@ test('every field of the ConsumerGroup spec is used by a controller', async () =
     rebalanceRequest: 'noon',
     deletionPolicy: 'Delete',
     maxLag: 10,
+    retentionWarningSeconds: 60,
     scale: {
       targetRef: { kind: 'Deployment', name: 'readers' },
       minReplicas: 1,

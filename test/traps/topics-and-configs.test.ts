@@ -235,7 +235,7 @@ test('DescribeConfigs returns the effective broker values that tools read', asyn
     'group.min.session.timeout.ms': '6000',
     'group.max.session.timeout.ms': '1800000',
     'log.retention.ms': '172800000',
-    'offsets.retention.minutes': '10080',
+    'offsets.retention.minutes': process.env['CAUDAL_PEER'] === 'kafka' ? '10080' : '40320',
   };
   for (const [name, value] of Object.entries(expected)) assert.equal(configs.get(name)?.value, value, name);
   assert.equal(configs.get('num.partitions')?.configSource, source.static);

@@ -27,6 +27,8 @@ export interface GroupConfig {
   readonly groupConsumerMigrationPolicy: MigrationPolicy;
   /** Returns the current settings of one group. */
   readonly consumerSettings: (groupId: string) => ConsumerGroupSettings;
+  /** True if the topic names the group in `caudal.retention.keep.for`. */
+  readonly holdsRetention: (groupId: string, topic: string) => boolean;
 }
 
 /** Maximum time for which the join request of a new member may be pending. Such a member has no id and cannot send heartbeats. */

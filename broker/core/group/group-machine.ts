@@ -18,6 +18,7 @@ import type { WallMs } from '../../base/brand.ts';
 import { Deadlines } from '../../base/deadlines.ts';
 import type { ReplicatedMachine } from '../../base/machine.ts';
 import type { ErrorCode } from '../../protocol/error-codes.ts';
+import type { AnnounceChangesRequest } from '../../protocol/generated/announce-changes.ts';
 import type { ConsumerGroupDescribeResponseGroup } from '../../protocol/generated/consumer-group-describe.ts';
 import type { ConsumerGroupHeartbeatResponse } from '../../protocol/generated/consumer-group-heartbeat.ts';
 import type { DescribeGroupsResponseGroup } from '../../protocol/generated/describe-groups.ts';
@@ -61,6 +62,8 @@ import type {
   StoredRecord,
 } from './group-records.ts';
 import type { GroupView, SubscriptionCheck } from './group-view.ts';
+import { lossRecords } from './lost-records.ts';
+import { firstOffsets } from './new-partitions.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
 import { decideCommit, type CommitCommand, type CommitResult } from './offset-commit.ts';
 import { decideFetchOffsets, type FetchedOffsets, type FetchOffsetsCommand } from './offset-fetch.ts';
@@ -98,6 +101,7 @@ export type GroupCommands = {
   list: { command: ListCommand; response: readonly ListGroupsResponseGroup[] };
   deleteGroups: { command: DeleteGroupsCommand; response: readonly ErrorCode[] };
   topicsDeleted: { command: TopicsDeletedCommand; response: void };
+  announce: { command: Omit<AnnounceChangesRequest, 'shards'>; response: void };
   expireOffsets: { command: ExpireOffsetsCommand; response: void };
   expire: { command: undefined; response: void };
   loaded: { command: undefined; response: void };
@@ -147,6 +151,11 @@ const handlers: CommandHandlers = {
   list: decideList,
   deleteGroups: decideDeleteGroups,
   topicsDeleted: decideTopicsDeleted,
+  announce: (view, { growths, expiries }, now) =>
+    answered(undefined, [
+      ...growths.flatMap((growth) => firstOffsets(view, growth, now)),
+      ...lossRecords(view, expiries, now),
+    ]),
   expireOffsets: decideExpireOffsets,
   expire: decideExpiry,
   loaded: decideLoaded,

@@ -17,6 +17,7 @@ import { commitCodes } from './consumer/consumer-offsets.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupView } from './group-view.ts';
+import { smallerLoss } from './lost-records.ts';
 import { isGuarded } from './reset-guard.ts';
 
 export interface CommitPartition {
@@ -91,6 +92,8 @@ export function decideCommit(
           ? { type: 'OffsetCommit', key, value }
           : { type: 'PendingOffset', ...transaction, key, value },
       );
+      const corrected = transaction === undefined ? smallerLoss(view, key, value, now) : undefined;
+      if (corrected !== undefined) records.push(corrected);
       return errorCode.NONE;
     }),
   );

@@ -71,15 +71,15 @@ export function decideFetchOffsets(
   });
 }
 
-/** Returns all topics with committed offsets. Offsets of deleted topics are left out, even if the name exists again. */
+/** Returns all committed offsets, except those of deleted topics, and of partitions that were announced but do not exist. */
 function everyTopic(view: GroupView, groupId: string): FetchOffsetsTopic[] {
   const topics: FetchOffsetsTopic[] = [];
   for (const [name, offsets] of view.offsets.topics(groupId)) {
-    const current = view.catalog.byName(name)?.topicId;
+    const { topicId = zeroUuid, partitionCount = Infinity } = view.catalog.byName(name) ?? {};
     const partitions = [...offsets]
-      .filter(([, value]) => isOfCurrentTopic(view.catalog, name, value.topicId))
+      .filter(([at, value]) => at < partitionCount && isOfCurrentTopic(view.catalog, name, value.topicId))
       .map(([at]) => at);
-    if (partitions.length > 0) topics.push({ name, topicId: current ?? zeroUuid, partitions });
+    if (partitions.length > 0) topics.push({ name, topicId, partitions });
   }
   return topics;
 }

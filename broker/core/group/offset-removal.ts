@@ -3,6 +3,7 @@
 // The retention time starts when the group becomes Empty. It starts at the commit if that time is unknown, and for topics that a
 // Stable consumer group no longer subscribes to. Offsets of subscribed topics do not expire. Offsets of a deleted topic are always
 // removed, because the broker may have crashed before it deleted them. A group without members and offsets is deleted too.
+// Offsets do not expire either while their topic keeps records for the group.
 //
 // A tombstone also removes the pending offsets of open transactions. An offset does not expire while it has a pending successor.
 
@@ -16,8 +17,9 @@ import { groupTombstones } from './consumer/group-record-list.ts';
 import { isSubscribedTo } from './consumer/subscription.ts';
 import { consumerProtocolType, isSubscribed, subscribedTopics } from './group-subscription.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
-import type { GroupRecord } from './group-records.ts';
+import type { GroupRecord, OffsetCommitRecord } from './group-records.ts';
 import type { GroupView } from './group-view.ts';
+import { topicOfLossMark } from './loss-mark.ts';
 import { isResetMark } from './reset-mark.ts';
 import { isOfCurrentTopic } from './topic-catalog.ts';
 
@@ -138,10 +140,13 @@ function expiredOffsets(
   now: WallMs,
   startOf: (name: string) => RetentionStart,
 ): { records: GroupRecord[]; isKept: boolean } {
-  const records: GroupRecord[] = [];
+  const records: OffsetCommitRecord[] = [];
   let isKept = view.pending.hasGroup(groupId);
   for (const [name, offsets] of view.offsets.topics(groupId)) {
-    const retentionStart = startOf(name);
+    if (topicOfLossMark(name) !== undefined) continue;
+    const retentionStart: RetentionStart = view.config.holdsRetention(groupId, name)
+      ? () => undefined
+      : startOf(name);
     for (const [partition, value] of offsets) {
       const isStale = !isResetMark(value) && !isOfCurrentTopic(view.catalog, name, value.topicId);
       const since = view.pending.isPending({ group: groupId, topic: name, partition })
@@ -154,7 +159,23 @@ function expiredOffsets(
       }
     }
   }
-  return { records, isKept };
+  return { records: [...records, ...unusedLossMarks(view, groupId, records)], isKept };
+}
+
+/** Deletes the marks of partitions whose offset is gone, or is deleted by `tombstones`. */
+function* unusedLossMarks(
+  view: GroupView,
+  groupId: string,
+  tombstones: readonly OffsetCommitRecord[],
+): Generator<GroupRecord> {
+  const expired = new Set(tombstones.map(({ key }) => `${key.topic}/${key.partition}`));
+  for (const [name, marks] of view.offsets.topics(groupId)) {
+    const topic = topicOfLossMark(name);
+    if (topic === undefined) continue;
+    for (const partition of marks.keys())
+      if (expired.has(`${topic}/${partition}`) || view.offsets.get(groupId, topic, partition) === undefined)
+        yield offsetTombstone(groupId, name, partition);
+  }
 }
 
 interface Retention {

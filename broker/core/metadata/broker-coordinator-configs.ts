@@ -1,4 +1,5 @@
 // Broker configurations for groups, committed offsets, producers and transactions. Names, types, defaults and bounds are Kafka's.
+// Only offsets are kept longer: they must outlive the records, so that a stopped group learns what it has lost.
 // `scope` tells if a value can be changed while the broker runs, for one broker or for the whole cluster.
 
 export const brokerCoordinatorConfigDefinitions = [
@@ -173,7 +174,7 @@ export const brokerCoordinatorConfigDefinitions = [
   {
     name: 'offsets.retention.minutes',
     type: 'int',
-    default: '10080',
+    default: '40320',
     valid: { min: 1 },
     importance: 'high',
     scope: 'read-only',

@@ -33,6 +33,8 @@ export interface ValidRange {
   readonly max?: number;
   /** A single valid value outside the range. */
   readonly or?: number;
+  /** Words that stand for numbers. */
+  readonly names?: Readonly<Record<string, number>>;
 }
 
 export interface ValidChoice {

@@ -35,6 +35,7 @@ const kafkaConfigs = JSON.parse(readFileSync(kafkaConfigsUrl, 'utf8')) as {
 const otherDefaults = new Set([
   'retention.ms',
   'log.retention.hours',
+  'offsets.retention.minutes',
   'max.decompressed.message.bytes',
   'node.id',
   'broker.heartbeat.interval.ms',
@@ -51,8 +52,12 @@ const classesInKafka = new Set(['group.consumer.assignors']);
 const boundedBatches = new Set(['max.message.bytes', 'message.max.bytes']);
 const ownTopicConfigs = [
   'caudal.owner',
+  'caudal.performance',
   'caudal.record.validation',
   'caudal.replication.factor',
+  'caudal.retention.keep.bytes',
+  'caudal.retention.keep.for',
+  'caudal.retention.keep.ms',
   'flush.mode',
 ];
 /** Kafka accepts these only as dynamic configurations, so its table of broker settings lacks them. */

@@ -76,6 +76,15 @@ function choiceOf({ valid }: ConfigDefinition, text: string): string {
   return valid.oneOf.find((choice) => choice.toLowerCase() === text.toLowerCase()) ?? text;
 }
 
+function namedNumber(
+  { name, valid }: ConfigDefinition,
+  text: string,
+): ParsedConfig | ConfigProblem | undefined {
+  if (valid === undefined || !('names' in valid) || !/^[a-z]/i.test(text)) return undefined;
+  if (Object.hasOwn(valid.names, text)) return { value: valid.names[text]!, text };
+  return invalid(name, text, `Expected a number or one of: ${Object.keys(valid.names).join(', ')}`);
+}
+
 function parseText(definition: ConfigDefinition, text: string): ParsedConfig | ConfigProblem {
   const { name, type } = definition;
   switch (type) {
@@ -87,7 +96,7 @@ function parseText(definition: ConfigDefinition, text: string): ParsedConfig | C
     case 'int':
     case 'short':
     case 'long':
-      return parseInteger(name, type, text);
+      return namedNumber(definition, text.trim()) ?? parseInteger(name, type, text);
     case 'double':
       return parseDouble(name, text);
     case 'list':

@@ -42,6 +42,15 @@ export const supportedFeatures: readonly SupportedFeature[] = [
   range(quorumVersion, 0, kRaftVersion),
 ];
 
+/** Level 1 serves Caudal's own APIs between brokers. It is never finalized, so nodes without it can always join. */
+export const ownApisVersion = 'caudal.api.version';
+
+/** The features in the registration of a broker. */
+export const registeredFeatures: readonly SupportedFeature[] = [
+  ...supportedFeatures,
+  range(ownApisVersion, 0, 1),
+];
+
 /** What an active controller of this release can work with. It writes records in their newest form, and always has an ELR. */
 export const controllerFeatures: readonly SupportedFeature[] = supportedFeatures.map((feature) => {
   const isFixed = [metadataVersion, elrVersion, quorumVersion].includes(feature.name);

@@ -4,6 +4,8 @@
 // Defaults that differ from Kafka's: `retention.ms` is two weeks, and `max.decompressed.message.bytes` is 16 MiB instead of 2 GiB.
 // The maximum of `max.message.bytes` is `batchBytesMax`.
 
+import { performanceNames } from '../../base/performance-level.ts';
+
 export const topicConfigDefinitions = [
   {
     name: 'caudal.owner',
@@ -13,6 +15,16 @@ export const topicConfigDefinitions = [
     importance: 'low',
     documentation:
       'Kubernetes resource that manages the topic, as kind/namespace/name/uid; empty if there is none. It is set when the topic is created, so if two resources have the same topic name, the first one owns the topic. It does not prevent changes by others.',
+    synonyms: [],
+  },
+  {
+    name: 'caudal.performance',
+    type: 'int',
+    default: '0',
+    valid: { min: 0, max: 100, names: performanceNames as Readonly<Record<string, number>> },
+    importance: 'medium',
+    documentation:
+      'Trades latency for throughput; latency means 0, balanced 50, throughput 100. At 100, small writes wait up to 4 ms to share a sync, and fetches with fetch.min.bytes=1 wait up to 50 ms for 1 MB.',
     synonyms: [],
   },
   {
@@ -33,6 +45,34 @@ export const topicConfigDefinitions = [
     importance: 'medium',
     documentation:
       'Number of replicas that each partition shall have. The cluster adds or removes replicas until it is reached. 0: the number stays as it is.',
+    synonyms: [],
+  },
+  {
+    name: 'caudal.retention.keep.bytes',
+    type: 'long',
+    default: '-1',
+    valid: { min: -1 },
+    importance: 'medium',
+    documentation:
+      'Size of a partition above which caudal.retention.keep.for keeps no more records; -1 means no limit but the disk.',
+    synonyms: [],
+  },
+  {
+    name: 'caudal.retention.keep.for',
+    type: 'list',
+    default: '',
+    importance: 'medium',
+    documentation:
+      'Consumer groups whose unread records outlive retention.ms and retention.bytes, while a tenth of each disk is free. Their offsets do not expire.',
+    synonyms: [],
+  },
+  {
+    name: 'caudal.retention.keep.ms',
+    type: 'long',
+    default: '2419200000',
+    valid: { min: -1 },
+    importance: 'medium',
+    documentation: 'Age above which caudal.retention.keep.for no longer keeps a record; -1 means no limit.',
     synonyms: [],
   },
   {

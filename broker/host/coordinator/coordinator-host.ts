@@ -76,7 +76,11 @@ export class CoordinatorHost {
       scheduleFlush: () => replicas.scheduleFlush(),
       time: this.#time,
       // Broker settings are read once, here. Settings of a single group are read on each use.
-      config: groupConfigOf(options.config, () => metadata.image()),
+      config: groupConfigOf(
+        options.config,
+        () => metadata.image(),
+        (topic) => replicas.topicByName(topic)?.config,
+      ),
       catalog: new MetadataCatalog(() => metadata.image()),
     };
     this.#shards = new CoordinatorShards({
@@ -102,7 +106,16 @@ export class CoordinatorHost {
   /** Call it after `ReplicaManager` has applied the same delta. */
   onMetadata(delta: MetadataDelta): void {
     this.#shards.onMetadata(delta);
-    const { deleted } = delta.topics;
+    const { changed, deleted } = delta.topics;
+    // The growth was announced before. This covers groups that have joined since, and a growth through a node of Apache Kafka.
+    const growths = Array.from(changed.values(), ({ before, after: { id, partitions } }) => ({
+      topicId: id,
+      from: before?.partitions.length ?? partitions.length,
+      to: partitions.length,
+    })).filter(({ from, to }) => from < to);
+    if (growths.length > 0)
+      for (const shard of this.shards())
+        void shard.afterLoad(() => shard.ask('announce', { growths, expiries: [] }));
     if (deleted.size === 0) return;
     const topics = [...deleted].map(([topicId, { name }]) => ({ name, topicId }));
     for (const shard of this.shards()) shard.topicsDeleted(topics);

@@ -2,12 +2,16 @@
 
 import type { ConsumerGroupSettings, GroupConfig } from '../../core/group/group-config.ts';
 import { groupOverridesOf } from '../../core/metadata/config-layers.ts';
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
+import type { BrokerConfig, TopicConfig } from '../../core/metadata/config-tables.ts';
 import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { ownGroupConfigs } from '../../core/metadata/effective-config.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 
-export function groupConfigOf(configOf: () => BrokerConfig, image: () => MetadataImage): GroupConfig {
+export function groupConfigOf(
+  configOf: () => BrokerConfig,
+  image: () => MetadataImage,
+  topicConfigOf: (topic: string) => TopicConfig | undefined,
+): GroupConfig {
   const config = configOf();
   return {
     groupMinSessionTimeoutMs: config.groupMinSessionTimeoutMs,
@@ -21,6 +25,8 @@ export function groupConfigOf(configOf: () => BrokerConfig, image: () => Metadat
     groupConsumerAssignors: config.groupConsumerAssignors,
     groupConsumerMigrationPolicy: config.groupConsumerMigrationPolicy,
     consumerSettings: (groupId) => settingsOf(configOf(), groupOverridesOf(image(), groupId)),
+    holdsRetention: (groupId, topic) =>
+      topicConfigOf(topic)?.caudalRetentionKeepFor.includes(groupId) === true,
   };
 }
 

@@ -13,7 +13,7 @@
 import type { BrokerId, Uuid } from '../../base/brand.ts';
 import { lostDirectoryId } from '../../core/controller/replica-directories.ts';
 import { type BrokerEndpoint, brokerStateOf } from '../../core/metadata/brokers.ts';
-import { registrationProblem, supportedFeatures } from '../../core/metadata/features.ts';
+import { registeredFeatures, registrationProblem, supportedFeatures } from '../../core/metadata/features.ts';
 import type { ListenerAddress } from '../../core/metadata/listener-config.ts';
 import type { TimerHandle } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
@@ -165,7 +165,7 @@ export class BrokerLifecycle implements BrokerMembership {
         clusterId,
         incarnationId,
         listeners: endpoints,
-        features: supportedFeatures.map((feature) => ({ ...feature })),
+        features: registeredFeatures.map((feature) => ({ ...feature })),
         rack: config().brokerRack,
         logDirs: [directoryId],
         previousBrokerEpoch: this.#previousEpoch,

@@ -6,7 +6,7 @@
 
 import type { BrokerId, Uuid } from '../../base/brand.ts';
 import type { BrokerEndpoint } from '../../core/metadata/brokers.ts';
-import { supportedFeatures } from '../../core/metadata/features.ts';
+import { registeredFeatures } from '../../core/metadata/features.ts';
 import type { ListenerAddress } from '../../core/metadata/listener-config.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import {
@@ -63,7 +63,7 @@ export class Registration implements BrokerMembership {
       brokerId,
       incarnationId: this.#incarnationId,
       endpoints: this.#endpoints(),
-      features: supportedFeatures,
+      features: registeredFeatures,
       rack: config().brokerRack,
       logDirs: [directoryId],
       cleanShutdown,

@@ -5,6 +5,7 @@
 // offset never gets another content in the same leader epoch.
 
 import { type LeaderEpoch, monotonicAdd, type Offset } from '../../base/brand.ts';
+import { atLevel, fetchHold } from '../../base/performance-level.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { abortedBetween, nextOffsetOf, nothingRead, type ReadResult } from '../../log/log-reader.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
@@ -90,6 +91,8 @@ export interface FetchDependencies {
 /** Time after which a waiting follower learns a new high watermark or log start offset. */
 const newsDelayMs = 5;
 
+const levelOf = ({ partition }: FetchTarget): number => partition.stored.log.config.caudalPerformance ?? 0;
+
 function failed(fault: FetchFault): FetchResult {
   return {
     fault,
@@ -125,6 +128,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   readonly #dependencies: FetchDependencies;
   readonly #idle: IdleTargets<Target> | undefined;
   #resolve: ((results: FetchResult[]) => void) | undefined;
+  #deadline = Infinity;
   #bucket = 0;
   #parked = false;
   #checkScheduled = false;
@@ -165,7 +169,10 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       urgent ||= result.fault !== undefined || result.divergingEpoch !== undefined;
     }
     const minBytes = Math.min(this.#options.minBytes, this.#options.maxBytes);
-    if (urgent || bytes >= minBytes || this.#readable(results) >= minBytes) return results;
+    if (urgent) return results;
+    const isEnough = bytes >= minBytes || this.#readable(results) >= minBytes;
+    if (isEnough && (this.#holdMs(bytes) === 0 || this.#holdMs(this.#readable(results)) === 0))
+      return results;
     releaseAll(results);
     this.#availableAtStart = bytes;
     return new Promise((resolve) => {
@@ -189,6 +196,20 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     return bytes;
   }
 
+  /** Time to wait for more than `bytes`, by `caudal.performance`. Of the topics that have records, the most urgent one decides. */
+  #holdMs(bytes: number): number {
+    const { reader, minBytes, maxBytes } = this.#options;
+    if (reader === 'follower' || minBytes !== 1) return 0;
+    let holdMs = Infinity;
+    for (const target of this.#targets) {
+      if (target.fetchOffset >= this.#limit(target)) continue;
+      const level = levelOf(target);
+      if (bytes >= Math.min(atLevel(level, fetchHold.bytes), target.maxBytes, maxBytes)) return 0;
+      holdMs = Math.min(holdMs, atLevel(level, fetchHold.ms));
+    }
+    return holdMs === Infinity || bytes === Infinity ? 0 : holdMs;
+  }
+
   #park(): void {
     this.#parked = true;
     this.#setDeadline(this.#options.maxWaitMs);
@@ -208,13 +229,21 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
         this.#targets.push(target);
         this.#watch(target);
       }
-    if (this.#hasEnough()) this.#complete();
-    else this.#hurryWithNews();
+    const bytes = this.#availableBytes();
+    if (bytes < Math.min(this.#options.minBytes, this.#options.maxBytes)) return this.#hurryWithNews();
+    const holdMs = this.#holdMs(bytes);
+    if (holdMs === 0) this.#complete();
+    else this.#setDeadline(holdMs);
   }
 
+  /** An earlier deadline stays. */
   #setDeadline(waitMs: number): void {
     const { clock, deadlines } = this.#dependencies;
-    this.#bucket = deadlines.add(this, monotonicAdd(clock.monotonic(), waitMs));
+    const at = monotonicAdd(clock.monotonic(), waitMs);
+    if (at >= this.#deadline) return;
+    if (this.#deadline < Infinity) deadlines.remove(this, this.#bucket);
+    this.#deadline = at;
+    this.#bucket = deadlines.add(this, at);
   }
 
   /**
@@ -226,10 +255,12 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       !isHeld &&
       (partition.highWatermark > knownHighWatermark ||
         (toldLogStartOffset >= 0 && partition.stored.log.logStartOffset > toldLogStartOffset));
-    if (!this.#targets.some(hasNews)) return;
-    this.#hurries = true;
-    this.#dependencies.deadlines.remove(this, this.#bucket);
-    this.#setDeadline(Math.min(newsDelayMs, this.#options.maxWaitMs));
+    let delayMs = Infinity;
+    for (const target of this.#targets)
+      if (hasNews(target)) delayMs = Math.min(delayMs, atLevel(levelOf(target), fetchHold.ms));
+    if (delayMs === Infinity) return;
+    this.#hurries = delayMs <= newsDelayMs;
+    this.#setDeadline(Math.max(newsDelayMs, delayMs));
   }
 
   #unpark(): boolean {
@@ -257,16 +288,17 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     });
   }
 
-  #hasEnough(): boolean {
+  /** Infinity if a partition has an error to report. */
+  #availableBytes(): number {
     let bytes = this.#availableAtStart;
     for (const target of this.#targets) {
       const { partition, fetchOffset } = target;
       const { log } = partition.stored;
-      if (partition.hasEnded || log.closed || fetchOffset < log.logStartOffset) return true;
+      if (partition.hasEnded || log.closed || fetchOffset < log.logStartOffset) return Infinity;
       if (fetchOffset < this.#limit(target))
         bytes += Math.max(1, partition.fetches.committedBytes - target.committedBytes);
     }
-    return bytes >= Math.min(this.#options.minBytes, this.#options.maxBytes);
+    return bytes;
   }
 
   /** The connection is closed: nobody waits for the results. */

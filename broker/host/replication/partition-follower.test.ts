@@ -31,7 +31,13 @@ class Trial {
     this.disk = disk;
     this.replica = new Replica(disk.stored);
     const { store } = disk.life.opened;
-    const context = { store, crc32c, logger: silentLogger, scheduleFlush: () => store.endOfTurn() };
+    const context = {
+      store,
+      crc32c,
+      logger: silentLogger,
+      onStartMoved: () => undefined,
+      scheduleFlush: () => store.endOfTurn(),
+    };
     this.follower = this.replica.follow(ledByOne(2, [1, 2]), context)!;
   }
 

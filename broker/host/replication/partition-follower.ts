@@ -49,6 +49,7 @@ export interface FollowerContext {
   readonly logger: Logger;
   /** Writes everything that was added to logs, at the end of this turn. */
   readonly scheduleFlush: () => void;
+  readonly onStartMoved: (stored: StoredPartition) => void;
 }
 
 /** Followers of one broker share its fetches if they wait for the same: the write-ahead log, the page cache, or nothing. */
@@ -276,6 +277,7 @@ export class PartitionFollower implements ReadablePartition {
     this.#isStartPending = true;
     const onEnd = (): void => {
       this.#isStartPending = false;
+      this.#context.onStartMoved(stored);
       this.onProgress();
     };
     store.deleteRecordsBefore(stored, start).then(onEnd, (error: unknown) => {

@@ -25,6 +25,7 @@ import type { FollowerContext } from './partition-follower.ts';
 import type { IsrProposals, LeaderContext, PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
+import { SyncWindow } from './sync-window.ts';
 
 export interface HostedTopic {
   readonly name: string;
@@ -92,15 +93,19 @@ export class ReplicaManager {
   /** Partitions that leave this broker, until their drop entry in the write-ahead log is durable. */
   readonly #leaving = new Set<string>();
   #flushScheduled = false;
+  readonly #window: SyncWindow;
   readonly #endOfTurn: () => void;
   /** Called when this broker may have become the leader of a partition some time after the metadata said so. */
   onLateLeader: (topic: HostedTopic) => void = () => {};
+  /** Called when a follower has taken over the log start offset of its leader. */
+  onStartFollowed: (stored: StoredPartition) => void = () => {};
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
     this.#brokerId = brokerId(options.brokerId);
     this.#endOfTurn = () => {
       this.#flushScheduled = false;
+      this.#window.onFlush();
       options.store.endOfTurn();
     };
     const { store, peers, logger } = options;
@@ -111,7 +116,14 @@ export class ReplicaManager {
       proposals: peers?.proposals ?? noProposals,
     };
     const scheduleFlush = (): void => this.scheduleFlush();
-    this.#followerContext = { store, crc32c: store.context.crc32c, logger, scheduleFlush };
+    this.#window = new SyncWindow(options.timers, scheduleFlush);
+    this.#followerContext = {
+      store,
+      crc32c: store.context.crc32c,
+      logger,
+      scheduleFlush,
+      onStartMoved: (stored) => this.onStartFollowed(stored),
+    };
   }
 
   get store(): LogStore {
@@ -168,12 +180,13 @@ export class ReplicaManager {
     return topic?.replicas[partition]?.follower ?? this.leaderOf(topic, partition);
   }
 
-  /** Appends a checked batch to a partition that this broker leads. It is written to disk at the end of the turn. */
+  /** Appends a checked batch to a partition that this broker leads. It is written to disk at the end of the turn, or of a sync window. */
   append(partition: PartitionLeader, batch: Uint8Array, owner: Chunk | undefined): PlacedBatch {
+    const { dirty, log } = partition.stored;
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
     this.#options.peers?.catchUp.onProduced(batch.length);
-    this.scheduleFlush();
+    this.#window.onAppend(log.config.caudalPerformance ?? 0, batch.length, dirty);
     return placed;
   }
 

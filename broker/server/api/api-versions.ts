@@ -63,6 +63,9 @@ export interface ApiVersionsOptions {
   readonly identity: BrokerIdentity;
 }
 
+/** Only our own client is told about the APIs that Kafka does not have. Others may fail at an unknown key. */
+const firstOwnKey = 1000;
+
 const software = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]{0,254}[a-zA-Z0-9])?$/;
 
 function versionRange({ api, minVersion, maxVersion }: AnyRoute): ApiVersionsResponseApiKey {
@@ -101,7 +104,9 @@ function answer(request: ApiVersionsRequest, context: RequestContext, served: Se
     .supportedFeatures()
     .filter((feature) => version >= 4 || feature.minSupportedVersion > 0);
   return apiVersionsResponse({
-    apiKeys: served.ranges,
+    apiKeys: served.ranges.filter(
+      (range) => range.apiKey < firstOwnKey || request.clientSoftwareName === 'caudal',
+    ),
     supportedFeatures: supported.map(({ name, minSupportedVersion, maxSupportedVersion }) =>
       apiVersionsResponseSupportedFeature({
         name,

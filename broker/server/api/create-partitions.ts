@@ -1,8 +1,10 @@
 // CreatePartitions (key 37), versions 0-3. `count` is the new total number of partitions. It must be higher than the current one.
-// With `validateOnly`, nothing is changed.
+// With `validateOnly`, nothing is changed. While a group coordinator is not available, the error is REQUEST_TIMED_OUT.
 //
 // Changes by version: v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED
 
+import type { Readers } from '../../host/readers/readers.ts';
+import { errorCode as codes } from '../../protocol/error-codes.ts';
 import {
   createPartitionsApi,
   createPartitionsResponse,
@@ -22,6 +24,33 @@ export function createPartitionsRoute({ controller }: Pick<AdminDependencies, 'c
         }),
       );
       return orRefusal(work, (code, message) => refused({ topics }, code, message));
+    },
+    failure: (request, code) => refused(request, code, null),
+  });
+}
+
+/** Half of the client's timeout, so that it gets the reason. Some clients send 0. */
+const waitMsOf = ({ timeoutMs }: CreatePartitionsRequest): number =>
+  Math.min(10_000, Math.max(1_000, timeoutMs / 2));
+
+/** Passes a request to `command` when the groups of its topics have offsets for the new partitions. */
+export function afterGroupsKnow(command: AnyRoute, readers: Pick<Readers, 'prepareGrowth'>): AnyRoute {
+  return route(createPartitionsApi, {
+    async handle(request, context) {
+      const execute = async (change: Partial<CreatePartitionsRequest>): Promise<CreatePartitionsResponse> =>
+        (await command.handle({ ...request, ...change }, context)) as CreatePartitionsResponse;
+      const checked = await execute({ validateOnly: true });
+      const valid = new Set(checked.results.flatMap((one) => (one.errorCode === codes.NONE ? one.name : [])));
+      const topics = request.topics.filter(({ name }) => valid.has(name));
+      if (request.validateOnly || topics.length === 0) return checked;
+      const reason = await readers.prepareGrowth(topics, waitMsOf(request));
+      const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
+      const { results } =
+        reason === undefined
+          ? await execute({ topics })
+          : refused({ topics }, codes.REQUEST_TIMED_OUT, message);
+      const byName = new Map(results.map((result) => [result.name, result]));
+      return { ...checked, results: checked.results.map((result) => byName.get(result.name) ?? result) };
     },
     failure: (request, code) => refused(request, code, null),
   });

@@ -171,6 +171,11 @@ spec:
                   format: int64
                   description: If the lag in records is above this, the condition Lagging is True. If omitted, there is no such condition.
                   minimum: 0
+                retentionWarningSeconds:
+                  type: integer
+                  format: int64
+                  description: The condition LosingRecords appears this long before unread records expire. If omitted, six hours.
+                  minimum: 0
                 scale:
                   type: object
                   properties:
@@ -386,6 +391,49 @@ spec:
                             format: int64
                             description: Age of the next record to read, in seconds. Omitted if unknown.
                         description: The lag of the group on this partition.
+                      retention:
+                        type: object
+                        properties:
+                          expiresInSeconds:
+                            type: integer
+                            format: int64
+                            description: Time until unread records expire, at the present speed. It is updated when it has halved or doubled.
+                          lostRecords:
+                            type: integer
+                            format: int64
+                            description: Offsets that were deleted before the group had committed them.
+                          losses:
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                firstOffset:
+                                  type: integer
+                                  format: int64
+                                  description: The first lost offset.
+                                lastOffset:
+                                  type: integer
+                                  format: int64
+                                  description: The last lost offset.
+                                writtenFrom:
+                                  type: string
+                                  format: date-time
+                                  description: The records were written from this time on.
+                                writtenUntil:
+                                  type: string
+                                  format: date-time
+                                  description: The records were written up to this time.
+                              required:
+                                - firstOffset
+                                - lastOffset
+                              description: Records that were deleted before the group had committed them.
+                            x-kubernetes-list-type: atomic
+                            description: The latest losses.
+                            maxItems: 3
+                        required:
+                          - lostRecords
+                          - losses
+                        description: Omitted while no records are lost, and none are known to be in danger.
                       memberId:
                         type: string
                         maxLength: 512

@@ -138,6 +138,26 @@ groups:
         annotations:
           summary: 'The lag of group {{ $labels.consumergroup }} on topic {{ $labels.topic }} is {{ $value | humanizeDuration }}'
           description: See `kubectl get consumergroups`, or `caudal group describe`.
+      - alert: CaudalUnreadRecordsExpireSoon
+        expr: min by (namespace, consumergroup, topic) (caudal_group_expiry_seconds) < 21600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Records of {{ $labels.topic }} that group {{ $labels.consumergroup }} has not read expire in {{ $value | humanizeDuration }}'
+          description: Add consumers, or name the group in `spec.retention.keepFor` of the Topic.
+      - alert: CaudalUnreadRecordsLost
+        expr: time() - max by (namespace, consumergroup, topic) (caudal_group_last_loss_timestamp_seconds) < 3600
+        labels: {severity: critical}
+        annotations:
+          summary: 'Records of {{ $labels.topic }} were deleted before group {{ $labels.consumergroup }} had read them'
+          description: Run `caudal group describe` for their offsets and times.
+      - alert: CaudalRetentionHoldFails
+        expr: max by (namespace, consumergroup, topic, reason) (caudal_retention_hold_warning) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'keepFor of {{ $labels.topic }} does not work as intended for group {{ $labels.consumergroup }} ({{ $labels.reason }})'
+          description: With disk-full, no records are kept for the group. Otherwise all are kept up to the limit. Check the name in `keepFor`.
       - alert: CaudalConsumerGroupRestless
         expr: sum by (namespace, consumergroup) (increase(caudal_group_rebalances_total[1h])) > 20
         labels: {severity: warning}

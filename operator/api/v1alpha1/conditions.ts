@@ -10,7 +10,7 @@ import { type Field, fields, int64, keyedList, optional, text, time, word } from
  * - `Reconciling`: work is in progress.
  * - `Stalled`: nothing changes until somebody acts.
  *
- * Types of some kinds: `Paused`; `StorageMatches` (BrokerCluster); `Lagging` and `ScaleActive` (ConsumerGroup).
+ * Types of some kinds: `Paused`; `StorageMatches` (BrokerCluster); `Lagging`, `LosingRecords` and `ScaleActive` (ConsumerGroup).
  */
 export type ConditionType =
   | 'Ready'
@@ -19,6 +19,7 @@ export type ConditionType =
   | 'Paused'
   | 'StorageMatches'
   | 'Lagging'
+  | 'LosingRecords'
   | 'ScaleActive';
 
 export type ConditionStatus = 'True' | 'False' | 'Unknown';

@@ -23,6 +23,7 @@ import {
   paused,
 } from './common.ts';
 import { type Condition, conditions } from './conditions.ts';
+import { type RetentionStatus, retentionStatus } from './group-retention.ts';
 
 export interface PartitionOffset {
   readonly topic: string;
@@ -62,6 +63,7 @@ export interface ConsumerGroupSpec {
   readonly rebalanceRequest?: string;
   readonly deletionPolicy: DeletionPolicy;
   readonly maxLag?: number;
+  readonly retentionWarningSeconds?: number;
   readonly scale?: ScaleSpec;
   readonly paused: boolean;
 }
@@ -88,6 +90,7 @@ export interface PartitionLag {
   readonly committedOffset?: number;
   readonly endOffset?: number;
   readonly lag: LagStatus;
+  readonly retention?: RetentionStatus;
   readonly memberId?: string;
 }
 
@@ -299,6 +302,13 @@ export const consumerGroupSpec: Field<ConsumerGroupSpec> = fields<ConsumerGroupS
         minimum: 0,
       }),
     ),
+    retentionWarningSeconds: optional(
+      int64({
+        description:
+          'The condition LosingRecords appears this long before unread records expire. If omitted, six hours.',
+        minimum: 0,
+      }),
+    ),
     scale: optional(scale),
     paused,
   },
@@ -349,6 +359,7 @@ const partitionLag: Field<PartitionLag> = fields<PartitionLag>(
     ),
     endOffset: optional(int64({ description: 'The log end offset: the offset of the next record.' })),
     lag: fields(lag, { description: 'The lag of the group on this partition.' }),
+    retention: optional(retentionStatus),
     memberId: optional(
       text({ description: 'The member that the partition is assigned to.', maxLength: 512 }),
     ),

@@ -5,6 +5,7 @@ import {
   flag,
   int32,
   int64,
+  integerOrWord,
   keyedList,
   list,
   optional,
@@ -24,11 +25,19 @@ import {
 } from './common.ts';
 import { type Condition, conditions } from './conditions.ts';
 
+export interface RetentionSpec {
+  readonly keepFor: readonly string[];
+  readonly limitMs?: number;
+  readonly limitBytes?: number;
+}
+
 export interface TopicSpec {
   readonly clusterRef: ClusterRef;
   readonly topicName?: string;
   readonly partitions: number;
   readonly replicas?: number;
+  readonly performance?: number | 'latency' | 'balanced' | 'throughput';
+  readonly retention?: RetentionSpec;
   readonly config?: Settings;
   readonly deletionPolicy: DeletionPolicy;
   readonly deleteIfEmpty: boolean;
@@ -79,6 +88,33 @@ const cleanupPolicies =
 const inSync = "'min.insync.replicas'";
 const isCount = (value: string): string => `string(${value}).matches('^[1-9][0-9]{0,8}$')`;
 
+const retention: Field<RetentionSpec> = fields<RetentionSpec>(
+  {
+    keepFor: set(text({ description: 'A group id.', minLength: 1, maxLength: 249, pattern: '^[^,]+$' }), {
+      description:
+        'Records stay until these groups have committed them. A group without commits holds all records.',
+      maxItems: 32,
+    }),
+    limitMs: optional(
+      int64({
+        description: 'Older records are deleted anyway; -1 means no limit. If omitted, four weeks.',
+        minimum: -1,
+      }),
+    ),
+    limitBytes: optional(
+      int64({
+        description:
+          'Size of a partition above which records are deleted anyway. If omitted, there is no limit.',
+        minimum: -1,
+      }),
+    ),
+  },
+  {
+    description:
+      'Keeps unread records beyond retention.ms and retention.bytes, while a tenth of each disk is free. It replaces caudal.retention.keep.* in config.',
+  },
+);
+
 export const topicSpec: Field<TopicSpec> = fields<TopicSpec>(
   {
     clusterRef,
@@ -105,6 +141,15 @@ export const topicSpec: Field<TopicSpec> = fields<TopicSpec>(
         maximum: 100,
       }),
     ),
+    performance: optional(
+      integerOrWord(['latency', 'balanced', 'throughput'], {
+        description:
+          'From 0 (latency) over 50 (balanced) to 100 (throughput). It replaces caudal.performance in config.',
+        minimum: 0,
+        maximum: 100,
+      }),
+    ),
+    retention: optional(retention),
     config: optional(
       settings({
         description:

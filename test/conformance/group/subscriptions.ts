@@ -1,6 +1,7 @@
 /** Subscribed topics are created, get more partitions, or are deleted. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { record } from '../../wire/batch.ts';
 import type { Scenario } from './scenario.ts';
 import { partitionsOf, type ScenarioRun } from './trial.ts';
 
@@ -33,14 +34,22 @@ async function newTopic(trial: ScenarioRun): Promise<void> {
   await trial.untilRead([member], written);
 }
 
+/** The member starts at the latest offset, and records arrive before it knows their partitions. Apache Kafka loses them. */
 async function newPartitions(trial: ScenarioRun): Promise<void> {
   const topic = await trial.topic(2);
-  const member = await trial.join({ topics: [topic] });
+  const member = await trial.join({ topics: [topic], reset: 'latest' });
   await trial.untilShared([member], partitionsOf(topic, 2));
   await trial.requests.createPartitions(topic, 4);
+  const records = Array.from({ length: 500 }, () => record('early'));
+  const early = (
+    await Promise.all([2, 3].map((partition) => trial.writeBatch(topic, partition, records)))
+  ).flat();
   await trial.untilShared([member], partitionsOf(topic, 4));
-  const written = await trial.write(topic, 4);
-  await trial.untilRead([member], written);
+  if (process.env['CAUDAL_PEER'] !== 'kafka') return trial.untilRead([member], early);
+  await sleep(metadataSettledMs);
+  await trial.untilRead([member], await trial.write(topic, 4));
+  const skipped = new Set(early).difference(new Set(member.places));
+  console.log(`${trial.column.name} has skipped ${skipped.size} of ${early.length} records`);
 }
 
 async function deletedTopic(trial: ScenarioRun): Promise<void> {

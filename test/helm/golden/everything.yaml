@@ -1088,6 +1088,42 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalUnreadRecordsExpireSoon
+          annotations:
+            description: Add consumers, or name the group in `spec.retention.keepFor` of the
+              Topic.
+            summary: Records of {{ $labels.topic }} that group {{ $labels.consumergroup }} has
+              not read expire in {{ $value | humanizeDuration }}
+          expr: min by (namespace, consumergroup, topic) (caudal_group_expiry_seconds) < 21600
+          for: 5m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalUnreadRecordsLost
+          annotations:
+            description: Run `caudal group describe` for their offsets and times.
+            summary: Records of {{ $labels.topic }} were deleted before group {{ $labels.consumergroup
+              }} had read them
+          expr: time() - max by (namespace, consumergroup, topic) (caudal_group_last_loss_timestamp_seconds)
+            < 3600
+          labels:
+            severity: critical
+            team: data
+        -
+          alert: CaudalRetentionHoldFails
+          annotations:
+            description: With disk-full, no records are kept for the group. Otherwise all are
+              kept up to the limit. Check the name in `keepFor`.
+            summary: keepFor of {{ $labels.topic }} does not work as intended for group {{ $labels.consumergroup
+              }} ({{ $labels.reason }})
+          expr: max by (namespace, consumergroup, topic, reason) (caudal_retention_hold_warning)
+            > 0
+          for: 15m
+          labels:
+            severity: warning
+            team: data
+        -
           alert: CaudalConsumerGroupRestless
           annotations:
             description: Members join and leave often, or exceed their session timeout. The

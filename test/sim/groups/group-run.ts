@@ -63,6 +63,7 @@ export class GroupRun {
       offsetMetadataMaxBytes: 100,
       offsetsRetentionMs: 86_400_000,
       offsetsCommitTimeoutMs: 5_000,
+      holdsRetention: () => false,
       consumerSettings: () => consumerSettings,
     });
     const { topics } = this.#coordinator;

@@ -26,8 +26,8 @@ export class Administrator {
     this.client = cluster.client.cluster;
   }
 
-  async beginMove(replicas: readonly number[], name: string = orders): Promise<void> {
-    const topics = [{ name, partitions: [{ partitionIndex: 0, replicas: [...replicas] }] }];
+  async beginMove(replicas: readonly number[], name: string = orders, partitionIndex = 0): Promise<void> {
+    const topics = [{ name, partitions: [{ partitionIndex, replicas: [...replicas] }] }];
     const request = alterPartitionReassignmentsRequest({ topics });
     const { responses } = await this.client.askAdmin(alterPartitionReassignmentsApi, request);
     assertSuccess(responses[0]!.partitions[0]!);

@@ -1,7 +1,7 @@
 // Matches the committed offsets of a group with the existing topics, to compute its lag. Offsets of a deleted topic do not count for a new topic with the same name.
 
-import { isOfTopic, type TopicOffsets } from '../core/group/committed-offsets.ts';
-import type { HostedTopic, ReplicaManager } from '../host/replication/replica-manager.ts';
+import { isOfTopic, type TopicOffsets } from '../../core/group/committed-offsets.ts';
+import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
 
 /** Value for "no committed offset". */
 export const noCommittedOffset = -1;

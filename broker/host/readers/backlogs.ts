@@ -1,0 +1,57 @@
+// Measures the records of a log from an offset on, at the leader.
+
+import { bytesFrom } from '../../log/bytes-behind.ts';
+import { markersMax, readDataEnd } from '../../log/data-end.ts';
+import type { PartitionLog } from '../../log/partition-log.ts';
+import { timestampNear } from '../../log/record-age.ts';
+import { DiskError } from '../../port/disk.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import {
+  type DescribeBacklogsRequest,
+  type DescribeBacklogsRequestPosition,
+  type DescribeBacklogsResponse,
+  type DescribeBacklogsResponseBacklog,
+  describeBacklogsResponseBacklog as backlog,
+} from '../../protocol/generated/describe-backlogs.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+
+/** The time of a record. After a restart of the broker, it may be unknown until retention has looked at the segment. */
+function writtenAt(log: PartitionLog, offset: number): number | undefined {
+  const { newestTime, firstTimestamp } = log.segments[log.segmentIndexFor(offset)]!;
+  const near = timestampNear(log, offset) ?? newestTime ?? firstTimestamp;
+  return near < 0 ? undefined : Math.min(near, newestTime ?? near);
+}
+
+async function backlogAt(
+  { replicas, readPath, clock }: ReaderDependencies,
+  { topicId, partition, offset }: DescribeBacklogsRequestPosition,
+): Promise<DescribeBacklogsResponseBacklog> {
+  const leader = replicas.leaderOf(replicas.topicById(topicId), partition);
+  if ('errorCode' in leader) return backlog({ errorCode: leader.errorCode });
+  const { log } = leader.stored;
+  const { logStartOffset } = log;
+  const [next, end] = [Math.max(offset, logStartOffset), leader.highWatermark];
+  if (next >= end) return backlog();
+  const written = writtenAt(log, next);
+  if (written === undefined) return backlog({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
+  const bytes = bytesFrom(log, next) ?? Math.ceil((log.size * (end - next)) / (end - logStartOffset));
+  const ageMs = Math.max(0, Math.ceil(clock.wall() - written));
+  const dataEnd = end - next > markersMax ? end : await readDataEnd(readPath, log, next, end);
+  return backlog({ records: dataEnd - next, bytes, ageMs });
+}
+
+function storageError(error: unknown): DescribeBacklogsResponseBacklog {
+  if (!(error instanceof DiskError)) throw error;
+  return backlog({ errorCode: errorCode.KAFKA_STORAGE_ERROR });
+}
+
+export async function describeBacklogs(
+  dependencies: ReaderDependencies,
+  { positions }: DescribeBacklogsRequest,
+): Promise<DescribeBacklogsResponse> {
+  return {
+    backlogs: await dependencies.groups.inTurns(positions, (position) =>
+      backlogAt(dependencies, position).catch(storageError),
+    ),
+  };
+}

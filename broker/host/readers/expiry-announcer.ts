@@ -1,0 +1,80 @@
+// Announces expired segments to the group coordinators, oldest first. Segments that had to be deleted before are announced as soon as all
+// coordinators are back. A restart of this broker forgets them, so each one is also logged.
+
+import type { AnnounceChangesRequestExpiry as Expiry } from '../../protocol/generated/announce-changes.ts';
+import type { TimerHandle } from '../../port/timers.ts';
+import { announce, expiriesMax } from './announcements.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+
+const overdueMs = 3_600_000;
+/** Shorter than the time until a consumer has rejoined its group and commits. */
+const retryMs = 1_000;
+const deletedMax = 100_000;
+
+export class ExpiryAnnouncer {
+  readonly #dependencies: ReaderDependencies;
+  readonly #deleted = new Set<Expiry>();
+  #failingSinceMs: number | undefined;
+  #retry: TimerHandle | undefined;
+  #isClosed = false;
+
+  constructor(dependencies: ReaderDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** `overdue`: announcements have failed for an hour. */
+  async announce(expiries: readonly Expiry[]): Promise<'stored' | 'failed' | 'overdue'> {
+    const { clock, logger } = this.#dependencies;
+    const reason = await this.#send(expiries);
+    if (reason === undefined) {
+      this.#failingSinceMs = undefined;
+      return 'stored';
+    }
+    if (this.#failingSinceMs === undefined)
+      logger.warn('retention waits for a group coordinator', { reason });
+    this.#failingSinceMs ??= clock.monotonic();
+    return clock.monotonic() - this.#failingSinceMs < overdueMs ? 'failed' : 'overdue';
+  }
+
+  announceLater(expiries: readonly Expiry[]): void {
+    for (const expiry of expiries) {
+      const { topicId, partition, startOffset, endOffset } = expiry;
+      this.#dependencies.logger.warn('records are deleted before all groups know it', {
+        topicId,
+        partition,
+        startOffset,
+        endOffset,
+      });
+      if (this.#deleted.size < deletedMax) this.#deleted.add(expiry);
+    }
+    if (this.#retry === undefined) this.#scheduleRetry();
+  }
+
+  #scheduleRetry(): void {
+    const again = (): void => void this.announce([]).then(() => this.#scheduleRetry());
+    const isDone = this.#isClosed || this.#deleted.size === 0;
+    this.#retry = isDone ? undefined : this.#dependencies.timers.after(retryMs, again);
+  }
+
+  /** Returns the reason for a failure. */
+  async #send(due: readonly Expiry[]): Promise<string | undefined> {
+    if (due.length + this.#deleted.size === 0) return undefined;
+    const deleted = [...this.#deleted];
+    // This also tests the coordinators. If one is away, the due records stay, and the others must not count them as lost.
+    const reason = await this.#sendAll(deleted);
+    if (reason !== undefined) return reason;
+    for (const expiry of deleted) this.#deleted.delete(expiry);
+    return this.#sendAll(due);
+  }
+
+  /** Sends at least one request. */
+  async #sendAll(all: readonly Expiry[]): Promise<string | undefined> {
+    const reason = await announce(this.#dependencies, { growths: [], expiries: all.slice(0, expiriesMax) });
+    return reason ?? (all.length > expiriesMax ? this.#sendAll(all.slice(expiriesMax)) : undefined);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#retry?.cancel();
+  }
+}

@@ -1,0 +1,106 @@
+// Decides which records retention may delete, for the partitions that this broker leads. Followers delete only what their leader has deleted.
+//
+// 1. Segments that a named group has not read stay, up to a limit (`retention-holds.ts`).
+// 2. The other expired segments are announced to the coordinators, which store what their groups lose.
+// 3. If a coordinator does not respond, the segments stay for an hour, unless a disk is nearly full.
+
+import type { Offset } from '../../base/brand.ts';
+import { markersMax, readDataEnd } from '../../log/data-end.ts';
+import type { Housekeeping } from '../../log/housekeeping.ts';
+import { expiredSegments } from '../../log/retention.ts';
+import type { StoredPartition } from '../../log/stored-partition.ts';
+import type { AnnounceChangesRequestExpiry as Expiry } from '../../protocol/generated/announce-changes.ts';
+import type { HostedTopic } from '../replication/replica-manager.ts';
+import type { Replica } from '../replication/replica.ts';
+import type { ExpiryAnnouncer } from './expiry-announcer.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+import { holdLimits, type HoldWarning, RetentionHolds } from './retention-holds.ts';
+
+interface Due {
+  readonly topic: HostedTopic;
+  readonly replica: Replica;
+  readonly expiries: readonly Expiry[];
+}
+
+export class RetentionDecisions {
+  readonly #dependencies: ReaderDependencies;
+  #warnings: ReadonlyMap<string, HoldWarning> = new Map();
+  readonly #announcer: ExpiryAnnouncer;
+
+  constructor(dependencies: ReaderDependencies, announcer: ExpiryAnnouncer) {
+    this.#announcer = announcer;
+    this.#dependencies = dependencies;
+  }
+
+  /** As of the last pass. */
+  warnings(): Iterable<HoldWarning> {
+    return this.#warnings.values();
+  }
+
+  /** Returns the new log start offsets. */
+  async decide(housekeeping: Housekeeping): Promise<ReadonlyMap<StoredPartition, Offset>> {
+    const { replicas, logger } = this.#dependencies;
+    const holds = new RetentionHolds(this.#dependencies);
+    const due: Due[] = [];
+    for (const topic of replicas.topics())
+      for (const replica of topic.replicas) {
+        if (replica?.leader === undefined || replica.stored.log.size === 0) continue;
+        const expiries = await this.#expiriesOf(topic, replica, housekeeping, holds);
+        if (expiries.length > 0) due.push({ topic, replica, expiries });
+      }
+    for (const [key, warning] of holds.warnings)
+      if (this.#warnings.get(key)?.reason !== warning.reason)
+        logger.warn('caudal.retention.keep.for does not work as intended', { ...warning });
+    this.#warnings = holds.warnings;
+    const starts = new Map<StoredPartition, Offset>();
+    const outcome = await this.#announcer.announce(due.flatMap(({ expiries }) => expiries));
+    for (const { topic, replica, expiries } of due) {
+      if (outcome === 'failed' && !(await holds.lacksSpace(topic, replica.partition))) continue;
+      if (replica.leader === undefined) continue;
+      if (outcome !== 'stored') this.#announcer.announceLater(expiries);
+      starts.set(replica.stored, expiries.at(-1)!.endOffset as Offset);
+    }
+    return starts;
+  }
+
+  async #expiriesOf(
+    topic: HostedTopic,
+    { stored, highWatermark, partition }: Replica,
+    housekeeping: Housekeeping,
+    holds: RetentionHolds,
+  ): Promise<Expiry[]> {
+    const { clock, readPath } = this.#dependencies;
+    const heldFrom = await holds.heldFrom(topic, partition);
+    const facts = await housekeeping.retentionFacts(stored, highWatermark);
+    if (facts === undefined) return [];
+    const now = clock.wall();
+    const beyondLimit = expiredSegments(
+      { ...facts, config: { ...facts.config, ...holdLimits(topic.config) } },
+      now,
+    );
+    const expiries: Expiry[] = [];
+    for (const [index, segment] of facts.sealed.slice(0, expiredSegments(facts, now)).entries()) {
+      const { nextBaseOffset: endOffset, firstTimestamp = -1, maxTimestamp = -1 } = segment;
+      const startOffset = Math.max(segment.baseOffset, facts.logStartOffset);
+      if (startOffset >= endOffset) continue;
+      const dataEndOffset = await readDataEnd(
+        readPath,
+        stored.log,
+        Math.max(startOffset, endOffset - markersMax),
+        endOffset,
+      );
+      if (index >= beyondLimit && heldFrom < dataEndOffset) break;
+      const lastTimestamp = Math.ceil(maxTimestamp);
+      expiries.push({
+        topicId: topic.id,
+        partition,
+        startOffset,
+        dataEndOffset,
+        endOffset,
+        firstTimestamp,
+        lastTimestamp,
+      });
+    }
+    return expiries;
+  }
+}

@@ -1,0 +1,154 @@
+// Watches how near the groups of this coordinator are to the end of retention. It samples their backlogs at the leaders: in each pass of
+// retention, and while somebody reads the results.
+
+import type { BrokerId } from '../../base/brand.ts';
+import { lossMarkOf } from '../../core/group/loss-mark.ts';
+import { joinedLosses } from '../../core/group/lost-records.ts';
+import type { TopicConfig } from '../../core/metadata/config-tables.ts';
+import { type BacklogSample, msUntilExpiry } from '../../core/partition/expiry-forecast.ts';
+import type { GroupRetention } from '../../port/group-status.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import { describeBacklogsApi } from '../../protocol/generated/describe-backlogs.ts';
+import { committedTopics } from '../coordinator/committed-topics.ts';
+import type { HostedTopic } from '../replication/replica-manager.ts';
+import { describeBacklogs } from './backlogs.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+import { holdLimits } from './retention-holds.ts';
+
+const refreshMs = 5_000;
+/** The speed of a group is that of the last 30 to 60 seconds, if there are samples. */
+const spanMs = 30_000;
+const groupsPerTurn = 100;
+
+interface Trend {
+  /** The speed is measured since `earlier`. `later` takes its place when it is `spanMs` old. */
+  readonly earlier: BacklogSample;
+  readonly later: BacklogSample;
+  readonly expiresAtMs: number;
+}
+
+interface WatchedGroup {
+  askedMs: number;
+  /** By `topic id/partition`. */
+  trends: ReadonlyMap<string, Trend>;
+}
+
+export interface GroupPosition {
+  readonly groupId: string;
+  readonly topic: HostedTopic;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+const keyOf = (topic: HostedTopic, partition: number): string => `${topic.id}/${partition}`;
+
+function nextTrend(
+  groupId: string,
+  config: TopicConfig,
+  sample: BacklogSample,
+  before: Trend | undefined,
+): Trend {
+  const { earlier = sample, later = sample } = before ?? {};
+  const bases = sample.atMs - later.atMs >= spanMs ? { earlier: later, later: sample } : { earlier, later };
+  const limits = config.caudalRetentionKeepFor.includes(groupId) ? [config, holdLimits(config)] : [config];
+  const leftMs = Math.max(...limits.map((each) => msUntilExpiry(each, sample, bases.earlier)));
+  return { ...bases, expiresAtMs: config.cleanupPolicy.includes('delete') ? sample.atMs + leftMs : Infinity };
+}
+
+export class RetentionWatch {
+  readonly #dependencies: ReaderDependencies;
+  readonly #groups = new Map<string, WatchedGroup>();
+  readonly #due: string[] = [];
+
+  constructor(dependencies: ReaderDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Returns the result of the last sample, and takes the next one in the background. */
+  retentionOf(groupId: string, topic: HostedTopic, partition: number): GroupRetention {
+    const { groups, clock, timers } = this.#dependencies;
+    const now = clock.monotonic();
+    const group = this.#groupOf(groupId);
+    if (now - group.askedMs >= refreshMs) {
+      group.askedMs = now;
+      if (this.#due.push(groupId) === 1) timers.atEndOfTurn(() => void this.refresh(this.#due.splice(0)));
+    }
+    const trend = group.trends.get(keyOf(topic, partition));
+    const offsets = groups.machineOf(groupId)?.committed(groupId);
+    const mark = offsets && lossMarkOf(offsets, { name: topic.name, topicId: topic.id }, partition);
+    return {
+      expiresInSeconds: trend && Math.floor(Math.max(0, trend.expiresAtMs - now) / 1000),
+      lostRecords: mark?.records ?? 0,
+      losses: joinedLosses(mark?.losses ?? []),
+    };
+  }
+
+  /** Samples all groups, and forgets those that are gone. */
+  refreshAll(): Promise<void> {
+    const shards = [...this.#dependencies.groups.shards()];
+    const all = new Set(shards.flatMap(({ machine }) => Array.from(machine?.groupIds() ?? [])));
+    for (const groupId of this.#groups.keys()) if (!all.has(groupId)) this.#groups.delete(groupId);
+    return this.refresh([...all]);
+  }
+
+  async refresh(groupIds: readonly string[]): Promise<void> {
+    for (let from = 0; from < groupIds.length; from += groupsPerTurn) {
+      if (from > 0) await new Promise<void>((resolve) => this.#dependencies.timers.atEndOfTurn(resolve));
+      const portion = groupIds.slice(from, from + groupsPerTurn);
+      const trends = new Map(portion.map((groupId) => [groupId, new Map<string, Trend>()]));
+      const byLeader = Map.groupBy(
+        portion.flatMap((groupId) => this.positionsOf(groupId)),
+        ({ topic, partition }) => topic.image.partitions[partition]!.leader,
+      );
+      await Promise.all(
+        Array.from(byLeader, ([leader, positions]) => this.#sample(leader, positions, trends)),
+      );
+      const askedMs = this.#dependencies.clock.monotonic();
+      for (const [groupId, found] of trends) this.#groups.set(groupId, { askedMs, trends: found });
+    }
+  }
+
+  /** The committed offsets of a group. */
+  positionsOf(groupId: string): GroupPosition[] {
+    const { groups, replicas } = this.#dependencies;
+    const offsets = groups.machineOf(groupId)?.committed(groupId) ?? new Map();
+    return committedTopics(replicas, offsets)
+      .flatMap(({ topic, committed }) =>
+        topic.image.partitions.map((_, partition) => ({
+          groupId,
+          topic,
+          partition,
+          offset: committed(partition),
+        })),
+      )
+      .filter(({ offset }) => offset >= 0);
+  }
+
+  #groupOf(groupId: string): WatchedGroup {
+    const group = this.#groups.get(groupId) ?? { askedMs: -Infinity, trends: new Map() };
+    this.#groups.set(groupId, group);
+    return group;
+  }
+
+  async #sample(
+    leader: BrokerId,
+    asked: readonly GroupPosition[],
+    into: ReadonlyMap<string, Map<string, Trend>>,
+  ): Promise<void> {
+    const { calls, clock } = this.#dependencies;
+    if (calls.lacksOwnApis(leader)) return;
+    const positions = asked.map(({ topic, partition, offset }) => ({ topicId: topic.id, partition, offset }));
+    const response = await calls.ask(leader, describeBacklogsApi, { positions }, (request) =>
+      describeBacklogs(this.#dependencies, request),
+    );
+    for (const [index, { groupId, topic, partition }] of asked.entries()) {
+      const backlog = response?.backlogs[index];
+      if (backlog?.errorCode !== errorCode.NONE) continue;
+      const key = keyOf(topic, partition);
+      const sample = { ...backlog, atMs: clock.monotonic() };
+      into
+        .get(groupId)!
+        .set(key, nextTrend(groupId, topic.config, sample, this.#groupOf(groupId).trends.get(key)));
+    }
+  }
+}

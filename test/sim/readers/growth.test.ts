@@ -1,0 +1,84 @@
+/** No group misses the records of new partitions. */
+import assert from 'node:assert/strict';
+import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
+import { commitOffsets } from '../../../client/group-offsets.ts';
+import { readers } from '../scenario/raw-client.ts';
+import { type Actors, assertPending, scenario, scenarioWith } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { ReadingGroup } from './reading-group.ts';
+
+/** Asks broker 2, which is not the controller. */
+async function grow({ client }: Actors, count: number, validateOnly = false): Promise<string> {
+  const request = { topics: [{ name: orders, count, assignments: null }], timeoutMs: 30_000, validateOnly };
+  const [result] = (await client.ask(2, { api: createPartitionsApi, version: 3, request })).results;
+  return `${errorName(result!.errorCode)} ${result!.errorMessage ?? ''}`.trim();
+}
+
+const storedOffsets = ({ cluster }: Actors, id: number): number | undefined =>
+  cluster.broker(id).groups.machineOf(readers)?.committed(readers).get(orders)?.size;
+
+scenario(
+  'a coordinator that dies when the new partitions appear has committed offset 0 for them',
+  async (actors) => {
+    const { cluster, admin } = actors;
+    const group = await ReadingGroup.start(actors);
+    await group.commit(7);
+    await cluster.create('other', 1);
+    await commitOffsets(admin.client, 'others', [{ topic: 'other', partition: 0, offset: 1 }]);
+    const grown = grow(actors, 3);
+    await cluster.until(() => cluster.partitions().length === 3);
+    cluster.cutPower(3);
+    assert.equal(await grown, 'NONE');
+    assert.deepEqual(await group.offsets(), [7, 0, 0]);
+    assert.deepEqual(await group.offsets('others'), [1]);
+  },
+);
+
+scenario('a growth that is only validated, or invalid, commits nothing', async (actors) => {
+  await ReadingGroup.start(actors);
+  assert.equal(await grow(actors, 3, true), 'NONE');
+  assert.match(await grow(actors, 1_000_000), /^POLICY_VIOLATION/);
+  assert.equal(storedOffsets(actors, 3), 1);
+});
+
+scenarioWith('offsets.topic.replication.factor=1')(
+  'a growth waits for a coordinator that is away, and says so',
+  async (actors) => {
+    const { cluster } = actors;
+    const group = await ReadingGroup.start(actors, {}, [3]);
+    cluster.kill(3);
+    assert.match(
+      await grow(actors, 2),
+      /^REQUEST_TIMED_OUT No partitions were added.*__consumer_offsets-0 has no leader/,
+    );
+    const grown = grow(actors, 2);
+    await assertPending(cluster, grown);
+    assert.equal(cluster.partitions().length, 1);
+    await cluster.start([3]);
+    assert.equal(await grown, 'NONE');
+    assert.deepEqual(await group.offsets(), [0, 0]);
+  },
+);
+
+scenario('offsets of partitions that were announced but not added are not shown', async (actors) => {
+  const group = await ReadingGroup.start(actors);
+  assert.equal(
+    await actors.cluster.broker(1).readers.prepareGrowth([{ name: orders, count: 4 }], 5_000),
+    undefined,
+  );
+  assert.equal(storedOffsets(actors, 3), 4);
+  assert.deepEqual(await group.offsets(), [0]);
+});
+
+scenario('a coordinator commits offset 0 also for partitions that nobody has announced', async (actors) => {
+  const { cluster } = actors;
+  const group = await ReadingGroup.start(actors);
+  await group.offsets();
+  const topics = [{ name: orders, count: 2, assignments: null }];
+  await cluster
+    .broker(1)
+    .storage.metadata.controller.propose('createPartitions', { topics, validateOnly: false });
+  await cluster.world.sleep(1_000);
+  assert.deepEqual(await group.offsets(), [0, 0]);
+});
