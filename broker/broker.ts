@@ -63,7 +63,7 @@ export interface BrokerOptions {
   readonly ending?: Promise<unknown>;
   /** A fatal error: the process should exit. Called once. */
   readonly onFatal: (error: Error) => void;
-  /** The start waits for other nodes. `reason` tells at any time why. */
+  /** The start may wait for other nodes, or recover logs. `reason` tells at any time why. */
   readonly onWait?: (reason: () => string | undefined) => void;
 }
 
@@ -308,11 +308,14 @@ export class Broker {
     const configs = new ConfigCache(owner);
     const directory = loaded.dataDirectories[0]!;
     const { cluster } = loaded;
+    const reasons: Partial<Record<'recovery' | 'cluster', () => string | undefined>> = {};
+    options.onWait?.(() => (reasons.recovery ?? reasons.cluster)?.());
+    const onWait: BrokerOptions['onWait'] = (reason) => (reasons.cluster = reason);
     // The only broker of a cluster does not load this code.
     const node =
       cluster &&
       (await import('./cluster/cluster-node.ts').then((module) =>
-        module.ClusterNode.join({ ending: never, ...options, cluster, owner }),
+        module.ClusterNode.join({ ending: never, ...options, onWait, cluster, owner }),
       ));
     const storage = await openStorage({
       ports,
@@ -332,11 +335,13 @@ export class Broker {
               onFatal,
             })
           : node.openMetadata(identity, withoutReserve),
+      onRecoveryStep: (progress) => (reasons.recovery = progress),
       onDiskFailure: (error) => ports.logger.error('disk failed', { reason: error.message }),
     }).catch(async (error: unknown) => {
       await node?.close();
       throw error;
     });
+    delete reasons.recovery;
     const broker = new Broker(options, storage, configs, node);
     try {
       await broker.#serve();

@@ -17,7 +17,7 @@ import type { WalLimits } from '../log/wal/wal-ring.ts';
 import { WriteAheadLog } from '../log/wal/write-ahead-log.ts';
 import type { BrokerPorts } from '../ports.ts';
 
-export interface PartitionLogsOptions {
+export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
   readonly ports: Pick<BrokerPorts, 'disk' | 'crc32c' | 'clock' | 'random' | 'logger'>;
   readonly directory: string;
   readonly image: MetadataImage;
@@ -88,6 +88,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       wal,
       foreign,
       removed,
+      onStep: options.onStep,
       known: knownPartitions(image, configs),
     });
     return { ...opened, pool };

@@ -18,6 +18,7 @@ export interface StorageOptions {
   readonly nodeId: number;
   readonly clusterId: string | undefined;
   readonly configs: ConfigCache;
+  readonly onRecoveryStep?: (progress: () => string) => void;
   /** `withoutReserve`: the disk is full, and the start itself needs the space of the reserve. */
   readonly openMetadata: (identity: LogDirIdentity, withoutReserve: boolean) => Promise<NodeMetadata>;
   /** The disk accepts no more writes. Reads continue. */
@@ -67,6 +68,7 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<S
       image: metadata.view.image(),
       configs,
       removed: metadata.removedTopics,
+      onStep: options.onRecoveryStep,
       onWalFailure: (error) => fail(error),
     });
     fail = (error) => {

@@ -53,6 +53,8 @@ export interface OpenStoreOptions {
   readonly known: (topicId: TopicId, partition: number) => KnownPartition | undefined;
   /** Topics whose deletion is committed. Folders that a crash left behind are deleted. */
   readonly removed: ReadonlySet<TopicId>;
+  /** A step of the recovery begins. `progress` tells at any time how far it is. */
+  readonly onStep?: ((progress: () => string) => void) | undefined;
 }
 
 export interface OpenedStore {
@@ -276,6 +278,9 @@ async function openFolders(opening: Opening): Promise<void> {
     .map((entry) => `${directory}/${entry.name}`);
   opening.store.deletions.addFolders(deleted, 0);
   const kept = names.filter((entry) => !isDeletedFolder(entry.name));
+  opening.options.onStep?.(
+    () => `opening the logs: ${opening.scanned.size} of about ${kept.length} are checked`,
+  );
   await processInParallel(
     kept,
     () => opensInFlight,
@@ -361,6 +366,10 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
       opening.damaged.mark(log, { start: log.logStartOffset, end, reason });
     },
   });
+  options.onStep?.(
+    () =>
+      `replaying the write-ahead log: ${replay.entries} entries are read, ${replay.appended} batches restored`,
+  );
   await replay.run(wal.history.entries());
   for (const [stored, point] of opening.pointOf) checkEnd(opening, stored, point);
   for (const stored of replay.truncated) {

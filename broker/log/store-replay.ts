@@ -44,8 +44,8 @@ export interface ReplayCallbacks {
   onDamage(stored: StoredPartition, reason: string): void;
 }
 
-/** Pending bytes that trigger a flush. Limits the memory of a replay. */
-const flushBytes = 4 << 20;
+/** Pending bytes that trigger a flush. Limits the memory of a replay, and the work that a kill undoes. */
+const flushBytes = 1 << 20;
 
 /**
  * Applies a batch that was deleted after the last checkpoint to the state of its producer. Otherwise the next batch of the producer
@@ -63,6 +63,7 @@ export class StoreReplay {
   readonly #callbacks: ReplayCallbacks;
   /** Truncated logs. Their producer state must be rebuilt from the log. */
   readonly truncated: Set<StoredPartition> = new Set();
+  entries = 0;
   appended = 0;
 
   constructor(store: LogStore, callbacks: ReplayCallbacks) {
@@ -74,6 +75,7 @@ export class StoreReplay {
   async run(entries: AsyncIterable<WalEntry>): Promise<void> {
     const touched = new Set<PartitionLog>();
     for await (const entry of entries) {
+      this.entries++;
       const target = this.#callbacks.find(entry);
       if (target === undefined) {
         if (entry.kind === 'drop') this.#callbacks.onDropped(entry);

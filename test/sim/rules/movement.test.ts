@@ -162,7 +162,32 @@ withShortGrace(
 );
 
 scenario(
-  'rule 45: a recovery that is killed five times loses nothing, and needs only the records since the last checkpoint',
+  'rule 45: a recovery tells its progress, and after each of five kills it has less to restore',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2]);
+    await client.write(2, 'checkpointed');
+    await cluster.stop(2);
+    await cluster.start([2]);
+    const batches = 40;
+    for (let count = 0; count < batches; count++) await client.write(2, 'x'.repeat(550_000));
+    const { logPath } = cluster.log(2).active;
+    cluster.cutPower(2);
+    const restoredBytes = (): number => cluster.machine(2).disk.readFile(logPath).length;
+    for (let round = 0; round < 5; round++) {
+      const before = restoredBytes();
+      cluster.world.watch(cluster.start([2]));
+      await cluster.until(() => / [2-9] batches restored/.test(cluster.startProblems.get(2)!() ?? ''));
+      cluster.kill(2);
+      assert.ok(restoredBytes() > before);
+    }
+    await cluster.start([2]);
+    assert.ok(cluster.broker(2).storage.replayedBatches <= batches - 10);
+    assert.equal(cluster.log(2).logEndOffset, batches + 1);
+  },
+);
+
+scenario(
+  'a recovery that loses power five times loses nothing, and needs only the records since the last checkpoint',
   async ({ cluster, client }) => {
     await cluster.create(orders, [2]);
     await client.write(2, 'checkpointed');

@@ -18,6 +18,8 @@ export class ScriptedCluster extends ClusterOfThree {
   readonly settings: string[] = ['offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1'];
   /** Warnings and errors of all brokers, as `ID: message`. */
   readonly warnings: string[] = [];
+  /** By id, the reason that a starting broker gives to its readiness probe. */
+  readonly startProblems: Map<number, () => string | undefined> = new Map();
   readonly #machines = [...this.machines, this.world.machine('10.0.0.4'), this.world.machine('10.0.0.5')];
 
   machine(id: number): SimMachine {
@@ -42,7 +44,10 @@ export class ScriptedCluster extends ClusterOfThree {
     const warn = (message: string): void => void this.warnings.push(`${id}: ${message}`);
     const machine = { address, ports: { ...ports, logger: { ...silentLogger, warn, error: warn } } };
     const settings = [...memberSettings(id), ...this.settings, ...own];
-    this.brokers.set(id, await startBroker(machine, { settings }));
+    this.brokers.set(
+      id,
+      await startBroker(machine, { settings, onWait: (reason) => this.startProblems.set(id, reason) }),
+    );
   }
 
   override kill(...ids: readonly number[]): void {
