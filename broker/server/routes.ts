@@ -27,6 +27,7 @@ import type { Housekeeping } from '../log/housekeeping.ts';
 import type { Random } from '../port/random.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { createPartitionsApi } from '../protocol/generated/create-partitions.ts';
+import { whenBrokersAreActive } from './api/active-brokers.ts';
 import type { AdminDependencies } from './api/admin-dependencies.ts';
 import { addOffsetsToTxnRoute } from './api/add-offsets-to-txn.ts';
 import { addPartitionsToTxnRoute } from './api/add-partitions-to-txn.ts';
@@ -190,7 +191,7 @@ function adminRoutes(options: RouteOptions): AnyRoute[] {
     describeTopicPartitionsRoute(dependencies),
     listConfigResourcesRoute(dependencies),
     listPartitionReassignmentsRoute(dependencies),
-    metadataRoute(dependencies),
+    whenBrokersAreActive(metadataRoute(dependencies), { ...options, clock: options.ports.clock }),
   ];
 }
 

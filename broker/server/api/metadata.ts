@@ -46,11 +46,6 @@ export function metadataRoute(dependencies: Dependencies): AnyRoute {
         return failure(request, errorCode.INVALID_REQUEST);
       }
       const image = dependencies.metadata.image();
-      if (image.brokers.values().every(({ fenced }) => fenced)) {
-        // After an empty list of brokers, librdkafka forgets all addresses. After a closed connection, it tries again.
-        context.closeConnection('no broker of the cluster is active');
-        return undefined;
-      }
       const missing = missingTopics(dependencies, request, image);
       if (missing.length === 0) return answer(dependencies, request, context, new Map());
       return create(dependencies, missing).then((codes) => answer(dependencies, request, context, codes));

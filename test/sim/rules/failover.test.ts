@@ -1,5 +1,7 @@
 /** Rules 1 to 16 of docs/cluster-rules.md: brokers die, stop and return. All times are simulated. */
 import assert from 'node:assert/strict';
+import { ConnectError } from '../../../broker/port/network.ts';
+import { metadataApi, metadataRequest } from '../../../broker/protocol/generated/metadata.ts';
 import { settledMs } from '../../../broker/core/balance/balance-planner.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
@@ -26,6 +28,24 @@ scenario(
         assert.ok(listed.includes(id), `${id} is not in [${listed}]`);
       await started;
     }
+  },
+);
+
+scenario(
+  'a Metadata request that arrives before any broker is active gets its response later',
+  async ({ cluster, client }) => {
+    cluster.erase(1, 2, 3);
+    const started = cluster.start([1, 2, 3]);
+    const request = { api: metadataApi, version: 12, request: metadataRequest({ topics: null }) };
+    const asked: Promise<unknown>[] = [];
+    while (cluster.brokers.size === 0) {
+      asked.push(client.ask(1, request).catch((error: unknown) => error));
+      await cluster.world.sleep(2);
+    }
+    await started;
+    const connected = (await Promise.all(asked)).filter((result) => !(result instanceof ConnectError));
+    assert.ok(connected.length > 0);
+    assert.deepEqual(connected.filter((result) => result instanceof Error).map(String), []);
   },
 );
 
