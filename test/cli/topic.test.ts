@@ -55,6 +55,19 @@ test('creates, lists, describes, alters and deletes topics', async () => {
   assert.equal(await done('topic', 'list', '-o', 'name'), '');
 });
 
+test('describe prints the client settings that go with caudal.performance', {
+  skip: process.env['CAUDAL_PEER'] === 'kafka' && 'Apache Kafka has no such setting',
+}, async () => {
+  await done('topic', 'create', 'bulk', '-c', 'caudal.performance=throughput');
+  assert.match(await done('topic', 'describe', 'bulk'), /^# Java\nlinger.ms=20\nbatch.size=524288\n/m);
+  await done('topic', 'alter', 'bulk', '-c', 'caudal.performance=0');
+  assert.match(
+    await done('topic', 'describe', 'bulk'),
+    /^# librdkafka\nlinger.ms=0\n.*\nfetch.min.bytes=1\n/m,
+  );
+  await done('topic', 'delete', 'bulk');
+});
+
 test('a dry run is validated by the broker and changes nothing', async () => {
   assert.match(
     await done('topic', 'create', 'dry', '-p', '2', '--dry-run'),

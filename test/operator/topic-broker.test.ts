@@ -199,6 +199,24 @@ test('a Topic creates its topic, changes and removes settings, and adds partitio
   assert.match(conditionOf(world.get('orders')?.status?.conditions, 'Ready')?.message ?? '', /retention\.ms/);
 });
 
+test('performance and retention of a Topic become configurations, which leave with their fields', async (t) => {
+  const world = operator(t);
+  world.create('tuned', {
+    performance: 'balanced',
+    retention: { keepFor: ['a', 'b'], limitMs: 5, limitBytes: 6 },
+  });
+  await world.untilReady('tuned');
+  const values = async (): Promise<string> => {
+    const all = await overrides('tuned');
+    return ['performance', 'retention.keep.for', 'retention.keep.ms', 'retention.keep.bytes']
+      .map((name) => all[`caudal.${name}`] ?? '-')
+      .join(' ');
+  };
+  assert.equal(await values(), 'balanced a,b 5 6');
+  world.edit('tuned', { performance: 80, retention: { keepFor: ['a'] } });
+  await world.until('the topic has changed', async () => (await values()) === '80 a - -');
+});
+
 test('the change feed reports changes by other programs: a setting is corrected, a deleted topic is recreated', async (t) => {
   const world = operator(t);
   world.create('watched', { config: { 'retention.ms': 1_000 } });

@@ -19,14 +19,20 @@ export async function askBroker<Request, Response>(
 ): Promise<Response> {
   const connection = await PeerConnection.open(ports, { host: address, port, timeoutMs }, 'client');
   try {
-    return await connection.call({
-      api,
-      version,
-      timeoutMs,
-      write: (writer) => api.writeRequest(writer, request, version),
-      read: (reader) => api.readResponse(reader, version),
-    });
+    return await askOn(connection, { api, version, request, timeoutMs });
   } finally {
     connection.close();
   }
 }
+
+export const askOn = <Request, Response>(
+  connection: PeerConnection,
+  { api, version, request, timeoutMs = 5_000 }: SingleRequest<Request, Response>,
+): Promise<Response> =>
+  connection.call({
+    api,
+    version,
+    timeoutMs,
+    write: (writer) => api.writeRequest(writer, request, version),
+    read: (reader) => api.readResponse(reader, version),
+  });

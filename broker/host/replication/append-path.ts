@@ -68,6 +68,14 @@ export interface AppendPathOptions {
 
 export const isRefusal = (result: Appended | AppendRefusal): result is AppendRefusal => 'fault' in result;
 
+export const producerBatchOf = (records: Uint8Array): ProducerBatch => ({
+  producerId: batchProducerId(records, 0),
+  producerEpoch: batchProducerEpoch(records, 0),
+  baseSequence: batchBaseSequence(records, 0),
+  recordsCount: batchRecordsCount(records, 0),
+  transactional: isTransactionalBatch(records, 0),
+});
+
 export class AppendPath {
   readonly #options: AppendPathOptions;
 
@@ -130,13 +138,7 @@ export class AppendPath {
 
   #checkProducer(request: AppendRequest, producerId: number): Appended | AppendRefusal | undefined {
     const { partition, records } = request;
-    const batch = {
-      producerId,
-      producerEpoch: batchProducerEpoch(records, 0),
-      baseSequence: batchBaseSequence(records, 0),
-      recordsCount: batchRecordsCount(records, 0),
-      transactional: isTransactionalBatch(records, 0),
-    };
+    const batch = producerBatchOf(records);
     const verdict = partition.stored.log.producers.check(batch);
     switch (verdict.kind) {
       case 'fresh':

@@ -16,6 +16,7 @@ import type { HostedTopic, ReplicaManager } from '../../host/replication/replica
 import type { RequestDeadlines, Waiter } from '../../host/replication/request-deadlines.ts';
 import type { RequestContext } from '../request-context.ts';
 import { CurrentLeaders } from './current-leaders.ts';
+import type { RefusedBatches } from './refused-batches.ts';
 
 /**
  * Gets the result of each batch, for metrics. `topic` is undefined for an unknown topic: clients could send any number of names.
@@ -82,13 +83,17 @@ export class DelayedProduce implements AckWaiter, Waiter {
   readonly #replicas: ReplicaManager;
   readonly #membership: DelayedProduceDependencies['membership'];
   readonly #context: RequestContext;
+  readonly #refused: RefusedBatches;
+  readonly #sequences: number[] = [];
   #leaders: CurrentLeaders | undefined;
 
   constructor(
     response: ProduceResponse,
     { clock, deadlines, observer, replicas, membership }: DelayedProduceDependencies,
     context: RequestContext,
+    refused: RefusedBatches,
   ) {
+    this.#refused = refused;
     this.#response = response;
     this.#clock = clock;
     this.#deadlines = deadlines;
@@ -107,7 +112,8 @@ export class DelayedProduce implements AckWaiter, Waiter {
     this.#response.nodeEndpoints = this.#leaders.endpoints;
   }
 
-  expect(answer: ProduceResponsePartitionResponse, partition: PartitionLeader): number {
+  expect(answer: ProduceResponsePartitionResponse, partition: PartitionLeader, sequence: number): number {
+    this.#sequences.push(sequence);
     this.#waiting++;
     this.#partitions.push(partition);
     return this.#slots.push(answer) - 1;
@@ -127,7 +133,8 @@ export class DelayedProduce implements AckWaiter, Waiter {
     answer.errorMessage = unacknowledged[reason];
     answer.baseOffset = -1;
     answer.logAppendTimeMs = -1;
-    const { topic } = this.#partitions[slot]!;
+    const { topic, stored } = this.#partitions[slot]!;
+    this.#refused.onRefused(this.#context, stored.log, this.#sequences[slot]!, answer.errorCode);
     this.nameLeader(answer, this.#replicas.topicByName(topic));
     this.#observer.onLost(topic, answer.errorCode);
     this.#settle();

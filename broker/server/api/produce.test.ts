@@ -29,7 +29,7 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
   const clock = new SimClock(timers);
   const replica = new Replica(new StoredPartition(new LogFixture().log, true));
   const partition = lead(replica, 0);
-  const topic = { name: 't', config: { compressionType: 'producer', minInsyncReplicas: 1 } };
+  const topic = { name: 't', replicas: [], config: { compressionType: 'producer', minInsyncReplicas: 1 } };
   const lost: number[] = [];
   const dependencies = {
     replicas: { topicByName: () => topic, leaderOf: () => partition },

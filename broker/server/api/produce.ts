@@ -50,6 +50,7 @@ import {
   type VerifiedBatches,
   verifyBatches,
 } from '../../host/replication/transactional-batches.ts';
+import { RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
 import { type Answer, type AnyRoute, route } from './route.ts';
 
 export interface ProduceDependencies extends DelayedProduceDependencies {
@@ -72,7 +73,6 @@ const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
 };
 
 const zstdVersion = 7;
-const topicIdVersion = 13;
 
 const takesZstd = ({ apiVersion }: RequestContext): boolean => apiVersion >= zstdVersion;
 
@@ -92,11 +92,13 @@ const nothingToPrepare: Readonly<PreparedBatches> = {
   verified: new Map(),
 };
 
+const behindRefused = 'an earlier batch of this partition was refused';
 const unverified = 'the transaction coordinator has not confirmed the partition';
 
 class ProduceHandler {
   readonly #dependencies: ProduceDependencies;
   readonly #order = new ConnectionOrder();
+  readonly #refusedBatches = new RefusedBatches();
   readonly #samplings = new WeakMap<ConnectionInfo, BatchSampling>();
 
   constructor(dependencies: ProduceDependencies) {
@@ -214,7 +216,7 @@ class ProduceHandler {
     prepared: PreparedBatches,
   ): Answer<ProduceResponse> {
     const response: ProduceResponse = { responses: [], throttleTimeMs: 0, nodeEndpoints: [] };
-    const delayed = new DelayedProduce(response, this.#dependencies, context);
+    const delayed = new DelayedProduce(response, this.#dependencies, context, this.#refusedBatches);
     const sampling = this.#samplingOf(context);
     const unknown =
       context.apiVersion >= topicIdVersion
@@ -222,11 +224,21 @@ class ProduceHandler {
         : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
     response.responses = request.topicData.map((topicData) => {
       const topic = this.#topicOf(topicData, context);
-      const partitionResponses = topicData.partitionData.map((data) =>
-        topic === undefined
-          ? this.#refused(undefined, data, partitionAnswer(data.index, unknown, null))
-          : this.#append({ request, context, topic, delayed, prepared, sampling }, data),
-      );
+      const partitionResponses = topicData.partitionData.map((data) => {
+        const records = recordsOf(data);
+        const log = topic?.replicas[data.index]?.leader?.stored.log;
+        const repeated = log && this.#refusedBatches.errorFor(context, log, records);
+        if (repeated !== undefined)
+          return this.#refused(topic, data, partitionAnswer(data.index, repeated, behindRefused));
+        const answer =
+          topic === undefined
+            ? this.#refused(undefined, data, partitionAnswer(data.index, unknown, null))
+            : this.#append({ request, context, topic, delayed, prepared, sampling }, data);
+        if (answer.errorCode === errorCode.NONE) return answer;
+        const place = { topic: topicData.name, topicId: topicData.topicId, partition: data.index };
+        this.#refusedBatches.onRefused(context, place, sequenceOf(records), answer.errorCode);
+        return answer;
+      });
       return { name: topicData.name, topicId: topicData.topicId, partitionResponses };
     });
     if (request.acks === 0) {
@@ -280,9 +292,13 @@ class ProduceHandler {
     answer.logAppendTimeMs = result.logAppendTime;
     // A replaced leader would lose the records. Only its followers can confirm that it still leads.
     if (request.acks === -1 || (request.acks === 1 && membership.mayBeReplaced))
-      partition.awaitAck(result.nextOffset, delayed, delayed.expect(answer, partition));
+      partition.awaitAck(result.nextOffset, delayed, delayed.expect(answer, partition, sequenceOf(records)));
     else if (request.acks === 1)
-      partition.awaitOwnAck(result.nextOffset, delayed, delayed.expect(answer, partition));
+      partition.awaitOwnAck(
+        result.nextOffset,
+        delayed,
+        delayed.expect(answer, partition, sequenceOf(records)),
+      );
     return answer;
   }
 

@@ -1,6 +1,7 @@
 /** No group misses the records of new partitions. */
 import assert from 'node:assert/strict';
 import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { announceChangesApi } from '../../../broker/protocol/generated/announce-changes.ts';
 import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
 import { commitOffsets } from '../../../client/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
@@ -60,6 +61,23 @@ scenarioWith('offsets.topic.replication.factor=1')(
     assert.deepEqual(await group.offsets(), [0, 0]);
   },
 );
+
+scenario('an announcement of impossible partitions commits nothing', async (actors) => {
+  await (await ReadingGroup.start(actors)).offsets();
+  const topicId = actors.cluster.image.topics.byName.get(orders)!.id;
+  for (const [from, to] of [
+    [-5, 2],
+    [1, 2 ** 31 - 1],
+    [5_000, 6_000],
+  ] as const) {
+    const request = { shards: [0], growths: [{ topicId, from, to }], expiries: [] };
+    assert.notEqual(
+      (await actors.client.ask(3, { api: announceChangesApi, version: 0, request })).errorCode,
+      0,
+    );
+  }
+  assert.equal(storedOffsets(actors, 3), 1);
+});
 
 scenario('offsets of partitions that were announced but not added are not shown', async (actors) => {
   const group = await ReadingGroup.start(actors);

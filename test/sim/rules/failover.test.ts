@@ -40,7 +40,7 @@ scenario(
     const asked: Promise<unknown>[] = [];
     while (cluster.brokers.size === 0) {
       asked.push(client.ask(1, request).catch((error: unknown) => error));
-      await cluster.world.sleep(2);
+      await cluster.world.sleep(0.25);
     }
     await started;
     const connected = (await Promise.all(asked)).filter((result) => !(result instanceof ConnectError));

@@ -1,5 +1,5 @@
 /** Sends each request once, to the broker that the scenario names. So no retry hides an error. */
-import { isPeerFailure, type PeerPorts } from '../../../broker/peer/peer-connection.ts';
+import { isPeerFailure, PeerConnection, type PeerPorts } from '../../../broker/peer/peer-connection.ts';
 import { errorName } from '../../../broker/protocol/error-codes.ts';
 import {
   createTopicsApi,
@@ -35,7 +35,8 @@ import {
 import { wholeRecordBytes } from '../../../broker/protocol/writer.ts';
 import { latestTimestamp } from '../../../client/offsets.ts';
 import { batchOf, record } from '../../wire/batch.ts';
-import { askBroker, type SingleRequest } from '../sim-request.ts';
+import { brokerPort } from '../sim-broker.ts';
+import { askBroker, askOn, type SingleRequest } from '../sim-request.ts';
 import { SimTransactions, valuesIn } from '../sim-transactions.ts';
 import { orders, type ScriptedCluster } from './scripted-cluster.ts';
 
@@ -68,6 +69,7 @@ export class RawClient {
   readonly transactions: SimTransactions;
   readonly #cluster: ScriptedCluster;
   readonly #ports: PeerPorts;
+  readonly #kept = new Map<number, PeerConnection>();
 
   constructor(cluster: ScriptedCluster) {
     this.#cluster = cluster;
@@ -76,7 +78,17 @@ export class RawClient {
   }
 
   ask<Request, Response>(id: number, request: SingleRequest<Request, Response>): Promise<Response> {
-    return askBroker(this.#ports, this.#cluster.machine(id).address, { timeoutMs: patienceMs, ...request });
+    const asked = { timeoutMs: patienceMs, ...request };
+    const kept = this.#kept.get(id);
+    return kept === undefined
+      ? askBroker(this.#ports, this.#cluster.machine(id).address, asked)
+      : askOn(kept, asked);
+  }
+
+  /** From now on, all requests to this broker use one connection. */
+  async keepConnection(id: number): Promise<void> {
+    const target = { host: this.#cluster.machine(id).address, port: brokerPort, timeoutMs: patienceMs };
+    this.#kept.set(id, await PeerConnection.open(this.#ports, target, 'client'));
   }
 
   produce(id: number, value: string, options: RawWrite = {}): Promise<ProduceResponse> {

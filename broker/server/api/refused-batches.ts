@@ -1,0 +1,78 @@
+// An idempotent producer has up to five batches of a partition in flight. If the broker refuses one of them for a temporary reason, those
+// behind it get the same error, even if the reason has ended. For example, the broker may have become the leader in between.
+//
+// They must not get OUT_OF_ORDER_SEQUENCE_NUMBER. librdkafka would raise its epoch for all partitions, and its retries there would be stored
+// twice. Nor may they be appended because the producer is still unknown: they would overtake the refused batch.
+
+import { producerBatchesKept, type ProducerState } from '../../core/partition/producer-state.ts';
+import { producerBatchOf } from '../../host/replication/append-path.ts';
+import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import { batchBaseSequence, batchHeaderBytes, batchProducerId } from '../../protocol/record-batch.ts';
+import type { ConnectionInfo, RequestContext } from '../request-context.ts';
+
+/** Version of Produce from which requests have topic ids instead of names. */
+export const topicIdVersion = 13;
+/** Partitions for each connection. The oldest refusal is forgotten first. */
+const refusalsMax = 1_000;
+const topicNameLengthMax = 249;
+
+const temporaryCodes: ReadonlySet<number> = new Set([
+  errorCode.NOT_LEADER_OR_FOLLOWER,
+  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCode.UNKNOWN_TOPIC_ID,
+  errorCode.NOT_ENOUGH_REPLICAS,
+  errorCode.KAFKA_STORAGE_ERROR,
+]);
+
+export interface ProducedPartition {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+}
+
+interface RefusedBatch {
+  readonly code: ErrorCode;
+  /** The lowest sequence that was refused. */
+  readonly sequence: number;
+  /** After this number of batches, a gap is that of the producer. */
+  repeatsLeft: number;
+}
+
+const keyOf = ({ apiVersion }: RequestContext, { topic, topicId, partition }: ProducedPartition): string =>
+  `${apiVersion >= topicIdVersion ? topicId : topic}/${partition}`;
+
+/** Returns -1 unless the batch is from an idempotent producer. */
+export const sequenceOf = (records: Uint8Array): number =>
+  records.length >= batchHeaderBytes && batchProducerId(records, 0) >= 0 ? batchBaseSequence(records, 0) : -1;
+
+export class RefusedBatches {
+  readonly #byConnection = new WeakMap<ConnectionInfo, Map<string, RefusedBatch>>();
+
+  onRefused(context: RequestContext, place: ProducedPartition, sequence: number, code: number): void {
+    if (sequence < 0 || !temporaryCodes.has(code) || place.topic.length > topicNameLengthMax) return;
+    const refusals = this.#byConnection.get(context.connection) ?? new Map<string, RefusedBatch>();
+    this.#byConnection.set(context.connection, refusals);
+    const key = keyOf(context, place);
+    const lowest = Math.min(sequence, refusals.get(key)?.sequence ?? sequence);
+    refusals.set(key, { code: code as ErrorCode, sequence: lowest, repeatsLeft: producerBatchesKept });
+    if (refusals.size > refusalsMax) refusals.delete(refusals.keys().next().value!);
+  }
+
+  /** Returns the error for a batch that is behind a refused one. */
+  errorFor(
+    context: RequestContext,
+    log: ProducedPartition & { readonly producers: ProducerState },
+    records: Uint8Array,
+  ): ErrorCode | undefined {
+    const refusals = this.#byConnection.get(context.connection);
+    const refused = refusals?.get(keyOf(context, log));
+    if (refused === undefined || sequenceOf(records) < 0) return undefined;
+    const batch = producerBatchOf(records);
+    const { kind } = log.producers.check(batch);
+    const mayLeaveGap = kind === 'out-of-order' || log.producers.get(batch.producerId) === undefined;
+    if (mayLeaveGap && batch.baseSequence > refused.sequence && refused.repeatsLeft-- > 0)
+      return refused.code;
+    if (kind !== 'duplicate') refusals!.delete(keyOf(context, log));
+    return undefined;
+  }
+}
