@@ -20,6 +20,7 @@ import {
   levelRecord,
   maxLevelOf,
   metadataVersion,
+  ownApisVersion,
   quorumVersion,
   registrationProblem,
   type SupportedFeature,
@@ -115,7 +116,7 @@ function firstFeatureLevels(
   if (image.features.has(metadataVersion)) return [];
   const others = [...image.brokers.values()].filter(({ id }) => id !== brokerId);
   const levels = features
-    .filter(({ name }) => name !== quorumVersion && !image.features.has(name))
+    .filter(({ name }) => name !== quorumVersion && name !== ownApisVersion && !image.features.has(name))
     .map(({ name, maxSupportedVersion }) => ({
       name,
       level: Math.min(maxSupportedVersion, ...others.map((other) => maxLevelOf(other.features, name))),
