@@ -164,7 +164,8 @@ export async function startWriter(options: WriterOptions): Promise<Member> {
       const partition = names[sequence % names.length] ?? '';
       member.acknowledged++;
       member.acknowledgedIn.set(partition, (member.acknowledgedIn.get(partition) ?? 0) + 1);
-      history.acknowledged({ partition, writer: name, sequence, offset });
+      if (rest.endsWith(' None')) history.acknowledgedSomewhere({ partition, writer: name, sequence });
+      else history.acknowledged({ partition, writer: name, sequence, offset });
       return true;
     }
     if (kind === '-' || kind === '!') member.failures++;

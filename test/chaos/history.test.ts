@@ -34,6 +34,16 @@ function judge(plan: Plan): AnomalyKind[] {
 }
 
 describe('a history', () => {
+  test('with an acknowledgement without an offset needs that value once and in order', () => {
+    const before = (history: History): void => history.acknowledgedSomewhere({ partition, ...value('a/1') });
+    assert.deepEqual(judge({ log: ['a/0', 'a/1'], before }), []);
+    assert.deepEqual(judge({ log: ['a/0'], before }), ['lost-write']);
+    assert.deepEqual(judge({ log: ['a/1', 'a/1'], before }), ['duplicate']);
+    assert.deepEqual(judge({ log: ['a/1', 'a/0'], acknowledged: [['a/0', 1]], before }), [
+      'nonmonotonic-send',
+    ]);
+  });
+
   test('in order has no anomalies, even if some values were never acknowledged', () => {
     const log = ['a/0', 'b/0', 'a/1', 'b/1', 'a/2'];
     const before = (history: History): void => {

@@ -56,6 +56,8 @@ class PartitionHistory {
   readonly values = new Map<number, number>();
   readonly places = new Map<number, number>();
   readonly acknowledged = new Map<string, [sequence: number, offset: number][]>();
+  /** Acknowledged without an offset. */
+  readonly unplaced: Value[] = [];
   readonly refused = new Set<number>();
   readonly lastPolled = new Map<string, number>();
   readonly highWatermarks = new Map<string, number>();
@@ -101,6 +103,11 @@ export class History {
     own.push([placed.sequence, placed.offset]);
     partition.acknowledged.set(placed.writer, own);
     this.#place(partition, placed, `acknowledged to ${placed.writer}`);
+  }
+
+  /** A writer got an acknowledgement without an offset. librdkafka does this for a failed batch when a later one succeeds. */
+  acknowledgedSomewhere(value: Value & { readonly partition: string }): void {
+    this.#partition(value.partition).unplaced.push(value);
   }
 
   /** A writer got a definite rejection: its value must not be in the log. */
@@ -181,11 +188,23 @@ export class History {
   check(): readonly Anomaly[] {
     assert(this.#finalReader !== undefined, 'check() needs a reader that has read the whole log');
     for (const [name, partition] of this.#partitions) {
+      this.#placeUnplaced(name, partition);
       this.#checkSkips(name, partition);
       this.#checkOrder(name, partition);
       this.#checkLosses(name, partition);
     }
     return this.#anomalies;
+  }
+
+  /** Their offsets are those at which readers have found them. Without one, only a complete log proves a loss. */
+  #placeUnplaced(name: string, partition: PartitionHistory): void {
+    const isComplete = partition.logStartOffset === 0 && !this.#until.has(name);
+    for (const value of partition.unplaced.splice(0)) {
+      const offset = partition.places.get(this.#codeOf(value));
+      if (offset !== undefined) this.acknowledged({ ...value, partition: name, offset });
+      else if (isComplete)
+        this.#report('lost-write', name, `${value.writer}/${value.sequence} was acknowledged`);
+    }
   }
 
   #checkSkips(name: string, partition: PartitionHistory): void {
