@@ -69,6 +69,7 @@ import { listGroupsRoute } from './api/list-groups.ts';
 import { offsetCommitRoute } from './api/offset-commit.ts';
 import { offsetDeleteRoute } from './api/offset-delete.ts';
 import { offsetFetchRoute } from './api/offset-fetch.ts';
+import { StrandedProducers } from './api/stranded-producers.ts';
 import { syncGroupRoute } from './api/sync-group.ts';
 import { txnOffsetCommitRoute } from './api/txn-offset-commit.ts';
 import type { GroupDependencies } from './api/group-dependencies.ts';
@@ -117,7 +118,7 @@ export function fetchSessions(config: BrokerConfig, random: Random): FetchSessio
   );
 }
 
-function dataRoutes(options: RouteOptions): AnyRoute[] {
+function dataRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRoute[] {
   const { ports, storage, replicas, lookUps, sessions, deadlines, traffic: observer, housekeeping } = options;
   const { metadata, configs, partitionVerifier, markers } = options;
   const { clock, crc32c, logger, compression, disk, timers } = ports;
@@ -146,6 +147,7 @@ function dataRoutes(options: RouteOptions): AnyRoute[] {
       partitionVerifier,
       deadlines,
       membership: options.membership,
+      stranded,
       clock,
       observer,
     }),
@@ -175,7 +177,7 @@ function dataRoutes(options: RouteOptions): AnyRoute[] {
   ];
 }
 
-function adminRoutes(options: RouteOptions): AnyRoute[] {
+function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRoute[] {
   const { clusterId, nodeId: brokerId } = options.storage.identity;
   const dependencies: AdminDependencies = { ...options, random: options.ports.random, clusterId, brokerId };
   const { commands = commandRoutes } = options;
@@ -191,7 +193,10 @@ function adminRoutes(options: RouteOptions): AnyRoute[] {
     describeTopicPartitionsRoute(dependencies),
     listConfigResourcesRoute(dependencies),
     listPartitionReassignmentsRoute(dependencies),
-    whenBrokersAreActive(metadataRoute(dependencies), { ...options, clock: options.ports.clock }),
+    whenBrokersAreActive(stranded.redirecting(metadataRoute(dependencies)), {
+      ...options,
+      clock: options.ports.clock,
+    }),
   ];
 }
 
@@ -236,9 +241,10 @@ function transactionRoutes(options: RouteOptions): AnyRoute[] {
 
 export function brokerRoutes(options: RouteOptions): AnyRoute[] {
   const { metadata, storage } = options;
+  const stranded = new StrandedProducers(storage.identity.nodeId, options.membership);
   const routes = [
-    ...dataRoutes(options),
-    ...adminRoutes(options),
+    ...dataRoutes(options, stranded),
+    ...adminRoutes(options, stranded),
     ...groupRoutes(options),
     ...transactionRoutes(options),
   ];

@@ -15,7 +15,7 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 604,
+  modules: 605,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
   broker: 20_000,
@@ -33,7 +33,7 @@ const limits: Budget = {
   'broker/process': 9_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 515_000,
-  'broker/server': 142_000,
+  'broker/server': 143_500,
   'broker/telemetry': 8_000,
   cli: 40_000,
   client: 2_000,

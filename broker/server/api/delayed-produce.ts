@@ -17,6 +17,7 @@ import type { RequestDeadlines, Waiter } from '../../host/replication/request-de
 import type { RequestContext } from '../request-context.ts';
 import { CurrentLeaders } from './current-leaders.ts';
 import type { RefusedBatches } from './refused-batches.ts';
+import type { StrandedProducers } from './stranded-producers.ts';
 
 /**
  * Gets the result of each batch, for metrics. `topic` is undefined for an unknown topic: clients could send any number of names.
@@ -66,6 +67,7 @@ export interface DelayedProduceDependencies {
   readonly deadlines: RequestDeadlines;
   readonly observer: ProduceObserver;
   readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
+  readonly stranded: Pick<StrandedProducers, 'onRefused'>;
 }
 
 export class DelayedProduce implements AckWaiter, Waiter {
@@ -83,17 +85,19 @@ export class DelayedProduce implements AckWaiter, Waiter {
   readonly #replicas: ReplicaManager;
   readonly #membership: DelayedProduceDependencies['membership'];
   readonly #context: RequestContext;
+  readonly #stranded: DelayedProduceDependencies['stranded'];
   readonly #refused: RefusedBatches;
   readonly #sequences: number[] = [];
   #leaders: CurrentLeaders | undefined;
 
   constructor(
     response: ProduceResponse,
-    { clock, deadlines, observer, replicas, membership }: DelayedProduceDependencies,
+    { clock, deadlines, observer, replicas, membership, stranded }: DelayedProduceDependencies,
     context: RequestContext,
     refused: RefusedBatches,
   ) {
     this.#refused = refused;
+    this.#stranded = stranded;
     this.#response = response;
     this.#clock = clock;
     this.#deadlines = deadlines;
@@ -170,6 +174,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
     if (now < this.#deadline && !mayBeReplaced) return this.#wait(now);
     // After REQUEST_TIMED_OUT, some clients would write to this broker again and again, and never look for the new leader.
     const code = mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.REQUEST_TIMED_OUT;
+    if (mayBeReplaced) this.#stranded.onRefused(this.#context);
     this.#slots.forEach((answer, slot) => {
       if (isWaiting(answer)) this.#observer.onLost(this.#partitions[slot]!.topic, code);
     });

@@ -49,6 +49,24 @@ scenario(
   },
 );
 
+scenario(
+  'a leader that has lost the cluster sends its producers to the next leader, and nobody else',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2, 3, 1]);
+    const toldLeader = async (): Promise<unknown> => {
+      const response = await client.metadata(2);
+      return response === 'no response' ? response : response.topics[0]!.partitions[0]!.leaderId;
+    };
+    await client.keepConnection(2);
+    cluster.cut(2, 1, 3);
+    assert.equal(await client.write(2, 'lost'), 'NOT_LEADER_OR_FOLLOWER');
+    await cluster.until(() => cluster.partition().leader !== 2);
+    assert.equal(await toldLeader(), cluster.partition().leader);
+    await client.keepConnection(2);
+    assert.equal(await toldLeader(), 2);
+  },
+);
+
 scenario('rule 2: a killed broker leaves the list of brokers once, and returns once', async ({ cluster }) => {
   await cluster.create(orders, 3);
   const lists = [1, 2].map((id) => cluster.history(id, activeBrokers));
