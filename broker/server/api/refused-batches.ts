@@ -4,8 +4,8 @@
 // They must not get OUT_OF_ORDER_SEQUENCE_NUMBER. librdkafka would raise its epoch for all partitions, and its retries there would be stored
 // twice. Nor may they be appended because the producer is still unknown: they would overtake the refused batch.
 
-import { producerBatchesKept, type ProducerState } from '../../core/partition/producer-state.ts';
 import { producerBatchOf } from '../../host/replication/append-path.ts';
+import type { PartitionLog } from '../../log/partition-log.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import { batchBaseSequence, batchHeaderBytes, batchProducerId } from '../../protocol/record-batch.ts';
 import type { ConnectionInfo, RequestContext } from '../request-context.ts';
@@ -14,6 +14,7 @@ import type { ConnectionInfo, RequestContext } from '../request-context.ts';
 export const topicIdVersion = 13;
 /** Partitions for each connection. The oldest refusal is forgotten first. */
 const refusalsMax = 1_000;
+const batchesInFlightMax = 5;
 const topicNameLengthMax = 249;
 
 const temporaryCodes: ReadonlySet<number> = new Set([
@@ -54,16 +55,12 @@ export class RefusedBatches {
     this.#byConnection.set(context.connection, refusals);
     const key = keyOf(context, place);
     const lowest = Math.min(sequence, refusals.get(key)?.sequence ?? sequence);
-    refusals.set(key, { code: code as ErrorCode, sequence: lowest, repeatsLeft: producerBatchesKept });
+    refusals.set(key, { code: code as ErrorCode, sequence: lowest, repeatsLeft: batchesInFlightMax });
     if (refusals.size > refusalsMax) refusals.delete(refusals.keys().next().value!);
   }
 
   /** Returns the error for a batch that is behind a refused one. */
-  errorFor(
-    context: RequestContext,
-    log: ProducedPartition & { readonly producers: ProducerState },
-    records: Uint8Array,
-  ): ErrorCode | undefined {
+  errorFor(context: RequestContext, log: PartitionLog, records: Uint8Array): ErrorCode | undefined {
     const refusals = this.#byConnection.get(context.connection);
     const refused = refusals?.get(keyOf(context, log));
     if (refused === undefined || sequenceOf(records) < 0) return undefined;
