@@ -47,6 +47,7 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
       settings: {
         'group.initial.rebalance.delay.ms': '100',
         'log.retention.check.interval.ms': '500',
+        'log.retention.ms': '-1',
         'group.consumer.min.session.timeout.ms': '10000',
       },
     });
