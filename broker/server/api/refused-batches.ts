@@ -4,6 +4,7 @@
 // They must not get OUT_OF_ORDER_SEQUENCE_NUMBER. librdkafka would raise its epoch for all partitions, and its retries there would be stored
 // twice. Nor may they be appended because the producer is still unknown: they would overtake the refused batch.
 
+import { topicNameLengthMax } from '../../core/metadata/topic-name.ts';
 import { producerBatchOf } from '../../host/replication/append-path.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
@@ -15,7 +16,6 @@ export const topicIdVersion = 13;
 /** Partitions for each connection. The oldest refusal is forgotten first. */
 const refusalsMax = 1_000;
 const batchesInFlightMax = 5;
-const topicNameLengthMax = 249;
 
 const temporaryCodes: ReadonlySet<number> = new Set([
   errorCode.NOT_LEADER_OR_FOLLOWER,
