@@ -14,6 +14,7 @@
 import { AssertionError } from '../base/assert.ts';
 import type { MonotonicMs } from '../base/brand.ts';
 import type { ChunkPool } from '../base/chunk.ts';
+import { anonymous, type Principal } from '../base/principal.ts';
 import type { ConnectionLimits } from '../limits.ts';
 import type { Clock } from '../port/clock.ts';
 import type { LogFields } from '../port/logger.ts';
@@ -68,6 +69,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   readonly id: number;
   readonly listenerName: string;
   readonly remoteAddress: string;
+  readonly principal: Principal = anonymous;
   #clientSoftware = '';
   readonly #stream: Stream;
   readonly #services: ConnectionServices;

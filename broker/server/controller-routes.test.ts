@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { anonymous } from '../base/principal.ts';
 import { adminFixture, ask, createTopics } from '../../test/metadata/admin-fixture.ts';
 import { silentLogger } from '../port/logger.ts';
 import { errorName } from '../protocol/error-codes.ts';
@@ -23,6 +24,7 @@ import {
 import { Writer } from '../protocol/writer.ts';
 import type { Api } from '../protocol/schema.ts';
 import { ProposalError } from '../host/quorum/controller-gate.ts';
+import { principalBytes } from './principal-bytes.ts';
 import { controllerRoutes } from './controller-routes.ts';
 
 interface Controller {
@@ -82,7 +84,7 @@ test('a broker of another cluster, or without a valid id, cannot register', asyn
 test('an Envelope with a request that is not forwarded, or with random bytes, gets INVALID_REQUEST', async () => {
   const { send } = await controller();
   const sendFrame = (requestData: Uint8Array): Promise<EnvelopeResponse> =>
-    send(envelopeApi, envelopeRequest({ requestData }));
+    send(envelopeApi, envelopeRequest({ requestData, requestPrincipal: principalBytes(anonymous) }));
   const heartbeat = new Writer();
   writeRequestHeader(
     heartbeat,

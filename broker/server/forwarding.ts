@@ -16,6 +16,7 @@ import { Writer } from '../protocol/writer.ts';
 import type { AnyRoute } from './api/route.ts';
 import { addressBytes } from './host-address.ts';
 import { metadataOffsetIn } from './metadata-offset-tag.ts';
+import { principalBytes } from './principal-bytes.ts';
 import type { RequestContext } from './request-context.ts';
 
 export interface Forwarding {
@@ -54,7 +55,7 @@ export async function forward(
   api.writeRequest(frame, request, version);
   const envelope = envelopeRequest({
     requestData: frame.toBytes(),
-    requestPrincipal: anonymous,
+    requestPrincipal: principalBytes(context.connection.principal),
     clientHostAddress: addressBytes(context.connection.remoteAddress),
   });
   let response: EnvelopeResponse;
@@ -75,14 +76,3 @@ export async function forward(
   readResponseHeader(reader, api.key, isFlexible);
   return api.readResponse(reader, version);
 }
-
-/** Kafka's form of a principal, version 0: type, name, and whether a delegation token was used. Clients do not authenticate. */
-const anonymous = ((): Uint8Array => {
-  const writer = new Writer();
-  writer.int16(0);
-  writer.compactString('User');
-  writer.compactString('ANONYMOUS');
-  writer.bool(false);
-  writer.uvarint(0);
-  return writer.toBytes();
-})();

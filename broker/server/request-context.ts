@@ -2,6 +2,7 @@
 
 import type { MonotonicMs } from '../base/brand.ts';
 import type { Chunk } from '../base/chunk.ts';
+import type { Principal } from '../base/principal.ts';
 
 /** The connection that a request came on. */
 export interface ConnectionInfo {
@@ -9,6 +10,7 @@ export interface ConnectionInfo {
   readonly id: number;
   readonly listenerName: string;
   readonly remoteAddress: string;
+  readonly principal: Principal;
   /** Name and version of the client software, from ApiVersions; empty before that request. */
   readonly clientSoftware: string;
   setClientSoftware(text: string): void;

@@ -1,6 +1,7 @@
 /** Calls the admin APIs through their codecs, like a client, with a controller on a simulated disk. */
 
 import assert from 'node:assert/strict';
+import { anonymous } from '../../broker/base/principal.ts';
 import type { BrokerId, MonotonicMs } from '../../broker/base/brand.ts';
 import { crc32c } from '../../broker/base/crc32c.ts';
 import { Prng } from '../../broker/base/prng.ts';
@@ -98,6 +99,7 @@ function contextOf(apiKey: number, apiVersion: number): RequestContext {
       id: 1,
       listenerName: 'PLAINTEXT',
       remoteAddress: '127.0.0.1',
+      principal: anonymous,
       clientSoftware: 'test',
       setClientSoftware: () => undefined,
     },

@@ -2,6 +2,7 @@
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
+import { anonymous } from '../../base/principal.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import { ConnectionOrder } from './connection-order.ts';
 
@@ -9,6 +10,7 @@ const connection = (id: number): ConnectionInfo => ({
   id,
   listenerName: 'l',
   remoteAddress: 'a',
+  principal: anonymous,
   clientSoftware: '',
   setClientSoftware() {},
 });

@@ -5,13 +5,14 @@ import { assert } from '../../base/assert.ts';
 import type { MetadataView } from '../../host/quorum/metadata-view.ts';
 import type { Logger } from '../../port/logger.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
-import { envelopeApi, envelopeResponse } from '../../protocol/generated/envelope.ts';
+import { envelopeApi, type EnvelopeRequest, envelopeResponse } from '../../protocol/generated/envelope.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { Writer } from '../../protocol/writer.ts';
 import { Dispatcher } from '../dispatch.ts';
 import { addressText } from '../host-address.ts';
 import type { InFlightRequest } from '../in-flight-request.ts';
 import { metadataOffsetField } from '../metadata-offset-tag.ts';
+import { principalIn } from '../principal-bytes.ts';
 import type { ConnectionInfo, RequestContext } from '../request-context.ts';
 import { type AnyRoute, route } from './route.ts';
 
@@ -29,11 +30,12 @@ export function envelopeRoute({ routes, metadata, logger }: EnvelopeDependencies
   const dispatcher = new Dispatcher(routes, logger);
   return route(envelopeApi, {
     overlaps: true,
-    handle: async ({ requestData: bytes, clientHostAddress }, context) => {
+    handle: async (envelope, context) => {
+      const bytes = envelope.requestData;
       const frame = { bytes, start: 0, end: bytes.length, chunk: undefined };
       let request: InFlightRequest;
       try {
-        request = dispatcher.decode(frame, clientOf(context, clientHostAddress), context.receivedAt);
+        request = dispatcher.decode(frame, clientOf(context, envelope), context.receivedAt);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
         return envelopeResponse({ errorCode: errorCode.INVALID_REQUEST });
@@ -46,14 +48,15 @@ export function envelopeRoute({ routes, metadata, logger }: EnvelopeDependencies
   });
 }
 
-/** The connection between the client and the forwarding broker. Only the address of the client is known here. */
+/** The connection between the client and the forwarding broker. Only the address and the principal of the client are known here. */
 const clientOf = (
   { connection: { id, listenerName } }: RequestContext,
-  clientHostAddress: Uint8Array,
+  { clientHostAddress, requestPrincipal }: EnvelopeRequest,
 ): ConnectionInfo => ({
   id,
   listenerName,
   remoteAddress: addressText(clientHostAddress),
+  principal: principalIn(requestPrincipal),
   clientSoftware: '',
   setClientSoftware: () => undefined,
 });
