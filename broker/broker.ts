@@ -13,6 +13,7 @@ import { configResourceType } from './core/metadata/configs.ts';
 import type { MetadataImage } from './core/metadata/image.ts';
 import type { MetadataDelta } from './core/metadata/delta.ts';
 import type { ListenerAddress } from './core/metadata/listener-config.ts';
+import { listenerSecurity } from './core/metadata/listener-settings.ts';
 import type { LoadedConfig } from './config.ts';
 import { CoordinatorHost } from './host/coordinator/coordinator-host.ts';
 import { ChangeFeed } from './host/changes/change-feed.ts';
@@ -156,6 +157,7 @@ export class Broker {
     this.endpoint = new KafkaEndpoint({
       ports,
       config,
+      security: (listener) => listenerSecurity(() => configs.layers(this.metadata.image()), listener),
       routes: this.routes,
       admission: new PendingBytesAdmission({
         timers,

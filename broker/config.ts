@@ -10,12 +10,8 @@ import { effectiveBrokerConfig, noConfigLayers } from './core/metadata/effective
 import type { BrokerConfigLayers } from './core/metadata/effective-config.ts';
 import { type ClusterConfig, clusterConfig, controllerNames } from './core/metadata/controller-config.ts';
 import type { HostPort, ListenerAddress } from './core/metadata/listener-config.ts';
-import {
-  advertisedProblem,
-  parseHostPort,
-  parseListeners,
-  protocolProblem,
-} from './core/metadata/listener-config.ts';
+import { advertisedProblem, parseHostPort, parseListeners } from './core/metadata/listener-config.ts';
+import { protocolProblem } from './core/metadata/listener-protocols.ts';
 import { nearestName } from './core/metadata/nearest-name.ts';
 
 /** The settings of the broker are invalid. `message` has one problem per line. */
@@ -75,6 +71,15 @@ const keyByEnvironmentName: ReadonlyMap<string, string> = new Map(
   [...brokerConfigs.keys()].map((key): [string, string] => [environmentName(key), key]),
 );
 
+/** As in Kafka's container image, `_` stands for a dot, `__` for an underscore, and `___` for a dash. */
+const keyOfVariable = (words: string): string =>
+  words.toLowerCase().replaceAll(/_{1,3}/g, (run) => '._-'[run.length - 1]!);
+
+const listenerKey = (variable: string): string | undefined =>
+  variable.startsWith(environmentName('listener.name.'))
+    ? keyOfVariable(variable.slice(environmentPrefix.length))
+    : undefined;
+
 /** A key with its text, and the source that set it, for error messages. */
 interface Setting {
   readonly key: string;
@@ -102,7 +107,7 @@ function collectEnvironment(environment: ConfigInput['environment'], into: Colle
   for (const [variable, text] of Object.entries(environment)) {
     if (text === undefined || !variable.startsWith(environmentPrefix) || commandVariables.has(variable))
       continue;
-    const key = keyByEnvironmentName.get(variable);
+    const key = keyByEnvironmentName.get(variable) ?? listenerKey(variable);
     if (key !== undefined) {
       into.settings.push({ key, text, source: `environment ${variable}` });
     } else if (!serviceVariable.test(variable)) {
@@ -159,7 +164,9 @@ interface AddressInput {
   readonly hostName: string;
 }
 
-function readAddresses({ config, given, hostName }: AddressInput, problems: string[]): Addresses {
+function readAddresses(input: AddressInput, problems: string[]): Addresses {
+  const { given, hostName } = input;
+  const config = withInterBrokerListener(input, problems);
   const read = (key: string, items: readonly string[]): readonly ListenerAddress[] => {
     const parsed = parseListeners(key, items);
     if (!('problem' in parsed)) return parsed;
@@ -178,10 +185,12 @@ function readAddresses({ config, given, hostName }: AddressInput, problems: stri
     const found = clusterConfig(config, { listeners: all, advertisedListeners: allAdvertised, hostName });
     if (!('problem' in found)) cluster = found.cluster;
     const used = [...listeners.map(({ name }) => name), ...(cluster === undefined ? [] : names)];
+    if (cluster?.interBrokerListener !== undefined) used.push(cluster.interBrokerListener);
+    const optional = given.has('listener.security.protocol.map') ? new Set<string>() : names;
     const problem =
       ('problem' in found ? found.problem : undefined) ??
       advertisedProblem(advertisedListeners, listeners) ??
-      protocolProblem(used, protocolsOf(config, given));
+      protocolProblem(config, used, optional);
     if (problem !== undefined) problems.push(problem);
   }
   const admin = config.adminListener === '' ? undefined : parseHostPort(config.adminListener);
@@ -193,11 +202,12 @@ function readAddresses({ config, given, hostName }: AddressInput, problems: stri
   return { listeners, advertisedListeners, cluster, admin };
 }
 
-/** As in Kafka, a listener for controllers needs no protocol if `listener.security.protocol.map` is not set. */
-function protocolsOf(config: BrokerConfig, given: ReadonlyMap<string, string>): readonly string[] {
-  const protocols = config.listenerSecurityProtocolMap.split(',');
-  if (given.has('listener.security.protocol.map')) return protocols;
-  return [...[...controllerNames(config)].map((name) => `${name}:PLAINTEXT`), ...protocols];
+/** `security.inter.broker.protocol` names the listener for brokers, if `inter.broker.listener.name` does not. */
+function withInterBrokerListener({ config, given }: AddressInput, problems: string[]): BrokerConfig {
+  if (!given.has('security.inter.broker.protocol')) return config;
+  if (config.interBrokerListenerName !== null)
+    problems.push('Only one of inter.broker.listener.name and security.inter.broker.protocol should be set.');
+  return { ...config, interBrokerListenerName: config.securityInterBrokerProtocol };
 }
 
 /** `broker.id` is the older name of `node.id`. Either may be set; if both are set, they must be equal. */

@@ -7,10 +7,13 @@
 
 import { brokerId, type Uuid } from '../base/brand.ts';
 import { ChunkPool } from '../base/chunk.ts';
+import type { ListenerSecurity } from '../base/security-protocol.ts';
 import type { LoadedConfig } from '../config.ts';
 import { isDraining } from '../core/metadata/broker-marks.ts';
 import { ConfigCache, type ConfigOwner } from '../core/metadata/config-cache.ts';
 import type { ClusterConfig } from '../core/metadata/controller-config.ts';
+import { emptyImage } from '../core/metadata/image.ts';
+import { listenerSecurity } from '../core/metadata/listener-settings.ts';
 import { BrokerPeers } from '../host/broker-peers.ts';
 import { kRaftVersion } from '../core/metadata/features.ts';
 import { BrokerLifecycle } from '../host/quorum/broker-lifecycle.ts';
@@ -28,6 +31,7 @@ import { VoterUpkeep } from '../host/quorum/voter-upkeep.ts';
 import { Replication } from '../host/replication/replication.ts';
 import { connectionLimits } from '../limits.ts';
 import { isNewLogDir, type LogDirIdentity } from '../log/log-dir.ts';
+import { secureNetwork } from '../peer/secure-network.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { alwaysAdmit } from '../server/admission.ts';
 import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
@@ -63,8 +67,39 @@ export class StartAbandonedError extends Error {
   override readonly name = 'StartAbandonedError';
 }
 
+/** The ports for connections to other nodes, each with the security of its listener. */
+interface PeerNetworks {
+  readonly toControllers: BrokerPorts;
+  readonly toBrokers: BrokerPorts;
+}
+
+/** Rejects with TlsError. */
+async function peerNetworks(
+  { ports, cluster }: ClusterNodeOptions,
+  security: (listener: string) => ListenerSecurity,
+): Promise<PeerNetworks> {
+  const secured = async (
+    role: 'broker' | 'controller',
+    listener: string | undefined,
+  ): Promise<BrokerPorts> =>
+    listener === undefined
+      ? ports
+      : { ...ports, network: await secureNetwork(ports, { ...security(listener), role }) };
+  return {
+    toControllers: await secured('controller', cluster.controllerListener),
+    toBrokers: await secured('broker', cluster.interBrokerListener),
+  };
+}
+
+interface ClusterNodeParts {
+  readonly formation: Formation;
+  readonly networks: PeerNetworks;
+  readonly security: (listener: string) => ListenerSecurity;
+}
+
 export class ClusterNode {
   readonly #options: ClusterNodeOptions;
+  readonly #networks: PeerNetworks;
   readonly #endpoint: KafkaEndpoint;
   /** Identifies this process. */
   readonly #incarnationId: Uuid;
@@ -73,13 +108,15 @@ export class ClusterNode {
   #controller: ClusterController | undefined;
   quorum: QuorumMetadata | undefined;
 
-  private constructor(options: ClusterNodeOptions, formation: Formation) {
+  private constructor(options: ClusterNodeOptions, { formation, networks, security }: ClusterNodeParts) {
     const { ports, loaded } = options;
     this.#options = options;
+    this.#networks = networks;
     this.#incarnationId = ports.random.uuid();
     this.#endpoint = new KafkaEndpoint({
       ports,
       config: () => loaded.config,
+      security,
       routes: [formationRoute(formation)],
       admission: alwaysAdmit,
       observer: noObserver,
@@ -95,13 +132,19 @@ export class ClusterNode {
 
   /**
    * Resolves when the data folder belongs to a cluster. An empty folder may have to wait for other nodes. Rejects with ListenError,
-   * LogDirError, DiskError and StartAbandonedError.
+   * TlsError, LogDirError, DiskError and StartAbandonedError.
    */
   static async join(options: ClusterNodeOptions): Promise<ClusterNode> {
     const { ports, loaded, cluster, clusterId, hasExisted = false, ending } = options;
     const directory = loaded.dataDirectories[0]!;
+    let node: ClusterNode | undefined = undefined;
+    const configs = new ConfigCache(options.owner);
+    // The static settings apply until there is metadata.
+    const security = (listener: string): ListenerSecurity =>
+      listenerSecurity(() => configs.layers(node?.quorum?.publisher.image() ?? emptyImage), listener);
+    const networks = await peerNetworks(options, security);
     const formation = new Formation({
-      ports,
+      ports: networks.toControllers,
       directory,
       nodeId: options.owner.brokerId,
       peers: cluster.peers,
@@ -110,7 +153,7 @@ export class ClusterNode {
       hasExisted,
       requestTimeoutMs: loaded.config.controllerQuorumRequestTimeoutMs,
     });
-    const node = new ClusterNode(options, formation);
+    node = new ClusterNode(options, { formation, networks, security });
     void ending.then(() => formation.stop());
     options.onWait?.(() => formation.problem);
     try {
@@ -135,7 +178,8 @@ export class ClusterNode {
     this.quorum = quorum;
     const { node, publisher } = quorum;
     const controller = new ClusterController({
-      ports,
+      ports: this.#networks.toControllers,
+      brokerNetwork: this.#networks.toBrokers.network,
       metadata: publisher,
       active: quorum,
       local: quorum,
@@ -195,7 +239,8 @@ export class ClusterNode {
     metadata: MetadataPublisher,
     configs: ConfigCache,
   ): ClusterBalancer {
-    const { ports, cluster, owner } = this.#options;
+    const { cluster, owner } = this.#options;
+    const ports = this.#networks.toBrokers;
     const clientId = `controller-${owner.brokerId}-balancer`;
     const brokers = new BrokerPeers({ ports, metadata, listenerName: cluster.interBrokerListener, clientId });
     return new ClusterBalancer({
@@ -212,7 +257,8 @@ export class ClusterNode {
     controller: ClusterController,
     { clusterId, directoryId }: LogDirIdentity,
   ): Omit<NodeMetadata, 'removedTopics' | 'close'> {
-    const { ports, cluster, owner } = this.#options;
+    const { cluster, owner } = this.#options;
+    const ports = this.#networks.toBrokers;
     const view = new HeldMetadata(publisher);
     const incarnationId = this.#incarnationId;
     const shared = { ports, metadata: view, brokerId: owner.brokerId, incarnationId };
@@ -244,10 +290,10 @@ export class ClusterNode {
     { clusterId, directoryId, isFounder }: LogDirIdentity,
     withoutReserve: boolean,
   ): Promise<QuorumMetadata> {
-    const { ports, loaded, cluster, owner, onFatal } = this.#options;
+    const { loaded, cluster, owner, onFatal } = this.#options;
     const { config } = loaded;
     return QuorumMetadata.open({
-      ports,
+      ports: this.#networks.toControllers,
       logDirectory: loaded.dataDirectories[0]!,
       withoutReserve,
       clusterId,

@@ -1,6 +1,15 @@
 // Byte streams. Reads avoid copies where possible: the owner of a stream provides the buffer for the next bytes.
 
+import type { WallMs } from '../base/brand.ts';
+import type { SecuritySettings } from '../base/security-protocol.ts';
+import type { Logger } from './logger.ts';
+
 export interface StreamHandler {
+  /**
+   * The TLS handshake of an accepted stream is complete. Called before the first bytes. `subject` is the name in the verified certificate of
+   * the client, in the form of RFC 2253. It is undefined without a certificate.
+   */
+  onSecure?(subject: string | undefined): void;
   /**
    * Returns the buffer for the next bytes. Undefined means the buffer that all idle streams share: its bytes are valid only during
    * the `onBytes` call that delivers them.
@@ -83,7 +92,15 @@ export interface ConnectTarget extends Endpoint {
   readonly timeoutMs: number;
 }
 
-export type ConnectErrorCode = 'refused' | 'unknown-host' | 'unreachable' | 'timed-out' | 'closed' | 'other';
+/** `insecure`: one side does not trust the other one. A retry does not help. */
+export type ConnectErrorCode =
+  | 'refused'
+  | 'unknown-host'
+  | 'unreachable'
+  | 'timed-out'
+  | 'closed'
+  | 'insecure'
+  | 'other';
 
 export class ConnectError extends Error {
   override readonly name = 'ConnectError';
@@ -106,4 +123,33 @@ export interface Network {
     target: ConnectTarget,
     open: (stream: Stream) => Handler,
   ): Promise<Handler>;
+  /** Returns this network with TLS. Rejects with TlsError. A simulated network has none. */
+  withTls?(options: TlsOptions): Promise<TlsNetwork>;
+}
+
+export interface TlsOptions {
+  /** Kafka's `ssl.*` settings. */
+  readonly settings: () => SecuritySettings;
+  /** Gets reloads and failed handshakes. */
+  readonly logger?: Pick<Logger, 'info' | 'warn'> | undefined;
+}
+
+export interface CertificateInUse {
+  readonly store: 'keystore' | 'truststore';
+  readonly subject: string;
+  readonly expiresAt: WallMs;
+}
+
+/**
+ * Each new connection uses the current settings, and the current content of their files. If these are invalid, it uses the last valid ones.
+ * Open connections never change. `accept` is called before the handshake, and `open` after it.
+ */
+export interface TlsNetwork extends Network {
+  /** The certificates that a new connection would use. */
+  certificates(): readonly CertificateInUse[];
+}
+
+/** The settings of TLS or their files cannot be used. The message names the setting, and never contains a secret. */
+export class TlsError extends Error {
+  override readonly name = 'TlsError';
 }

@@ -1,6 +1,7 @@
 // The Kafka endpoint of a broker: its listeners, their common dispatcher, and the memory that all connections share.
 
 import type { ChunkPool } from '../base/chunk.ts';
+import { type ListenerSecurity, usesTls } from '../base/security-protocol.ts';
 import type { BrokerConfig } from '../core/metadata/config-tables.ts';
 import type { ListenerAddress } from '../core/metadata/listener-config.ts';
 import { connectionLimits as limits, stopGraceMs } from '../limits.ts';
@@ -14,6 +15,7 @@ import { Dispatcher } from './dispatch.ts';
 import { KafkaListener } from './listener.ts';
 import { LogLimiter } from './log-limiter.ts';
 import { ReceiveBudget } from '../peer/receive-budget.ts';
+import { tlsOver } from '../peer/secure-network.ts';
 import type { RequestObserver } from './request-observer.ts';
 import { TurnFlusher } from './turn-flusher.ts';
 import { WriterPool } from './writer-pool.ts';
@@ -22,6 +24,8 @@ export interface EndpointOptions {
   readonly ports: BrokerPorts;
   /** The current configuration. Dynamic settings are read at each use. */
   readonly config: () => BrokerConfig;
+  /** Without it, all listeners are plaintext. */
+  readonly security?: (listener: string) => ListenerSecurity;
   readonly routes: readonly AnyRoute[];
   readonly admission: Admission;
   readonly observer: RequestObserver;
@@ -101,9 +105,14 @@ export class KafkaEndpoint {
     const { ports } = this.#options;
     const bound: ListenerAddress[] = [];
     for (const { name, host, port } of addresses) {
+      const security = this.#options.security?.(name);
+      const tls =
+        security !== undefined && usesTls(security.protocol)
+          ? await tlsOver(ports.network, security)
+          : undefined;
       const listener = new KafkaListener({
         name,
-        network: ports.network,
+        network: tls ?? ports.network,
         timers: ports.timers,
         services: this.#services,
         table: this.#table,

@@ -95,6 +95,7 @@ export const layers: readonly Layer[] = [
     colour: 'portable',
     mayImport: [
       ...ground,
+      'broker/peer',
       'broker/core/metadata',
       'broker/log',
       'broker/host',

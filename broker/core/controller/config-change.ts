@@ -6,7 +6,7 @@ import { assertNever } from '../../base/assert.ts';
 import type { BrokerId } from '../../base/brand.ts';
 import type { Decision } from '../../base/machine.ts';
 import { configRecord } from '../../protocol/generated/record/config-record.ts';
-import { brokerConfigs, groupConfigs, topicConfigs } from '../metadata/config-tables.ts';
+import { brokerConfigDefinition, groupConfigs, topicConfigs } from '../metadata/config-tables.ts';
 import {
   advertisedListenersProblem,
   brokerAlterProblem,
@@ -194,7 +194,7 @@ function changedValues(
 
 function definitionOf({ type }: ConfigResource, name: string): ConfigDefinition | undefined {
   if (type === configResourceType.topic) return topicConfigs.get(name);
-  return type === configResourceType.group ? groupConfigs.get(name) : brokerConfigs.get(name);
+  return type === configResourceType.group ? groupConfigs.get(name) : brokerConfigDefinition(name);
 }
 
 const listOf = (text: string): string[] =>
@@ -232,7 +232,10 @@ function valuesError(
         ? advertisedListenersProblem(value, view.configs.layers(view.image))
         : undefined);
     if (problem === undefined) continue;
-    return apiError(brokerConfigs.has(name) ? 'INVALID_REQUEST' : 'INVALID_CONFIG', problem);
+    return apiError(
+      brokerConfigDefinition(name) === undefined ? 'INVALID_CONFIG' : 'INVALID_REQUEST',
+      problem,
+    );
   }
   return undefined;
 }

@@ -74,7 +74,12 @@ const balanceConfigs = [
   'quorum.voters.max',
   'auto.replica.rebalance.enable',
 ];
-const ownBrokerConfigs = ['log.flush.mode', 'admin.listener', 'max.broker.partitions'];
+const ownBrokerConfigs = [
+  'log.flush.mode',
+  'admin.listener',
+  'max.broker.partitions',
+  'ssl.keystore.key.location',
+];
 
 function validText({ valid }: ConfigDefinition): string | null {
   if (valid === undefined) return null;

@@ -11,6 +11,7 @@ import { brokerIdleConfigDefinitions } from './broker-no-effect-configs.ts';
 import { brokerLogConfigDefinitions } from './broker-log-configs.ts';
 import { brokerProtectionConfigDefinitions } from './broker-protection-configs.ts';
 import { brokerReplicationConfigDefinitions } from './broker-replication-configs.ts';
+import { brokerTlsConfigDefinitions, idleTlsConfigDefinitions } from './broker-tls-configs.ts';
 import type {
   BrokerConfigDefinition,
   OverridableConfigDefinition,
@@ -25,6 +26,7 @@ export type TopicConfig = TypedConfig<typeof topicConfigDefinitions>;
 /** Effective configuration of a broker, without the idle and the protection settings. `logSegmentBytes` is `log.segment.bytes`. */
 export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
   TypedConfig<typeof brokerEndpointConfigDefinitions> &
+  TypedConfig<typeof brokerTlsConfigDefinitions> &
   TypedConfig<typeof brokerCoordinatorConfigDefinitions> &
   TypedConfig<typeof brokerControllerConfigDefinitions> &
   TypedConfig<typeof brokerReplicationConfigDefinitions> &
@@ -51,6 +53,8 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
   [
     ...brokerLogConfigDefinitions,
     ...brokerEndpointConfigDefinitions,
+    ...brokerTlsConfigDefinitions,
+    ...idleTlsConfigDefinitions,
     ...brokerCoordinatorConfigDefinitions,
     ...brokerIdleConfigDefinitions,
     ...brokerProtectionConfigDefinitions,
@@ -60,6 +64,19 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
     ...idleControllerConfigDefinitions,
   ].map((definition): [string, BrokerConfigDefinition] => [definition.name, definition]),
 );
+
+/** Configurations that a listener can override, and those that it can override for one SASL mechanism. */
+const perListener = /^(ssl\..*|sasl\..*|connections\.max\.reauth\.ms|principal\.builder\.class)$/;
+const perMechanism =
+  /^(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\.(sasl\..*|connections\..*)$/i;
+
+/** Also knows the configurations of one listener, such as `listener.name.internal.ssl.client.auth`. */
+export function brokerConfigDefinition(name: string): BrokerConfigDefinition | undefined {
+  if (!name.startsWith('listener.name.')) return brokerConfigs.get(name);
+  const ofListener = /^listener\.name\.\w+\.(.+)$/.exec(name)?.[1] ?? '';
+  const general = brokerConfigs.get(perMechanism.exec(ofListener)?.[1] ?? ofListener);
+  return general !== undefined && perListener.test(general.name) ? { ...general, name } : undefined;
+}
 
 /** Converts `log.retention.ms` to `logRetentionMs`. */
 export function fieldName(configName: string): string {

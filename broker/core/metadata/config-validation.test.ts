@@ -150,8 +150,8 @@ test('group.consumer.assignors needs at least one assignor, and rejects unknown 
 
 test('the error for a rejected password does not contain its value', () => {
   assert.equal(
-    brokerConfigProblem('ssl.key.password', 'secret'),
-    'Invalid value [hidden] for configuration ssl.key.password: Not supported by Caudal: TLS and authentication are not served yet',
+    brokerConfigProblem('delegation.token.secret.key', 'secret'),
+    'Invalid value [hidden] for configuration delegation.token.secret.key: Not supported by Caudal: TLS and authentication are not served yet',
   );
 });
 

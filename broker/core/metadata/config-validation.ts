@@ -2,7 +2,7 @@
 // Messages equal Kafka's where Kafka has one. For an unknown name, the message suggests the most similar valid one.
 
 import type { ConfigDefinition } from './config-definition.ts';
-import { brokerConfigs, groupConfigs, topicConfigs } from './config-tables.ts';
+import { brokerConfigDefinition, brokerConfigs, groupConfigs, topicConfigs } from './config-tables.ts';
 import type { BrokerConfig } from './config-tables.ts';
 import { parseConfigValue } from './config-value.ts';
 import type { BrokerConfigLayers } from './effective-config.ts';
@@ -104,7 +104,7 @@ export function groupConfigsProblem(
 
 /** Validates one configuration of a broker on its own. */
 export function brokerConfigProblem(name: string, text: string): string | undefined {
-  const definition = brokerConfigs.get(name);
+  const definition = brokerConfigDefinition(name);
   return definition === undefined ? unknownName('broker', name) : valueProblem(definition, text);
 }
 
@@ -173,7 +173,7 @@ export function brokerAlterProblem(
   text: string | null,
   perBroker: boolean,
 ): string | undefined {
-  const definition = brokerConfigs.get(name);
+  const definition = brokerConfigDefinition(name);
   if (definition === undefined) return brokerConfigProblem(name, text ?? '');
   if (definition.scope === 'read-only') return `Cannot update these configs dynamically: [${name}]`;
   if (definition.scope === 'per-broker' && !perBroker) {

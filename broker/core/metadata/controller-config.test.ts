@@ -36,6 +36,7 @@ test('a node with both roles has listeners for clients and others for the quorum
     controllerListeners: [{ name: 'CONTROLLER', host: '', port: 9093 }],
     advertisedControllerListeners: [{ name: 'CONTROLLER', host: 'kafka-2', port: 9093 }],
     peers,
+    controllerListener: 'CONTROLLER',
     interBrokerListener: 'INTERNAL',
     hostName: 'this-machine',
   });
@@ -58,6 +59,7 @@ test('a separate controller has no listeners for clients, and its address is tha
     controllerListeners: [{ name: 'CONTROLLER', host: '', port: 9093 }],
     advertisedControllerListeners: [{ name: 'CONTROLLER', host: 'kafka-2', port: 9093 }],
     peers,
+    controllerListener: 'CONTROLLER',
     interBrokerListener: undefined,
     hostName: 'this-machine',
   });
@@ -78,6 +80,7 @@ test('a separate broker knows the controllers', () => {
     controllerListeners: [],
     advertisedControllerListeners: [],
     peers,
+    controllerListener: 'CONTROLLER',
     interBrokerListener: 'PLAINTEXT',
     hostName: 'this-machine',
   });

@@ -16,7 +16,9 @@ export interface ClusterConfig {
   readonly advertisedControllerListeners: readonly ListenerAddress[];
   /** Addresses of the controllers. One of them may be this node. */
   readonly peers: readonly HostPort[];
-  /** Name of the listener for other brokers. Undefined without a broker. */
+  /** Name of the listener at which this node connects to controllers: the first one of `controller.listener.names`. */
+  readonly controllerListener: string;
+  /** Name of the listener at which this node connects to brokers. Undefined for a controller alone that has no setting for it. */
   readonly interBrokerListener: string | undefined;
   /** Name of this machine. It is advertised for a listener on all addresses. */
   readonly hostName: string;
@@ -51,7 +53,9 @@ export function clusterConfig(
   const quorum = readQuorumAddresses(config);
   if ('problem' in quorum) return quorum;
   const names = controllerNames(config);
-  const controllerListeners = addresses.listeners.filter(({ name }) => names.has(name));
+  const controllerListeners = [...names].flatMap((name) =>
+    addresses.listeners.filter((one) => one.name === name),
+  );
   const clientListeners = addresses.listeners.filter(({ name }) => !names.has(name));
   const node = { config, quorum, controllerListeners, clientListeners };
   const problem = listenerProblem(node) ?? voterProblem(node) ?? interBrokerProblem(node);
@@ -66,6 +70,7 @@ export function clusterConfig(
       advertised(listener, node, addresses),
     ),
     peers: quorum.controllers.map(({ host, port }) => ({ host, port })),
+    controllerListener: [...names][0] ?? 'CONTROLLER',
     interBrokerListener: config.interBrokerListenerName?.toUpperCase() ?? clientListeners[0]?.name,
     hostName: addresses.hostName,
   };

@@ -17,7 +17,13 @@ import type {
   OverridableConfigDefinition,
 } from './config-definition.ts';
 import type { BrokerConfig, GroupConfigs, TopicConfig } from './config-tables.ts';
-import { brokerConfigs, fieldName, groupConfigs, topicConfigs } from './config-tables.ts';
+import {
+  brokerConfigDefinition,
+  brokerConfigs,
+  fieldName,
+  groupConfigs,
+  topicConfigs,
+} from './config-tables.ts';
 import type { ConfigValue, ParsedConfig } from './config-value.ts';
 import { defaultText, isSensitive, parseConfigValue } from './config-value.ts';
 
@@ -94,7 +100,7 @@ function findAll(synonyms: readonly ConfigSynonym[], layers: BrokerConfigLayers)
   const found: LayerValue[] = [];
   const add = (source: ConfigSource, textOf: (definition: BrokerConfigDefinition) => string | null): void => {
     for (const { name, scale } of synonyms) {
-      const definition = brokerConfigs.get(name);
+      const definition = brokerConfigDefinition(name);
       if (definition === undefined) continue;
       const parsed = parsedOrUnset(definition, textOf(definition));
       if (parsed !== undefined) {
@@ -209,9 +215,13 @@ function ownValues(
   return typed(values);
 }
 
-/** Returns all configurations of a broker for DescribeConfigs. */
+/** Returns all configurations of a broker for DescribeConfigs, and those that were set for a listener. */
 export function brokerConfigEntries(layers: BrokerConfigLayers): ConfigEntry[] {
-  return [...brokerConfigs.values()].map((definition) =>
+  const given = new Set([...layers.static.keys(), ...layers.cluster.keys(), ...layers.broker.keys()]);
+  const ofListeners = [...given].flatMap((name) =>
+    brokerConfigs.has(name) ? [] : (brokerConfigDefinition(name) ?? []),
+  );
+  return [...brokerConfigs.values(), ...ofListeners].map((definition) =>
     entryOf(definition, findAll(brokerSynonyms(definition.name), layers)),
   );
 }

@@ -75,20 +75,3 @@ export function advertisedProblem(
   }
   return undefined;
 }
-
-/** Returns an error if a listener has a protocol other than PLAINTEXT. `map` has items of the form NAME:PROTOCOL. */
-export function protocolProblem(names: readonly string[], map: readonly string[]): string | undefined {
-  const protocols = new Map(
-    map.map((item): [string, string] => {
-      const [name = '', protocol = ''] = item.split(':');
-      return [name.trim().toUpperCase(), protocol.trim().toUpperCase()];
-    }),
-  );
-  for (const name of names) {
-    const protocol = protocols.get(name);
-    if (protocol === undefined) return `listener.security.protocol.map has no protocol for listener ${name}`;
-    if (protocol !== 'PLAINTEXT')
-      return `listener ${name} uses ${protocol}: TLS and authentication are not served yet`;
-  }
-  return undefined;
-}

@@ -1,8 +1,10 @@
 // The addresses that a broker registers: for each listener its advertised address, or else the one that it is bound to.
 
+import { securityProtocols } from '../../base/security-protocol.ts';
 import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
 import type { BrokerEndpoint } from '../../core/metadata/brokers.ts';
 import { isWildcard, type ListenerAddress, parseListeners } from '../../core/metadata/listener-config.ts';
+import { protocolOf } from '../../core/metadata/listener-protocols.ts';
 
 export interface AdvertisedAddresses {
   /** The `advertised.listeners` that the broker was started with. */
@@ -24,7 +26,7 @@ export function advertisedEndpoints(
       name,
       host: address?.host ?? (isWildcard(host) ? addresses.hostName : host),
       port: address?.port ?? port,
-      securityProtocol: 0,
+      securityProtocol: securityProtocols.indexOf(protocolOf(addresses.config(), name)),
     };
   });
 }
@@ -40,9 +42,14 @@ export const areSameEndpoints = (
   others: readonly BrokerEndpoint[],
 ): boolean =>
   some.length === others.length &&
-  some.every(({ name, host, port }, at) => {
+  some.every(({ name, host, port, securityProtocol }, at) => {
     const other = others[at]!;
-    return other.name === name && other.host === host && other.port === port;
+    return (
+      other.name === name &&
+      other.host === host &&
+      other.port === port &&
+      other.securityProtocol === securityProtocol
+    );
   });
 
 /** For logs. */

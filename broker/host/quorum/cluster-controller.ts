@@ -4,6 +4,7 @@
 // since some of them may have been executed.
 
 import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
+import type { Network } from '../../port/network.ts';
 import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
@@ -22,6 +23,8 @@ import { RemoteController } from './remote-controller.ts';
 
 export interface ClusterControllerOptions
   extends Omit<BrokerSessionsOptions, 'controller' | 'formerController'> {
+  /** Connects to brokers. `ports` connects to controllers, whose listener may have another security protocol. */
+  readonly brokerNetwork: Network;
   readonly active: ActiveController;
   /** The controller of this node. It rejects commands while another node is active. */
   readonly local: ControllerGate;
@@ -40,12 +43,13 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   readonly #local: ControllerGate;
   readonly #remote: RemoteController;
 
-  constructor({ local, ...options }: ClusterControllerOptions) {
+  constructor({ local, brokerNetwork, ...options }: ClusterControllerOptions) {
     const { ports, metadata, active, brokerId, sessionTimeoutMs } = options;
     this.active = active;
     this.#local = local;
     this.sessions = new BrokerSessions({
       ...options,
+      ports: { ...ports, network: brokerNetwork },
       controller: local,
       formerController: () => this.#remote.lastHeard,
     });

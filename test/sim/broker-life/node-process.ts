@@ -49,6 +49,7 @@ export class NodeProcess {
     this.#loaded = loadConfig({ flags: [`node.id=${id}`], environment: {}, file: undefined });
     const { config } = this.#loaded;
     this.controller = new ClusterController({
+      brokerNetwork: ports.network,
       ports,
       metadata,
       active: local,
