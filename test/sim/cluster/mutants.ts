@@ -5,7 +5,7 @@ import type { PlantedBug } from '../../env/planted-bug.ts';
 export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   {
     name: 'a leader acknowledges records before its followers have them',
-    file: 'broker/server/api/produce.ts',
+    file: 'broker/server/api/produce-append.ts',
     find: 'partition.awaitAck(',
     replace: 'partition.awaitOwnAck(',
   },

@@ -8,7 +8,7 @@ const host = 'broker/host/replication';
 export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   {
     name: 'acks=all waits only for the leader',
-    file: 'broker/server/api/produce.ts',
+    file: 'broker/server/api/produce-append.ts',
     find: 'partition.awaitAck(',
     replace: 'partition.awaitOwnAck(',
   },

@@ -1,0 +1,189 @@
+// The asynchronous steps before the batches of a Produce request are appended. Most requests need none of them.
+//
+// - Some batches must be recompressed in the `compression.type` of the topic, or decompressed and checked (`record-validator.ts`).
+// - The first batch of a transaction in a partition needs a confirmation of the coordinator (`transactional-batches.ts`).
+
+import type { PartitionVerifier } from '../../host/coordinator/partition-verifier.ts';
+import type { AppendPath } from '../../host/replication/append-path.ts';
+import { BatchSampling } from '../../host/replication/batch-sampling.ts';
+import {
+  type BatchInOtherCodec,
+  isInOtherCodec,
+  noneRecompressed,
+  type RecompressedBatches,
+  type Recompression,
+} from '../../host/replication/recompression.ts';
+import type { RecordValidator, ValidationReason } from '../../host/replication/record-validator.ts';
+import type { HostedTopic, ReplicaManager } from '../../host/replication/replica-manager.ts';
+import {
+  type FirstBatch,
+  firstBatches,
+  type VerifiedBatches,
+  verifyBatches,
+} from '../../host/replication/transactional-batches.ts';
+import type { CheckedRecords } from '../../log/record-check.ts';
+import type {
+  ProduceRequest,
+  ProduceRequestPartitionData,
+  ProduceRequestTopicData,
+} from '../../protocol/generated/produce.ts';
+import { batchHeaderBytes } from '../../protocol/record-batch.ts';
+import type { ConnectionInfo, RequestContext } from '../request-context.ts';
+import { topicIdVersion } from './refused-batches.ts';
+
+export interface PreparationDependencies {
+  readonly replicas: ReplicaManager;
+  readonly appendPath: AppendPath;
+  readonly validator: RecordValidator;
+  readonly recompression: Recompression;
+  readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
+}
+
+/** Results of `RecordValidator.validate`, per partition of the request. */
+type OpenedBatches = ReadonlyMap<ProduceRequestPartitionData, CheckedRecords | undefined>;
+
+/** Results of the steps before the append. */
+export interface PreparedBatches {
+  opened: OpenedBatches;
+  recompressed: RecompressedBatches;
+  verified: VerifiedBatches;
+}
+
+export const nothingToPrepare: Readonly<PreparedBatches> = {
+  opened: new Map(),
+  recompressed: noneRecompressed,
+  verified: new Map(),
+};
+
+export interface Preparation {
+  /** Complete after both steps. */
+  readonly prepared: PreparedBatches;
+  /** May overlap with earlier requests of the connection. */
+  firstStep(): Promise<void>;
+  /** Runs after the earlier requests of the connection, because one of them may have begun the transaction. */
+  lastStep(): Promise<void>;
+}
+
+interface BatchToOpen {
+  readonly topic: HostedTopic;
+  readonly data: ProduceRequestPartitionData;
+  readonly reason: ValidationReason;
+}
+
+const noRecords = new Uint8Array(0);
+
+export const recordsOf = ({ records }: ProduceRequestPartitionData): Uint8Array =>
+  records instanceof Uint8Array ? records : noRecords;
+
+const zstdVersion = 7;
+
+export const takesZstd = ({ apiVersion }: RequestContext): boolean => apiVersion >= zstdVersion;
+
+export const topicOf = (
+  replicas: ReplicaManager,
+  { topicId, name }: ProduceRequestTopicData,
+  { apiVersion }: RequestContext,
+): HostedTopic | undefined =>
+  apiVersion >= topicIdVersion ? replicas.topicById(topicId) : replicas.topicByName(name);
+
+export class ProducePreparation {
+  readonly #dependencies: PreparationDependencies;
+  readonly #samplings = new WeakMap<ConnectionInfo, BatchSampling>();
+
+  constructor(dependencies: PreparationDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Returns undefined if the batches can be appended at once. `mustWait`: they cannot, whatever they need. */
+  plan(request: ProduceRequest, context: RequestContext, mustWait: boolean): Preparation | undefined {
+    const inOtherCodec = this.#batchesInOtherCodec(request, context);
+    const batches = inOtherCodec.length > 0 ? [] : this.#batchesToOpen(request, context);
+    const isReady = inOtherCodec.length + batches.length + this.#firstBatches(request, context).length === 0;
+    if (isReady && !mustWait) return undefined;
+    const prepared = { ...nothingToPrepare };
+    return {
+      prepared,
+      firstStep: async () => {
+        if (inOtherCodec.length > 0)
+          prepared.recompressed = await this.#dependencies.recompression.replace(inOtherCodec);
+        prepared.opened = await this.#open(
+          inOtherCodec.length > 0 ? this.#batchesToOpen(request, context) : batches,
+        );
+      },
+      lastStep: async () => {
+        prepared.verified = await this.#verify(request, context);
+      },
+    };
+  }
+
+  #firstBatches({ transactionalId, topicData }: ProduceRequest, context: RequestContext): FirstBatch[] {
+    if (transactionalId === null || transactionalId === '') return [];
+    const { replicas } = this.#dependencies;
+    return topicData.flatMap((data) =>
+      firstBatches(replicas, topicOf(replicas, data, context), data.partitionData),
+    );
+  }
+
+  async #verify(request: ProduceRequest, context: RequestContext): Promise<VerifiedBatches> {
+    const batches = this.#firstBatches(request, context);
+    return verifyBatches(this.#dependencies.partitionVerifier, batches, {
+      transactionalId: request.transactionalId ?? '',
+      version: context.apiVersion,
+    });
+  }
+
+  samplingOf({ connection }: RequestContext): BatchSampling {
+    const known = this.#samplings.get(connection);
+    if (known !== undefined) return known;
+    const sampling = new BatchSampling();
+    this.#samplings.set(connection, sampling);
+    return sampling;
+  }
+
+  /** Returns the batches to recompress. Invalid batches are left out, since the append rejects them. */
+  #batchesInOtherCodec(request: ProduceRequest, context: RequestContext): BatchInOtherCodec[] {
+    const batches: BatchInOtherCodec[] = [];
+    for (const topicData of request.topicData) {
+      const topic = topicOf(this.#dependencies.replicas, topicData, context);
+      if (topic === undefined || topic.config.compressionType === 'producer') continue;
+      for (const data of topicData.partitionData) {
+        const records = recordsOf(data);
+        if (!isInOtherCodec(topic.config, records)) continue;
+        const refusal = this.#dependencies.appendPath.validate({
+          topic,
+          records,
+          zstdAllowed: takesZstd(context),
+        });
+        if (refusal === undefined) batches.push({ config: topic.config, data });
+      }
+    }
+    return batches;
+  }
+
+  #batchesToOpen(request: ProduceRequest, context: RequestContext): BatchToOpen[] {
+    const { validator } = this.#dependencies;
+    const batches: BatchToOpen[] = [];
+    for (const topicData of request.topicData)
+      for (const data of topicData.partitionData) {
+        const records = recordsOf(data);
+        if (records.length < batchHeaderBytes || validator.isCheckedInPlace(records)) continue;
+        const topic = topicOf(this.#dependencies.replicas, topicData, context);
+        if (topic === undefined) break;
+        const batch = { topic, partition: data.index, records };
+        const reason = validator.reasonToOpen(batch, this.samplingOf(context));
+        if (reason !== undefined) batches.push({ topic, data, reason });
+      }
+    return batches;
+  }
+
+  async #open(batches: readonly BatchToOpen[]): Promise<OpenedBatches> {
+    const opened = new Map<ProduceRequestPartitionData, CheckedRecords | undefined>();
+    await Promise.all(
+      batches.map(async ({ topic, data, reason }) => {
+        const batch = { topic, partition: data.index, records: recordsOf(data) };
+        opened.set(data, await this.#dependencies.validator.validate(batch, reason));
+      }),
+    );
+    return opened;
+  }
+}
