@@ -58,6 +58,7 @@ export const consumerGroups: ResourceType = own(consumerGroupKind);
 export const pods: ResourceType = namespaced('v1', 'Pod', 'pods');
 export const services: ResourceType = namespaced('v1', 'Service', 'services');
 export const configMaps: ResourceType = namespaced('v1', 'ConfigMap', 'configmaps');
+export const secrets: ResourceType = namespaced('v1', 'Secret', 'secrets');
 export const serviceAccounts: ResourceType = namespaced('v1', 'ServiceAccount', 'serviceaccounts');
 export const volumeClaims: ResourceType = namespaced('v1', 'PersistentVolumeClaim', 'persistentvolumeclaims');
 export const snapshotGroup = 'snapshot.storage.k8s.io';

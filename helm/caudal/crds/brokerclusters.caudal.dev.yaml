@@ -611,6 +611,20 @@ spec:
                         type: string
                         maxLength: 2048
                         description: The value for bootstrap.servers of a client. Empty until the address is known.
+                      securityProtocol:
+                        type: string
+                        enum:
+                          - PLAINTEXT
+                          - SSL
+                          - SASL_PLAINTEXT
+                          - SASL_SSL
+                        description: The value for security.protocol of a client. If omitted, PLAINTEXT.
+                      authentication:
+                        type: string
+                        enum:
+                          - scram-sha-512
+                          - tls
+                        description: How clients prove their identity.
                     required:
                       - name
                       - type
@@ -621,6 +635,40 @@ spec:
                     - name
                   description: Where clients connect.
                   maxItems: 8
+                security:
+                  type: object
+                  properties:
+                    nodeTls:
+                      type: string
+                      enum:
+                        - Offered
+                        - Used
+                        - Required
+                      description: "TLS between the brokers, as far as all of them have come. Offered: they accept it. Used: they connect with
+                        it. Required: they accept nothing else."
+                    authorization:
+                      type: boolean
+                      description: Whether all brokers enforce access rules.
+                    trustedCertificates:
+                      type: string
+                      maxLength: 65536
+                      description: The authorities that clients must trust, in PEM. Empty if a public issuer names none.
+                    authority:
+                      type: string
+                      maxLength: 253
+                      description: Fingerprint of the authority that signs the certificates of clients.
+                    replacement:
+                      type: string
+                      enum:
+                        - Trusting
+                        - Signing
+                      description: "The phase of a replacement of the authorities. Trusting: the old ones sign, and the new ones are trusted
+                        too. Signing: the new ones sign, and the old ones are still trusted."
+                  required:
+                    - authorization
+                    - trustedCertificates
+                    - authority
+                  description: The state of encryption and authorization. Omitted if the cluster has neither.
                 conditions:
                   type: array
                   items:

@@ -31,6 +31,7 @@ import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from 
 import { type WorkStatus, workStatus } from './work.ts';
 import { type Condition, conditions } from './conditions.ts';
 import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
+import { type SecurityStatus, securityStatus } from './security.ts';
 
 export interface StorageSpec {
   readonly size: string | number;
@@ -103,6 +104,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly work?: WorkStatus;
   readonly brokers?: readonly BrokerStatus[];
   readonly listeners?: readonly ListenerStatus[];
+  readonly security?: SecurityStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -331,6 +333,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
     listeners: optional(
       keyedList(listenerStatus, { description: 'Where clients connect.', maxItems: 8, keys: ['name'] }),
     ),
+    security: optional(securityStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the brokers.' },

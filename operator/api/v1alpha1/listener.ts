@@ -19,6 +19,12 @@ export type ListenerType = 'Internal' | 'NodePort' | 'LoadBalancer';
 
 export type NodeAddressType = 'ExternalIP' | 'ExternalDNS' | 'InternalIP' | 'InternalDNS' | 'Hostname';
 
+const authentications = ['scram-sha-512', 'tls'] as const;
+export type Authentication = (typeof authentications)[number];
+
+const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
+export type ListenerProtocol = (typeof protocols)[number];
+
 export interface ListenerSpec {
   readonly name: string;
   readonly type: ListenerType;
@@ -38,6 +44,8 @@ export interface ListenerStatus {
   readonly name: string;
   readonly type: ListenerType;
   readonly bootstrapServers: string;
+  readonly securityProtocol?: ListenerProtocol;
+  readonly authentication?: Authentication;
 }
 
 export const listener: Field<ListenerSpec> = fields<ListenerSpec>(
@@ -157,6 +165,10 @@ export const listenerStatus: Field<ListenerStatus> = fields<ListenerStatus>(
       description: 'The value for bootstrap.servers of a client. Empty until the address is known.',
       maxLength: 2048,
     }),
+    securityProtocol: optional(
+      word(protocols, { description: 'The value for security.protocol of a client. If omitted, PLAINTEXT.' }),
+    ),
+    authentication: optional(word(authentications, { description: 'How clients prove their identity.' })),
   },
   { description: 'A listener with its address for clients.' },
 );

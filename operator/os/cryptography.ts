@@ -1,0 +1,33 @@
+/** Cryptography on Node. Node can read certificates but not create them. The library for that is loaded with the first one. */
+import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+
+import { wallMs } from '../../broker/base/brand.ts';
+import type { CertificateFacts, KeyPair, OperatorCryptography } from '../runtime/cryptography.ts';
+
+function inspect({ certificate, key }: KeyPair): CertificateFacts | undefined {
+  let parsed: X509Certificate;
+  try {
+    parsed = new X509Certificate(certificate);
+    if (!parsed.checkPrivateKey(createPrivateKey(key))) return undefined;
+  } catch {
+    return undefined;
+  }
+  const names = new Set(parsed.subjectAltName?.split(', '));
+  return {
+    commonName: /^CN=(.*)$/m.exec(parsed.subject)?.[1] ?? '',
+    validFrom: wallMs(parsed.validFromDate.getTime()),
+    validUntil: wallMs(parsed.validToDate.getTime()),
+    hasName: (name) =>
+      isIP(name) === 0
+        ? names.has(`DNS:${name}`) || names.has(`URI:${name}`)
+        : parsed.checkIP(name) !== undefined,
+    isSignedBy: (authority) => parsed.verify(new X509Certificate(authority).publicKey),
+  };
+}
+
+export const operatorCryptography: OperatorCryptography = {
+  randomText: () => randomBytes(32).toString('base64url'),
+  issue: async (request, authority) => (await import('./certificate-issuing.ts')).issue(request, authority),
+  inspect,
+};
