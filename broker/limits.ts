@@ -201,6 +201,17 @@ export const changeFeedLimits = {
   /** Changes within this time are sent in one response. */
   gatherMs: 5,
 } as const;
+/** Limits of the audit log. Further lines are counted, and the next line of their kind has the number. */
+export const auditLimits = {
+  /** Length of the period in which lines are counted. */
+  periodMs: 10_000,
+  /** Lines about denied requests in one period. */
+  denialsPerPeriod: 100,
+  /** Lines about changes in one period. Each changed resource has a line. */
+  changesPerPeriod: 10_000,
+  /** Characters of one field. The rest is cut off. */
+  fieldLengthMax: 1_000,
+} as const;
 /** Groups that one request to the admin endpoint may name. */
 export const groupsAskedMax = 500;
 /** Concurrent offset lookups when groups are reset. */

@@ -14,7 +14,7 @@ import { envelopeApi, envelopeRequest, type EnvelopeResponse } from '../protocol
 import { Reader } from '../protocol/reader.ts';
 import { Writer } from '../protocol/writer.ts';
 import type { AnyRoute } from './api/route.ts';
-import { addressBytes } from './host-address.ts';
+import { addressBytes } from '../base/host-address.ts';
 import { metadataOffsetIn } from './metadata-offset-tag.ts';
 import { principalBytes } from './principal-bytes.ts';
 import type { RequestContext } from './request-context.ts';

@@ -20,6 +20,11 @@ export class LogLimiter {
     this.#options = options;
   }
 
+  info(message: string, fields: LogFields): void {
+    const allowed = this.#admit(fields);
+    if (allowed !== undefined) this.#options.logger.info(message, allowed);
+  }
+
   warn(message: string, fields: LogFields): void {
     const allowed = this.#admit(fields);
     if (allowed !== undefined) this.#options.logger.warn(message, allowed);

@@ -9,7 +9,7 @@ import { envelopeApi, type EnvelopeRequest, envelopeResponse } from '../../proto
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { Writer } from '../../protocol/writer.ts';
 import { Dispatcher } from '../dispatch.ts';
-import { addressText } from '../host-address.ts';
+import { addressText } from '../../base/host-address.ts';
 import type { InFlightRequest } from '../in-flight-request.ts';
 import { metadataOffsetField } from '../metadata-offset-tag.ts';
 import { principalIn } from '../principal-bytes.ts';
