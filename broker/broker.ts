@@ -223,7 +223,7 @@ export class Broker {
     const { storage, metadata, groups, replicas } = this;
     const readPath = new ReadPath({ ...ports, pool: storage.pool, coldReadsMax: storageLimits.lagReadsMax });
     const options = { ...ports, brokerId: storage.identity.nodeId, metadata, groups, replicas, readPath };
-    return new Readers(options, (clientId) => storage.metadata.peers?.(clientId));
+    return new Readers({ ...options, controller: this.#controller }, (id) => storage.metadata.peers?.(id));
   }
 
   #groupControl(): CoordinatorControl {
@@ -357,6 +357,7 @@ export class Broker {
   async #serve(): Promise<void> {
     const { loaded, ports } = this.#options;
     this.replicas.load(this.metadata.image());
+    this.readers.barriers.refresh(this.#topicNames(), false);
     this.replicas.onLateLeader = ({ name }) => {
       this.groups.onLateLeader(name);
       this.transactions.onLateLeader(name);
@@ -373,17 +374,21 @@ export class Broker {
     ports.logger.info('broker serves', { partitions, wasClean, replayedBatches, strays: strays.length });
   }
 
+  #topicNames(): string[] {
+    return Array.from(this.replicas.topics(), ({ name }) => name);
+  }
+
   #onMetadata(delta: MetadataDelta): void {
     this.replicas.apply(delta);
     this.groups.onMetadata(delta);
     this.transactions.onMetadata(delta);
     reportMetadataChanges(this.changes, delta);
     const changed = delta.configs.changedResources;
-    if (changed.length === 0) return;
     const all = changed.some((resource) => resource.type === configResourceType.broker);
     if (all) this.#membership.refresh();
     const names = changed.filter((one) => one.type === configResourceType.topic).map((one) => one.name);
-    this.replicas.refreshConfigs(all ? [...this.replicas.topics()].map((topic) => topic.name) : names);
+    this.replicas.refreshConfigs(all ? this.#topicNames() : names);
+    this.readers.barriers.refresh(names, true);
   }
 
   /** Stops the parts in order. Writes the marker of a clean shutdown once everything is durable. Never rejects. */

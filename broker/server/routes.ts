@@ -35,6 +35,8 @@ import { announceChangesRoute } from './api/announce-changes.ts';
 import { afterGroupsKnow } from './api/create-partitions.ts';
 import { describeBacklogsRoute } from './api/describe-backlogs.ts';
 import { describeGroupRetentionRoute } from './api/describe-group-retention.ts';
+import { describeTopicReadersRoute } from './api/describe-topic-readers.ts';
+import { findUnreadRecordsRoute } from './api/find-unread-records.ts';
 import { apiVersionsRoute, featuresOf } from './api/api-versions.ts';
 import { createAclsRoute } from './api/create-acls.ts';
 import { deleteAclsRoute } from './api/delete-acls.ts';
@@ -206,6 +208,8 @@ function groupRoutes({ groups, metadata, readers }: RouteOptions): AnyRoute[] {
     announceChangesRoute(readers),
     describeBacklogsRoute(readers),
     describeGroupRetentionRoute(readers),
+    describeTopicReadersRoute(readers),
+    findUnreadRecordsRoute(readers),
     consumerGroupDescribeRoute(dependencies),
     consumerGroupHeartbeatRoute(dependencies),
     deleteGroupsRoute(dependencies),

@@ -15,25 +15,25 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 605,
+  modules: 627,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
-  broker: 20_000,
+  broker: 20_500,
   'broker/admin': 3_000,
-  'broker/base': 21_000,
+  'broker/base': 22_000,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 358_000,
+  'broker/core': 367_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 183_000,
-  'broker/log': 217_000,
+  'broker/host': 192_500,
+  'broker/log': 217_500,
   'broker/observe': 34_000,
   'broker/os': 25_500,
   'broker/peer': 13_500,
   'broker/port': 17_000,
   'broker/process': 9_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
-  'broker/protocol': 515_000,
-  'broker/server': 143_500,
+  'broker/protocol': 521_000,
+  'broker/server': 144_500,
   'broker/telemetry': 8_000,
   cli: 40_000,
   client: 2_000,

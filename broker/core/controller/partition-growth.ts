@@ -1,13 +1,14 @@
 // CreatePartitions adds partitions to a topic, and never removes any. New partitions have as many replicas as the first one, or as
 // it will have after a reassignment.
 
-import { partitionId, type BrokerId } from '../../base/brand.ts';
+import { partitionId, type BrokerId, type WallMs } from '../../base/brand.ts';
 import type { Decision } from '../../base/machine.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { recordOfPartition, targetReplicas, type PartitionImage } from '../metadata/partition-image.ts';
 import type { TopicImage } from '../metadata/topics.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
+import { startOrderBarrier } from './order-barrier-start.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartition, placeReplicas } from './placement.ts';
 import { duplicatesOf, partitionsPerRequestMax } from './topic-creation.ts';
@@ -32,6 +33,7 @@ export interface CreatePartitionsResult extends ApiError {
 export function decidePartitionGrowth(
   view: ControllerView,
   command: CreatePartitionsCommand,
+  now: WallMs,
 ): Decision<MetadataRecord, readonly CreatePartitionsResult[]> {
   const duplicates = duplicatesOf(command.topics.map((topic) => topic.name));
   const records: MetadataRecord[] = [];
@@ -47,7 +49,7 @@ export function decidePartitionGrowth(
       }
       continue;
     }
-    const grown = grow({ view, room }, growth, partitionsPerRequestMax - records.length);
+    const grown = grow({ view, room, now }, growth, partitionsPerRequestMax - records.length);
     if ('errorCode' in grown) {
       response.push({ name, ...grown });
     } else {
@@ -61,11 +63,12 @@ export function decidePartitionGrowth(
 interface RequestState {
   readonly view: ControllerView;
   readonly room: PartitionLimit;
+  readonly now: WallMs;
 }
 
 /** `recordsMax` is the number of records that the request may still create. */
 function grow(
-  { view, room }: RequestState,
+  { view, room, now }: RequestState,
   growth: PartitionGrowth,
   recordsMax: number,
 ): MetadataRecord[] | ApiError {
@@ -101,12 +104,15 @@ function grow(
     if ('errorCode' in partition) return partition;
     partitions.push(partition);
   }
+  const barrier = startOrderBarrier(view, topic.name, { from: before, to: growth.count, sinceMs: now });
+  if ('errorCode' in barrier) return barrier;
   const noRoom = room.take(topic.name, partitions);
   if (noRoom !== undefined) return noRoom;
-  return partitions.map((partition, index): MetadataRecord => {
+  const records = partitions.map((partition, index): MetadataRecord => {
     const value = recordOfPartition(topic.id, partitionId(before + index), partition);
     return { type: 'PartitionRecord', value };
   });
+  return [...records, ...barrier];
 }
 
 function placements(

@@ -22,6 +22,7 @@ import type { AnnounceChangesRequest } from '../../protocol/generated/announce-c
 import type { ConsumerGroupDescribeResponseGroup } from '../../protocol/generated/consumer-group-describe.ts';
 import type { ConsumerGroupHeartbeatResponse } from '../../protocol/generated/consumer-group-heartbeat.ts';
 import type { DescribeGroupsResponseGroup } from '../../protocol/generated/describe-groups.ts';
+import type { DescribeTopicReadersResponseGroup } from '../../protocol/generated/describe-topic-readers.ts';
 import type { HeartbeatRequest, HeartbeatResponse } from '../../protocol/generated/heartbeat.ts';
 import type { JoinGroupResponse } from '../../protocol/generated/join-group.ts';
 import type { LeaveGroupResponse } from '../../protocol/generated/leave-group.ts';
@@ -65,6 +66,7 @@ import type { GroupView, SubscriptionCheck } from './group-view.ts';
 import { lossRecords } from './lost-records.ts';
 import { firstOffsets } from './new-partitions.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
+import { topicReaders } from './topic-readers.ts';
 import { decideCommit, type CommitCommand, type CommitResult } from './offset-commit.ts';
 import { decideFetchOffsets, type FetchedOffsets, type FetchOffsetsCommand } from './offset-fetch.ts';
 import { decideResetOffsets, type ResetOffsetsCommand, type ResetOffsetsResult } from './offset-reset.ts';
@@ -99,6 +101,7 @@ export type GroupCommands = {
   rebalance: { command: RebalanceCommand; response: RebalanceResult };
   describe: { command: DescribeCommand; response: readonly DescribeGroupsResponseGroup[] };
   list: { command: ListCommand; response: readonly ListGroupsResponseGroup[] };
+  topicReaders: { command: string; response: readonly DescribeTopicReadersResponseGroup[] };
   deleteGroups: { command: DeleteGroupsCommand; response: readonly ErrorCode[] };
   topicsDeleted: { command: TopicsDeletedCommand; response: void };
   announce: { command: Omit<AnnounceChangesRequest, 'shards'>; response: void };
@@ -149,6 +152,7 @@ const handlers: CommandHandlers = {
   rebalance: decideRebalance,
   describe: decideDescribe,
   list: decideList,
+  topicReaders: (view, topic) => answered(topicReaders(view, topic)),
   deleteGroups: decideDeleteGroups,
   topicsDeleted: decideTopicsDeleted,
   announce: (view, { growths, expiries }, now) =>

@@ -4,23 +4,9 @@
 import type { WallMs } from '../../base/brand.ts';
 import type { AnnounceChangesRequestGrowth } from '../../protocol/generated/announce-changes.ts';
 import { isOfTopic } from './committed-offsets.ts';
-import { isSubscribedTo } from './consumer/subscription.ts';
 import type { OffsetCommitRecord } from './group-records.ts';
-import { subscribedTopics } from './group-subscription.ts';
 import type { GroupView } from './group-view.ts';
-import type { CatalogTopic } from './topic-catalog.ts';
-
-function groupsReading(view: GroupView, { name, topicId }: CatalogTopic): ReadonlySet<string> {
-  const found = new Set<string>();
-  for (const groupId of view.offsets.groupIds()) {
-    const offsets = view.offsets.topics(groupId).get(name)?.values();
-    if (offsets?.some((value) => isOfTopic(value.topicId, topicId)) === true) found.add(groupId);
-  }
-  for (const [groupId, group] of view.groups)
-    if (subscribedTopics(group)?.has(name) === true) found.add(groupId);
-  for (const [groupId, group] of view.consumers) if (isSubscribedTo(group, name)) found.add(groupId);
-  return found;
-}
+import { groupsReading } from './topic-readers.ts';
 
 export function firstOffsets(
   view: GroupView,

@@ -51,6 +51,10 @@ const classesInKafka = new Set(['group.consumer.assignors']);
 /** Kafka has no upper bound for these; Caudal's is `batchBytesMax`. */
 const boundedBatches = new Set(['max.message.bytes', 'message.max.bytes']);
 const ownTopicConfigs = [
+  'caudal.ordering',
+  'caudal.ordering.barrier',
+  'caudal.ordering.outcome',
+  'caudal.ordering.timeout.ms',
   'caudal.owner',
   'caudal.performance',
   'caudal.record.validation',

@@ -8,6 +8,46 @@ import { performanceNames } from '../../base/performance-level.ts';
 
 export const topicConfigDefinitions = [
   {
+    name: 'caudal.ordering',
+    type: 'string',
+    default: 'bestEffort',
+    valid: { oneOf: ['bestEffort', 'strict'] },
+    importance: 'medium',
+    documentation:
+      'Order of the records of a key when the number of partitions changes. strict: consumers get a record in its new partition only when all groups have committed the records in the old one.',
+    synonyms: [],
+  },
+  {
+    name: 'caudal.ordering.barrier',
+    type: 'string',
+    default: '',
+    valid: { bytesMax: 64 },
+    importance: 'low',
+    documentation:
+      'Written by the cluster: time, old and new number of partitions of the last change with caudal.ordering=strict.',
+    synonyms: [],
+  },
+  {
+    name: 'caudal.ordering.outcome',
+    type: 'string',
+    default: '',
+    valid: { bytesMax: 1024 },
+    importance: 'low',
+    documentation:
+      'Written by the cluster: time of the last order barrier that has ended, and the reason if it was given up.',
+    synonyms: [],
+  },
+  {
+    name: 'caudal.ordering.timeout.ms',
+    type: 'long',
+    default: '1800000',
+    valid: { min: 2000 },
+    importance: 'medium',
+    documentation:
+      'Time after a change of the partitions at which caudal.ordering=strict gives up. Producers must notice new partitions within half of it.',
+    synonyms: [],
+  },
+  {
     name: 'caudal.owner',
     type: 'string',
     default: '',

@@ -8,7 +8,7 @@ import {
   type AnnounceChangesResponse,
 } from '../../protocol/generated/announce-changes.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
-import { offsetsTopicName } from '../coordinator/internal-topics.ts';
+import { askCoordinators, leadsAll } from './all-coordinators.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 
 /** Expiries in one request. */
@@ -16,9 +16,10 @@ export const expiriesMax = 1_000;
 
 /** Answers AnnounceChanges, when the records that it causes are committed. */
 export async function receiveAnnouncement(
-  { groups, metadata }: ReaderDependencies,
+  dependencies: ReaderDependencies,
   request: AnnounceChangesRequest,
 ): Promise<AnnounceChangesResponse> {
+  const { groups, metadata } = dependencies;
   const { shards, growths, expiries } = request;
   let added = 0;
   for (const { topicId, from, to } of growths) {
@@ -29,8 +30,7 @@ export async function receiveAnnouncement(
   }
   if (added > partitionsPerRequestMax || expiries.length > expiriesMax)
     return { errorCode: errorCode.INVALID_REQUEST };
-  const led = new Set<number>(Array.from(groups.shards(), ({ partition }) => partition.partition));
-  if (shards.some((shard) => !led.has(shard))) return { errorCode: errorCode.NOT_COORDINATOR };
+  if (!leadsAll(dependencies, shards)) return { errorCode: errorCode.NOT_COORDINATOR };
   const answers = await groups.askAll('announce', request);
   return { errorCode: answers instanceof CoordinatorRefusal ? answers.errorCode : errorCode.NONE };
 }
@@ -40,20 +40,11 @@ export async function announce(
   dependencies: ReaderDependencies,
   changes: Omit<AnnounceChangesRequest, 'shards'>,
 ): Promise<string | undefined> {
-  const { metadata, calls } = dependencies;
-  const partitions = metadata.image().topics.byName.get(offsetsTopicName)?.partitions ?? [];
-  const byLeader = Map.groupBy(partitions.keys(), (index) => partitions[index]!.leader);
-  const problems = await Promise.all(
-    Array.from(byLeader, async ([leader, shards]) => {
-      if (calls.lacksOwnApis(leader)) return undefined;
-      const response = await calls.ask(leader, announceChangesApi, { ...changes, shards }, (request) =>
-        receiveAnnouncement(dependencies, request),
-      );
-      if (response?.errorCode === errorCode.NONE) return undefined;
-      return leader < 0
-        ? `${offsetsTopicName}-${shards[0]} has no leader`
-        : `the group coordinator on broker ${leader} is not available`;
-    }),
+  const responses = await askCoordinators(
+    dependencies,
+    announceChangesApi,
+    (shards) => ({ ...changes, shards }),
+    (request) => receiveAnnouncement(dependencies, request),
   );
-  return problems.find((problem) => problem !== undefined);
+  return typeof responses === 'string' ? responses : undefined;
 }

@@ -3,6 +3,7 @@
 import { announce } from './announcements.ts';
 import { BrokerCalls, type BrokerCallsOptions } from './broker-calls.ts';
 import { ExpiryAnnouncer } from './expiry-announcer.ts';
+import { OrderBarriers } from './order-barriers.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { RetentionDecisions } from './retention-decisions.ts';
 import { RetentionWatch } from './retention-watch.ts';
@@ -13,6 +14,7 @@ export class Readers {
   readonly dependencies: ReaderDependencies;
   readonly watch: RetentionWatch;
   readonly decisions: RetentionDecisions;
+  readonly barriers: OrderBarriers;
   readonly #announcer: ExpiryAnnouncer;
   /** Samples may read from the disk, so they have connections of their own. */
   readonly #sampleCalls: BrokerCalls;
@@ -29,6 +31,7 @@ export class Readers {
     this.#sampleCalls = new BrokerCalls({ ...options, peers: peersFor('backlogs') });
     this.#announcer = new ExpiryAnnouncer(this.dependencies);
     this.watch = new RetentionWatch({ ...options, calls: this.#sampleCalls });
+    this.barriers = new OrderBarriers({ ...options, calls: this.#sampleCalls });
     this.decisions = new RetentionDecisions(this.dependencies, this.#announcer);
   }
 
@@ -61,6 +64,7 @@ export class Readers {
 
   close(): void {
     this.#isClosed = true;
+    this.barriers.close();
     this.#announcer.close();
     this.#sampleCalls.close();
     this.dependencies.calls.close();

@@ -318,7 +318,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     const { reader } = this.#options;
     if (isHeld) return fetchOffset;
     if (reader === 'follower') return partition.stored.log.writtenOffset;
-    return reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
+    const end = reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
+    return Math.min(end, partition.fetches.withheldFrom);
   }
 
   #readAll(): FetchResult[] | Promise<FetchResult[]> {

@@ -134,6 +134,11 @@ export class PartitionLeader {
     return this.#followers.length > 0;
   }
 
+  /** True if the last record of the log is of this leader epoch. */
+  get hasAppended(): boolean {
+    return this.stored.log.logEndOffset > this.#epochStart;
+  }
+
   /** False once the epoch has ended or the disk has failed. */
   get isWritable(): boolean {
     return !this.#hasEnded && !this.#replica.offline && !this.stored.log.closed;

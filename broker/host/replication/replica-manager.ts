@@ -35,6 +35,8 @@ export interface HostedTopic {
   readonly replicas: (Replica | undefined)[];
   /** The topic in the metadata. */
   image: TopicImage;
+  /** By partition: the first offset that an order barrier withholds. It also applies to replicas that arrive later. */
+  withheld?: Map<number, number>;
 }
 
 /** The answer to a client that asks for a partition which this broker does not lead. */
@@ -190,6 +192,15 @@ export class ReplicaManager {
     return placed;
   }
 
+  /** Consumers get no records from this offset on. Infinity releases all. */
+  withhold(topic: HostedTopic, partition: number, from: number): void {
+    (topic.withheld ??= new Map()).set(partition, from);
+    const fetches = topic.replicas[partition]?.fetches;
+    if (fetches === undefined || fetches.withheldFrom === from) return;
+    fetches.withheldFrom = from;
+    fetches.wake();
+  }
+
   /** Schedules one write at the end of this turn, for everything that was appended in it. */
   scheduleFlush(): void {
     if (this.#flushScheduled) return;
@@ -273,6 +284,7 @@ export class ReplicaManager {
       stored,
       isOnlyReplica ? stored.acknowledgeableOffset : knownCommitted(stored),
     );
+    replica.fetches.withheldFrom = topic.withheld?.get(index) ?? Infinity;
     replica.onRewritten = () => {
       if (topic.replicas[index] !== replica) return;
       this.#applyRole(topic, index);

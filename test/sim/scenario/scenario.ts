@@ -22,7 +22,7 @@ export const twoInSync = { 'min.insync.replicas': '2' } as const;
 /** Setting of the brokers. */
 export const frequentSnapshots = 'metadata.log.max.record.bytes.between.snapshots=500';
 
-type Story = (actors: Actors) => Promise<void>;
+type Story = (actors: Actors, seed: number) => Promise<void>;
 
 export const scenario = (title: string, story: Story): void => scenarioWith()(title, story);
 
@@ -32,17 +32,20 @@ export const scenarioWith =
   (title: string, story: Story): void => {
     const first = seedOfRun(1);
     for (let seed = first; seed < first + countOfRun('CAUDAL_SEEDS', 1); seed++)
-      test(`${title} (seed ${seed})`, () => {
-        const cluster = new ScriptedCluster(seed);
-        cluster.settings.push(...settings);
-        return cluster.world.run(async () => {
-          await cluster.startAll();
-          await cluster.until(() => cluster.broker(1).quorum!.node.raft.voterChangeProblem() === undefined);
-          await story({ cluster, client: new RawClient(cluster), admin: new Administrator(cluster) });
-          await assertRecovers(cluster);
-        });
-      });
+      test(`${title} (seed ${seed})`, () => play(seed, story, settings));
   };
+
+/** Runs a story outside of a test, as a hunt does. */
+export function play(seed: number, story: Story, settings: readonly string[] = []): Promise<void> {
+  const cluster = new ScriptedCluster(seed);
+  cluster.settings.push(...settings);
+  return cluster.world.run(async () => {
+    await cluster.startAll();
+    await cluster.until(() => cluster.broker(1).quorum!.node.raft.voterChangeProblem() === undefined);
+    await story({ cluster, client: new RawClient(cluster), admin: new Administrator(cluster) }, seed);
+    await assertRecovers(cluster);
+  });
+}
 
 async function assertRecovers(cluster: ScriptedCluster): Promise<void> {
   cluster.heal();

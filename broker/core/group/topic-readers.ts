@@ -1,0 +1,60 @@
+// Finds the groups that read a topic: those with offsets for it, or with members that are subscribed to it.
+
+import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../protocol/generated/describe-topic-readers.ts';
+import { isOfTopic } from './committed-offsets.ts';
+import { isSubscribedTo } from './consumer/subscription.ts';
+import { subscribedTopics } from './group-subscription.ts';
+import type { GroupView } from './group-view.ts';
+import type { CatalogTopic } from './topic-catalog.ts';
+
+/** The name of the assignor of Kafka Streams. A group has it only while it has members. */
+const streamsProtocol = 'stream';
+/** Kafka Streams commits its stream time as metadata, in base64: the version 1 or 2, then a timestamp of 8 bytes. */
+const streamsMetadata = /^A[Qg]AAA[\w+/]{7,}={0,2}$/;
+
+function subscribersOf(view: GroupView, name: string): ReadonlySet<string> {
+  const found = new Set<string>();
+  for (const [groupId, group] of view.groups)
+    if (subscribedTopics(group)?.has(name) === true) found.add(groupId);
+  for (const [groupId, group] of view.consumers) if (isSubscribedTo(group, name)) found.add(groupId);
+  return found;
+}
+
+export function groupsReading(view: GroupView, { name, topicId }: CatalogTopic): ReadonlySet<string> {
+  const found = new Set<string>();
+  for (const groupId of view.offsets.groupIds()) {
+    const offsets = view.offsets.topics(groupId).get(name)?.values();
+    if (offsets?.some((value) => isOfTopic(value.topicId, topicId)) === true) found.add(groupId);
+  }
+  return found.union(subscribersOf(view, name));
+}
+
+function isStreams(view: GroupView, groupId: string): boolean {
+  if (view.groups.get(groupId)?.protocolName === streamsProtocol) return true;
+  const topics = view.offsets.topics(groupId).values();
+  return topics.some((offsets) => offsets.values().some(({ metadata }) => streamsMetadata.test(metadata)));
+}
+
+/** Kafka Streams reads the changelogs of its stores without offsets or subscriptions. Their names begin with that of the group. */
+function changelogOwners(view: GroupView, name: string): string[] {
+  if (!name.endsWith('-changelog')) return [];
+  return [...view.groups.keys()].filter((id) => name.startsWith(`${id}-`) && isStreams(view, id));
+}
+
+export function topicReaders(view: GroupView, name: string): TopicReader[] {
+  const topic = view.catalog.byName(name);
+  if (topic === undefined) return [];
+  const subscribers = subscribersOf(view, name);
+  return Array.from(new Set([...groupsReading(view, topic), ...changelogOwners(view, name)]), (groupId) => {
+    let lastCommitMs = -1;
+    const offsets = Array.from({ length: topic.partitionCount }, (_, partition) => {
+      const value = view.offsets.get(groupId, name, partition);
+      if (value === undefined || !isOfTopic(value.topicId, topic.topicId)) return -1;
+      // The brokers commit offset 0 for new partitions, also in groups that never commit.
+      if (value.offset > 0) lastCommitMs = Math.max(lastCommitMs, value.commitTimestamp);
+      return value.offset;
+    });
+    const isSubscribed = subscribers.has(groupId);
+    return { groupId, isSubscribed, isStreams: isStreams(view, groupId), lastCommitMs, offsets };
+  });
+}

@@ -1,0 +1,50 @@
+// The records of a partition that an order barrier withholds from consumers.
+//
+// A producer that does not know the new number of partitions still writes to the old ones, so there is no single cut. A mark therefore has
+// the high watermark of this partition, and the ends that its predecessors had afterwards. A record below the mark can only follow records
+// below these ends. It is released when all groups have read them.
+
+/** The records of a predecessor that some group has not read. */
+export interface UnreadRange {
+  readonly firstOffset: number;
+  readonly endOffset: number;
+}
+
+interface Mark {
+  readonly offset: number;
+  readonly ends: readonly number[];
+}
+
+/** Above this number of marks, a new mark replaces the newest one. */
+const marksMax = 64;
+
+/** A new leader may have a shorter log than the one that gave the end. */
+export const isReadUpTo = ({ firstOffset, endOffset }: UnreadRange, end: number): boolean =>
+  firstOffset >= Math.min(end, endOffset);
+
+export class HeldRecords {
+  #from: number;
+  #marks: Mark[] = [];
+
+  constructor(from: number) {
+    this.#from = from;
+  }
+
+  /** The first offset that is withheld. */
+  get from(): number {
+    return this.#from;
+  }
+
+  /** `unread` has a range for each predecessor. They must have been asked after `highWatermark` was read. */
+  advance(highWatermark: number, unread: readonly UnreadRange[]): void {
+    if (highWatermark > (this.#marks.at(-1)?.offset ?? this.#from)) {
+      if (this.#marks.length === marksMax) this.#marks.pop();
+      this.#marks.push({ offset: highWatermark, ends: unread.map(({ endOffset }) => endOffset) });
+    }
+    const passed = this.#marks.findLastIndex(({ ends }) =>
+      ends.every((end, index) => isReadUpTo(unread[index]!, end)),
+    );
+    this.#from = this.#marks[passed]?.offset ?? this.#from;
+    this.#marks = this.#marks.slice(passed + 1);
+  }
+}

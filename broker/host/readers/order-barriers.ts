@@ -1,0 +1,52 @@
+// Starts and ends the order barriers of this broker, as the configurations of the topics say.
+
+import { barrierStateOf } from '../../base/order-barrier.ts';
+import type { HostedTopic } from '../replication/replica-manager.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+import { TopicBarrier } from './topic-barrier.ts';
+
+export class OrderBarriers {
+  readonly #dependencies: ReaderDependencies;
+  readonly #running = new Map<HostedTopic, TopicBarrier>();
+  #isClosed = false;
+
+  constructor(dependencies: ReaderDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Must be called in the same turn as each change of the replicas, so that no fetch is faster. `isNew` is false at the start. */
+  refresh(names: Iterable<string>, isNew: boolean): void {
+    if (this.#isClosed) return;
+    const { replicas } = this.#dependencies;
+    for (const topic of this.#running.keys()) if (replicas.topicById(topic.id) !== topic) this.#end(topic);
+    for (const name of names) {
+      const topic = replicas.topicByName(name);
+      if (topic !== undefined) this.#refreshOne(topic, isNew);
+    }
+  }
+
+  #refreshOne(topic: HostedTopic, isNew: boolean): void {
+    const barrier = barrierStateOf(topic.config.caudalOrderingBarrier, topic.config.caudalOrderingOutcome);
+    const isSame = this.#running.get(topic)?.barrier.sinceMs === barrier?.sinceMs;
+    if (isSame && (barrier === undefined || barrier.state === 'holding')) return;
+    this.#end(topic);
+    if (barrier?.state === 'holding')
+      this.#running.set(topic, new TopicBarrier(this.#dependencies, topic, barrier, isNew));
+    else if (isSame && barrier?.state === 'given-up')
+      this.#dependencies.logger.warn('the order barrier was given up: records of a key may be reordered', {
+        topic: topic.name,
+        reason: barrier.reason,
+      });
+  }
+
+  #end(topic: HostedTopic): void {
+    this.#running.get(topic)?.close();
+    this.#running.get(topic)?.release();
+    this.#running.delete(topic);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const barrier of this.#running.values()) barrier.close();
+  }
+}

@@ -1,0 +1,63 @@
+// Finds the records that a group has not read, at the leaders of the partitions.
+
+import { barrierStateOf, type OrderBarrier } from '../../base/order-barrier.ts';
+import type { UnreadRange } from '../../core/partition/held-records.ts';
+import { readDataStart } from '../../log/data-end.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import {
+  findUnreadRecordsApi,
+  type FindUnreadRecordsRequest,
+  type FindUnreadRecordsRequestPosition as Position,
+  type FindUnreadRecordsResponse,
+  findUnreadRecordsResponseRange as range,
+} from '../../protocol/generated/find-unread-records.ts';
+import type { HostedTopic } from '../replication/replica-manager.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+
+/** A leader that does not know the barrier yet may still append to a partition that is closed. It answers with an error. */
+export async function findUnreadRecords(
+  { replicas, readPath, groups }: ReaderDependencies,
+  { topicId, barrierMs, positions }: FindUnreadRecordsRequest,
+): Promise<FindUnreadRecordsResponse> {
+  const ranges = await groups.inTurns(positions, async ({ partition, offset }) => {
+    const topic = replicas.topicById(topicId);
+    const leader = replicas.leaderOf(topic, partition);
+    if ('errorCode' in leader) return range({ errorCode: leader.errorCode });
+    if (barrierStateOf(topic?.config.caudalOrderingBarrier)?.sinceMs !== barrierMs)
+      return range({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
+    const { log } = leader.stored;
+    const endOffset = log.logEndOffset;
+    const from = Math.min(Math.max(offset, log.logStartOffset), endOffset);
+    return range({ firstOffset: await readDataStart(readPath, log, from, leader.highWatermark), endOffset });
+  });
+  return { ranges };
+}
+
+/** By partition. Those whose leader does not respond are missing. */
+export async function unreadRanges(
+  dependencies: ReaderDependencies,
+  { id: topicId, image }: HostedTopic,
+  { sinceMs: barrierMs }: OrderBarrier,
+  all: readonly Position[],
+): Promise<ReadonlyMap<number, UnreadRange>> {
+  const { calls } = dependencies;
+  const found = new Map<number, UnreadRange>();
+  const byLeader = Map.groupBy(all, ({ partition }) => image.partitions[partition]?.leader);
+  await Promise.all(
+    Array.from(byLeader, async ([leader, positions]) => {
+      const store = (index: number, unread: UnreadRange): unknown =>
+        found.set(positions[index]!.partition, unread);
+      // A partition that has left the metadata has no records.
+      if (leader === undefined)
+        return positions.forEach((_, index) => store(index, { firstOffset: 0, endOffset: 0 }));
+      if (calls.lacksOwnApis(leader)) return;
+      const request = { topicId, barrierMs, positions };
+      const response = await calls.ask(leader, findUnreadRecordsApi, request, () =>
+        findUnreadRecords(dependencies, request),
+      );
+      for (const [index, one] of response?.ranges.entries() ?? [])
+        if (one.errorCode === errorCode.NONE) store(index, one);
+    }),
+  );
+  return found;
+}

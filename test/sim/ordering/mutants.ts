@@ -1,0 +1,32 @@
+/** Bugs of the order barrier that are planted to test that the simulation finds them. */
+import type { HuntedBug } from '../../env/mutants.contract.ts';
+import type { PlantedBug } from '../../env/planted-bug.ts';
+
+export const mutants: readonly (PlantedBug & HuntedBug)[] = [
+  {
+    name: 'a mark releases all records, also those of producers that noticed the change later',
+    file: 'broker/core/partition/held-records.ts',
+    find: '{ offset: highWatermark,',
+    replace: '{ offset: Infinity,',
+    seed: 6,
+  },
+  {
+    name: 'followers withhold nothing',
+    file: 'broker/host/replication/delayed-fetch.ts',
+    find: 'partition.fetches.withheldFrom',
+    replace: "'isr' in partition ? partition.fetches.withheldFrom : Infinity",
+  },
+  {
+    name: 'a broker that restarts forgets the barrier',
+    file: 'broker/broker.ts',
+    find: 'this.#topicNames(), false',
+    replace: '[], false',
+  },
+  {
+    name: 'a coordinator that is away has no groups',
+    file: 'broker/host/readers/topic-barrier.ts',
+    find: 'return void (this.#obstacle = readers);',
+    replace: 'return [];',
+    seed: 6,
+  },
+];

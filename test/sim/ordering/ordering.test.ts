@@ -1,0 +1,64 @@
+/** `caudal.ordering=strict` keeps the order of each key when the number of partitions changes. */
+import assert from 'node:assert/strict';
+import { commitOffsets } from '../../../client/group-offsets.ts';
+import { ReadingGroup } from '../readers/reading-group.ts';
+import { type Actors, scenario } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { barrierOf, changeCount, inversionsOf, strict } from './count-changes.ts';
+
+scenario('no record overtakes an earlier one of its key while brokers fail', async (actors, seed) => {
+  assert.deepEqual(await inversionsOf(actors, seed, 'strict'), []);
+});
+
+scenario('with bestEffort, the same traffic has inversions', async (actors, seed) => {
+  assert.notDeepEqual(await inversionsOf(actors, seed, 'bestEffort'), []);
+});
+
+/** The group has committed the first of two records in partition 0. A third record is in the new partition. */
+async function grownWithBacklog(actors: Actors): Promise<ReadingGroup> {
+  const { cluster, client } = actors;
+  const group = await ReadingGroup.start(actors, strict);
+  await group.write(2);
+  await group.commit(1);
+  await changeCount(actors, 2);
+  await cluster.untilWhole();
+  assert.equal(await client.write(cluster.partitions()[1]!.leader, 'new', { partition: 1 }), 0);
+  return group;
+}
+
+async function readNew({ cluster, client }: Actors): Promise<unknown> {
+  await cluster.world.sleep(1_000);
+  return client.read(cluster.partitions()[1]!.leader, { partition: 1 });
+}
+
+scenario('a barrier gives up at its timeout, and names the group', async (actors) => {
+  const { cluster } = actors;
+  await grownWithBacklog(actors);
+  await cluster.world.sleep(55_000);
+  assert.deepEqual(await readNew(actors), []);
+  await cluster.until(() => barrierOf(cluster)?.state === 'given-up');
+  assert.equal(barrierOf(cluster)?.reason, 'group readers has not committed offset 2 of partition 0');
+  assert.deepEqual(await readNew(actors), ['new']);
+  assert.match(cluster.warnings.join('\n'), /order barrier was given up/);
+});
+
+scenario('a commit releases the records, and a group without own commits holds none', async (actors) => {
+  const group = await grownWithBacklog(actors);
+  await commitOffsets(actors.admin.client, 'idle', [{ topic: orders, partition: 0, offset: 0 }]);
+  assert.deepEqual(await readNew(actors), []);
+  await group.commit(2);
+  assert.deepEqual(await readNew(actors), ['new']);
+});
+
+scenario(
+  'changes that would break the order are refused, until bestEffort ends the barrier',
+  async (actors) => {
+    await grownWithBacklog(actors);
+    await assert.rejects(changeCount(actors, 3), /only grow to a multiple, such as 4/);
+    await assert.rejects(changeCount(actors, 4), /from 1 to 2 partitions has not ended/);
+    await actors.admin.set('topic', 'caudal.ordering', 'bestEffort');
+    assert.deepEqual(await readNew(actors), ['new']);
+    assert.equal(barrierOf(actors.cluster)?.reason, 'strict ordering was switched off');
+    await changeCount(actors, 3);
+  },
+);
