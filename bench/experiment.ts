@@ -52,6 +52,8 @@ export interface Experiment {
   /** Text of the regime column in the report. */
   readonly regime: string;
   readonly measures: readonly Measure[];
+  /** The server that takes the place of Apache Kafka. Its rows have a table of their own. */
+  readonly peer?: string;
   /** True: the experiment uses the long-lived, warmed-up brokers of the sides. False: it starts its own brokers. */
   readonly usesSharedBrokers: boolean;
   /** True: the experiment uses the long-lived, warmed-up clusters of the sides. */

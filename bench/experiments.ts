@@ -20,6 +20,7 @@ import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
 import { performanceLevels } from './rows/performance-level.ts';
 import { replicated } from './rows/replicated.ts';
+import { smallServers } from './rows/small-servers.ts';
 import { start } from './rows/start.ts';
 import { sustained } from './rows/sustained.ts';
 import { transactions } from './rows/transactions.ts';
@@ -46,6 +47,7 @@ export const experiments: readonly Experiment[] = [
   manyPartitions,
   transactions,
   performanceLevels,
+  smallServers,
   operator,
   kubernetes,
 ].flat();

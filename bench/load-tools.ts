@@ -20,6 +20,7 @@ const binaryFolder = join(here, '../build/load');
 
 export type LoadTool =
   | 'produce'
+  | 'publish'
   | 'commits'
   | 'groups'
   | 'e2e'
@@ -178,6 +179,16 @@ export async function loadTool(name: LoadTool): Promise<string> {
 
 export async function produceLoad(port: number, load: ProduceLoad): Promise<ProduceFigures> {
   return (await runTool('produce', { port, ...load })) as ProduceFigures;
+}
+
+/** The part of a produce load that NATS and Redis can take too. */
+export type RecordLoad = Pick<
+  ProduceLoad,
+  'recordBytes' | 'recordsPerBatch' | 'depth' | 'seconds' | 'maxBytes'
+>;
+
+export async function publishLoad(port: number, load: RecordLoad, redis: boolean): Promise<ProduceFigures> {
+  return (await runTool('publish', { port, redis, ...load })) as ProduceFigures;
 }
 
 export async function fetchLoad(port: number, load: FetchLoad): Promise<FetchFigures> {

@@ -22,6 +22,7 @@ export interface ExperimentResult {
   readonly name: string;
   readonly how: string;
   readonly regime: string;
+  readonly peer?: string;
   readonly pairs: number;
   readonly results: readonly MeasureResult[];
   readonly clientCpu?: { readonly theirs: number; readonly ours: number };
@@ -78,6 +79,7 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
     name: experiment.name,
     how: experiment.how,
     regime: experiment.regime,
+    ...(experiment.peer === undefined ? {} : { peer: experiment.peer }),
     pairs,
     results: experiment.measures.map((measure) => resultOf(measure, counted)),
     ...(clientCpu === undefined ? {} : { clientCpu }),

@@ -45,10 +45,18 @@ export function renderReport({ machine, floor, results, names, missing = [] }: R
     `- a C server that only sends responses, as the limit of this machine: 1 KB at depth 1 with p50 ${floor.p50Us} us and` +
       ` p99 ${floor.p99Us} us; 100 B at depth 64 with ${figure(floor.requestsPerSecond)} requests/s`,
     '',
-    `| # | metric | ${names.theirs} | ${names.ours} | unit | ratio [min..max] | target | reached | regime | client CPU | pairs |`,
-    '|---|---|---|---|---|---|---|---|---|---|---|',
-    ...rows.map(({ experiment, result }) => line(experiment, result)),
-    '',
+    ...table(
+      names,
+      rows.filter(({ experiment }) => experiment.peer === undefined),
+    ),
+    ...[...new Set(results.flatMap(({ peer }) => peer ?? []))].flatMap((peer) => [
+      `## Beside ${peer}`,
+      '',
+      ...table(
+        { ...names, theirs: peer },
+        rows.filter(({ experiment }) => experiment.peer === peer),
+      ),
+    ]),
     ...(missing.length === 0 ? [] : [`Not measured yet: ${missing.join('; ')}.`, '']),
     ...limitLines(rows.map(({ result }) => result)),
     '## Methods',
@@ -58,6 +66,18 @@ export function renderReport({ machine, floor, results, names, missing = [] }: R
     ),
     '',
   ].join('\n');
+}
+
+function table(
+  names: Report['names'],
+  rows: readonly { readonly experiment: ExperimentResult; readonly result: MeasureResult }[],
+): string[] {
+  return [
+    `| # | metric | ${names.theirs} | ${names.ours} | unit | ratio [min..max] | target | reached | regime | client CPU | pairs |`,
+    '|---|---|---|---|---|---|---|---|---|---|---|',
+    ...rows.map(({ experiment, result }) => line(experiment, result)),
+    '',
+  ];
 }
 
 /** Returns true when the result meets its target, and undefined without a target or a figure. */

@@ -28,6 +28,7 @@ import { Side } from './side.ts';
 
 const tools: readonly LoadTool[] = [
   'produce',
+  'publish',
   'commits',
   'groups',
   'e2e',
@@ -51,7 +52,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 44), ...numbers(50, 53)],
+    [...numbers(1, 11), ...numbers(14, 44), ...numbers(50, 53), ...numbers(70, 75)],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });

@@ -39,6 +39,8 @@ struct load {
   /* Checks a response, without its length field. Returns 0, an error code, or -2 for a response that does not parse. */
   long (*check)(const void *context, const uint8_t *answer, size_t length);
   const void *context;
+  /* Only for protocols of text lines, whose requests have no header. Returns the length of the first response; 0: it is incomplete. */
+  size_t (*textLength)(const void *context, const uint8_t *received, size_t length);
   /* Internal state of this file. A tool may set nextRequest of a connection. */
   struct connection *connections;
   struct histogram *latencies;
@@ -61,6 +63,8 @@ static void openConnections(struct load *load, int port) {
   }
 }
 
+static size_t headBytes(const struct load *load) { return load->textLength ? 0 : HEAD_BYTES; }
+
 static bool isEnough(const struct load *load, double whole) {
   return (double)load->sent >= load->pace.maxRequests || (double)load->sent * whole >= load->pace.maxBytes;
 }
@@ -68,7 +72,7 @@ static bool isEnough(const struct load *load, double whole) {
 /* Sends the requests that are due. Returns true when the socket buffer is full and a request is only partly written. */
 static bool sendDueRequests(struct load *load, struct connection *connection, bool stopping, double *waitSeconds) {
   const struct pace *pace = &load->pace;
-  size_t whole = HEAD_BYTES + load->bodyBytes;
+  size_t head = headBytes(load), whole = head + load->bodyBytes;
   for (;;) {
     if (connection->sentBytes == 0) {
       if (stopping || connection->inFlight >= pace->depth || isEnough(load, (double)whole)) return false;
@@ -88,9 +92,9 @@ static bool sendDueRequests(struct load *load, struct connection *connection, bo
       load->sent++;
     }
     size_t already = connection->sentBytes;
-    size_t inBody = already > HEAD_BYTES ? already - HEAD_BYTES : 0;
+    size_t inBody = already > head ? already - head : 0;
     struct iovec parts[2] = {
-        {connection->head + (already < HEAD_BYTES ? already : HEAD_BYTES), already < HEAD_BYTES ? HEAD_BYTES - already : 0},
+        {connection->head + (already < head ? already : head), already < head ? head - already : 0},
         {load->bodies[connection->nextRequest] + inBody, load->bodyBytes - inBody}};
     ssize_t wrote = writev(connection->descriptor, parts, 2);
     if (wrote < 0) {
@@ -103,6 +107,22 @@ static bool sendDueRequests(struct load *load, struct connection *connection, bo
     connection->sentBytes = 0;
     connection->nextRequest = (connection->nextRequest + 1) % load->bodyCount;
   }
+}
+
+/* Returns the length of the first Kafka response, with its length field; 0: it is incomplete. */
+static size_t frameLength(const struct connection *connection, const uint8_t *frame, size_t received) {
+  if (received < 4) return 0;
+  int32_t length = get32(frame);
+  if (length < 4 || length > RECEIVE_BYTES - 4) {
+    fprintf(stderr, "invalid response size: %d bytes\n", length);
+    exit(EXIT_ANSWERS);
+  }
+  if (received < 4 + (size_t)length) return 0;
+  if (get32(frame + 4) != connection->answeredId) {
+    fprintf(stderr, "response with correlation ID %d, expected %d\n", get32(frame + 4), connection->answeredId);
+    exit(EXIT_ANSWERS);
+  }
+  return 4 + (size_t)length;
 }
 
 static void readAnswers(struct load *load, struct connection *connection) {
@@ -118,23 +138,16 @@ static void readAnswers(struct load *load, struct connection *connection) {
     connection->receivedBytes += (size_t)got;
     size_t used = 0;
     double now = nowSeconds();
-    while (connection->receivedBytes - used >= 4) {
+    for (;;) {
       const uint8_t *frame = connection->received + used;
-      int32_t length = get32(frame);
-      if (length < 4 || length > RECEIVE_BYTES - 4) {
-        fprintf(stderr, "invalid response size: %d bytes\n", length);
-        exit(EXIT_ANSWERS);
-      }
-      if (connection->receivedBytes - used < 4 + (size_t)length) break;
-      used += 4 + (size_t)length;
-      if (get32(frame + 4) != connection->answeredId) {
-        fprintf(stderr, "response with correlation ID %d, expected %d\n", get32(frame + 4), connection->answeredId);
-        exit(EXIT_ANSWERS);
-      }
+      size_t left = connection->receivedBytes - used, skipped = load->textLength ? 0 : 4;
+      size_t length = load->textLength ? load->textLength(load->context, frame, left) : frameLength(connection, frame, left);
+      if (length == 0) break;
+      used += length;
       record(load->latencies, (now - connection->dueAt[connection->answeredId++ % (depth + 1)]) * 1e6);
       connection->inFlight--;
       load->done++;
-      long error = load->check(load->context, frame + 4, (size_t)length);
+      long error = load->check(load->context, frame + skipped, length - skipped);
       if (error) {
         load->failed++;
         load->lastError = error;
@@ -149,7 +162,7 @@ static void readAnswers(struct load *load, struct connection *connection) {
 static double exchange(struct load *load) {
   const struct pace *pace = &load->pace;
   struct pollfd *polled = allocate((size_t)pace->connections, sizeof *polled);
-  double start = nowSeconds(), end = start + pace->seconds, whole = HEAD_BYTES + (double)load->bodyBytes;
+  double start = nowSeconds(), end = start + pace->seconds, whole = (double)(headBytes(load) + load->bodyBytes);
   bool stopping = false;
   load->nextDue = start;
   for (;;) {
@@ -184,7 +197,7 @@ static int printOutcome(const struct load *load, const struct outcome *outcome) 
   printf("\"seconds\":%.3f,\"requests\":%ld,\"requestsPerSecond\":%.1f,\"wireBytes\":%.0f,\"p50Us\":%.0f,\"p99Us\":%.0f,"
          "\"p999Us\":%.0f,\"maxUs\":%.0f,\"clientCpu\":%.3f,\"errors\":%ld}\n",
          outcome->seconds, load->done, (double)load->done / outcome->seconds,
-         (double)load->done * (HEAD_BYTES + (double)load->bodyBytes), percentile(latencies, 0.5),
+         (double)load->done * (double)(headBytes(load) + load->bodyBytes), percentile(latencies, 0.5),
          percentile(latencies, 0.99), percentile(latencies, 0.999), latencies->maxMicros, outcome->cpu / outcome->seconds,
          load->failed);
   if (load->failed) fprintf(stderr, "%ld of %ld responses carried an error, the last one %ld\n", load->failed, load->done,

@@ -1,0 +1,132 @@
+/** Rows 70 to 75: start, memory and single records beside NATS and Redis. Apache Kafka is too slow at these to be a measure. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Durability } from '../broker.ts';
+import type { Experiment, Measure, Reading, Size } from '../experiment.ts';
+import type { ProduceFigures, RecordLoad } from '../load-tools.ts';
+import { cpuSecondsOf, residentBytesOf } from '../process-facts.ts';
+import { batchOf16Kilobytes } from '../produce-experiment.ts';
+import { caudalLog, type LogServer, nats, redis, type SmallServer, smallLog } from '../small-servers.ts';
+
+interface Comparison extends Pick<Measure, 'key' | 'row' | 'metric' | 'unit' | 'limit'> {
+  readonly how: string;
+  readonly regime: Durability;
+  /** The highest ratio to the peer that is better at this. */
+  readonly target?: readonly [SmallServer, number];
+  measure(server: LogServer, size: Size): Promise<{ readonly value: number; readonly clientCpu?: number }>;
+}
+
+/** Redis keeps all records in memory. */
+const bytesMax = 500e6;
+const batches = { ...batchOf16Kilobytes, depth: 8 };
+
+/** Measures the second of two loads. During the first one, V8 compiles the code. */
+const underLoad =
+  (
+    load: RecordLoad,
+    valueOf: (figures: ProduceFigures, cpuSeconds: number) => number,
+  ): Comparison['measure'] =>
+  async (server, { seconds, bytesMax: maxBytes }) => {
+    const sized = { ...load, seconds, maxBytes: Math.min(maxBytes, bytesMax) };
+    await server.load(sized);
+    const cpuBefore = await cpuSecondsOf(server.pid());
+    const figures = await server.load(sized);
+    const cpuSeconds = (await cpuSecondsOf(server.pid())) - cpuBefore;
+    return { value: valueOf(figures, cpuSeconds), clientCpu: figures.clientCpu };
+  };
+
+const comparisons: readonly Comparison[] = [
+  {
+    key: 'smallStart',
+    row: 70,
+    metric: 'start to first acknowledged write',
+    unit: 'ms',
+    how: 'from the start of the process, with a data folder that has one log',
+    regime: 'durable',
+    target: [nats, 8],
+    measure: async (server) => ({ value: await server.restart() }),
+  },
+  {
+    key: 'smallMemory',
+    row: 71,
+    metric: 'resident memory a minute after a load',
+    unit: 'MB',
+    how: 'the load of row 75',
+    regime: 'durable',
+    target: [nats, 3],
+    async measure(server, size) {
+      await server.load({ ...batches, seconds: size.seconds, maxBytes: Math.min(size.bytesMax, bytesMax) });
+      await sleep(60_000 * size.share);
+      return { value: (await residentBytesOf(server.pid())) / 1e6 };
+    },
+  },
+  {
+    key: 'smallP99',
+    row: 72,
+    metric: '1 KB, depth 1: p99',
+    unit: 'us',
+    how: 'one record at a time',
+    regime: 'page cache',
+    target: [nats, 1.1],
+    measure: underLoad({ recordBytes: 1000 }, ({ p99Us }) => p99Us),
+  },
+  {
+    key: 'smallDurableP50',
+    row: 73,
+    metric: 'durable 1 KB, depth 1: p50',
+    unit: 'us',
+    how: 'one record at a time; NATS with `sync_interval: always`, Redis with `appendfsync always`',
+    regime: 'durable',
+    target: [redis, 1.05],
+    measure: underLoad({ recordBytes: 1000 }, ({ p50Us }) => p50Us),
+  },
+  {
+    key: 'smallCpu',
+    row: 74,
+    metric: 'one record a request: CPU of the server',
+    unit: 'us',
+    how: '100 B, depth 1,000; CPU time of all threads for each request',
+    regime: 'page cache',
+    target: [nats, 0.8],
+    measure: underLoad({ depth: 1000 }, ({ requests }, cpuSeconds) => (cpuSeconds / requests) * 1e6),
+  },
+  ...(['page cache', 'durable'] as const).map((regime) => ({
+    key: regime === 'durable' ? 'smallDurableBatches' : 'smallBatches',
+    row: 75,
+    metric: `150 records of 100 B at once, ${regime}`,
+    unit: 'MB/s',
+    how: 'depth 8, one connection, one log; for NATS and Redis, 150 messages with one write',
+    regime,
+    measure: underLoad(batches, ({ payloadMBPerSecond }) => payloadMBPerSecond),
+  })),
+];
+
+function beside(peer: SmallServer, comparison: Comparison): Experiment {
+  const { row, metric, unit, how, regime, target: [best, value = 0] = [], limit } = comparison;
+  const key = `${comparison.key} ${peer.name}`;
+  const target =
+    peer === best ? { target: { ratio: 'at most', value } as const, ...(limit && { limit }) } : {};
+  return {
+    name: `${metric}, beside ${peer.name}`,
+    peer: peer.name,
+    how,
+    regime,
+    usesSharedBrokers: false,
+    warmUp: false,
+    // A pair takes more than two minutes.
+    ...(row === 71 && { pairsMax: 1 }),
+    measures: [{ key, row, metric, unit, ...target }],
+    async run(side, size): Promise<Reading> {
+      const server = await (side.ours ? caudalLog(side, regime) : smallLog(peer, regime));
+      try {
+        const { value: figure, ...rest } = await comparison.measure(server, size);
+        return { figures: { [key]: figure }, ...rest };
+      } finally {
+        await server.remove();
+      }
+    },
+  };
+}
+
+export const smallServers: readonly Experiment[] = [nats, redis].flatMap((peer) =>
+  comparisons.map((comparison) => beside(peer, comparison)),
+);
