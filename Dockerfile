@@ -1,5 +1,5 @@
 # The broker's image. The context is what `make image` stages in build/image: compiled code and production packages,
-# so nothing is fetched or compiled here. The root file system may be read-only: data goes to the volume, nothing else
+# so nothing is fetched or bundled here. The root file system may be read-only: data goes to the volume, nothing else
 # is written. Node is process 1 and handles SIGTERM itself; the broker starts no children that would need a reaper.
 FROM node:26-bookworm-slim
 
@@ -14,6 +14,11 @@ LABEL org.opencontainers.image.title="caudal" \
 # The numeric id lets a cluster verify that the user is not root.
 RUN install -d -o 1000 -g 1000 -m 0750 /var/lib/caudal
 COPY . /opt/caudal
+# A short run of a broker leaves V8's compiled code, so that pods start sooner. It fits only the same Node and the same user.
+RUN install -d -o 1000 -g 1000 /opt/caudal/build \
+ && (timeout 2 setpriv --reuid 1000 --regid 1000 --clear-groups \
+      /opt/caudal/bin/caudal broker --data-dir /tmp/first-run --listener 127.0.0.1:0 || true) \
+ && rm -rf /tmp/first-run && chown -R 0:0 /opt/caudal/build && chmod -R a+rX /opt/caudal/build
 ENV NODE_ENV=production
 WORKDIR /var/lib/caudal
 USER 1000:1000

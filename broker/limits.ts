@@ -112,6 +112,8 @@ export interface StorageLimits {
   /** Free memory that the pool keeps for reuse. */
   readonly poolFreeBytesMax: number;
   readonly poolChunkBytesMin: number;
+  /** The tail cache and the pools give up memory that is older than this, or was not used for so long. */
+  readonly unusedMemoryMs: number;
   /** Concurrent reads from disk; each holds up to `fetch.max.bytes` of a partition. */
   readonly coldReadsMax: number;
   /** Old records that are read in advance for consumers and followers. */
@@ -159,6 +161,7 @@ export const storageLimits: StorageLimits = {
   tailCopyBytesMax: 16 * kib,
   poolFreeBytesMax: 16 * mib,
   poolChunkBytesMin: 4 * kib,
+  unusedMemoryMs: 10_000,
   coldReadsMax: 6,
   sequentialReads: {
     blockBytesMin: 256 * kib,

@@ -30,6 +30,26 @@ const withoutRequests: Plugin = {
       : undefined,
 };
 
+/**
+ * An `import` of a module of Node evaluates all its exports, and so loads parts of Node that nobody needs. So the bundle takes the
+ * module object instead. The package of the command line imports `child_process` and never calls it: it is loaded at its first use.
+ */
+const withoutBuiltinImports: Plugin = {
+  name: 'modules of Node without import',
+  renderChunk: (code) =>
+    code.replace(
+      /^import (?:(\w[\w$]*),? )?(?:\* as ([\w$]+) |\{(.*)\} )?from "(node:[\w/]+)";$/gm,
+      (...found) => {
+        const [, byDefault, asNamespace, names, id] = found as (string | undefined)[];
+        const loaded = `process.getBuiltinModule('${id}')`;
+        const whole =
+          id === 'node:child_process' ? `new Proxy({}, { get: (_, name) => ${loaded}[name] })` : loaded;
+        const targets = [byDefault, asNamespace, names && `{${names.replaceAll(' as ', ': ')}}`];
+        return targets.flatMap((target) => (target ? `const ${target} = ${whole};` : [])).join(' ');
+      },
+    ),
+};
+
 const commandEntry = join(process.cwd(), 'cli/main.ts');
 const brokerEntry = join(process.cwd(), 'broker/main.ts');
 /** What only the broker, the operator or a command without a cluster needs. */
@@ -62,12 +82,13 @@ function reachableFrom(start: string, importsOf: (id: string) => readonly string
   return reached;
 }
 
-rmSync('dist', { recursive: true, force: true });
+// bin/caudal keeps the compiled code of the bundle in the second folder.
+for (const folder of ['dist', 'build/code-cache']) rmSync(folder, { recursive: true, force: true });
 const bundler = await rolldown({
   input: { caudal: commandEntry },
   platform: 'node',
   external: (id) => externalPackages.some((name) => id === name || id.startsWith(`${name}/`)),
-  plugins: [withoutRequests],
+  plugins: [withoutRequests, withoutBuiltinImports],
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.write({

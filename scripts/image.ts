@@ -1,7 +1,7 @@
 /**
  * `make image`: builds the OCI image of the broker from the output of `make build`, without a network. The build context is created
  * in build/image: compiled code, the command, and the production packages of node_modules without the files that only developers
- * need (types, sources, maps, documents). The licences stay. Invariant: the Dockerfile compiles and downloads nothing, so the image
+ * need (types, sources, maps, documents). The licences stay. Invariant: the Dockerfile bundles and downloads nothing, so the image
  * contains exactly what was tested.
  */
 import { spawnSync } from 'node:child_process';

@@ -1,8 +1,8 @@
 // Pooled memory with reference counts. `take` returns a chunk with one reference. Code that keeps the bytes after the call that
 // passed them must add a reference. The last release returns the memory to the pool.
 //
-// New memory is expensive: a fresh page costs ten times a used one. So the pool keeps free chunks up to its limit and never
-// shrinks.
+// New memory is expensive: a fresh page costs ten times a used one. So the pool keeps free chunks up to its limit, until
+// `trim` finds that they were not needed.
 
 import { assert } from './assert.ts';
 
@@ -10,6 +10,8 @@ export class Chunk {
   readonly bytes: Uint8Array;
   /** Bytes in use from the front, for owners that append. */
   used = 0;
+  /** Only for the pool: the chunk was free at the last `trim`, and nobody has taken it since. */
+  wasIdle = false;
   #references = 1;
   readonly #onFree: (chunk: Chunk) => void;
 
@@ -33,6 +35,7 @@ export class Chunk {
     assert(this.#references === 0, 'a chunk in use was taken');
     this.#references = 1;
     this.used = 0;
+    this.wasIdle = false;
   }
 }
 
@@ -78,6 +81,16 @@ export class ChunkPool {
     this.#freeBytes -= size;
     chunk.revive();
     return chunk;
+  }
+
+  /** Drops the chunks that have been free since the last call. */
+  trim(): void {
+    for (const [size, free] of this.#free) {
+      const needed = free.filter((chunk) => !chunk.wasIdle);
+      for (const chunk of needed) chunk.wasIdle = true;
+      this.#freeBytes -= (free.length - needed.length) * size;
+      this.#free.set(size, needed);
+    }
   }
 
   #give(chunk: Chunk): void {

@@ -1,4 +1,4 @@
-// Periodic background work: checkpoints, retention and compaction. A pass starts only after the previous one has ended.
+// Periodic background work: checkpoints, retention, compaction, and the release of unused memory. A pass starts only after the previous one has ended.
 
 import type { Offset } from '../base/brand.ts';
 import type { BrokerConfig } from '../core/metadata/config-tables.ts';
@@ -86,6 +86,11 @@ export class BackgroundWork {
       intervalMs: () => config().logRetentionCheckIntervalMs,
       run: async () => readers?.watch.refreshAll(),
     });
+    this.#schedule({
+      name: 'release of memory',
+      intervalMs: () => limits.unusedMemoryMs,
+      run: async () => releaseUnusedMemory(storage),
+    });
     replicas.onStartFollowed = (stored) => this.housekeeping.onStartMoved(stored);
     if (config().logCleanerEnable)
       this.#schedule({
@@ -146,6 +151,12 @@ export class BackgroundWork {
       (stored) => Math.max(starts?.get(stored) ?? 0, stored.log.logStartOffset) as Offset,
     );
   }
+}
+
+function releaseUnusedMemory({ store, pool }: Storage): void {
+  if (store.context.tail.trim()) for (const { log } of store.partitions()) log.tail.trim();
+  store.wal.buffers.trim();
+  pool.trim();
 }
 
 const cleanerSettings = (config: BrokerConfig): CleanerSettings => ({

@@ -36,6 +36,9 @@ export class TailCache {
   #sequence = 0;
   #open: TailChunk | undefined;
   #lastKept: TailChunk | undefined;
+  /** `#sequence` at the last `trim`. */
+  #trimmedAt = 0;
+  #hasAdmitted = false;
 
   constructor(options: TailCacheOptions) {
     this.#options = options;
@@ -52,6 +55,7 @@ export class TailCache {
 
   /** Adds `bytes` to the cache and returns their position in it. `owner` is the chunk that holds `bytes`, if there is one. */
   admit(bytes: Uint8Array, owner: Chunk | undefined): TailSlice {
+    this.#hasAdmitted = true;
     if (owner !== undefined && bytes.length >= this.#options.copyBytesMax) return this.#keep(bytes, owner);
     const held = this.#room(bytes.length);
     const start = held.chunk.used;
@@ -87,6 +91,18 @@ export class TailCache {
     return held;
   }
 
+  /** Evicts the chunks that were here at the last call, but not the newest one while batches arrive. Returns true if there were any. */
+  trim(): boolean {
+    const before = this.oldestSequence;
+    const keptFrom = Math.min(this.#trimmedAt, this.#sequence - (this.#hasAdmitted ? 1 : 0));
+    while (this.oldestSequence < keptFrom) this.#evict();
+    this.#queue = this.#queue.slice(this.#head);
+    this.#head = 0;
+    this.#trimmedAt = this.#sequence;
+    this.#hasAdmitted = false;
+    return this.oldestSequence > before;
+  }
+
   #evict(): void {
     const oldest = this.#queue[this.#head]!;
     this.#head++;
@@ -96,6 +112,7 @@ export class TailCache {
     }
     this.#bytes -= oldest.chunk.bytes.length;
     if (oldest === this.#open) this.#open = undefined;
+    if (oldest === this.#lastKept) this.#lastKept = undefined;
     oldest.chunk.release();
   }
 }
@@ -138,6 +155,14 @@ export class TailRanges {
       this.#ranges = this.#ranges.slice(this.#head);
       this.#head = 0;
     }
+  }
+
+  /** Forgets stale ranges. Their references would keep evicted chunks from the garbage collector. */
+  trim(): void {
+    this.#dropStale();
+    if (this.#head === 0) return;
+    this.#ranges = this.#ranges.slice(this.#head);
+    this.#head = 0;
   }
 
   /** Returns the index of the range that holds `offset`, or -1 when it is not cached. */

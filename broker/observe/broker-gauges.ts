@@ -42,6 +42,7 @@ function observeEndpoint({ endpoint, sessions, storage }: BrokerSources, registr
     [endpointMetrics.tailCacheBytes, () => storage.store.context.tail.bytes],
     [endpointMetrics.poolUsedBytes, () => storage.pool.usedBytes],
     [endpointMetrics.poolFreeBytes, () => storage.pool.freeBytes],
+    [endpointMetrics.walBufferBytes, () => storage.store.wal.buffers.freeBytes],
   ];
   for (const [definition, value] of values) registry.observe(definition, singleSample(value));
   registry.observe(endpointMetrics.connections, function* (): Generator<MetricSample> {

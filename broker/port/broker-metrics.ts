@@ -167,7 +167,8 @@ export const endpointMetrics: Readonly<
     | 'fetchSessionPartitions'
     | 'tailCacheBytes'
     | 'poolUsedBytes'
-    | 'poolFreeBytes',
+    | 'poolFreeBytes'
+    | 'walBufferBytes',
     MetricDefinition
   >
 > = {
@@ -221,6 +222,7 @@ export const endpointMetrics: Readonly<
     'Pooled memory in use by requests, responses and the tail cache.',
   ),
   poolFreeBytes: gauge('caudal_pool_free_bytes', 'Free pooled memory.'),
+  walBufferBytes: gauge('caudal_wal_free_buffer_bytes', 'Free buffers of the write-ahead log.'),
 };
 
 /** The disk and what is on it. */
@@ -370,6 +372,8 @@ export const processMetrics: Readonly<
     | 'residentMemory'
     | 'openFds'
     | 'heapUsed'
+    | 'heapSize'
+    | 'heapLimit'
     | 'externalMemory'
     | 'loopLag'
     | 'loopBusy'
@@ -384,6 +388,11 @@ export const processMetrics: Readonly<
   residentMemory: gauge('process_resident_memory_bytes', 'Resident memory of the process.'),
   openFds: gauge('process_open_fds', 'Open file descriptors.'),
   heapUsed: gauge('caudal_heap_used_bytes', 'JavaScript heap in use.'),
+  heapSize: gauge('caudal_heap_size_bytes', 'JavaScript heap, with its unused part.'),
+  heapLimit: gauge(
+    'caudal_heap_limit_bytes',
+    'Limit of the JavaScript heap. For a broker, 60 % of the memory of its container.',
+  ),
   externalMemory: gauge('caudal_external_memory_bytes', 'Memory of buffers outside the JavaScript heap.'),
   loopLag: histogram('caudal_event_loop_lag_seconds', 'Delay of timers on the event loop.', {
     buckets: lagSeconds,

@@ -69,6 +69,11 @@ export function watchProcess(registry: MetricRegistry, version: string): () => v
     observe(processMetrics.residentMemory, () => process.memoryUsage.rss()),
     observe(processMetrics.openFds, openDescriptors),
     observe(processMetrics.heapUsed, () => process.memoryUsage().heapUsed),
+    observe(processMetrics.heapSize, () => process.memoryUsage().heapTotal),
+    observe(
+      processMetrics.heapLimit,
+      () => process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit,
+    ),
     observe(processMetrics.externalMemory, () => process.memoryUsage().external),
     observe(processMetrics.loopBusy, busy),
     observe(processMetrics.seriesRefused, () => registry.refusedSeries),

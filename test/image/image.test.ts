@@ -103,6 +103,13 @@ suite('the image', { skip, timeout: 600_000 }, () => {
     assert.equal(output.trim(), '1000');
   });
 
+  test('has compiled code that Node accepts', async () => {
+    const { output } = await container.exec(['/opt/caudal/bin/caudal', '--version'], {
+      env: { NODE_DEBUG_NATIVE: 'COMPILE_CACHE' },
+    });
+    assert.match(output, /caudal\.js was accepted/);
+  });
+
   test('works with a read-only root file system', async () => {
     const { stdout } = await docker(['inspect', '-f', '{{.HostConfig.ReadonlyRootfs}}', container.getId()]);
     assert.equal(stdout.toString().trim(), 'true');

@@ -261,14 +261,27 @@ export const effectiveTopicConfig = (
   layers: BrokerConfigLayers,
 ): TopicConfig => overrideTopicConfig(topicDefaults(layers), overrides);
 
+function brokerValues(
+  definitions: readonly BrokerConfigDefinition[],
+  layers: BrokerConfigLayers,
+): Record<string, ConfigValue> {
+  return typed(
+    definitions.map((definition) => [
+      definition.name,
+      effectiveValue(definition, findAll(brokerSynonyms(definition.name), layers)),
+    ]),
+  );
+}
+
+/** Computed at the first use. A start needs several configurations, and parsing all defaults takes 4 ms each time. */
+let brokerDefaults: Record<string, ConfigValue> | undefined;
+
 /** Returns the effective configuration of a broker. */
 export function effectiveBrokerConfig(layers: BrokerConfigLayers): BrokerConfig {
-  const values = [...brokerConfigs.values()].map(
-    (definition) =>
-      [
-        definition.name,
-        effectiveValue(definition, findAll(brokerSynonyms(definition.name), layers)),
-      ] as const,
-  );
-  return typed(values) as unknown as BrokerConfig;
+  const all = [...brokerConfigs.values()];
+  brokerDefaults ??= brokerValues(all, noConfigLayers);
+  const isSet = ({ name }: ConfigSynonym): boolean =>
+    layers.broker.has(name) || layers.cluster.has(name) || layers.static.has(name);
+  const changed = all.filter(({ name }) => brokerSynonyms(name).some(isSet));
+  return { ...brokerDefaults, ...brokerValues(changed, layers) } as unknown as BrokerConfig;
 }

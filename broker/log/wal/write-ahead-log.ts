@@ -80,7 +80,7 @@ export class WriteAheadLog {
   readonly #clients = new Map<string, WalClient>();
   #open: WalGroup;
   readonly #queue: WalGroup[] = [];
-  readonly #pool: WalGroupPool;
+  readonly buffers: WalGroupPool;
   #inFlight = false;
   /** The durable group whose clients are being notified. */
   #reporting: WalGroup | undefined;
@@ -108,8 +108,8 @@ export class WriteAheadLog {
     // The file of the newest group comes last: it is written again only when the log has moved on.
     const order = [...files.filter((file) => file !== scan.tail), ...(scan.tail ? [scan.tail] : [])];
     for (const file of order) (file.size === fileBytes ? this.#ring.free : this.#retired).push(file);
-    this.#pool = new WalGroupPool(options.disk, options.limits.groupBytes);
-    this.#open = this.#pool.take(0);
+    this.buffers = new WalGroupPool(options.disk, options.limits.groupBytes);
+    this.#open = this.buffers.take(0);
   }
 
   /** Opens the files and finds the existing entries. Throws WalDamagedError and DiskError. */
@@ -369,8 +369,8 @@ export class WriteAheadLog {
     const needed = roundUp(headerBytes + bytes);
     assert(needed <= this.#growth.groupBytesMax, 'a batch is larger than a file of the write-ahead log');
     if (!this.#open.isEmpty) this.#queue.push(this.#open);
-    else this.#pool.giveBack(this.#open);
-    this.#open = this.#pool.take(needed);
+    else this.buffers.giveBack(this.#open);
+    this.#open = this.buffers.take(needed);
   }
 
   /** Starts the next write unless one is in flight. */
@@ -419,7 +419,7 @@ export class WriteAheadLog {
     }
     for (const callback of group.callbacks) callback();
     this.#reporting = undefined;
-    this.#pool.giveBack(group);
+    this.buffers.giveBack(group);
   }
 
   #writeGroup(group: WalGroup): Promise<void> {

@@ -1,0 +1,23 @@
+/** A broker gives up the memory of its caches and pools when a load has ended. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { storageLimits } from '../../broker/limits.ts';
+import { startBroker } from './sim-broker.ts';
+import { SimClient } from './sim-client.ts';
+import { SimWorld } from './sim-world.ts';
+
+test('the tail cache and the pool are empty some time after a load, and the records are still readable', async () => {
+  const world = new SimWorld(1);
+  const server = world.machine('10.0.0.1');
+  const values = Array.from({ length: 20 }, (_, at) => String(at).padEnd(100_000, '.'));
+  await world.run(async () => {
+    const { pool, store } = (await startBroker(server)).storage;
+    const client = new SimClient(world.machine('10.0.0.2'), server);
+    for (const value of values) await client.produce('large', [value]);
+    assert.ok(store.context.tail.bytes >= 2e6 && pool.usedBytes >= 2e6);
+
+    await world.sleep(3 * storageLimits.unusedMemoryMs + 1_000);
+    assert.deepEqual([store.context.tail.bytes, pool.usedBytes, pool.freeBytes], [0, 0, 0]);
+    assert.deepEqual(await client.read('large'), values);
+  });
+});
