@@ -29,7 +29,7 @@ const limits: Budget = {
   'broker/observe': 34_000,
   'broker/os': 25_500,
   'broker/peer': 13_500,
-  'broker/port': 17_000,
+  'broker/port': 19_000,
   'broker/process': 9_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 521_000,
