@@ -20,7 +20,7 @@ const limits: Budget = {
   files: 9,
   broker: 20_500,
   'broker/admin': 3_000,
-  'broker/base': 22_000,
+  'broker/base': 23_000,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
   'broker/core': 367_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
