@@ -50,6 +50,7 @@ import { addPartitionsToTxn } from './server/api/add-partitions-to-txn.ts';
 import type { AnyRoute } from './server/api/route.ts';
 import { KafkaEndpoint } from './server/kafka-endpoint.ts';
 import type { FetchSessionCache } from './server/fetch-session-cache.ts';
+import { ClientQuotas } from './server/quota/client-quotas.ts';
 import { brokerRoutes, fetchSessions } from './server/routes.ts';
 import type { TrafficObserver } from './server/traffic.ts';
 
@@ -76,6 +77,7 @@ export class Broker {
   readonly metadata: MetadataView;
   readonly configs: ConfigCache;
   readonly sessions: FetchSessionCache;
+  readonly quotas: ClientQuotas;
   readonly groups: CoordinatorHost;
   readonly readers: Readers;
   readonly markers: TransactionMarkers;
@@ -153,10 +155,18 @@ export class Broker {
       peers: storage.metadata.peers?.('leader-offsets'),
     });
     this.control = this.#groupControl();
+    this.quotas = node?.quotas ?? new ClientQuotas(ports.clock, loaded.config);
     this.routes = this.#servedRoutes();
-    this.endpoint = new KafkaEndpoint({
+    this.endpoint = this.#newEndpoint();
+  }
+
+  #newEndpoint(): KafkaEndpoint {
+    const { ports, loaded, traffic } = this.#options;
+    const { timers } = ports;
+    const { storage, configs, quotas } = this;
+    return new KafkaEndpoint({
       ports,
-      config,
+      config: () => this.config,
       security: (listener) => listenerSecurity(() => configs.layers(this.metadata.image()), listener),
       routes: this.routes,
       admission: new PendingBytesAdmission({
@@ -164,8 +174,10 @@ export class Broker {
         pendingBytes: () => storage.store.wal.pendingBytes(),
         pendingBytesMax: storageLimits.walPendingBytesMax,
       }),
-      observer: options.traffic,
+      observer: traffic,
       pool: storage.pool,
+      throttling: { quotas, timers, image: () => this.metadata.image(), mayActAsBroker: () => true },
+      interBrokerListener: loaded.cluster?.interBrokerListener,
     });
   }
 
@@ -194,6 +206,7 @@ export class Broker {
       deadlines: this.#deadlines,
       membership: this.#membership,
       traffic,
+      quotas: this.quotas,
       ...(node && {
         commands: (dependencies) => node.commandRoutes(dependencies),
         quorumLevel: () => node.quorumLevel,

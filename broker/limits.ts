@@ -227,3 +227,13 @@ export const metricSeriesMax = 100_000;
 export const groupsShownMax = 10_000;
 /** Group partitions that metrics show individually, with three lines of about 100 bytes each. */
 export const groupPartitionsShownMax = 20_000;
+/** Clients that are counted separately, for each kind of quota, with up to 1 kB each. Further ones share their quota. */
+export const quotaAccountsMax = 10_000;
+/** Clients that metrics show, for each kind of quota. */
+export const quotaAccountsShownMax = 1_000;
+/** The metrics of a client end when it has not used its quota for this time. */
+export const quotaAccountIdleMs = 3_600_000;
+/** For quotas, all longer client ids count as one. */
+export const quotaClientIdLengthMax = 255;
+/** Longest wait of a new connection above a connection rate. A connection that would wait longer is refused. */
+export const connectionWaitMsMax = 1_000;

@@ -10,6 +10,7 @@ import {
 } from '../broker/port/broker-metrics.ts';
 import { quorumMetrics, replicationMetrics } from '../broker/port/cluster-metrics.ts';
 import { groupMetrics } from '../broker/port/group-metrics.ts';
+import { quotaMetrics } from '../broker/port/quota-metrics.ts';
 import { transactionMetrics } from '../broker/port/transaction-metrics.ts';
 import {
   clientMetrics,
@@ -31,6 +32,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['Compaction', cleanerMetrics],
   ['Consumer groups', groupMetrics],
   ['Transactions', transactionMetrics],
+  ['Quotas', quotaMetrics],
   ['Process', processMetrics],
   ['Operator: reconciliations', reconcileMetrics],
   ['Operator: work queues', queueMetrics],

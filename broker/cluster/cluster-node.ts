@@ -41,6 +41,7 @@ import { controllerRoutes } from '../server/controller-routes.ts';
 import { formationRoute } from '../server/formation-route.ts';
 import { forwarded } from '../server/forwarding.ts';
 import { KafkaEndpoint } from '../server/kafka-endpoint.ts';
+import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import { quorumRoutes } from '../server/quorum-routes.ts';
 import { noObserver } from '../server/request-observer.ts';
 import { voterForwardingRoutes } from '../server/voter-forwarding.ts';
@@ -98,6 +99,8 @@ interface ClusterNodeParts {
 }
 
 export class ClusterNode {
+  /** The broker of this node uses them too. */
+  readonly quotas: ClientQuotas;
   readonly #options: ClusterNodeOptions;
   readonly #networks: PeerNetworks;
   readonly #endpoint: KafkaEndpoint;
@@ -112,6 +115,7 @@ export class ClusterNode {
     const { ports, loaded } = options;
     this.#options = options;
     this.#networks = networks;
+    this.quotas = new ClientQuotas(ports.clock, loaded.config);
     this.#incarnationId = ports.random.uuid();
     this.#endpoint = new KafkaEndpoint({
       ports,
@@ -329,6 +333,7 @@ export class ClusterNode {
           controller: quorum,
           random: ports.random,
           configs: new ConfigCache(owner),
+          quotas: this.quotas,
           clusterId,
           ...owner,
           voterIds: () => this.#voterIds(),

@@ -10,11 +10,17 @@ import type { FetchSessionCache } from '../server/fetch-session-cache.ts';
 import { type CleanerSources, observeCleaner } from './cleaner-gauges.ts';
 import { GroupGauges, type GroupSources } from './group-gauges.ts';
 import { observePartitions, type PartitionSources } from './partition-gauges.ts';
+import { observeQuotas, type QuotaSources } from './quota-gauges.ts';
 import { observeTransactions, type TransactionSources } from './transaction-gauges.ts';
 import type { TrafficMetrics } from './traffic-metrics.ts';
 
 /** The parts of a broker that have metrics. */
-export interface BrokerSources extends PartitionSources, CleanerSources, GroupSources, TransactionSources {
+export interface BrokerSources
+  extends PartitionSources,
+    CleanerSources,
+    GroupSources,
+    TransactionSources,
+    QuotaSources {
   readonly replicas: PartitionSources['replicas'];
   readonly endpoint: KafkaEndpoint;
   readonly sessions: FetchSessionCache;
@@ -94,6 +100,7 @@ export function observeBroker(
   observePartitions(sources, registry);
   observeEndpoint(sources, registry);
   observeStorage(sources.storage, registry);
+  observeQuotas(sources, registry);
   observeCleaner(sources, registry);
   observeSpace(sources.storage, registry, disk);
   new GroupGauges(sources, clock).observe(registry);

@@ -6,6 +6,7 @@
 
 import type { MetricDefinition } from '../base/metrics.ts';
 import { groupMetrics } from './group-metrics.ts';
+import { quotaMetrics } from './quota-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from './metric-kinds.ts';
 
@@ -419,5 +420,6 @@ export const allMetrics: readonly MetricDefinition[] = [
   cleanerMetrics,
   groupMetrics,
   transactionMetrics,
+  quotaMetrics,
   processMetrics,
 ].flatMap((table) => Object.values(table));

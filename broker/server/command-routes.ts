@@ -1,6 +1,7 @@
 // The requests of administrators that only the active controller executes. Other brokers forward them.
 
 import type { AdminDependencies } from './api/admin-dependencies.ts';
+import { alterClientQuotasRoute } from './api/alter-client-quotas.ts';
 import { alterConfigsRoute } from './api/alter-configs.ts';
 import { alterPartitionReassignmentsRoute } from './api/alter-partition-reassignments.ts';
 import { createPartitionsRoute } from './api/create-partitions.ts';
@@ -12,13 +13,15 @@ import type { AnyRoute } from './api/route.ts';
 import { unregisterBrokerRoute } from './api/unregister-broker.ts';
 import { unregisterControllerRoute } from './api/unregister-controller.ts';
 import { updateFeaturesRoute } from './api/update-features.ts';
+import { withMutationQuota } from './quota/mutation-quota.ts';
 
 export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
+  alterClientQuotasRoute(dependencies),
   alterConfigsRoute(dependencies),
   alterPartitionReassignmentsRoute(dependencies),
-  createPartitionsRoute(dependencies),
-  createTopicsRoute(dependencies),
-  deleteTopicsRoute(dependencies),
+  withMutationQuota(createPartitionsRoute(dependencies), dependencies),
+  withMutationQuota(createTopicsRoute(dependencies), dependencies),
+  withMutationQuota(deleteTopicsRoute(dependencies), dependencies),
   electLeadersRoute(dependencies),
   incrementalAlterConfigsRoute(dependencies),
   updateFeaturesRoute(dependencies),

@@ -52,11 +52,11 @@ export class ConnectionTable {
     return this.#nextId++;
   }
 
-  /** The reason to refuse a connection from `address`; undefined if it is accepted. */
-  refusal(address: string): string | undefined {
+  /** The reason to refuse a connection from `address`; undefined if it is accepted. A protected one may exceed the total. */
+  refusal(address: string, isProtected = false): string | undefined {
     const { connectionsMax, connectionsPerAddressMax, connectionsPerAddressOverrides } =
       this.#options.bounds();
-    if (this.#connections.size >= connectionsMax) return 'max.connections is reached';
+    if (!isProtected && this.#connections.size >= connectionsMax) return 'max.connections is reached';
     const allowed = connectionsPerAddressOverrides?.get(address) ?? connectionsPerAddressMax;
     const open = this.#perAddress.get(address) ?? 0;
     return open >= allowed ? 'max.connections.per.ip is reached' : undefined;

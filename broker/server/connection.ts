@@ -8,8 +8,8 @@
 //   open -> ending           no further request starts; closes when the last responses are sent, or after `lingerMs`
 //   open, ending -> closed   happens once; each callback of each request still runs, at the latest when its handler ends
 //
-// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, or back-pressure
-// holds back a Produce request of this connection.
+// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, back-pressure
+// holds back a Produce request of this connection, or the client has exceeded a quota.
 
 import { AssertionError } from '../base/assert.ts';
 import type { MonotonicMs } from '../base/brand.ts';
@@ -28,6 +28,7 @@ import type { Dispatcher } from './dispatch.ts';
 import { FrameAssembler, type Frame } from '../peer/frame-assembler.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
 import type { LogLimiter } from './log-limiter.ts';
+import { ConnectionThrottle, type Throttling } from './quota/connection-throttle.ts';
 import type { ReceiveBudget } from '../peer/receive-budget.ts';
 import type { ConnectionInfo } from './request-context.ts';
 import type { ConnectionEnd, RequestObserver } from './request-observer.ts';
@@ -53,6 +54,8 @@ export interface ConnectionServices {
   readonly requestBytesMax: number;
   /** `connections.max.idle.ms`; a negative value disables the timeout. */
   readonly idleMs: number;
+  /** Undefined on the listener of a controller, where no quotas apply. */
+  readonly throttling?: Throttling | undefined;
   /** Creates spans for sampled requests. Undefined while tracing is disabled. */
   tracer?: Tracer;
 }
@@ -70,6 +73,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   readonly listenerName: string;
   readonly remoteAddress: string;
   readonly principal: Principal = anonymous;
+  readonly throttle: ConnectionThrottle | undefined;
   #clientSoftware = '';
   readonly #stream: Stream;
   readonly #services: ConnectionServices;
@@ -112,6 +116,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
       onFrame: (frame) => this.#onFrame(frame),
       onRoom: () => this.#onRoom(),
     });
+    this.throttle = services.throttling && new ConnectionThrottle(services.throttling, () => this.#proceed());
     this.#pipeline = new RequestPipeline(services.limits);
     this.#sender = new ResponseSender({
       stream,
@@ -181,12 +186,15 @@ export class Connection implements StreamHandler, ConnectionInfo {
     const route = this.#services.dispatcher.route(frame);
     if (!this.#pipeline.mayStart(route) || this.#isOutputFull()) return false;
     if (route?.api.key === apiKey.Produce && !this.#admitProduce()) return false;
+    if (this.throttle?.mayBegin() === false) return false;
     this.#frameBeganAt = this.#activeAt;
     const request = this.#services.dispatcher.decode(frame, this, this.#activeAt);
+    if (this.throttle?.admits(request) === false) return false;
     this.#services.observer.onRequest(request.apiKey, request.apiVersion, request.bytes);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
     this.#pipeline.start(request);
     const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
+    this.throttle?.onHandled(request);
     if (answer instanceof Promise) this.#await(request, answer);
     else this.#answer(request, answer);
     return true;
@@ -267,7 +275,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (answer === undefined) {
       request.finish();
     } else {
-      bytes = this.#send(request, answer);
+      bytes = this.#send(request, this.throttle?.tell(request, answer) ?? answer);
       code = (answer as { readonly errorCode?: number }).errorCode ?? 0;
     }
     if (request.span !== undefined) endSpan(request, code, bytes);
@@ -339,7 +347,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   #mustPause(): boolean {
     const { limits } = this.#services;
-    if (this.#ending || this.#assembler.isStarved) return true;
+    if (this.#ending || this.#assembler.isStarved || this.throttle?.stopsReading === true) return true;
     if (!this.#assembler.isBlocked) return false;
     return (
       this.#awaitsAdmission ||
@@ -413,6 +421,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     // A graceful end only makes sense when the kernel has taken all bytes. Otherwise the peer is too slow or gone.
     if (this.#ending && this.#stream.queuedBytes() === 0) this.#stream.end();
     else this.#stream.destroy();
+    this.throttle?.close();
     this.#assembler.close();
     this.#pipeline.abandon();
     this.#sender.close();

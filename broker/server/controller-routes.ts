@@ -48,10 +48,13 @@ export function controllerRoutes(options: ControllerRouteOptions): AnyRoute[] {
   const { active, admin, controllers, logger, quorum } = options;
   const { metadata, clusterId, brokerId: nodeId } = admin;
   // Apache Kafka's brokers forward the last one too.
-  const commands = [...clusterCommandRoutes(admin), listPartitionReassignmentsRoute(admin)];
+  const commands = (quotas?: AdminDependencies['quotas']): AnyRoute[] => [
+    ...clusterCommandRoutes({ ...admin, quotas }),
+    listPartitionReassignmentsRoute(admin),
+  ];
   const requests = [
-    ...commands,
-    envelopeRoute({ routes: [...commands, ...forwardedVoterRoutes(quorum)], metadata, logger }),
+    ...commands(),
+    envelopeRoute({ routes: [...commands(admin.quotas), ...forwardedVoterRoutes(quorum)], metadata, logger }),
     ...brokerRequestRoutes(options),
   ];
   const routes = [

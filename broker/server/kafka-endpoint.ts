@@ -13,7 +13,10 @@ import type { ConnectionServices } from './connection.ts';
 import { type ConnectionBounds, ConnectionTable } from './connection-table.ts';
 import { Dispatcher } from './dispatch.ts';
 import { KafkaListener } from './listener.ts';
+import { listenerBounds } from './listener-bounds.ts';
 import { LogLimiter } from './log-limiter.ts';
+import { ConnectionRates } from './quota/connection-rates.ts';
+import type { Throttling } from './quota/connection-throttle.ts';
 import { ReceiveBudget } from '../peer/receive-budget.ts';
 import { tlsOver } from '../peer/secure-network.ts';
 import type { RequestObserver } from './request-observer.ts';
@@ -30,20 +33,26 @@ export interface EndpointOptions {
   readonly admission: Admission;
   readonly observer: RequestObserver;
   readonly pool: ChunkPool;
+  /** Without it, no quotas and no connection rates apply. */
+  readonly throttling?: Throttling;
+  /** The listener that other brokers connect to. */
+  readonly interBrokerListener?: string | undefined;
 }
 
 export class KafkaEndpoint {
+  readonly rates: ConnectionRates | undefined;
   readonly #table: ConnectionTable;
   readonly #services: ConnectionServices;
   readonly #options: EndpointOptions;
   readonly #listeners: KafkaListener[] = [];
 
   constructor(options: EndpointOptions) {
-    const { ports, routes, admission, observer, pool } = options;
+    const { ports, routes, admission, observer, pool, throttling } = options;
     const { clock, timers, logger } = ports;
     const config = options.config();
     const idleMs = config.connectionsMaxIdleMs;
     this.#options = options;
+    this.rates = throttling && new ConnectionRates(throttling);
     this.#table = new ConnectionTable({
       clock,
       timers,
@@ -69,6 +78,7 @@ export class KafkaEndpoint {
       limits,
       requestBytesMax: config.socketRequestMaxBytes,
       idleMs,
+      throttling,
     };
   }
 
@@ -110,12 +120,15 @@ export class KafkaEndpoint {
         security !== undefined && usesTls(security.protocol)
           ? await tlsOver(ports.network, security)
           : undefined;
+      const isProtected = name === this.#options.interBrokerListener && addresses.length > 1;
       const listener = new KafkaListener({
         name,
         network: tls ?? ports.network,
         timers: ports.timers,
         services: this.#services,
         table: this.#table,
+        bounds: () => listenerBounds({ name, isProtected }, this.#options.config(), security?.settings()),
+        rates: this.rates,
       });
       this.#listeners.push(listener);
       await listener.listen(host, port);

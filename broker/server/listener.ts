@@ -5,6 +5,8 @@ import type { Network, Stream, StreamHandler, Listener } from '../port/network.t
 import type { Timers } from '../port/timers.ts';
 import { Connection, type ConnectionServices } from './connection.ts';
 import type { ConnectionTable } from './connection-table.ts';
+import type { ListenerBounds } from './listener-bounds.ts';
+import type { ConnectionRates } from './quota/connection-rates.ts';
 
 export interface KafkaListenerOptions {
   /** The name in `listeners`, for example PLAINTEXT. */
@@ -13,6 +15,9 @@ export interface KafkaListenerOptions {
   readonly timers: Timers;
   readonly services: ConnectionServices;
   readonly table: ConnectionTable;
+  /** The current limits of this listener. Without them, only those of `table` apply. */
+  readonly bounds?: () => ListenerBounds;
+  readonly rates?: ConnectionRates | undefined;
 }
 
 export class KafkaListener {
@@ -53,9 +58,9 @@ export class KafkaListener {
   #accept(stream: Stream): StreamHandler | undefined {
     const { name, services, table } = this.#options;
     const { remoteAddress } = stream;
-    const refusal = this.#closing ? 'the broker is shutting down' : table.refusal(remoteAddress);
-    if (refusal !== undefined) {
-      services.log.warn('connection refused', { reason: refusal, listener: name, remoteAddress });
+    const verdict = this.#admit(remoteAddress);
+    if (typeof verdict === 'string') {
+      services.log.warn('connection refused', { reason: verdict, listener: name, remoteAddress });
       return undefined;
     }
     const connection = new Connection({
@@ -65,10 +70,22 @@ export class KafkaListener {
       services,
       onGone: (gone) => this.#forget(gone),
     });
+    connection.throttle?.delay(verdict);
     table.add(connection);
     services.observer.onConnection(name);
     this.#connections.add(connection);
     return connection;
+  }
+
+  /** Returns the time for which a new connection must wait, or the reason to refuse it. */
+  #admit(address: string): number | string {
+    if (this.#closing) return 'the broker is shutting down';
+    const { table, rates } = this.#options;
+    const bounds = this.#options.bounds?.();
+    const refusal = table.refusal(address, bounds?.isProtected);
+    if (refusal !== undefined || bounds === undefined) return refusal ?? 0;
+    if (this.#connections.size >= bounds.connectionsMax) return 'max.connections of the listener is reached';
+    return rates?.admit(address, bounds.rates) ?? 0;
   }
 
   #forget(connection: Connection): void {

@@ -41,6 +41,7 @@ import { apiVersionsRoute, featuresOf } from './api/api-versions.ts';
 import { createAclsRoute } from './api/create-acls.ts';
 import { deleteAclsRoute } from './api/delete-acls.ts';
 import { describeAclsRoute } from './api/describe-acls.ts';
+import { describeClientQuotasRoute } from './api/describe-client-quotas.ts';
 import { describeClusterRoute } from './api/describe-cluster.ts';
 import { describeConfigsRoute } from './api/describe-configs.ts';
 import { describeTopicPartitionsRoute } from './api/describe-topic-partitions.ts';
@@ -78,6 +79,7 @@ import type { GroupDependencies } from './api/group-dependencies.ts';
 import type { AnyRoute } from './api/route.ts';
 import { commandRoutes } from './command-routes.ts';
 import { FetchSessionCache } from './fetch-session-cache.ts';
+import type { ClientQuotas } from './quota/client-quotas.ts';
 import type { TrafficObserver } from './traffic.ts';
 
 export interface RouteOptions {
@@ -101,6 +103,7 @@ export interface RouteOptions {
   readonly deadlines: RequestDeadlines;
   readonly membership: BrokerMembership;
   readonly traffic: TrafficObserver;
+  readonly quotas?: ClientQuotas;
   /** Returns the routes for requests that only the active controller executes. Without it, this broker is the active controller. */
   readonly commands?: (dependencies: AdminDependencies) => readonly AnyRoute[];
   /** Level of `kraft.version`. Undefined without a quorum. */
@@ -190,6 +193,7 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
     createAclsRoute(),
     deleteAclsRoute(),
     describeAclsRoute(),
+    describeClientQuotasRoute(dependencies),
     describeClusterRoute(dependencies),
     describeConfigsRoute(dependencies),
     describeTopicPartitionsRoute(dependencies),

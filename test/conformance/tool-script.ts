@@ -315,6 +315,32 @@ const rules: readonly Step[] = [
   change('remove an ACL', 'acls', '--remove --force --operation Read --topic lines'),
 ];
 
+const quota = (what: string, line: string): Step => change(what, 'configs', `--alter ${line}`);
+const quotasOf = (what: string, line: string): Step => ({
+  ...look(what, 'configs', `--describe ${line}`),
+  anyOrder: true,
+});
+
+/** Each entity has one quota, since the tool prints several in no fixed order. */
+const quotas: readonly Step[] = [
+  quota('set a quota of a user', '--user ada --add-config producer_byte_rate=1024'),
+  quota('set a quota of a user and a client', '--user ada --client till --add-config request_percentage=1.5'),
+  quota('set a default quota of users', '--user-defaults --add-config controller_mutation_rate=1000'),
+  quota('set a quota of a client', '--client till --add-config consumer_byte_rate=2048'),
+  quota('set a quota of an address', '--ip 10.1.2.3 --add-config connection_creation_rate=5'),
+  quota('set a quota of 0', '--user ada --add-config producer_byte_rate=0'),
+  quota('set a fraction of a byte', '--user ada --add-config producer_byte_rate=1.5'),
+  quotasOf(
+    'describe the quotas of the clients of a user',
+    '--entity-type users --entity-name ada --entity-type clients',
+  ),
+  quotasOf('describe the default quota of users', '--user-defaults'),
+  quotasOf('describe the quotas of clients', '--entity-type clients'),
+  quotasOf('describe the quotas of addresses', '--entity-type ips'),
+  quota('remove a quota', '--client till --delete-config consumer_byte_rate'),
+  quotasOf('describe the removed quota', '--client till'),
+];
+
 /** perf has one partition, so that its offsets are the same on both brokers. */
 const perf = change(
   'create a topic for the performance test',
@@ -330,4 +356,5 @@ export const script: readonly Step[] = [
   ...copied,
   ...offsets,
   ...rules,
+  ...quotas,
 ];

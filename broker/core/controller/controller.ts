@@ -6,6 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import { offsetAdd, type BrokerId, type Offset, type WallMs } from '../../base/brand.ts';
 import type { Decision, ReplicatedMachine } from '../../base/machine.ts';
+import type { AlterClientQuotasRequest } from '../../protocol/generated/alter-client-quotas.ts';
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
@@ -55,6 +56,7 @@ import {
   type AllocateProducerIdsCommand,
   type AllocateProducerIdsResult,
 } from './producer-ids.ts';
+import { decideQuotaChange } from './quota-change.ts';
 import { decideReassignment } from './reassignment.ts';
 import { decideTopicCreation, type CreateTopicResult, type CreateTopicsCommand } from './topic-creation.ts';
 import { decideTopicDeletion, type DeleteTopicResult, type DeleteTopicsCommand } from './topic-deletion.ts';
@@ -77,6 +79,7 @@ export type ControllerCommands = {
   brokerHeartbeat: { command: BrokerHeartbeatCommand; response: BrokerHeartbeatResult };
   alterPartition: { command: AlterPartitionRequest; response: AlterPartitionResponse };
   assignReplicasToDirs: { command: AssignReplicasToDirsRequest; response: AssignReplicasToDirsResponse };
+  alterClientQuotas: { command: AlterClientQuotasRequest; response: readonly ApiError[] };
   electLeaders: { command: ElectLeadersRequest; response: ElectLeadersResponse };
   alterReassignments: {
     command: AlterPartitionReassignmentsRequest;
@@ -110,6 +113,7 @@ const handlers: CommandHandlers = {
   brokerHeartbeat: decideBrokerHeartbeat,
   alterPartition: decideIsrChange,
   assignReplicasToDirs: decideReplicaDirectories,
+  alterClientQuotas: decideQuotaChange,
   electLeaders: decideLeaderElection,
   alterReassignments: decideReassignment,
 };

@@ -87,7 +87,7 @@ export const brokerControllerConfigDefinitions = [
   },
 ] as const;
 
-/** Configurations of the network protocol between Kafka's controllers, and of controller quotas. */
+/** Configurations of the network protocol between Kafka's controllers. */
 export const idleControllerConfigDefinitions: readonly BrokerConfigDefinition[] = [
   ...definitionsFromRows({ noEffect: 'the metadata quorum chooses its own batches and pauses' }, [
     ['controller.quorum.append.linger.ms', 'int', '25', 'medium', 'read-only', { min: 0 }],
@@ -98,9 +98,5 @@ export const idleControllerConfigDefinitions: readonly BrokerConfigDefinition[] 
   ]),
   ...definitionsFromRows({ noEffect: 'controllers join the metadata quorum by themselves' }, [
     ['controller.quorum.auto.join.enable', 'boolean', 'false', 'low', 'read-only'],
-  ]),
-  ...definitionsFromRows({ noEffect: 'quotas are not served yet' }, [
-    ['controller.quota.window.num', 'int', '11', 'low', 'read-only', { min: 1 }],
-    ['controller.quota.window.size.seconds', 'int', '1', 'low', 'read-only', { min: 1 }],
   ]),
 ];

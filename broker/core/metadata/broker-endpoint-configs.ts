@@ -129,8 +129,8 @@ export const brokerEndpointConfigDefinitions = [
     valid: { min: 0 },
     importance: 'medium',
     scope: 'cluster-wide',
-    documentation: 'Maximum number of new connections per second. Further ones are delayed.',
-    noEffect: 'only the number of connections is limited',
+    documentation:
+      'Maximum number of new connections per second. Further ones wait up to a second, or are refused.',
   },
   {
     name: 'max.connections',

@@ -190,12 +190,9 @@ export const brokerIdleConfigDefinitions: readonly BrokerConfigDefinition[] = [
       { min: 0 },
     ],
   ]),
-  ...definitionsFromRows({ noEffect: 'quotas are not served yet' }, [
+  ...definitionsFromRows({ noEffect: 'replication is throttled without windows' }, [
     ['alter.log.dirs.replication.quota.window.num', 'int', '11', 'low', 'read-only', { min: 1 }],
     ['alter.log.dirs.replication.quota.window.size.seconds', 'int', '1', 'low', 'read-only', { min: 1 }],
-    ['client.quota.callback.class', 'class', null, 'low', 'read-only'],
-    ['quota.window.num', 'int', '11', 'low', 'read-only', { min: 1 }],
-    ['quota.window.size.seconds', 'int', '1', 'low', 'read-only', { min: 1 }],
     ['replication.quota.window.num', 'int', '11', 'low', 'read-only', { min: 1 }],
     ['replication.quota.window.size.seconds', 'int', '1', 'low', 'read-only', { min: 1 }],
   ]),

@@ -101,6 +101,7 @@ export const brokerProtectionConfigDefinitions: readonly BrokerConfigDefinition[
   ]),
   ...definitionsFromRows({ unsupported: 'Caudal loads no Java classes' }, [
     ['alter.config.policy.class.name', 'class', null, 'low', 'read-only'],
+    ['client.quota.callback.class', 'class', null, 'low', 'read-only'],
     ['config.providers', 'list', '', 'low', 'cluster-wide'],
     ['create.topic.policy.class.name', 'class', null, 'low', 'read-only'],
   ]),

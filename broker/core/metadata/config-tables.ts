@@ -10,6 +10,7 @@ import { brokerEndpointConfigDefinitions } from './broker-endpoint-configs.ts';
 import { brokerIdleConfigDefinitions } from './broker-no-effect-configs.ts';
 import { brokerLogConfigDefinitions } from './broker-log-configs.ts';
 import { brokerProtectionConfigDefinitions } from './broker-protection-configs.ts';
+import { brokerQuotaConfigDefinitions } from './broker-quota-configs.ts';
 import { brokerReplicationConfigDefinitions } from './broker-replication-configs.ts';
 import { brokerTlsConfigDefinitions, idleTlsConfigDefinitions } from './broker-tls-configs.ts';
 import type {
@@ -29,6 +30,7 @@ export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
   TypedConfig<typeof brokerTlsConfigDefinitions> &
   TypedConfig<typeof brokerCoordinatorConfigDefinitions> &
   TypedConfig<typeof brokerControllerConfigDefinitions> &
+  TypedConfig<typeof brokerQuotaConfigDefinitions> &
   TypedConfig<typeof brokerReplicationConfigDefinitions> &
   TypedConfig<typeof brokerBalanceConfigDefinitions>;
 
@@ -59,6 +61,7 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
     ...brokerIdleConfigDefinitions,
     ...brokerProtectionConfigDefinitions,
     ...brokerControllerConfigDefinitions,
+    ...brokerQuotaConfigDefinitions,
     ...brokerReplicationConfigDefinitions,
     ...brokerBalanceConfigDefinitions,
     ...idleControllerConfigDefinitions,
@@ -66,7 +69,8 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
 );
 
 /** Configurations that a listener can override, and those that it can override for one SASL mechanism. */
-const perListener = /^(ssl\..*|sasl\..*|connections\.max\.reauth\.ms|principal\.builder\.class)$/;
+const perListener =
+  /^(ssl\..*|sasl\..*|connections\.max\.reauth\.ms|max\.connections|max\.connection\.creation\.rate|principal\.builder\.class)$/;
 const perMechanism =
   /^(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\.(sasl\..*|connections\..*)$/i;
 

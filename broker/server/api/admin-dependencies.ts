@@ -8,6 +8,7 @@ import type { MetadataView } from '../../host/quorum/metadata-view.ts';
 import { refusalCode } from '../../host/quorum/proposal-codes.ts';
 import type { Random } from '../../port/random.ts';
 import type { ErrorCode } from '../../protocol/error-codes.ts';
+import type { ClientQuotas } from '../quota/client-quotas.ts';
 
 export interface AdminDependencies {
   readonly metadata: Pick<MetadataView, 'image'>;
@@ -19,6 +20,8 @@ export interface AdminDependencies {
   readonly brokerId: BrokerId;
   /** Static settings from the start of this broker. */
   readonly staticConfigs: ConfigValues;
+  /** Undefined for requests that nodes send on their own: no quota applies to them. */
+  readonly quotas?: ClientQuotas | undefined;
   /** Ids of the voters of the metadata quorum. Undefined without a quorum. */
   readonly voterIds?: () => readonly number[];
 }

@@ -45,12 +45,12 @@ export function afterGroupsKnow(command: AnyRoute, readers: Pick<Readers, 'prepa
       if (request.validateOnly || topics.length === 0) return checked;
       const reason = await readers.prepareGrowth(topics, waitMsOf(request));
       const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
-      const { results } =
+      const { results, throttleTimeMs } =
         reason === undefined
           ? await execute({ topics })
           : refused({ topics }, codes.REQUEST_TIMED_OUT, message);
       const byName = new Map(results.map((result) => [result.name, result]));
-      return { ...checked, results: checked.results.map((result) => byName.get(result.name) ?? result) };
+      return { throttleTimeMs, results: checked.results.map((result) => byName.get(result.name) ?? result) };
     },
     failure: (request, code) => refused(request, code, null),
   });

@@ -29,6 +29,7 @@ import {
   type MetadataResponse,
   type MetadataResponseTopic,
 } from '../../protocol/generated/metadata.ts';
+import { affordableTopics } from '../quota/mutation-quota.ts';
 import type { RequestContext } from '../request-context.ts';
 import { orRefusal, type AdminDependencies } from './admin-dependencies.ts';
 import { clusterOperations, operationsNotRequested, topicOperations } from './authorized-operations.ts';
@@ -46,7 +47,7 @@ export function metadataRoute(dependencies: Dependencies): AnyRoute {
         return failure(request, errorCode.INVALID_REQUEST);
       }
       const image = dependencies.metadata.image();
-      const missing = missingTopics(dependencies, request, image);
+      const missing = affordableTopics(dependencies, missingTopics(dependencies, request, image), context);
       if (missing.length === 0) return answer(dependencies, request, context, new Map());
       return create(dependencies, missing).then((codes) => answer(dependencies, request, context, codes));
     },

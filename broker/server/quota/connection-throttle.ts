@@ -1,0 +1,165 @@
+// Applies the quotas of requests to one connection. A request above its quota is executed. Its response tells the throttle time, and
+// the connection is paused for that time (KIP-219). So a client that ignores the field is limited too.
+//
+// - A new connection does not escape a debt: its first Produce or Fetch request waits until the debt is repaid.
+// - A pause ends within a second when its quota changes.
+
+import type { MonotonicMs } from '../../base/brand.ts';
+import type { MetadataImage } from '../../core/metadata/image.ts';
+import type { TimerHandle, Timers } from '../../port/timers.ts';
+import { apiKey } from '../../protocol/api-keys.ts';
+import type { FetchRequest, FetchResponse } from '../../protocol/generated/fetch.ts';
+import type { InFlightRequest } from '../in-flight-request.ts';
+import type { ConnectionInfo } from '../request-context.ts';
+import type { ClientQuotas } from './client-quotas.ts';
+import { isExempt } from './exempt-requests.ts';
+import type { QuotaAccount } from './quota-ledger.ts';
+
+export interface Throttling {
+  readonly quotas: ClientQuotas;
+  readonly image: () => MetadataImage;
+  readonly timers: Timers;
+  /** True if the client may send the requests of brokers. */
+  readonly mayActAsBroker: (connection: ConnectionInfo) => boolean;
+}
+
+interface Pause {
+  readonly until: number;
+  /** The account whose debt is the reason. */
+  readonly account: QuotaAccount | undefined;
+  /** False while a request waits without having been told why. Reading continues then, to notice that its client gives up. */
+  readonly stopsReading: boolean;
+}
+
+/** `request_percentage` counts hundredths of a second. */
+const requestMsPerUnit = 10;
+const checkEveryMs = 1_000;
+const int32Max = 2 ** 31 - 1;
+
+export class ConnectionThrottle {
+  readonly #throttling: Throttling;
+  readonly #onResume: () => void;
+  #pause: Pause | undefined;
+  #timer: TimerHandle | undefined;
+  /** Start of the current request. Undefined while there are no quotas. */
+  #beganAt: MonotonicMs | undefined;
+  #hasMovedRecords = false;
+
+  constructor(throttling: Throttling, onResume: () => void) {
+    this.#throttling = throttling;
+    this.#onResume = onResume;
+  }
+
+  get stopsReading(): boolean {
+    return this.#pause?.stopsReading === true;
+  }
+
+  /** Holds back the first request of a new connection. */
+  delay(ms: number): void {
+    this.#pauseFor(ms, undefined, false);
+  }
+
+  /** Called before a request is decoded. Returns false if it must wait. */
+  mayBegin(): boolean {
+    if (this.#pause !== undefined) return false;
+    const { quotas, image } = this.#throttling;
+    this.#beganAt = quotas.follow(image()) ? quotas.clock.monotonic() : undefined;
+    return true;
+  }
+
+  /** Called before the handler. Returns false if the request must wait; it is then decoded again later. */
+  admits(request: InFlightRequest): boolean {
+    if (this.#beganAt === undefined) return true;
+    const account = this.#bytesAccountOf(request);
+    if (account === undefined) return true;
+    const { allowance } = account;
+    const debtMs = this.#hasMovedRecords ? 0 : allowance.debtMs(this.#beganAt);
+    this.#hasMovedRecords = true;
+    if (debtMs > 0) {
+      this.#pauseFor(debtMs, account, false);
+      return false;
+    }
+    if (request.apiKey === apiKey.Produce) this.#charge(account, request.bytes);
+    else {
+      // A larger response would be followed by a pause that is longer than the timeouts of the client.
+      const fetch = request.body as FetchRequest;
+      const { perSecond, burstMs } = allowance.terms;
+      fetch.maxBytes = Math.min(fetch.maxBytes, Math.ceil((perSecond * burstMs) / 1_000));
+    }
+    return true;
+  }
+
+  /** Called when the handler has returned. The time for which a request waits afterwards is free. */
+  onHandled(request: InFlightRequest): void {
+    const { quotas } = this.#throttling;
+    if (this.#beganAt === undefined || quotas.request.isEmpty || this.#isExempt(request)) return;
+    const account = quotas.accountOf(quotas.request, request);
+    if (account !== undefined)
+      this.#charge(account, (quotas.clock.monotonic() - this.#beganAt) / requestMsPerUnit);
+  }
+
+  /** Returns the response with its throttle time. */
+  tell(request: InFlightRequest, answer: object): object {
+    if (this.#beganAt === undefined) return answer;
+    const { quotas } = this.#throttling;
+    const account = request.apiKey === apiKey.Fetch ? this.#bytesAccountOf(request) : undefined;
+    if (account !== undefined) this.#charge(account, recordBytesOf(answer as FetchResponse));
+    // The controller has applied the quota of mutations.
+    const { throttleTimeMs: toldMs = 0 } = answer as { readonly throttleTimeMs?: number };
+    this.#pauseFor(toldMs, undefined, true);
+    if (this.#pause === undefined) return answer;
+    const leftMs = Math.max(0, Math.round(this.#pause.until - quotas.clock.monotonic()));
+    return { ...answer, throttleTimeMs: Math.min(leftMs, int32Max) };
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+  }
+
+  #isExempt(request: InFlightRequest): boolean {
+    return isExempt(request, this.#throttling.mayActAsBroker);
+  }
+
+  #bytesAccountOf(request: InFlightRequest): QuotaAccount | undefined {
+    const { quotas } = this.#throttling;
+    if (request.apiKey === apiKey.Produce) return quotas.accountOf(quotas.produce, request);
+    if (request.apiKey !== apiKey.Fetch || quotas.fetch.isEmpty || this.#isExempt(request)) return undefined;
+    return quotas.accountOf(quotas.fetch, request);
+  }
+
+  #charge(account: QuotaAccount, count: number): void {
+    const now = this.#throttling.quotas.clock.monotonic();
+    account.used += count;
+    account.allowance.take(count, now);
+    this.#pauseFor(account.allowance.debtMs(now), account, true);
+  }
+
+  /** The longest of several pauses counts. */
+  #pauseFor(ms: number, account: QuotaAccount | undefined, stopsReading: boolean): void {
+    if (ms <= 0) return;
+    const { quotas, timers } = this.#throttling;
+    const until = quotas.clock.monotonic() + ms;
+    if (until <= (this.#pause?.until ?? Number.NEGATIVE_INFINITY)) return;
+    if (account !== undefined) account.throttledMs += ms;
+    this.#pause = { until, account, stopsReading };
+    this.#timer ??= timers.after(Math.min(ms, checkEveryMs), () => this.#check());
+  }
+
+  #check(): void {
+    const { quotas, image, timers } = this.#throttling;
+    const { until, account } = this.#pause!;
+    quotas.follow(image());
+    const leftMs = account?.isClosed === true ? 0 : Math.round(until - quotas.clock.monotonic());
+    this.#timer = leftMs > 0 ? timers.after(Math.min(leftMs, checkEveryMs), () => this.#check()) : undefined;
+    if (leftMs > 0) return;
+    this.#pause = undefined;
+    this.#onResume();
+  }
+}
+
+function recordBytesOf({ responses }: FetchResponse): number {
+  let bytes = 0;
+  for (const { partitions } of responses)
+    for (const { records } of partitions) for (const part of [records ?? []].flat()) bytes += part.length;
+  return bytes;
+}

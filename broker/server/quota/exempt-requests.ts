@@ -1,0 +1,41 @@
+// The requests that no client quota counts. Brokers must replicate and end transactions whatever the default quotas are.
+
+import { apiKey } from '../../protocol/api-keys.ts';
+import { announceChangesApi } from '../../protocol/generated/announce-changes.ts';
+import { describeBacklogsApi } from '../../protocol/generated/describe-backlogs.ts';
+import type { FetchRequest } from '../../protocol/generated/fetch.ts';
+import type { OffsetForLeaderEpochRequest } from '../../protocol/generated/offset-for-leader-epoch.ts';
+import type { InFlightRequest } from '../in-flight-request.ts';
+import type { ConnectionInfo } from '../request-context.ts';
+
+/** These come before the client is known. One flood of them would otherwise delay the logins of everybody. */
+const greetings: ReadonlySet<number> = new Set([
+  apiKey.ApiVersions,
+  apiKey.SaslHandshake,
+  apiKey.SaslAuthenticate,
+]);
+
+const firstBrokerVersionOfAddPartitions = 4;
+
+/** A request that claims to come from a broker is exempt only if its sender may act as one. */
+export const isExempt = (
+  request: InFlightRequest,
+  mayActAsBroker: (connection: ConnectionInfo) => boolean,
+): boolean => greetings.has(request.apiKey) || (isOfBroker(request) && mayActAsBroker(request.connection));
+
+function isOfBroker({ apiKey: key, apiVersion, body }: InFlightRequest): boolean {
+  switch (key) {
+    case apiKey.Fetch: {
+      const { replicaId, replicaState } = body as FetchRequest;
+      return replicaId >= 0 || replicaState.replicaId >= 0;
+    }
+    case apiKey.OffsetForLeaderEpoch:
+      return (body as OffsetForLeaderEpochRequest).replicaId >= 0;
+    case apiKey.AddPartitionsToTxn:
+      return apiVersion >= firstBrokerVersionOfAddPartitions;
+    default:
+      return (
+        key === apiKey.WriteTxnMarkers || key === announceChangesApi.key || key === describeBacklogsApi.key
+      );
+  }
+}
