@@ -168,6 +168,7 @@ export class Broker {
       ports,
       config: () => this.config,
       security: (listener) => listenerSecurity(() => configs.layers(this.metadata.image()), listener),
+      credentials: () => this.metadata.image().keyed,
       routes: this.routes,
       admission: new PendingBytesAdmission({
         timers,
@@ -319,7 +320,11 @@ export class Broker {
   /** Rejects with the typed errors of storage, or with ListenError. Everything that was opened is closed first. */
   static async start(options: BrokerOptions): Promise<Broker> {
     const { loaded, ports, onFatal } = options;
-    const owner = { brokerId: brokerId(loaded.config.nodeId), staticConfigs: loaded.static };
+    const owner = {
+      brokerId: brokerId(loaded.config.nodeId),
+      staticConfigs: loaded.static,
+      firstCredentials: loaded.firstCredentials,
+    };
     const configs = new ConfigCache(owner);
     const directory = loaded.dataDirectories[0]!;
     const { cluster } = loaded;
@@ -396,6 +401,7 @@ export class Broker {
     this.groups.onMetadata(delta);
     this.transactions.onMetadata(delta);
     reportMetadataChanges(this.changes, delta);
+    if (delta.before.keyed !== this.metadata.image().keyed) this.endpoint.closeRevokedLogins();
     const changed = delta.configs.changedResources;
     const all = changed.some((resource) => resource.type === configResourceType.broker);
     if (all) this.#membership.refresh();

@@ -13,6 +13,7 @@ import type { HostPort, ListenerAddress } from './core/metadata/listener-config.
 import { advertisedProblem, parseHostPort, parseListeners } from './core/metadata/listener-config.ts';
 import { protocolProblem } from './core/metadata/listener-protocols.ts';
 import { nearestName } from './core/metadata/nearest-name.ts';
+import type { UserScramCredentialRecord } from './protocol/generated/record/user-scram-credential-record.ts';
 
 /** The settings of the broker are invalid. `message` has one problem per line. */
 export class ConfigError extends Error {
@@ -47,11 +48,14 @@ export interface LoadedConfig {
   readonly dataDirectories: readonly string[];
   /** Undefined when the admin listener is disabled. */
   readonly admin: HostPort | undefined;
+  /** The users of `--add-scram`. */
+  readonly firstCredentials?: readonly UserScramCredentialRecord[];
 }
 
 const environmentPrefix = 'CAUDAL_';
 /** Variables of the `caudal` command. They are not broker settings. */
 const commandVariables = new Set([
+  'CAUDAL_ADD_SCRAM',
   'CAUDAL_CONFIG',
   'CAUDAL_EXPECTED_CLUSTER_ID',
   'CAUDAL_NEW_NODE_ID',

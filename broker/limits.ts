@@ -70,6 +70,26 @@ export const connectionLimits: ConnectionLimits = {
   logPeriodMs: 10_000,
 };
 
+/** Limits of SASL logins. `sasl.server.max.receive.size` limits their frames. */
+export const loginLimits: {
+  readonly loginMsMax: number;
+  readonly versionRequestsMax: number;
+  readonly receiveBudgetBytes: number;
+  readonly revocationGraceMs: number;
+} = {
+  /** A connection is closed if its login takes longer. */
+  loginMsMax: 10_000,
+  /** ApiVersions requests before a login. After more, the connection is closed. */
+  versionRequestsMax: 8,
+  /**
+   * Memory for the incomplete frames of all clients of a listener that have not authenticated. It is separate, so that they cannot make
+   * other clients wait.
+   */
+  receiveBudgetBytes: 8 * mib,
+  /** When a credential is revoked, the running requests of its connections have this long to get their responses. */
+  revocationGraceMs: 1_000,
+};
+
 /** Limits of an outgoing connection to another node. */
 export const peerLimits: {
   readonly inFlightCallsMax: number;

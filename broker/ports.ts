@@ -3,6 +3,7 @@
 import type { Crc32c } from './port/checksum.ts';
 import type { Clock } from './port/clock.ts';
 import type { Compression } from './port/compression.ts';
+import type { Cryptography } from './port/cryptography.ts';
 import type { Disk } from './port/disk.ts';
 import type { Logger } from './port/logger.ts';
 import type { Network } from './port/network.ts';
@@ -17,5 +18,6 @@ export interface BrokerPorts {
   readonly network: Network;
   readonly crc32c: Crc32c;
   readonly compression: Compression;
+  readonly cryptography: Cryptography;
   readonly logger: Logger;
 }

@@ -36,6 +36,8 @@ import type { BrokerPorts } from '../ports.ts';
 import { alwaysAdmit } from '../server/admission.ts';
 import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
 import type { AnyRoute } from '../server/api/route.ts';
+import { saslAuthenticateRoute } from '../server/api/sasl-authenticate.ts';
+import { saslHandshakeRoute } from '../server/api/sasl-handshake.ts';
 import { clusterCommandRoutes } from '../server/command-routes.ts';
 import { controllerRoutes } from '../server/controller-routes.ts';
 import { formationRoute } from '../server/formation-route.ts';
@@ -121,7 +123,9 @@ export class ClusterNode {
       ports,
       config: () => loaded.config,
       security,
-      routes: [formationRoute(formation)],
+      credentials: () => (this.quorum?.publisher.image() ?? emptyImage).keyed,
+      precedesMetadata: true,
+      routes: [formationRoute(formation), saslHandshakeRoute(), saslAuthenticateRoute()],
       admission: alwaysAdmit,
       observer: noObserver,
       pool: new ChunkPool({ chunkBytesMin: connectionLimits.carryBytesMin, freeBytesMax: 0 }),
@@ -324,6 +328,9 @@ export class ClusterNode {
   ): void {
     const { ports, owner } = this.#options;
     const { node, log, publisher: metadata } = quorum;
+    metadata.subscribe((image, { before }) => {
+      if (image.keyed !== before.keyed) this.#endpoint.closeRevokedLogins();
+    });
     this.#endpoint.addRoutes(
       controllerRoutes({
         active: quorum,
@@ -332,6 +339,7 @@ export class ClusterNode {
           metadata,
           controller: quorum,
           random: ports.random,
+          cryptography: ports.cryptography,
           configs: new ConfigCache(owner),
           quotas: this.quotas,
           clusterId,

@@ -6,7 +6,7 @@ import type { MetricCell, MetricHistogram, MetricRegistry } from '../base/metric
 import { endpointMetrics, topicMetrics } from '../port/broker-metrics.ts';
 import { apiKey } from '../protocol/api-keys.ts';
 import { errorCode as codes, errorName } from '../protocol/error-codes.ts';
-import type { ConnectionEnd } from '../server/request-observer.ts';
+import type { ConnectionEnd, LoginResult } from '../server/request-observer.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { GroupCounters } from './group-counters.ts';
 
@@ -115,6 +115,10 @@ export class TrafficMetrics implements TrafficObserver {
 
   onConnectionEnd(listener: string, reason: ConnectionEnd): void {
     this.#registry.cell(endpointMetrics.connectionsClosed, [listener, reason]).add(1);
+  }
+
+  onLogin(listener: string, mechanism: string, result: LoginResult): void {
+    this.#registry.cell(endpointMetrics.logins, [listener, mechanism, result]).add(1);
   }
 
   onAppended(name: string, bytes: number, records: number): void {

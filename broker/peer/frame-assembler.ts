@@ -24,14 +24,17 @@ export interface Frame {
   readonly chunk: Chunk | undefined;
 }
 
-export interface FrameAssemblerOptions {
-  readonly pool: ChunkPool;
+export interface FrameBounds {
   readonly budget: ReceiveBudget;
-  readonly limits: ConnectionLimits;
   /** Minimum size of a frame. */
   readonly frameBytesMin: number;
   /** Maximum size of a frame. For requests: `socket.request.max.bytes`. */
   readonly frameBytesMax: number;
+}
+
+export interface FrameAssemblerOptions extends FrameBounds {
+  readonly pool: ChunkPool;
+  readonly limits: ConnectionLimits;
   /** Returns false if the frame cannot be taken now. `proceed` offers it again. */
   readonly onFrame: (frame: Frame) => boolean;
   /** Called when a frame that waited for memory can continue: `nextBuffer` has room again. */
@@ -41,8 +44,10 @@ export interface FrameAssemblerOptions {
 const lengthBytes = 4;
 
 export class FrameAssembler implements BudgetHolder {
-  readonly #options: FrameAssemblerOptions;
+  #options: FrameAssemblerOptions;
   #carry: Chunk | undefined;
+  /** The budget that the carry was taken from. */
+  #carryBudget: ReceiveBudget;
   #start = 0;
   #blocked = false;
   #starved = false;
@@ -50,6 +55,12 @@ export class FrameAssembler implements BudgetHolder {
 
   constructor(options: FrameAssemblerOptions) {
     this.#options = options;
+    this.#carryBudget = options.budget;
+  }
+
+  /** Applies to the following frames. */
+  setBounds(bounds: FrameBounds): void {
+    this.#options = { ...this.#options, ...bounds };
   }
 
   /** True if `onFrame` refused the last frame. */
@@ -239,6 +250,7 @@ export class FrameAssembler implements BudgetHolder {
     }
     this.#releaseCarry();
     this.#carry = chunk;
+    this.#carryBudget = this.#options.budget;
     return chunk;
   }
 
@@ -247,7 +259,7 @@ export class FrameAssembler implements BudgetHolder {
     if (carry === undefined) return;
     this.#carry = undefined;
     this.#start = 0;
-    this.#options.budget.give(this, carry.bytes.length);
+    this.#carryBudget.give(this, carry.bytes.length);
     carry.release();
   }
 }

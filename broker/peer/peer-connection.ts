@@ -61,6 +61,13 @@ export interface PeerCall<Answer> extends PeerRequest {
   readonly read: (body: Reader, chunk: Chunk | undefined) => Answer;
 }
 
+/** A login with a limited lifetime (KIP-368). */
+export interface PeerSession {
+  isEnding(): boolean;
+  /** Logs in again. No request may be in flight meanwhile. Rejects with ConnectError. */
+  renew(): Promise<void>;
+}
+
 interface PendingCall {
   readonly start: () => void;
   /** Decodes the response and resolves the call. */
@@ -71,23 +78,21 @@ interface PendingCall {
 
 export class PeerConnection implements StreamHandler {
   readonly address: string;
+  session: PeerSession | undefined;
   readonly #stream: Stream;
   readonly #timers: Timers;
   readonly #clientId: string;
   readonly #isPooled: boolean;
   readonly #assembler: FrameAssembler;
   readonly #inFlight = new Map<number, PendingCall>();
-  /** Queued calls, in order, while the maximum number of requests is in flight. */
-  readonly #waiting: PendingCall[] = [];
+  /** Queued calls, in order, while the maximum number of requests is in flight or the session is renewed. */
+  readonly #waiting: Pick<PendingCall, 'start' | 'onError' | 'timer'>[] = [];
   readonly #writer = new Writer();
   #nextCorrelationId = 1;
   #failure: PeerError | undefined;
+  #isRenewing = false;
 
-  private constructor(
-    stream: Stream,
-    { timers, pool }: PeerPorts,
-    name: { address: string; clientId: string },
-  ) {
+  constructor(stream: Stream, { timers, pool }: PeerPorts, name: { address: string; clientId: string }) {
     this.address = name.address;
     this.#clientId = name.clientId;
     this.#stream = stream;
@@ -127,8 +132,8 @@ export class PeerConnection implements StreamHandler {
       timer: undefined,
     };
     if (this.#failure !== undefined) reject(this.#failure);
-    else if (this.#inFlight.size < peerLimits.inFlightCallsMax) pending.start();
-    else this.#waiting.push(pending);
+    else if (this.#inFlight.size < peerLimits.inFlightCallsMax && !this.#mustRenew()) pending.start();
+    else this.#enqueue(pending);
     return promise;
   }
 
@@ -148,8 +153,46 @@ export class PeerConnection implements StreamHandler {
     });
   }
 
-  /** Sends a request that has no response (Produce with acks=0). Returns its correlation id. */
-  send({ api, version, write }: PeerRequest): number {
+  /** Sends a request that has no response (Produce with acks=0). */
+  send(request: PeerRequest): void {
+    if (!this.#mustRenew()) this.#write(request);
+    else this.#enqueue({ start: () => this.#write(request), onError: () => undefined, timer: undefined });
+  }
+
+  #mustRenew(): boolean {
+    return this.session !== undefined && (this.#isRenewing || this.session.isEnding());
+  }
+
+  #enqueue(pending: Pick<PendingCall, 'start' | 'onError' | 'timer'>): void {
+    this.#waiting.push(pending);
+    this.#proceed();
+  }
+
+  /** Starts queued calls. An ending session is renewed first, when the last response has arrived. */
+  #proceed(): void {
+    if (this.#waiting.length === 0 || this.#isRenewing || this.#failure !== undefined) return;
+    if (this.session?.isEnding() !== true) return this.#startWaiting();
+    if (this.#inFlight.size > 0) return;
+    this.#isRenewing = true;
+    this.session.renew().then(
+      () => {
+        this.#isRenewing = false;
+        this.#startWaiting();
+      },
+      (error: unknown) => {
+        if (!(error instanceof ConnectError)) throw error;
+        this.#fail(new PeerError('closed', error.message));
+      },
+    );
+  }
+
+  #startWaiting(): void {
+    while (this.#waiting.length > 0 && this.#inFlight.size < peerLimits.inFlightCallsMax)
+      this.#waiting.shift()?.start();
+  }
+
+  /** Returns the correlation id. */
+  #write({ api, version, write }: PeerRequest): number {
     const correlationId = this.#nextCorrelationId;
     this.#nextCorrelationId = correlationId === 0x7fffffff ? 1 : correlationId + 1;
     const writer = this.#writer;
@@ -170,7 +213,7 @@ export class PeerConnection implements StreamHandler {
   }
 
   #start(call: PeerCall<unknown>, pending: PendingCall): void {
-    this.#inFlight.set(this.send(call), pending);
+    this.#inFlight.set(this.#write(call), pending);
     const { api, timeoutMs } = call;
     pending.timer = this.#timers.after(timeoutMs, () => {
       const message = `${this.address} did not answer ${api.name} within ${timeoutMs} ms`;
@@ -216,7 +259,7 @@ export class PeerConnection implements StreamHandler {
     }
     pending.timer?.cancel();
     this.#inFlight.delete(correlationId);
-    this.#waiting.shift()?.start();
+    this.#proceed();
     return true;
   }
 

@@ -1,9 +1,12 @@
 // Secures outgoing connections, for brokers, controllers and our own clients. The result is a network again: `connect` calls `open` when
 // the handshakes are complete. So the code that sends requests is the same for all security protocols.
 
-import { type ListenerSecurity, usesTls } from '../base/security-protocol.ts';
+import { type ListenerSecurity, usesSasl, usesTls } from '../base/security-protocol.ts';
+import type { Clock } from '../port/clock.ts';
+import type { Cryptography } from '../port/cryptography.ts';
 import type { Logger } from '../port/logger.ts';
 import { type Network, TlsError, type TlsNetwork, type TlsOptions } from '../port/network.ts';
+import type { Timers } from '../port/timers.ts';
 
 export interface OutgoingSecurity extends ListenerSecurity {
   readonly role: 'broker' | 'controller' | 'client';
@@ -14,10 +17,21 @@ export function tlsOver(network: Network, options: TlsOptions): Promise<TlsNetwo
   return network.withTls?.(options) ?? Promise.reject(new TlsError('this network has no TLS'));
 }
 
-/** Rejects with TlsError. */
-export async function secureNetwork(
-  { network, logger }: { readonly network: Network; readonly logger?: Logger },
-  { protocol, settings }: OutgoingSecurity,
-): Promise<Network> {
-  return usesTls(protocol) ? tlsOver(network, { settings, logger }) : network;
+export interface SecurityPorts {
+  readonly network: Network;
+  readonly timers: Timers;
+  readonly clock: Clock;
+  readonly cryptography: Cryptography;
+  readonly logger?: Logger;
+}
+
+/** Rejects with TlsError and SaslSettingsError. */
+export async function secureNetwork(ports: SecurityPorts, security: OutgoingSecurity): Promise<Network> {
+  const { protocol, settings } = security;
+  const network = usesTls(protocol)
+    ? await tlsOver(ports.network, { settings, logger: ports.logger })
+    : ports.network;
+  if (!usesSasl(protocol)) return network;
+  const { saslNetwork } = await import('./sasl/sasl-network.ts');
+  return saslNetwork({ ...ports, network }, settings(), security.role);
 }

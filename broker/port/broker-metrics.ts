@@ -157,6 +157,7 @@ export const endpointMetrics: Readonly<
     | 'connections'
     | 'connectionsOpened'
     | 'connectionsClosed'
+    | 'logins'
     | 'requests'
     | 'requestErrors'
     | 'requestSeconds'
@@ -184,6 +185,11 @@ export const endpointMetrics: Readonly<
   connectionsClosed: counter('caudal_connections_closed_total', 'Connections closed, by reason.', [
     'listener',
     'reason',
+  ]),
+  logins: counter('caudal_logins_total', 'SASL logins, by result: accepted, renewed, refused or expired.', [
+    'listener',
+    'mechanism',
+    'result',
   ]),
   requests: counter('kafka_network_requestmetrics_requests_total', 'Requests received.', [
     'request',

@@ -3,6 +3,7 @@
 import { receiveBufferBytes } from '../limits.ts';
 import { nodeCrc32c } from '../os/checksum.ts';
 import { systemClock } from '../os/clock.ts';
+import { nodeCryptography } from '../os/cryptography.ts';
 import { nodeDisk } from '../os/disk.ts';
 import { systemRandom } from '../os/random.ts';
 import { TcpNetwork } from '../os/tcp.ts';
@@ -31,6 +32,7 @@ export function portsFor(logger: Logger): BrokerPorts {
     }),
     crc32c: nodeCrc32c,
     compression: lazyCompression,
+    cryptography: nodeCryptography,
     logger,
   };
 }

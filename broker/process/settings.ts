@@ -21,6 +21,8 @@ export interface BrokerArguments {
   readonly settings: ReadonlyMap<string, string>;
   readonly clusterId: string | undefined;
   readonly nodeId: number | undefined;
+  /** Each as MECHANISM=[name=NAME,password=PASSWORD]. */
+  readonly scramUsers: readonly string[];
 }
 
 /** Converts flags with a name of their own, such as `--data-dir`, to settings. */
@@ -73,11 +75,30 @@ export function settingsProblems(settings: Readonly<Record<string, string>>): re
   }
 }
 
-/** Rejects with ConfigError and ConfigFileError. */
+/** The entries of a JAAS file apply where no other source has a JAAS line. */
+async function withJaasFile(input: ConfigInput): Promise<LoadedConfig> {
+  const loaded = withStoredNodeId(input);
+  const { javaSecurityAuthLoginConfig: path, listenerSecurityProtocolMap } = loaded.config;
+  if (!path) return loaded;
+  const { settingsOfJaasFile } = await import('./sasl-arguments.ts');
+  const listeners = listenerSecurityProtocolMap.match(/\w+(?=\s*:\s*SASL)/gi) ?? [];
+  return { ...loaded, static: new Map([...(await settingsOfJaasFile(path, listeners)), ...loaded.static]) };
+}
+
+async function firstCredentialsOf({
+  scramUsers,
+}: BrokerArguments): Promise<NonNullable<LoadedConfig['firstCredentials']>> {
+  const users = [...scramUsers, ...(process.env['CAUDAL_ADD_SCRAM']?.match(/\S.*/g) ?? [])];
+  if (users.length === 0) return [];
+  const { firstCredential } = await import('./sasl-arguments.ts');
+  return Promise.all(users.map(firstCredential));
+}
+
+/** Rejects with ConfigError, ConfigFileError and SaslSettingsError. */
 export async function loadSettings(given: BrokerArguments): Promise<LoadedConfig> {
   const path = given.configFile ?? process.env['CAUDAL_CONFIG'];
   const file = path === undefined ? undefined : await readFile(path);
-  const loaded = withStoredNodeId({
+  const loaded = await withJaasFile({
     flags: flagsOf(given),
     environment: process.env,
     file,
@@ -88,5 +109,5 @@ export async function loadSettings(given: BrokerArguments): Promise<LoadedConfig
   const dataDirectories = loaded.dataDirectories.map((folder) =>
     isAbsolute(folder) ? folder : resolve(folder),
   );
-  return { ...loaded, dataDirectories };
+  return { ...loaded, dataDirectories, firstCredentials: await firstCredentialsOf(given) };
 }

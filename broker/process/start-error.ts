@@ -18,8 +18,8 @@ function explain(error: unknown): string | undefined {
     error instanceof WalDamagedError ||
     error instanceof DamagedLogError ||
     error instanceof DiskError ||
-    // Checked by name, because its module is loaded only when there is a file.
-    (error instanceof Error && error.name === 'ConfigFileError');
+    // Checked by name, because their modules are loaded only when they are needed.
+    (error instanceof Error && ['ConfigFileError', 'SaslSettingsError'].includes(error.name));
   return known ? error.message : undefined;
 }
 

@@ -4,6 +4,7 @@ import type { AdminDependencies } from './api/admin-dependencies.ts';
 import { alterClientQuotasRoute } from './api/alter-client-quotas.ts';
 import { alterConfigsRoute } from './api/alter-configs.ts';
 import { alterPartitionReassignmentsRoute } from './api/alter-partition-reassignments.ts';
+import { alterUserScramCredentialsRoute } from './api/alter-user-scram-credentials.ts';
 import { createPartitionsRoute } from './api/create-partitions.ts';
 import { createTopicsRoute } from './api/create-topics.ts';
 import { deleteTopicsRoute } from './api/delete-topics.ts';
@@ -19,6 +20,7 @@ export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
   alterClientQuotasRoute(dependencies),
   alterConfigsRoute(dependencies),
   alterPartitionReassignmentsRoute(dependencies),
+  alterUserScramCredentialsRoute(dependencies),
   withMutationQuota(createPartitionsRoute(dependencies), dependencies),
   withMutationQuota(createTopicsRoute(dependencies), dependencies),
   withMutationQuota(deleteTopicsRoute(dependencies), dependencies),

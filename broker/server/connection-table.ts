@@ -48,6 +48,10 @@ export class ConnectionTable {
     return count;
   }
 
+  values(): Iterable<Connection> {
+    return this.#connections;
+  }
+
   nextId(): number {
     return this.#nextId++;
   }

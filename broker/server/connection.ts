@@ -25,7 +25,7 @@ import { headerPrefixBytes } from '../protocol/frame.ts';
 import { ProtocolError } from '../protocol/protocol-error.ts';
 import type { Admission } from './admission.ts';
 import type { Dispatcher } from './dispatch.ts';
-import { FrameAssembler, type Frame } from '../peer/frame-assembler.ts';
+import { FrameAssembler, type Frame, type FrameBounds } from '../peer/frame-assembler.ts';
 import type { InFlightRequest } from './in-flight-request.ts';
 import type { LogLimiter } from './log-limiter.ts';
 import { ConnectionThrottle, type Throttling } from './quota/connection-throttle.ts';
@@ -35,6 +35,7 @@ import type { ConnectionEnd, RequestObserver } from './request-observer.ts';
 import { RequestPipeline } from './request-pipeline.ts';
 import { endSpan, startSpan } from './request-span.ts';
 import { ResponseSender } from './response-sender.ts';
+import type { SaslListener, SaslSession } from './sasl-session.ts';
 import type { TurnFlusher } from './turn-flusher.ts';
 import type { WriterPool } from './writer-pool.ts';
 
@@ -65,15 +66,24 @@ export interface ConnectionOptions {
   readonly listenerName: string;
   readonly stream: Stream;
   readonly services: ConnectionServices;
+  /** Undefined on a listener without SASL. */
+  readonly sasl?: SaslListener | undefined;
   readonly onGone: (connection: Connection) => void;
 }
+
+const boundsOf = ({ budget, requestBytesMax }: ConnectionServices): FrameBounds => ({
+  budget,
+  frameBytesMin: headerPrefixBytes,
+  frameBytesMax: requestBytesMax,
+});
 
 export class Connection implements StreamHandler, ConnectionInfo {
   readonly id: number;
   readonly listenerName: string;
   readonly remoteAddress: string;
-  readonly principal: Principal = anonymous;
   readonly throttle: ConnectionThrottle | undefined;
+  principal: Principal = anonymous;
+  readonly sasl: SaslSession | undefined;
   #clientSoftware = '';
   readonly #stream: Stream;
   readonly #services: ConnectionServices;
@@ -93,6 +103,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   #awaitsAdmission = false;
   #paused = false;
   #ending = false;
+  #endReason: ConnectionEnd = 'stop';
   #closed = false;
 
   constructor(options: ConnectionOptions) {
@@ -109,10 +120,8 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#now = this.#activeAt;
     this.#assembler = new FrameAssembler({
       pool: services.pool,
-      budget: services.budget,
       limits: services.limits,
-      frameBytesMin: headerPrefixBytes,
-      frameBytesMax: services.requestBytesMax,
+      ...(options.sasl?.bounds ?? boundsOf(services)),
       onFrame: (frame) => this.#onFrame(frame),
       onRoom: () => this.#onRoom(),
     });
@@ -124,6 +133,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
       writers: services.writers,
       onSent: () => this.#onSent(),
     });
+    this.sasl = options.sasl?.open(this, services);
   }
 
   get clientSoftware(): string {
@@ -137,6 +147,11 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   setClientSoftware(text: string): void {
     this.#clientSoftware = text;
+  }
+
+  onAuthenticated(principal: Principal): void {
+    this.principal = principal;
+    this.#assembler.setBounds(boundsOf(this.#services));
   }
 
   // StreamHandler
@@ -188,7 +203,9 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (route?.api.key === apiKey.Produce && !this.#admitProduce()) return false;
     if (this.throttle?.mayBegin() === false) return false;
     this.#frameBeganAt = this.#activeAt;
-    const request = this.#services.dispatcher.decode(frame, this, this.#activeAt);
+    const request =
+      this.sasl?.decode(frame, this.#activeAt) ??
+      this.#services.dispatcher.decode(frame, this, this.#activeAt);
     if (this.throttle?.admits(request) === false) return false;
     this.#services.observer.onRequest(request.apiKey, request.apiVersion, request.bytes);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
@@ -367,7 +384,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#queuedBytesSeen = queuedBytes;
     const quietMs = now - this.#activeAt;
     if (this.#ending) {
-      if (quietMs >= limits.lingerMs) this.#close('stop');
+      if (quietMs >= limits.lingerMs) this.#close(this.#endReason);
       return;
     }
     if (this.#isFrameLate(now)) return this.#refuse('a request was not received completely in time');
@@ -396,9 +413,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   /** Starts no further request, and closes the connection once the running requests have their responses. */
-  end(): void {
+  end(reason: ConnectionEnd = 'stop'): void {
     if (this.#closed || this.#ending) return;
     this.#ending = true;
+    this.#endReason = reason;
     this.#activeAt = this.#services.clock.monotonic();
     this.#regulate();
     this.#finishEnding();
@@ -407,12 +425,12 @@ export class Connection implements StreamHandler, ConnectionInfo {
   #finishEnding(): void {
     if (!this.#pipeline.isEmpty) return;
     this.#sender.flush();
-    if (this.#stream.queuedBytes() === 0) this.#close('stop');
+    if (this.#stream.queuedBytes() === 0) this.#close(this.#endReason);
   }
 
   /** Closes immediately. */
-  destroy(): void {
-    this.#close('stop');
+  destroy(reason: ConnectionEnd = 'stop'): void {
+    this.#close(reason);
   }
 
   #close(reason: ConnectionEnd): void {
@@ -423,6 +441,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     else this.#stream.destroy();
     this.throttle?.close();
     this.#assembler.close();
+    this.sasl?.close();
     this.#pipeline.abandon();
     this.#sender.close();
     this.#services.observer.onConnectionEnd(this.listenerName, reason);

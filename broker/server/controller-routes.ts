@@ -31,6 +31,8 @@ import { type ControllerNodes, describeControllersRoute } from './api/describe-c
 import { envelopeRoute } from './api/envelope.ts';
 import { listPartitionReassignmentsRoute } from './api/list-partition-reassignments.ts';
 import { type AnyRoute, type Route, route } from './api/route.ts';
+import { saslAuthenticateRoute } from './api/sasl-authenticate.ts';
+import { saslHandshakeRoute } from './api/sasl-handshake.ts';
 import { clusterCommandRoutes } from './command-routes.ts';
 import { forwardedVoterRoutes } from './voter-forwarding.ts';
 
@@ -61,6 +63,8 @@ export function controllerRoutes(options: ControllerRouteOptions): AnyRoute[] {
     ...quorum,
     ...requests.map((request) => onlyWhileActive(request, active)),
     describeControllersRoute(clusterId, controllers),
+    saslHandshakeRoute(),
+    saslAuthenticateRoute(),
   ];
   const features = featuresOf(
     () => metadata.image(),

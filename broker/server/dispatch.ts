@@ -133,7 +133,8 @@ export class Dispatcher {
   encode(writer: Writer, request: InFlightRequest, answer: object): void {
     const api = request.route.api;
     const endFrame = writer.beginFrame();
-    writeResponseHeader(writer, request, request.responseVersion >= api.flexibleVersion);
+    if (request.route.isBare !== true)
+      writeResponseHeader(writer, request, request.responseVersion >= api.flexibleVersion);
     api.writeResponse(writer, answer, request.responseVersion);
     endFrame();
   }

@@ -1,10 +1,11 @@
 // The Kafka endpoint of a broker: its listeners, their common dispatcher, and the memory that all connections share.
 
 import type { ChunkPool } from '../base/chunk.ts';
-import { type ListenerSecurity, usesTls } from '../base/security-protocol.ts';
+import { type ListenerSecurity, usesSasl, usesTls } from '../base/security-protocol.ts';
 import type { BrokerConfig } from '../core/metadata/config-tables.ts';
+import { type KeyedRecords, noKeyedRecords } from '../core/metadata/keyed-records.ts';
 import type { ListenerAddress } from '../core/metadata/listener-config.ts';
-import { connectionLimits as limits, stopGraceMs } from '../limits.ts';
+import { connectionLimits as limits, loginLimits, stopGraceMs } from '../limits.ts';
 import type { Tracer } from '../port/tracer.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Admission } from './admission.ts';
@@ -19,7 +20,9 @@ import { ConnectionRates } from './quota/connection-rates.ts';
 import type { Throttling } from './quota/connection-throttle.ts';
 import { ReceiveBudget } from '../peer/receive-budget.ts';
 import { tlsOver } from '../peer/secure-network.ts';
+import type { ConnectionInfo } from './request-context.ts';
 import type { RequestObserver } from './request-observer.ts';
+import type { SaslListener } from './sasl-session.ts';
 import { TurnFlusher } from './turn-flusher.ts';
 import { WriterPool } from './writer-pool.ts';
 
@@ -29,6 +32,10 @@ export interface EndpointOptions {
   readonly config: () => BrokerConfig;
   /** Without it, all listeners are plaintext. */
   readonly security?: (listener: string) => ListenerSecurity;
+  /** The metadata with the SCRAM credentials. */
+  readonly credentials?: () => KeyedRecords;
+  /** True for the endpoint of a controller, which the nodes need before they have metadata. */
+  readonly precedesMetadata?: boolean;
   readonly routes: readonly AnyRoute[];
   readonly admission: Admission;
   readonly observer: RequestObserver;
@@ -129,12 +136,40 @@ export class KafkaEndpoint {
         table: this.#table,
         bounds: () => listenerBounds({ name, isProtected }, this.#options.config(), security?.settings()),
         rates: this.rates,
+        sasl:
+          security !== undefined && usesSasl(security.protocol)
+            ? await this.#sasl(name, security)
+            : undefined,
       });
       this.#listeners.push(listener);
       await listener.listen(host, port);
       bound.push({ name, host, port: listener.port });
     }
     return bound;
+  }
+
+  async #sasl(name: string, { settings }: ListenerSecurity): Promise<SaslListener> {
+    const { ports, credentials = () => noKeyedRecords, precedesMetadata = false } = this.#options;
+    const { saslListener } = await import('./sasl/listener.ts');
+    return saslListener({ ports, name, settings: settings(), records: credentials, precedesMetadata });
+  }
+
+  /** Closes connections whose identity is no longer valid. Running requests get a short time for their responses. */
+  closeConnections(isRevoked: (connection: ConnectionInfo) => boolean, reason: string): void {
+    const revoked = [...this.#table.values()].filter(isRevoked);
+    if (revoked.length === 0) return;
+    const { timers, logger } = this.#options.ports;
+    const users = [...new Set(revoked.map(({ principal }) => principal.name))];
+    logger.info('connections closed', { reason, users: users.join(', '), connections: revoked.length });
+    for (const connection of revoked) connection.end('unauthenticated');
+    timers.after(loginLimits.revocationGraceMs, () => {
+      for (const connection of revoked) connection.destroy('unauthenticated');
+    });
+  }
+
+  /** Call it after a change of the metadata with the credentials. */
+  closeRevokedLogins(): void {
+    this.closeConnections(({ sasl }) => sasl?.isRevoked === true, 'their SCRAM credential was deleted');
   }
 
   async close(): Promise<void> {

@@ -7,6 +7,7 @@ import { Connection, type ConnectionServices } from './connection.ts';
 import type { ConnectionTable } from './connection-table.ts';
 import type { ListenerBounds } from './listener-bounds.ts';
 import type { ConnectionRates } from './quota/connection-rates.ts';
+import type { SaslListener } from './sasl-session.ts';
 
 export interface KafkaListenerOptions {
   /** The name in `listeners`, for example PLAINTEXT. */
@@ -18,6 +19,8 @@ export interface KafkaListenerOptions {
   /** The current limits of this listener. Without them, only those of `table` apply. */
   readonly bounds?: () => ListenerBounds;
   readonly rates?: ConnectionRates | undefined;
+  /** Undefined if the listener does not use SASL. */
+  readonly sasl?: SaslListener | undefined;
 }
 
 export class KafkaListener {
@@ -68,6 +71,7 @@ export class KafkaListener {
       listenerName: name,
       stream,
       services,
+      sasl: this.#options.sasl,
       onGone: (gone) => this.#forget(gone),
     });
     connection.throttle?.delay(verdict);

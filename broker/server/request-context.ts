@@ -3,6 +3,19 @@
 import type { MonotonicMs } from '../base/brand.ts';
 import type { Chunk } from '../base/chunk.ts';
 import type { Principal } from '../base/principal.ts';
+import type { SaslAuthenticateResponse } from '../protocol/generated/sasl-authenticate.ts';
+import type { SaslHandshakeResponse } from '../protocol/generated/sasl-handshake.ts';
+
+/** The login of a connection. A promise resolves with undefined if there is no response. */
+export interface SaslRequests {
+  /** True if the credential of the login was deleted. */
+  readonly isRevoked: boolean;
+  handshake(
+    mechanism: string,
+    version: number,
+  ): SaslHandshakeResponse | Promise<SaslHandshakeResponse | undefined>;
+  authenticate(message: Uint8Array): SaslAuthenticateResponse | Promise<SaslAuthenticateResponse | undefined>;
+}
 
 /** The connection that a request came on. */
 export interface ConnectionInfo {
@@ -11,6 +24,8 @@ export interface ConnectionInfo {
   readonly listenerName: string;
   readonly remoteAddress: string;
   readonly principal: Principal;
+  /** Undefined on a listener without SASL. */
+  readonly sasl?: SaslRequests | undefined;
   /** Name and version of the client software, from ApiVersions; empty before that request. */
   readonly clientSoftware: string;
   setClientSoftware(text: string): void;

@@ -10,21 +10,27 @@ export interface RequestObserver {
   onResponse(apiKey: number, errorCode: number, latencyMs: number, bytes: number): void;
   onConnection(listener: string): void;
   onConnectionEnd(listener: string, reason: ConnectionEnd): void;
+  onLogin(listener: string, mechanism: string, result: LoginResult): void;
 }
+
+/** `renewed` is a later login of a connection. `expired` is a request after the end of its session. */
+export type LoginResult = 'accepted' | 'renewed' | 'refused' | 'expired';
 
 /**
  * The reason why a connection ended:
  *   `peer`      the client or the network closed it
  *   `idle`      no traffic for `connections.max.idle.ms`
  *   `refused`   the client sent an invalid request, or sent it too slowly
+ *   `unauthenticated`   the login failed or took too long, or its credential was revoked
  *   `error`     an unexpected error in the broker
  *   `stop`      the broker is shutting down
  */
-export type ConnectionEnd = 'peer' | 'idle' | 'refused' | 'error' | 'stop';
+export type ConnectionEnd = 'peer' | 'idle' | 'refused' | 'unauthenticated' | 'error' | 'stop';
 
 export const noObserver: RequestObserver = {
   onRequest() {},
   onResponse() {},
   onConnection() {},
   onConnectionEnd() {},
+  onLogin() {},
 };

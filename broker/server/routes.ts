@@ -46,6 +46,7 @@ import { describeClusterRoute } from './api/describe-cluster.ts';
 import { describeConfigsRoute } from './api/describe-configs.ts';
 import { describeTopicPartitionsRoute } from './api/describe-topic-partitions.ts';
 import { describeTransactionsRoute } from './api/describe-transactions.ts';
+import { describeUserScramCredentialsRoute } from './api/describe-user-scram-credentials.ts';
 import { endTxnRoute } from './api/end-txn.ts';
 import { initProducerIdRoute } from './api/init-producer-id.ts';
 import { listConfigResourcesRoute } from './api/list-config-resources.ts';
@@ -72,6 +73,8 @@ import { listGroupsRoute } from './api/list-groups.ts';
 import { offsetCommitRoute } from './api/offset-commit.ts';
 import { offsetDeleteRoute } from './api/offset-delete.ts';
 import { offsetFetchRoute } from './api/offset-fetch.ts';
+import { saslAuthenticateRoute } from './api/sasl-authenticate.ts';
+import { saslHandshakeRoute } from './api/sasl-handshake.ts';
 import { StrandedProducers } from './api/stranded-producers.ts';
 import { syncGroupRoute } from './api/sync-group.ts';
 import { txnOffsetCommitRoute } from './api/txn-offset-commit.ts';
@@ -184,7 +187,7 @@ function dataRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRout
 
 function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRoute[] {
   const { clusterId, nodeId: brokerId } = options.storage.identity;
-  const dependencies: AdminDependencies = { ...options, random: options.ports.random, clusterId, brokerId };
+  const dependencies: AdminDependencies = { ...options, ...options.ports, clusterId, brokerId };
   const { commands = commandRoutes } = options;
   return [
     ...commands(dependencies).map((command) =>
@@ -197,6 +200,7 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
     describeClusterRoute(dependencies),
     describeConfigsRoute(dependencies),
     describeTopicPartitionsRoute(dependencies),
+    describeUserScramCredentialsRoute(dependencies),
     listConfigResourcesRoute(dependencies),
     listPartitionReassignmentsRoute(dependencies),
     whenBrokersAreActive(stranded.redirecting(metadataRoute(dependencies)), {
@@ -255,6 +259,8 @@ export function brokerRoutes(options: RouteOptions): AnyRoute[] {
     ...adminRoutes(options, stranded),
     ...groupRoutes(options),
     ...transactionRoutes(options),
+    saslHandshakeRoute(),
+    saslAuthenticateRoute(),
   ];
   routes.push(
     apiVersionsRoute({

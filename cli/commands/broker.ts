@@ -21,6 +21,7 @@ interface Flags {
   readonly set?: ReadonlyMap<string, string>;
   readonly clusterId?: string;
   readonly nodeId?: number;
+  readonly addScram?: readonly string[];
 }
 
 export function brokerArguments(flags: Flags): BrokerArguments {
@@ -34,6 +35,7 @@ export function brokerArguments(flags: Flags): BrokerArguments {
     settings: flags.set ?? new Map(),
     clusterId: flags.clusterId,
     nodeId: flags.nodeId,
+    scramUsers: flags.addScram ?? [],
   };
 }
 
@@ -63,6 +65,11 @@ export function brokerCommand(run: RunBroker): Command {
       '--node-id <number>',
       'ID of this broker, unique in its cluster',
       parseInteger({ min: 0, max: nodeIdMax }),
+    )
+    .option(
+      '--add-scram <user>',
+      'a first user of a new cluster, as SCRAM-SHA-512=[name=NAME,password=PASSWORD]; repeatable',
+      collect,
     )
     .action((flags: Flags) => run(brokerArguments(flags)))
     .addCommand(drainVerb())

@@ -42,6 +42,7 @@ export const suites: readonly Suite[] = [
   { name: 'budget', files: ['test/budget/**/*.test.ts'], quick: 'all' },
   { name: 'golden', files: ['test/golden/**/*.test.ts', 'test/metadata/**/*.test.ts'], quick: 'all' },
   { name: 'server', files: ['test/server/**/*.test.ts'], quick: 'all' },
+  { name: 'sasl', files: ['test/sasl/**/*.test.ts'], quick: ['test/sasl/{login,before-login}.test.ts'] },
   {
     name: 'crash',
     files: ['test/crash/**/*.test.ts', 'test/log/**/*.test.ts'],

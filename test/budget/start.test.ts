@@ -15,27 +15,27 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 645,
+  modules: 655,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
   broker: 21_500,
   'broker/admin': 3_000,
   'broker/base': 24_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 377_000,
+  'broker/core': 378_500,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 192_500,
-  'broker/log': 217_500,
+  'broker/host': 193_000,
+  'broker/log': 218_500,
   'broker/observe': 34_500,
-  'broker/os': 25_500,
-  'broker/peer': 13_500,
+  'broker/os': 26_500,
+  'broker/peer': 15_000,
   'broker/port': 20_000,
-  'broker/process': 9_500,
+  'broker/process': 10_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
-  'broker/protocol': 538_500,
+  'broker/protocol': 555_000,
   // With quotas: they must apply from the first request after a start.
-  'broker/server': 164_500,
-  'broker/telemetry': 8_000,
+  'broker/server': 169_000,
+  'broker/telemetry': 8_500,
   cli: 40_000,
   client: 2_000,
   commander: 66_000,

@@ -9,6 +9,7 @@ import { ConfigCache } from '../../broker/core/metadata/config-cache.ts';
 import { ControllerHost } from '../../broker/host/quorum/controller-host.ts';
 import { MetadataPublisher } from '../../broker/host/quorum/metadata-view.ts';
 import { MetadataLog } from '../../broker/host/quorum/metadata-log.ts';
+import { nodeCryptography } from '../../broker/os/cryptography.ts';
 import { silentLogger } from '../../broker/port/logger.ts';
 import { Reader } from '../../broker/protocol/reader.ts';
 import type { Api } from '../../broker/protocol/schema.ts';
@@ -60,6 +61,7 @@ export async function adminFixture(options: AdminFixtureOptions = {}): Promise<A
     metadata,
     controller,
     random,
+    cryptography: nodeCryptography,
     configs: new ConfigCache(owner),
     clusterId: 'the-cluster',
     disk,

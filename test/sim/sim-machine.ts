@@ -12,6 +12,7 @@ import { crc32c } from '../../broker/base/crc32c.ts';
 import type { Prng } from '../../broker/base/prng.ts';
 import { silentLogger } from '../../broker/port/logger.ts';
 import type { BrokerPorts } from '../../broker/ports.ts';
+import { nodeCryptography } from '../../broker/os/cryptography.ts';
 import { noCompression } from './no-compression.ts';
 import { SimClock } from './sim-clock.ts';
 import { SimDisk } from './sim-disk.ts';
@@ -137,6 +138,7 @@ export class SimMachine {
       network: this.#world.network.host(this.address, process),
       crc32c,
       compression: noCompression,
+      cryptography: nodeCryptography,
       logger: silentLogger,
     };
     return { process, disk, ports };

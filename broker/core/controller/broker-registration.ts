@@ -25,6 +25,7 @@ import {
   registrationProblem,
   type SupportedFeature,
 } from '../metadata/features.ts';
+import { scramCredentialIn } from '../metadata/keyed-records.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
@@ -80,6 +81,7 @@ export function decideBrokerRegistration(
   const changes = new PartitionChanges(view, [
     registration,
     ...firstFeatureLevels(view, command),
+    ...firstUsers(view),
     // The reason for an absence is only valid until the broker returns.
     ...(isSameProcess ? [] : markDeletions(view.image, brokerId, [absenceConfig])),
   ]);
@@ -124,6 +126,14 @@ function firstFeatureLevels(
     .filter(({ level }) => level > 0);
   const isComplete = levels.some(({ name }) => name === metadataVersion);
   return isComplete ? levels.map(({ name, level }) => levelRecord(name, level)) : [];
+}
+
+/** The users of `--add-scram` are written with the first registration of a cluster. So a later start never brings back a deleted user. */
+function firstUsers({ image, firstCredentials }: ControllerView): MetadataRecord[] {
+  if (image.features.has(metadataVersion) || image.brokers.size > 0) return [];
+  return firstCredentials
+    .filter(({ name, mechanism }) => scramCredentialIn(image.keyed, name, mechanism) === undefined)
+    .map((value) => ({ type: 'UserScramCredentialRecord', value }));
 }
 
 function registrationError(

@@ -1,6 +1,7 @@
 // Read-only state that command handlers of the controller may use.
 
 import type { BrokerId, Offset } from '../../base/brand.ts';
+import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
 import type { ConfigCache } from '../metadata/config-cache.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 
@@ -10,6 +11,8 @@ export interface ControllerView {
   readonly configs: ConfigCache;
   /** The node that runs this controller. */
   readonly nodeId: BrokerId;
+  /** The users that a new cluster starts with. */
+  readonly firstCredentials: readonly UserScramCredentialRecord[];
   /** Offset that the first record of this decision will have. */
   readonly nextOffset: Offset;
   /**

@@ -58,6 +58,7 @@ import {
 } from './producer-ids.ts';
 import { decideQuotaChange } from './quota-change.ts';
 import { decideReassignment } from './reassignment.ts';
+import { type AlterScramCommand, type AlterScramResult, decideScramChange } from './scram-change.ts';
 import { decideTopicCreation, type CreateTopicResult, type CreateTopicsCommand } from './topic-creation.ts';
 import { decideTopicDeletion, type DeleteTopicResult, type DeleteTopicsCommand } from './topic-deletion.ts';
 import { decideTopicImport, type ImportTopicResult, type ImportTopicsCommand } from './topic-import.ts';
@@ -69,6 +70,7 @@ export type ControllerCommands = {
   deleteTopics: { command: DeleteTopicsCommand; response: readonly DeleteTopicResult[] };
   createPartitions: { command: CreatePartitionsCommand; response: readonly CreatePartitionsResult[] };
   alterConfigs: { command: AlterConfigsCommand; response: readonly AlterConfigsResult[] };
+  alterScramCredentials: { command: AlterScramCommand; response: readonly AlterScramResult[] };
   allocateProducerIds: { command: AllocateProducerIdsCommand; response: AllocateProducerIdsResult };
   registerBroker: { command: RegisterBrokerCommand; response: RegisterBrokerResult };
   unregisterBroker: { command: UnregisterBrokerCommand; response: ApiError };
@@ -103,6 +105,7 @@ const handlers: CommandHandlers = {
   deleteTopics: decideTopicDeletion,
   createPartitions: decidePartitionGrowth,
   alterConfigs: decideConfigChange,
+  alterScramCredentials: decideScramChange,
   allocateProducerIds: decideProducerIds,
   registerBroker: decideBrokerRegistration,
   unregisterBroker: decideBrokerRemoval,
@@ -125,7 +128,7 @@ export interface ImageUpdate {
 
 export class Controller implements ReplicatedMachine<ControllerCommands, MetadataRecord> {
   readonly #configs: ConfigCache;
-  readonly #nodeId: BrokerId;
+  readonly #owner: ConfigOwner;
   #image: MetadataImage;
   /** Records that are applied but not yet part of `#image`. */
   #delta: MetadataDelta | undefined;
@@ -136,7 +139,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
   /** `owner` is the broker that runs this controller; `image` is the state from the committed records. */
   constructor(owner: ConfigOwner, image: MetadataImage) {
     this.#configs = new ConfigCache(owner);
-    this.#nodeId = owner.brokerId;
+    this.#owner = owner;
     this.#image = image;
     this.#firstOffset = image.lastContainedOffset;
   }
@@ -157,7 +160,8 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     const view: ControllerView = {
       image: first.length === 0 ? this.#image : { ...this.#image, transaction: undefined },
       configs: this.#configs,
-      nodeId: this.#nodeId,
+      nodeId: this.#owner.brokerId,
+      firstCredentials: this.#owner.firstCredentials ?? [],
       nextOffset: offsetAdd(nextOffset, first.length),
       registrationOffset: (id) => this.#registrationOffsets.get(id) ?? this.#firstOffset,
     };

@@ -2,6 +2,7 @@
 // rarely change.
 
 import type { BrokerId } from '../../base/brand.ts';
+import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
 import { configLayersOf, topicOverridesOf } from './config-layers.ts';
 import type { BrokerConfig, TopicConfig } from './config-tables.ts';
 import type { ConfigValues } from './configs.ts';
@@ -17,6 +18,8 @@ export interface ConfigOwner {
   readonly brokerId: BrokerId;
   /** Configurations from the start of the broker: flags, environment and file. */
   readonly staticConfigs: ConfigValues;
+  /** The users that a new cluster starts with, if this node is its controller. */
+  readonly firstCredentials?: readonly UserScramCredentialRecord[] | undefined;
 }
 
 export class ConfigCache {

@@ -46,6 +46,12 @@ const otherDefaults = new Set([
 ]);
 /** Kafka can change the first two while it runs, Caudal only the third. */
 const otherScopes = new Set(['listeners', 'listener.security.protocol.map', 'advertised.listeners']);
+/** Kafka reads a change of these only for new listeners. Caudal has none while it runs. */
+const listenerScopes = new Set([
+  'sasl.enabled.mechanisms',
+  'sasl.jaas.config',
+  'sasl.mechanism.inter.broker.protocol',
+]);
 /** Kafka also accepts the names of Java classes. */
 const classesInKafka = new Set(['group.consumer.assignors']);
 /** Kafka has no upper bound for these; Caudal's is `batchBytesMax`. */
@@ -78,6 +84,8 @@ const balanceConfigs = [
   'quorum.voters.max',
   'auto.replica.rebalance.enable',
 ];
+/** In Kafka, these are system properties of Java. */
+const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];
 const ownBrokerConfigs = [
   'log.flush.mode',
   'admin.listener',
@@ -142,13 +150,13 @@ test('broker configurations equal those of Kafka, except for our own', () => {
       ...expected,
       valid: ['', 'non-empty list'].includes(expected.valid ?? '') ? null : expected.valid,
     });
-    if (!otherScopes.has(expected.name))
+    if (!otherScopes.has(expected.name) && !listenerScopes.has(expected.name))
       assert.equal(ours.scope, expected.scope, `scope of ${expected.name}`);
   }
   const names = new Set(kafkaConfigs.broker.map(({ name }) => name));
   assert.deepEqual(
     [...brokerConfigs.keys()].filter((name) => !names.has(name)),
-    [...ownBrokerConfigs, ...throttles, ...balanceConfigs],
+    [...ownBrokerConfigs, ...throttles, ...balanceConfigs, ...javaProperties],
   );
 });
 

@@ -12,6 +12,7 @@ import { brokerLogConfigDefinitions } from './broker-log-configs.ts';
 import { brokerProtectionConfigDefinitions } from './broker-protection-configs.ts';
 import { brokerQuotaConfigDefinitions } from './broker-quota-configs.ts';
 import { brokerReplicationConfigDefinitions } from './broker-replication-configs.ts';
+import { brokerSaslConfigDefinitions, idleSaslConfigDefinitions } from './broker-sasl-configs.ts';
 import { brokerTlsConfigDefinitions, idleTlsConfigDefinitions } from './broker-tls-configs.ts';
 import type {
   BrokerConfigDefinition,
@@ -28,6 +29,7 @@ export type TopicConfig = TypedConfig<typeof topicConfigDefinitions>;
 export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
   TypedConfig<typeof brokerEndpointConfigDefinitions> &
   TypedConfig<typeof brokerTlsConfigDefinitions> &
+  TypedConfig<typeof brokerSaslConfigDefinitions> &
   TypedConfig<typeof brokerCoordinatorConfigDefinitions> &
   TypedConfig<typeof brokerControllerConfigDefinitions> &
   TypedConfig<typeof brokerQuotaConfigDefinitions> &
@@ -65,6 +67,8 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
     ...brokerReplicationConfigDefinitions,
     ...brokerBalanceConfigDefinitions,
     ...idleControllerConfigDefinitions,
+    ...brokerSaslConfigDefinitions,
+    ...idleSaslConfigDefinitions,
   ].map((definition): [string, BrokerConfigDefinition] => [definition.name, definition]),
 );
 

@@ -151,7 +151,7 @@ test('group.consumer.assignors needs at least one assignor, and rejects unknown 
 test('the error for a rejected password does not contain its value', () => {
   assert.equal(
     brokerConfigProblem('delegation.token.secret.key', 'secret'),
-    'Invalid value [hidden] for configuration delegation.token.secret.key: Not supported by Caudal: TLS and authentication are not served yet',
+    'Invalid value [hidden] for configuration delegation.token.secret.key: Not supported by Caudal: delegation tokens are not served yet',
   );
 });
 

@@ -3,6 +3,7 @@
 // of a Caudal node.
 
 import type { RegisterControllerRecord } from '../../protocol/generated/record/register-controller-record.ts';
+import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 
 export type KeyedRecord = Extract<
@@ -28,6 +29,7 @@ interface Change {
 }
 
 const controllerKey = (id: number): string => `controller ${id}`;
+const scramKey = (name: string, mechanism: number): string => `scram ${mechanism} ${name}`;
 
 function changeOf({ type, value }: KeyedRecord): Change {
   switch (type) {
@@ -40,9 +42,9 @@ function changeOf({ type, value }: KeyedRecord): Change {
     case 'RemoveAccessControlEntryRecord':
       return { key: `access ${value.id}`, isRemoval: true };
     case 'UserScramCredentialRecord':
-      return { key: `scram ${value.mechanism} ${value.name}` };
+      return { key: scramKey(value.name, value.mechanism) };
     case 'RemoveUserScramCredentialRecord':
-      return { key: `scram ${value.mechanism} ${value.name}`, isRemoval: true };
+      return { key: scramKey(value.name, value.mechanism), isRemoval: true };
     case 'DelegationTokenRecord':
       return { key: `token ${value.tokenId}` };
     case 'RemoveDelegationTokenRecord':
@@ -90,4 +92,17 @@ export function controllerIn(records: KeyedRecords, id: number): RegisterControl
 /** The registrations of the controllers. */
 export function* controllersIn(records: KeyedRecords): Generator<RegisterControllerRecord> {
   for (const { type, value } of records.values()) if (type === 'RegisterControllerRecord') yield value;
+}
+
+export function scramCredentialIn(
+  records: KeyedRecords,
+  name: string,
+  mechanism: number,
+): UserScramCredentialRecord | undefined {
+  const record = records.get(scramKey(name, mechanism));
+  return record?.type === 'UserScramCredentialRecord' ? record.value : undefined;
+}
+
+export function* scramCredentialsIn(records: KeyedRecords): Generator<UserScramCredentialRecord> {
+  for (const { type, value } of records.values()) if (type === 'UserScramCredentialRecord') yield value;
 }

@@ -4,7 +4,6 @@ import {
   parseSecurityProtocol,
   type SecurityProtocol,
   securityProtocols,
-  usesSasl,
   usesTls,
 } from '../../base/security-protocol.ts';
 import type { BrokerConfig } from './config-tables.ts';
@@ -25,7 +24,7 @@ export const protocolOf = (config: ProtocolConfig, listener: string): SecurityPr
 
 function notServed(protocol: SecurityProtocol): string | undefined {
   if (usesTls(protocol)) return 'TLS is not served yet';
-  return usesSasl(protocol) ? 'authentication is not served yet' : undefined;
+  return undefined;
 }
 
 /** Returns an error if one of `listeners` has no valid protocol. Those in `optional` may be missing in the map. */

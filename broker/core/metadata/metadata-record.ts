@@ -193,7 +193,10 @@ export function writeMetadataRecord(writer: Writer, record: MetadataRecord): voi
 
 /** Throws ProtocolError for an unknown frame version, record type or record version, and for surplus bytes. */
 export function readMetadataRecord(bytes: Uint8Array): MetadataRecord {
-  const reader = new Reader(bytes);
+  // The byte fields of a record, such as the keys of a credential, stay in the image. They must not keep a large buffer alive.
+  const reader = new Reader(
+    bytes[1] === userScramCredentialRecordSchema.typeId ? new Uint8Array(bytes) : bytes,
+  );
   const frame = reader.uvarint();
   if (frame !== frameVersion) throw new ProtocolError(`metadata frame version ${frame} is not known`);
   const typeId = reader.uvarint();

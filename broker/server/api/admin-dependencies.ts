@@ -6,6 +6,7 @@ import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { type ControllerGate, ProposalError } from '../../host/quorum/controller-gate.ts';
 import type { MetadataView } from '../../host/quorum/metadata-view.ts';
 import { refusalCode } from '../../host/quorum/proposal-codes.ts';
+import type { Cryptography } from '../../port/cryptography.ts';
 import type { Random } from '../../port/random.ts';
 import type { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
@@ -15,6 +16,7 @@ export interface AdminDependencies {
   readonly controller: ControllerGate;
   /** Creates topic ids. */
   readonly random: Pick<Random, 'uuid'>;
+  readonly cryptography: Cryptography;
   readonly configs: ConfigCache;
   readonly clusterId: string;
   readonly brokerId: BrokerId;

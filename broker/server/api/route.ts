@@ -18,6 +18,8 @@ export interface Route<Request, Response> {
    * request starts only when all earlier ones have their response. Responses always leave in the order of the requests.
    */
   readonly overlaps: boolean;
+  /** If true, the response has no header. Only messages of SASL can lack it. */
+  readonly isBare?: boolean;
   handle(request: Request, context: RequestContext): Answer<Response>;
   /**
    * Returns a response that contains only `errorCode`, for failures outside the handler. Undefined closes the connection: a Produce

@@ -106,9 +106,18 @@ export class NodeProcess {
   #admin(): AdminDependencies {
     const { id: brokerId, machine, metadata } = this.#options;
     const { static: staticConfigs } = this.#loaded;
-    const { random } = machine.ports;
+    const { random, cryptography } = machine.ports;
     const configs = new ConfigCache({ brokerId, staticConfigs });
-    return { metadata, controller: this.controller, random, configs, clusterId, brokerId, staticConfigs };
+    return {
+      metadata,
+      controller: this.controller,
+      random,
+      cryptography,
+      configs,
+      clusterId,
+      brokerId,
+      staticConfigs,
+    };
   }
 
   #endpoint(routes: readonly AnyRoute[]): KafkaEndpoint {

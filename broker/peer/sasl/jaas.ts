@@ -1,0 +1,139 @@
+// Reads JAAS, Java's format for logins, as Kafka's documentation uses it:
+//
+//     org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="secret";
+//
+// Only Kafka's own modules and their options are accepted. The name of a module is compared, never loaded. Errors contain no values,
+// because each of them may be a password.
+
+import { noKerberos, type SaslMechanism, SaslSettingsError } from './mechanisms.ts';
+
+export interface JaasEntry {
+  readonly module: string;
+  readonly options: ReadonlyMap<string, string>;
+}
+
+const kafka = 'org.apache.kafka.common.security';
+const scram = { module: `${kafka}.scram.ScramLoginModule`, options: /^(username|password)$/ };
+
+const loginModules: Readonly<Record<SaslMechanism, { readonly module: string; readonly options: RegExp }>> = {
+  PLAIN: { module: `${kafka}.plain.PlainLoginModule`, options: /^(username|password|user_.+)$/ },
+  'SCRAM-SHA-256': scram,
+  'SCRAM-SHA-512': scram,
+  OAUTHBEARER: {
+    module: `${kafka}.oauthbearer.OAuthBearerLoginModule`,
+    options: /^(clientId|clientSecret|scope|extension_[A-Za-z]+)$/,
+  },
+};
+
+interface Token {
+  /** `text` is a word or a quoted value. Any other kind is the character itself. */
+  readonly kind: string;
+  readonly text: string;
+}
+
+const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', f: '\f' };
+
+class Tokens {
+  readonly #source: string;
+  readonly #tokens: Token[] = [];
+  #at = 0;
+
+  /** `source` names the setting or the file, for errors. */
+  constructor(source: string, text: string) {
+    this.#source = source;
+    const pattern = /\s+|\/\/.*|\/\*[^]*?\*\/|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"'=;{}]+)|([^])/g;
+    for (const [, double, single, word, sign] of text.matchAll(pattern)) {
+      const quoted = (double ?? single)?.replace(/\\(.)/g, (_, letter: string) => escapes[letter] ?? letter);
+      const value = quoted ?? word;
+      if (value !== undefined) this.#tokens.push({ kind: 'text', text: value });
+      else if (sign !== undefined) this.#tokens.push({ kind: sign, text: sign });
+    }
+  }
+
+  get nextKind(): string | undefined {
+    return this.#tokens[this.#at]?.kind;
+  }
+
+  take(kind: string, expected = `'${kind}'`): string {
+    if (this.nextKind !== kind) this.refuse(`${expected} is missing`);
+    return this.#tokens[this.#at++]!.text;
+  }
+
+  refuse(problem: string): never {
+    throw new SaslSettingsError(`${this.#source}: ${problem}`);
+  }
+}
+
+function readEntry(tokens: Tokens): JaasEntry {
+  const module = tokens.take('text', 'the name of a login module');
+  if (module.endsWith('Krb5LoginModule')) tokens.refuse(noKerberos);
+  const allowed = Object.values(loginModules).find((known) => known.module === module)?.options;
+  if (allowed === undefined)
+    tokens.refuse(
+      "the login module is not Kafka's PlainLoginModule, ScramLoginModule or OAuthBearerLoginModule",
+    );
+  if (!/^(required|requisite|sufficient|optional)$/i.test(tokens.take('text', 'the word required')))
+    tokens.refuse('the word required must follow the name of the login module');
+  const options = new Map<string, string>();
+  while (tokens.nextKind === 'text') {
+    const name = tokens.take('text');
+    tokens.take('=', "'=' after the name of an option");
+    if (name.startsWith('unsecured')) tokens.refuse(`${name}: tokens without a signature are not supported`);
+    if (!allowed.test(name)) tokens.refuse(`the option ${name} is not supported`);
+    options.set(name, tokens.take('text', `the value of ${name}`));
+  }
+  tokens.take(';', "';' at the end of the entry");
+  return { module, options };
+}
+
+export const isEntryFor = ({ module }: JaasEntry, mechanism: SaslMechanism): boolean =>
+  module === loginModules[mechanism].module;
+
+/** Returns the options in `sasl.jaas.config` of `settings`; none if it is not set. Throws SaslSettingsError. */
+export function jaasOptions(
+  settings: ReadonlyMap<string, string>,
+  mechanism: SaslMechanism,
+): ReadonlyMap<string, string> {
+  const text = settings.get('sasl.jaas.config') ?? '';
+  if (text.trim() === '') return new Map();
+  const tokens = new Tokens(`sasl.jaas.config of ${mechanism}`, text);
+  const entry = readEntry(tokens);
+  if (tokens.nextKind !== undefined) tokens.refuse('only one login module is allowed');
+  if (!isEntryFor(entry, mechanism))
+    tokens.refuse(`the login module must be ${loginModules[mechanism].module}`);
+  return entry.options;
+}
+
+/** Returns the entries of each section of a JAAS file, such as `KafkaServer { ... };`. Only `wanted` ones are checked. */
+export function jaasSections(
+  source: string,
+  text: string,
+  wanted: RegExp,
+): ReadonlyMap<string, readonly JaasEntry[]> {
+  const tokens = new Tokens(source, text);
+  const sections = new Map<string, readonly JaasEntry[]>();
+  while (tokens.nextKind !== undefined) {
+    const name = tokens.take('text', 'the name of a section');
+    const entries: JaasEntry[] = [];
+    tokens.take('{');
+    while (tokens.nextKind !== '}') {
+      if (wanted.test(name)) entries.push(readEntry(tokens));
+      else tokens.take(tokens.nextKind ?? '}');
+    }
+    tokens.take('}');
+    tokens.take(';');
+    if (entries.length > 0) sections.set(name, entries);
+  }
+  return sections;
+}
+
+const quoted = (text: string): string =>
+  `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
+
+/** Returns a value for `sasl.jaas.config`. */
+export function jaasLine(mechanism: SaslMechanism, options: Readonly<Record<string, string>>): string {
+  const pairs = Object.entries(options).map(
+    ([name, value]) => `${/^[\w.-]+$/.test(name) ? name : quoted(name)}=${quoted(value)}`,
+  );
+  return `${[loginModules[mechanism].module, 'required', ...pairs].join(' ')};`;
+}

@@ -1,0 +1,116 @@
+// The client side of the SASL mechanisms, from Kafka's settings.
+
+import type { Cryptography } from '../../port/cryptography.ts';
+import {
+  type SaltedPassword,
+  scramClientKey,
+  scramCredential,
+  scramIterationsMax,
+  scramIterationsMin,
+  type ScramMechanism,
+  scramMechanisms,
+} from '../../protocol/scram-credential.ts';
+import { jaasOptions } from './jaas.ts';
+import { mechanismNamed, type SaslMechanism, SaslSettingsError, settingsOfMechanism } from './mechanisms.ts';
+import { escapedName, exclusiveOr, randomWord, saltPassword, type ScramPassword } from './scram.ts';
+import { base64Of, bytesOfBase64, utf8Of } from './text.ts';
+
+/** The server has refused the login, or has not proven that it knows the password. */
+export class LoginError extends Error {
+  override readonly name = 'LoginError';
+}
+
+/** Sends a message of the mechanism, and returns the answer of the server. */
+export type SaslStep = (message: string) => Promise<string>;
+
+export interface SaslLogin {
+  readonly mechanism: SaslMechanism;
+  /** Rejects with LoginError, TokenError and the errors of `step`. */
+  run(step: SaslStep): Promise<void>;
+}
+
+/** `mechanismKey` is the setting that names the mechanism, such as `sasl.mechanism`. Rejects with SaslSettingsError. */
+export async function loginOf(
+  cryptography: Cryptography,
+  given: ReadonlyMap<string, string>,
+  mechanismKey: string,
+): Promise<SaslLogin> {
+  const mechanism = mechanismNamed(mechanismKey, given.get(mechanismKey));
+  const settings = settingsOfMechanism(given, mechanism);
+  const options = jaasOptions(settings, mechanism);
+  if (mechanism === 'OAUTHBEARER')
+    return { mechanism, run: await tokenLogin(cryptography, settings, options) };
+  const [name, password] = [options.get('username'), options.get('password')];
+  if (name === undefined || password === undefined)
+    throw new SaslSettingsError(
+      `${mechanismKey} is ${mechanism}: sasl.jaas.config needs username and password`,
+    );
+  if (mechanism === 'PLAIN')
+    return { mechanism, run: async (step) => void (await step(`\0${name}\0${password}`)) };
+  return { mechanism, run: scramLogin(cryptography, scramMechanisms[mechanism], { name, password }) };
+}
+
+function scramLogin(
+  cryptography: Cryptography,
+  mechanism: ScramMechanism,
+  user: ScramPassword,
+): SaslLogin['run'] {
+  // All brokers send the same salt, so the slow hash is computed once.
+  let last: { readonly parameters: string; readonly salted: Promise<SaltedPassword> } | undefined;
+  return async (step) => {
+    const ownNonce = randomWord(cryptography);
+    const first = `n=${escapedName(user.name)},r=${ownNonce}`;
+    const challenge = await step(`n,,${first}`);
+    const [, nonce = '', saltText = '', count] = /^r=([^,]+),s=([^,]*),i=(\d+)(?:,|$)/.exec(challenge) ?? [];
+    const [salt, iterations] = [bytesOfBase64(saltText), Number(count)];
+    if (!nonce.startsWith(ownNonce) || salt === undefined)
+      throw new LoginError('the first SCRAM message of the server is invalid');
+    // With few iterations, a false server could guess the password from the proof.
+    if (iterations < scramIterationsMin || iterations > scramIterationsMax)
+      throw new LoginError(`the server asks for ${iterations} iterations`);
+    const parameters = `${saltText},${iterations}`;
+    if (last?.parameters !== parameters)
+      last = { parameters, salted: saltPassword(cryptography, mechanism, { ...user, salt, iterations }) };
+    const salted = await last.salted;
+    const { storedKey, serverKey } = scramCredential(cryptography, mechanism, salted);
+    const final = `c=biws,r=${nonce}`;
+    const signed = (key: Uint8Array): Uint8Array =>
+      cryptography.hmac(mechanism.hash, key, utf8Of(`${first},${challenge},${final}`));
+    const proof = exclusiveOr(
+      scramClientKey(cryptography, mechanism, salted.saltedPassword),
+      signed(storedKey),
+    );
+    const [verifier] = (await step(`${final},p=${base64Of(proof)}`)).split(',');
+    if (verifier !== `v=${base64Of(signed(serverKey))}`)
+      throw new LoginError('the server does not know the password');
+  };
+}
+
+async function tokenLogin(
+  cryptography: Cryptography,
+  settings: ReadonlyMap<string, string>,
+  options: ReadonlyMap<string, string>,
+): Promise<SaslLogin['run']> {
+  const setting = (name: string): string | undefined => settings.get(`sasl.oauthbearer.${name}`)?.trim();
+  const url = setting('token.endpoint.url') ?? '';
+  if (!/^(file|https?):/.test(url) || url.includes('@'))
+    throw new SaslSettingsError(
+      'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url: a file, http or https URL without a password',
+    );
+  const token = (await cryptography.tokens()).source({
+    url,
+    clientId: setting('client.credentials.client.id') ?? options.get('clientId'),
+    clientSecret: setting('client.credentials.client.secret') ?? options.get('clientSecret'),
+    scope: setting('scope') ?? options.get('scope'),
+  });
+  const extensions = [...options]
+    .filter(([name]) => name.startsWith('extension_'))
+    .map(([name, value]) => `${name.slice('extension_'.length)}=${value}\x01`);
+  return async (step) => {
+    const problem = await step(`n,,\x01auth=Bearer ${await token()}\x01${extensions.join('')}\x01`);
+    if (problem === '') return;
+    // The server ends the exchange with an error after this acknowledgement (RFC 7628, section 3.2.3).
+    await step('\x01');
+    throw new LoginError('the token was refused');
+  };
+}

@@ -1,0 +1,147 @@
+// A network whose outgoing connections are authenticated by SASL before their owner gets them. If the server limits the session, a
+// PeerConnection authenticates again before its end (KIP-368).
+
+import type { Clock } from '../../port/clock.ts';
+import type { Cryptography } from '../../port/cryptography.ts';
+import {
+  addressOf,
+  ConnectError,
+  type ConnectTarget,
+  type Network,
+  type Stream,
+  type StreamHandler,
+} from '../../port/network.ts';
+import type { Timers } from '../../port/timers.ts';
+import { TokenError } from '../../port/tokens.ts';
+import { errorCode, errorName } from '../../protocol/error-codes.ts';
+import { saslAuthenticateApi, saslAuthenticateRequest } from '../../protocol/generated/sasl-authenticate.ts';
+import { saslHandshakeApi, saslHandshakeRequest } from '../../protocol/generated/sasl-handshake.ts';
+import { PeerConnection, PeerError } from '../peer-connection.ts';
+import { LoginError, loginOf, type SaslLogin } from './login.ts';
+import { textOf, utf8Of } from './text.ts';
+
+export interface SaslPorts {
+  readonly network: Network;
+  readonly cryptography: Cryptography;
+  readonly timers: Timers;
+  readonly clock: Clock;
+}
+
+/** The part of a session after which it is renewed. The rest is for requests that wait at the server. */
+const usedPart = 0.7;
+
+/** Passes the events of a stream to a handler that can be replaced. */
+class Relay implements StreamHandler {
+  readonly stream: Stream;
+  handler: StreamHandler;
+
+  constructor(stream: Stream, handler: StreamHandler) {
+    this.stream = stream;
+    this.handler = handler;
+  }
+
+  nextBuffer(): Uint8Array | undefined {
+    return this.handler.nextBuffer();
+  }
+
+  onBytes(bytes: Uint8Array): void {
+    this.handler.onBytes(bytes);
+  }
+
+  onClose(error: Error | undefined): void {
+    this.handler.onClose(error);
+  }
+
+  onDrain(): void {
+    this.handler.onDrain();
+  }
+}
+
+/** Returns the lifetime of the session; 0 means no limit. Rejects with LoginError, TokenError and PeerError. */
+async function authenticate(peer: PeerConnection, login: SaslLogin, timeoutMs: number): Promise<number> {
+  const { mechanism } = login;
+  const offer = await peer.ask(saslHandshakeApi, saslHandshakeRequest({ mechanism }), timeoutMs);
+  if (offer.errorCode === errorCode.UNSUPPORTED_SASL_MECHANISM)
+    throw new LoginError(`the listener offers only ${offer.mechanisms.join(', ')}`);
+  if (offer.errorCode === errorCode.ILLEGAL_SASL_STATE)
+    throw new LoginError('the listener does not expect SASL');
+  if (offer.errorCode !== errorCode.NONE) throw new LoginError(errorName(offer.errorCode));
+  let lifetimeMs = 0;
+  await login.run(async (message) => {
+    const request = saslAuthenticateRequest({ authBytes: utf8Of(message) });
+    const answer = await peer.ask(saslAuthenticateApi, request, timeoutMs);
+    if (answer.errorCode !== errorCode.NONE)
+      throw new LoginError(answer.errorMessage ?? errorName(answer.errorCode));
+    lifetimeMs = answer.sessionLifetimeMs;
+    return textOf(answer.authBytes) ?? '?';
+  });
+  return lifetimeMs;
+}
+
+function connectError(error: unknown, target: ConnectTarget, { mechanism }: SaslLogin): unknown {
+  const message = (reason: Error): string =>
+    `cannot log in to ${addressOf(target)} with ${mechanism}: ${reason.message}`;
+  if (error instanceof LoginError || error instanceof TokenError)
+    return new ConnectError('insecure', message(error));
+  if (!(error instanceof PeerError)) return error;
+  return new ConnectError(error.code === 'request-timed-out' ? 'timed-out' : 'closed', message(error));
+}
+
+const mechanismKeys = {
+  client: 'sasl.mechanism',
+  broker: 'sasl.mechanism.inter.broker.protocol',
+  controller: 'sasl.mechanism.controller.protocol',
+};
+
+/** Rejects with SaslSettingsError. Later, a refused login is the ConnectError `insecure`. */
+export async function saslNetwork(
+  ports: SaslPorts,
+  settings: ReadonlyMap<string, string>,
+  role: keyof typeof mechanismKeys,
+): Promise<Network> {
+  const login = await loginOf(ports.cryptography, settings, mechanismKeys[role]);
+  return { listen: (...args) => ports.network.listen(...args), connect: saslConnect(ports, login) };
+}
+
+function saslConnect({ network, timers, clock }: SaslPorts, login: SaslLogin): Network['connect'] {
+  return async (target, open) => {
+    let renewAt = Infinity;
+    const logIn = async (peer: PeerConnection): Promise<void> => {
+      const beganAt = clock.monotonic();
+      try {
+        const lifetimeMs = await authenticate(peer, login, target.timeoutMs);
+        renewAt = lifetimeMs > 0 ? beganAt + usedPart * lifetimeMs : Infinity;
+      } catch (error) {
+        throw connectError(error, target, login);
+      }
+    };
+    const name = { address: addressOf(target), clientId: 'caudal' };
+    const relay = await network.connect(
+      target,
+      (stream) => new Relay(stream, new PeerConnection(stream, { network, timers }, name)),
+    );
+    const first = relay.handler as PeerConnection;
+    await logIn(first).catch((error: unknown) => {
+      first.close();
+      throw error;
+    });
+    if (!first.isOpen) throw new ConnectError('closed', `${name.address} closed the connection`);
+    const handler = open(relay.stream);
+    relay.handler = handler;
+    if (renewAt < Infinity && handler instanceof PeerConnection)
+      handler.session = {
+        isEnding: () => clock.monotonic() >= renewAt,
+        renew: async () => {
+          // The owner has no request in flight, so all responses belong to the login.
+          relay.handler = first;
+          try {
+            await logIn(first);
+            if (!first.isOpen) handler.onClose();
+          } finally {
+            relay.handler = handler;
+          }
+        },
+      };
+    return handler;
+  };
+}

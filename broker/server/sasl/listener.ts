@@ -1,0 +1,152 @@
+// Builds the mechanisms of a SASL listener from its settings, once at the start. A setting that would let nobody or everybody in
+// ends the start.
+
+import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
+import { effectiveBrokerConfig, noConfigLayers } from '../../core/metadata/effective-config.ts';
+import type { KeyedRecords } from '../../core/metadata/keyed-records.ts';
+import { loginLimits } from '../../limits.ts';
+import { ReceiveBudget } from '../../peer/receive-budget.ts';
+import { jaasOptions } from '../../peer/sasl/jaas.ts';
+import {
+  mechanismNamed,
+  type SaslMechanism,
+  SaslSettingsError,
+  settingsOfMechanism,
+} from '../../peer/sasl/mechanisms.ts';
+import { saltPassword } from '../../peer/sasl/scram.ts';
+import { TokenError, type TokenRules } from '../../port/tokens.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { scramCredential, type ScramMechanism, scramMechanisms } from '../../protocol/scram-credential.ts';
+import type { SaslListener } from '../sasl-session.ts';
+import type { Exchange } from './exchange.ts';
+import { oauthbearerExchange } from './oauthbearer.ts';
+import { plainExchange } from './plain.ts';
+import { scramExchange } from './scram.ts';
+import { ScramUsers } from './scram-users.ts';
+import { ConnectionSession, type OfferedMechanism } from './session.ts';
+
+export interface SaslListenerOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'cryptography' | 'logger'>;
+  readonly name: string;
+  /** The settings of this listener, without its prefix. */
+  readonly settings: ReadonlyMap<string, string>;
+  /** The metadata with the SCRAM credentials. */
+  readonly records: () => KeyedRecords;
+  /**
+   * True for the listener of a controller. The nodes need it to get the metadata, so SCRAM also accepts the login in its own JAAS
+   * line.
+   */
+  readonly precedesMetadata: boolean;
+}
+
+const lengthFieldBytes = 4;
+
+const configOf = (settings: ReadonlyMap<string, string>): BrokerConfig =>
+  effectiveBrokerConfig({ ...noConfigLayers, static: settings });
+
+/** Rejects with SaslSettingsError. */
+export async function saslListener(options: SaslListenerOptions): Promise<SaslListener> {
+  const config = configOf(options.settings);
+  const mechanisms: OfferedMechanism[] = [];
+  try {
+    for (const name of config.saslEnabledMechanisms)
+      mechanisms.push(await offer(options, mechanismNamed('sasl.enabled.mechanisms', name)));
+    if (mechanisms.length === 0) throw new SaslSettingsError('sasl.enabled.mechanisms is empty');
+  } catch (error) {
+    if (!(error instanceof SaslSettingsError || error instanceof TokenError)) throw error;
+    throw new SaslSettingsError(`listener ${options.name}: ${error.message}`);
+  }
+  const frameBytesMax = config.saslServerMaxReceiveSize - lengthFieldBytes;
+  const rules = {
+    ...options.ports,
+    mechanisms,
+    frameBytesMax,
+    failureDelayMs: config.connectionFailedAuthenticationDelayMs,
+  };
+  return {
+    bounds: { frameBytesMin: 0, frameBytesMax, budget: new ReceiveBudget(loginLimits.receiveBudgetBytes) },
+    open: (connection, services) => new ConnectionSession(rules, connection, services),
+  };
+}
+
+async function offer(options: SaslListenerOptions, name: SaslMechanism): Promise<OfferedMechanism> {
+  const settings = settingsOfMechanism(options.settings, name);
+  const config = configOf(settings);
+  const jaas = jaasOptions(settings, name);
+  let begin: () => Exchange;
+  if (name === 'PLAIN') begin = plain(options, jaas);
+  else if (name === 'OAUTHBEARER') begin = await oauthbearer(options, config);
+  else begin = await scram(options, scramMechanisms[name], jaas);
+  return { name, sessionMsMax: config.connectionsMaxReauthMs, begin };
+}
+
+function plain({ ports, name }: SaslListenerOptions, jaas: ReadonlyMap<string, string>): () => Exchange {
+  const prefix = 'user_';
+  const passwords = new Map<string, string>();
+  for (const [key, value] of jaas) if (key.startsWith(prefix)) passwords.set(key.slice(prefix.length), value);
+  if (passwords.size === 0)
+    throw new SaslSettingsError(
+      `PLAIN has no user: set listener.name.${name.toLowerCase()}.plain.sasl.jaas.config with user_NAME="PASSWORD"`,
+    );
+  const exchange = plainExchange(ports.cryptography, passwords);
+  return () => exchange;
+}
+
+async function scram(
+  { ports: { cryptography }, records, precedesMetadata }: SaslListenerOptions,
+  mechanism: ScramMechanism,
+  jaas: ReadonlyMap<string, string>,
+): Promise<() => Exchange> {
+  const [name, password] = [jaas.get('username'), jaas.get('password')];
+  const own =
+    precedesMetadata && name !== undefined && password !== undefined
+      ? scramCredential(
+          cryptography,
+          mechanism,
+          await saltPassword(cryptography, mechanism, { name, password }),
+        )
+      : undefined;
+  const users = new ScramUsers({ cryptography, mechanism, records, own });
+  return () => scramExchange({ cryptography, mechanism, users });
+}
+
+async function oauthbearer({ ports }: SaslListenerOptions, config: BrokerConfig): Promise<() => Exchange> {
+  const verify = await (await ports.cryptography.tokens()).verifier({
+    ...tokenRules(config),
+    onKeysError: ({ message }) => ports.logger.warn('keys for tokens were not loaded', { reason: message }),
+  });
+  return () => oauthbearerExchange(verify);
+}
+
+function tokenRules(config: BrokerConfig): Omit<TokenRules, 'onKeysError'> {
+  const keysUrl = config.saslOauthbearerJwksEndpointUrl ?? '';
+  const issuer = config.saslOauthbearerExpectedIssuer || undefined;
+  const audiences = config.saslOauthbearerExpectedAudience;
+  const demand = (isMet: boolean, what: string): void => {
+    if (!isMet) throw new SaslSettingsError(`OAUTHBEARER needs ${what}`);
+  };
+  demand(
+    /^(file:|https?:\/\/[^/@]+(\/|$))/.test(keysUrl),
+    'sasl.oauthbearer.jwks.endpoint.url: a file, http or https URL without a password; tokens without a signature are not supported',
+  );
+  demand(
+    keysUrl.startsWith('file:') || config.orgApacheKafkaSaslOauthbearerAllowedUrls.includes(keysUrl),
+    `${keysUrl} in org.apache.kafka.sasl.oauthbearer.allowed.urls`,
+  );
+  demand(
+    issuer !== undefined || config.saslOauthbearerAllowUnverifiedIssuer,
+    'sasl.oauthbearer.expected.issuer, or sasl.oauthbearer.allow.unverified.issuer=true',
+  );
+  demand(
+    audiences.length > 0 || config.saslOauthbearerAllowUnverifiedAudience,
+    'sasl.oauthbearer.expected.audience, or sasl.oauthbearer.allow.unverified.audience=true',
+  );
+  return {
+    keysUrl,
+    keysRefreshMs: config.saslOauthbearerJwksEndpointRefreshMs,
+    issuer,
+    audiences,
+    clockSkewSeconds: config.saslOauthbearerClockSkewSeconds,
+    subjectClaim: config.saslOauthbearerSubClaimName,
+  };
+}

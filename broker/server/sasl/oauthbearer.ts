@@ -1,0 +1,30 @@
+// OAUTHBEARER (RFC 7628, KIP-255) with signed tokens (KIP-768). Extensions (KIP-342) are ignored.
+
+import { unescapedName } from '../../peer/sasl/scram.ts';
+import { TokenError, type TokenVerifier } from '../../port/tokens.ts';
+import { type Exchange, otherIdentity, refused, type Verdict } from './exchange.ts';
+
+export function oauthbearerExchange(verify: TokenVerifier): Exchange {
+  /** A refusal has two steps: the client gets the status, and then the error for its acknowledgement. */
+  let refusal: Verdict | undefined;
+  return async (message) => {
+    if (refusal !== undefined) return refusal;
+    const [header = '', ...pairs] = message.split('\x01', 64);
+    const start = /^[ny],(?:a=([^,]*))?,$/.exec(header);
+    const token = /^auth=bearer +([\w.~+/=-]+)$/i.exec(
+      pairs.find((pair) => pair.startsWith('auth=')) ?? '',
+    )?.[1];
+    if (start === null || token === undefined) return refused('the message is not valid for OAUTHBEARER');
+    try {
+      const { subject: user, lifetimeMs } = await verify(token);
+      const actsAs = unescapedName(start[1] ?? '');
+      return actsAs === '' || actsAs === user
+        ? { kind: 'accepted', reply: '', user, lifetimeMs }
+        : otherIdentity;
+    } catch (error) {
+      if (!(error instanceof TokenError)) throw error;
+      refusal = refused(`invalid token: ${error.message}`);
+      return { kind: 'challenge', reply: '{"status":"invalid_token"}' };
+    }
+  };
+}

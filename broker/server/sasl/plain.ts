@@ -1,0 +1,19 @@
+// PLAIN (RFC 4616), with the users in the JAAS line of the listener. An unknown user causes the same work as a wrong password.
+
+import { utf8Of } from '../../peer/sasl/text.ts';
+import type { Cryptography } from '../../port/cryptography.ts';
+import { type Exchange, otherIdentity, refused, wrongCredentials } from './exchange.ts';
+
+export function plainExchange(cryptography: Cryptography, passwords: ReadonlyMap<string, string>): Exchange {
+  // Hashes have one length, so a comparison does not reveal the length of the password.
+  const hashOf = (password: string): Uint8Array => cryptography.hash('sha256', utf8Of(password));
+  const hashes = new Map([...passwords].map(([user, password]) => [user, hashOf(password)]));
+  const decoy = cryptography.randomBytes(hashOf('').length);
+  return (message) => {
+    const [actsAs, user, password, more] = message.split('\0', 4);
+    if (!user || !password || more !== undefined) return refused('the message is not valid for PLAIN');
+    if (!cryptography.isEqual(hashOf(password), hashes.get(user) ?? decoy))
+      return wrongCredentials(user, hashes.has(user));
+    return actsAs === '' || actsAs === user ? { kind: 'accepted', reply: '', user } : otherIdentity;
+  };
+}

@@ -1,0 +1,69 @@
+// The SCRAM credentials of one mechanism, and decoys for users that do not exist.
+//
+// A client gets the salt and the iterations before it has proven anything. So a decoy must look real: it has the form of a credential
+// that exists, and is the same on each broker and after each restart. Its secret is the key of the oldest credential.
+
+import {
+  type KeyedRecords,
+  scramCredentialIn,
+  scramCredentialsIn,
+} from '../../core/metadata/keyed-records.ts';
+import { wordOf } from '../../peer/sasl/scram.ts';
+import { textOf, utf8Of } from '../../peer/sasl/text.ts';
+import type { Cryptography } from '../../port/cryptography.ts';
+import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
+import { scramIterationsMin, type ScramMechanism } from '../../protocol/scram-credential.ts';
+
+export interface ScramUsersOptions {
+  readonly cryptography: Cryptography;
+  readonly mechanism: ScramMechanism;
+  readonly records: () => KeyedRecords;
+  /** A credential that is valid without the metadata. */
+  readonly own: UserScramCredentialRecord | undefined;
+}
+
+export class ScramUsers {
+  readonly #options: ScramUsersOptions;
+  readonly #secretWithoutUsers: Uint8Array;
+  #modelsOf: KeyedRecords | undefined;
+  #models: readonly UserScramCredentialRecord[] = [];
+
+  constructor(options: ScramUsersOptions) {
+    this.#options = options;
+    this.#secretWithoutUsers = options.cryptography.randomBytes(32);
+  }
+
+  get(name: string): UserScramCredentialRecord | undefined {
+    const { own, records, mechanism } = this.#options;
+    return own?.name === name ? own : scramCredentialIn(records(), name, mechanism.code);
+  }
+
+  decoy(name: string): Pick<UserScramCredentialRecord, 'salt' | 'iterations' | 'storedKey'> {
+    const { cryptography, mechanism } = this.#options;
+    const models = this.#currentModels();
+    const secret = models[0]?.serverKey ?? this.#secretWithoutUsers;
+    const bytes = (purpose: string): Uint8Array =>
+      cryptography.hmac('sha512', secret, utf8Of(`${purpose}\0${name}`));
+    const choice = bytes('model');
+    const model = models[((choice[0]! << 16) | (choice[1]! << 8) | choice[2]!) % models.length];
+    const noise = bytes('salt');
+    const word = utf8Of(wordOf(noise));
+    const isWord = model === undefined || /^[0-9a-z]{22,26}$/.test(textOf(model.salt) ?? '');
+    return {
+      salt: isWord ? word : noise.subarray(0, model.salt.length),
+      iterations: model?.iterations ?? scramIterationsMin,
+      storedKey: cryptography.hash(mechanism.hash, bytes('key')),
+    };
+  }
+
+  #currentModels(): readonly UserScramCredentialRecord[] {
+    const records = this.#options.records();
+    if (records !== this.#modelsOf) {
+      this.#models = [...scramCredentialsIn(records)].filter(
+        (one) => one.mechanism === this.#options.mechanism.code,
+      );
+      this.#modelsOf = records;
+    }
+    return this.#models;
+  }
+}
