@@ -44,6 +44,7 @@ import { BackgroundWork } from './host/background-work.ts';
 import { batchBytesMax, changeFeedLimits, groupResetsMax, storageLimits } from './limits.ts';
 import type { LogCleaner } from './log/cleaner/log-cleaner.ts';
 import type { DiskState } from './log/log-store.ts';
+import type { CertificateInUse } from './port/network.ts';
 import type { BrokerPorts } from './ports.ts';
 import { PendingBytesAdmission } from './server/admission.ts';
 import { addPartitionsToTxn } from './server/api/add-partitions-to-txn.ts';
@@ -307,6 +308,11 @@ export class Broker {
   /** Undefined if this broker is a cluster of its own. */
   get quorum(): QuorumMetadata | undefined {
     return this.#node?.quorum;
+  }
+
+  /** The certificates of all listeners with TLS. */
+  certificates(): (readonly [listener: string, certificate: CertificateInUse])[] {
+    return [...this.endpoint.certificates(), ...(this.#node?.endpoint.certificates() ?? [])];
   }
 
   get cleaner(): LogCleaner {

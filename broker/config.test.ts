@@ -127,7 +127,15 @@ const wrongAddresses: readonly [string, RegExp][] = [
   ['listeners=PLAINTEXT://h:99999', /must look like NAME:\/\/host:port/],
   ['listeners=PLAINTEXT://a:1,PLAINTEXT://b:2', /the name PLAINTEXT appears twice/],
   ['listeners=', /at least one for clients is needed/],
-  ['listeners=SSL://:9092', /listener SSL uses SSL: TLS is not served yet/],
+  [
+    'listener.security.protocol.map=PLAINTEXT:TLS',
+    /the protocol TLS of listener PLAINTEXT must be one of PLAINTEXT, SSL/,
+  ],
+  ['listener.name.plaintext.log.dirs=/data', /Unknown broker config name/],
+  [
+    'listener.name.plaintext.ssl.client.auth=always',
+    /listener.name.plaintext.ssl.client.auth: String must be one of/,
+  ],
   ['listeners=EXTRA://:9092', /no protocol for listener EXTRA/],
   ['advertised.listeners=OTHER://h:1', /there is no listener OTHER/],
   ['advertised.listeners=PLAINTEXT://:9092', /clients need a host/],

@@ -28,6 +28,8 @@ export class ConfigError extends Error {
 export interface ConfigInput {
   /** `key=value`; the last value of a key wins. */
   readonly flags: readonly string[];
+  /** `key=value` with the lowest precedence. */
+  readonly fallbacks?: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The parsed file; undefined without a file. */
   readonly file: unknown;
@@ -148,8 +150,9 @@ function collectFile(tree: unknown, path: readonly string[], into: Collected): v
   }
 }
 
-function collect({ flags, environment, file }: ConfigInput): Collected {
+function collect({ flags, fallbacks = [], environment, file }: ConfigInput): Collected {
   const into: Collected = { settings: [], problems: [] };
+  collectFlags(fallbacks, into);
   if (file !== null && file !== undefined && (typeof file !== 'object' || Array.isArray(file))) {
     into.problems.push('file: it must hold settings by name, in YAML or as Java properties');
   } else {

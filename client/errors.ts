@@ -14,14 +14,21 @@ export abstract class KafkaClientError extends Error {
 /** Connecting failed, or the connection was closed before the response arrived. */
 export class ConnectionError extends KafkaClientError {
   override readonly name = 'ConnectionError';
-  readonly retriable = true;
+  readonly retriable: boolean;
   readonly address: string;
   readonly reason: ConnectErrorCode;
   constructor(address: string, reason: ConnectErrorCode, message: string) {
     super(message);
     this.address = address;
     this.reason = reason;
+    this.retriable = reason !== 'insecure';
   }
+}
+
+/** The security settings of the client are invalid, or their files cannot be used. */
+export class SettingsError extends KafkaClientError {
+  override readonly name = 'SettingsError';
+  readonly retriable = false;
 }
 
 /** The client was used after `close`. */

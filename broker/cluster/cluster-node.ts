@@ -13,6 +13,7 @@ import { isDraining } from '../core/metadata/broker-marks.ts';
 import { ConfigCache, type ConfigOwner } from '../core/metadata/config-cache.ts';
 import type { ClusterConfig } from '../core/metadata/controller-config.ts';
 import { emptyImage } from '../core/metadata/image.ts';
+import { protocolOf } from '../core/metadata/listener-protocols.ts';
 import { listenerSecurity } from '../core/metadata/listener-settings.ts';
 import { BrokerPeers } from '../host/broker-peers.ts';
 import { kRaftVersion } from '../core/metadata/features.ts';
@@ -31,7 +32,6 @@ import { VoterUpkeep } from '../host/quorum/voter-upkeep.ts';
 import { Replication } from '../host/replication/replication.ts';
 import { connectionLimits } from '../limits.ts';
 import { isNewLogDir, type LogDirIdentity } from '../log/log-dir.ts';
-import { secureNetwork } from '../peer/secure-network.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { alwaysAdmit } from '../server/admission.ts';
 import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
@@ -48,6 +48,7 @@ import { quorumRoutes } from '../server/quorum-routes.ts';
 import { noObserver } from '../server/request-observer.ts';
 import { voterForwardingRoutes } from '../server/voter-forwarding.ts';
 import { voterRoutes } from '../server/voter-routes.ts';
+import { type PeerNetworks, peerNetworks } from './peer-networks.ts';
 
 export interface ClusterNodeOptions {
   readonly ports: BrokerPorts;
@@ -70,30 +71,6 @@ export class StartAbandonedError extends Error {
   override readonly name = 'StartAbandonedError';
 }
 
-/** The ports for connections to other nodes, each with the security of its listener. */
-interface PeerNetworks {
-  readonly toControllers: BrokerPorts;
-  readonly toBrokers: BrokerPorts;
-}
-
-/** Rejects with TlsError. */
-async function peerNetworks(
-  { ports, cluster }: ClusterNodeOptions,
-  security: (listener: string) => ListenerSecurity,
-): Promise<PeerNetworks> {
-  const secured = async (
-    role: 'broker' | 'controller',
-    listener: string | undefined,
-  ): Promise<BrokerPorts> =>
-    listener === undefined
-      ? ports
-      : { ...ports, network: await secureNetwork(ports, { ...security(listener), role }) };
-  return {
-    toControllers: await secured('controller', cluster.controllerListener),
-    toBrokers: await secured('broker', cluster.interBrokerListener),
-  };
-}
-
 interface ClusterNodeParts {
   readonly formation: Formation;
   readonly networks: PeerNetworks;
@@ -105,7 +82,8 @@ export class ClusterNode {
   readonly quotas: ClientQuotas;
   readonly #options: ClusterNodeOptions;
   readonly #networks: PeerNetworks;
-  readonly #endpoint: KafkaEndpoint;
+  /** The listeners for other nodes of the quorum. */
+  readonly endpoint: KafkaEndpoint;
   /** Identifies this process. */
   readonly #incarnationId: Uuid;
   #isListening = false;
@@ -119,7 +97,7 @@ export class ClusterNode {
     this.#networks = networks;
     this.quotas = new ClientQuotas(ports.clock, loaded.config);
     this.#incarnationId = ports.random.uuid();
-    this.#endpoint = new KafkaEndpoint({
+    this.endpoint = new KafkaEndpoint({
       ports,
       config: () => loaded.config,
       security,
@@ -135,7 +113,7 @@ export class ClusterNode {
   async #listen(): Promise<void> {
     if (this.#isListening) return;
     this.#isListening = true;
-    await this.#endpoint.listen(this.#options.cluster.controllerListeners);
+    await this.endpoint.listen(this.#options.cluster.controllerListeners);
   }
 
   /**
@@ -202,6 +180,7 @@ export class ClusterNode {
           metadata: publisher,
           controller,
           self: node.self,
+          protocolOf: (listener) => protocolOf(loaded.config, listener),
           incarnationId: this.#incarnationId,
         })
       : undefined;
@@ -224,7 +203,7 @@ export class ClusterNode {
       balancer.close();
       controller.close();
       await quorum.close();
-      await this.#endpoint.close();
+      await this.endpoint.close();
     };
     this.#options.onWait?.(() => leaderProblem(node) ?? 'the metadata is not complete yet');
     let isStarting = true;
@@ -307,6 +286,7 @@ export class ClusterNode {
       clusterId,
       self: { id: owner.brokerId, directoryId, endpoints: cluster.advertisedControllerListeners },
       isFounder: isFounder && cluster.isController,
+      listenerName: cluster.controllerListener,
       bootstrap: cluster.peers,
       timeouts: {
         fetchMs: config.controllerQuorumFetchTimeoutMs,
@@ -329,9 +309,9 @@ export class ClusterNode {
     const { ports, owner } = this.#options;
     const { node, log, publisher: metadata } = quorum;
     metadata.subscribe((image, { before }) => {
-      if (image.keyed !== before.keyed) this.#endpoint.closeRevokedLogins();
+      if (image.keyed !== before.keyed) this.endpoint.closeRevokedLogins();
     });
-    this.#endpoint.addRoutes(
+    this.endpoint.addRoutes(
       controllerRoutes({
         active: quorum,
         registry: sessions,
@@ -346,10 +326,12 @@ export class ClusterNode {
           ...owner,
           voterIds: () => this.#voterIds(),
         },
-        controllers: () => ({
+        controllers: (listenerName) => ({
           leaderId: node.raft.leaderId ?? -1,
-          nodes: node.raft.voters.voters.flatMap(({ id, endpoints: [endpoint] }) =>
-            endpoint === undefined ? [] : [{ id, host: endpoint.host, port: endpoint.port }],
+          nodes: node.raft.voters.voters.flatMap(({ id, endpoints }) =>
+            endpoints
+              .filter(({ name }) => name === listenerName)
+              .map(({ host, port }) => ({ id, host, port })),
           ),
         }),
         logger: ports.logger,
@@ -389,6 +371,6 @@ export class ClusterNode {
 
   /** Call it if the metadata was not opened. */
   async close(): Promise<void> {
-    await this.#endpoint.close();
+    await this.endpoint.close();
   }
 }

@@ -5,6 +5,7 @@ import type { Storage } from '../host/storage.ts';
 import { endpointMetrics, storageMetrics } from '../port/broker-metrics.ts';
 import type { Clock } from '../port/clock.ts';
 import { type Disk, DiskError } from '../port/disk.ts';
+import type { CertificateInUse } from '../port/network.ts';
 import type { KafkaEndpoint } from '../server/kafka-endpoint.ts';
 import type { FetchSessionCache } from '../server/fetch-session-cache.ts';
 import { type CleanerSources, observeCleaner } from './cleaner-gauges.ts';
@@ -24,6 +25,7 @@ export interface BrokerSources
   readonly replicas: PartitionSources['replicas'];
   readonly endpoint: KafkaEndpoint;
   readonly sessions: FetchSessionCache;
+  certificates(): Iterable<readonly [listener: string, certificate: CertificateInUse]>;
 }
 
 export interface ObserveOptions {
@@ -39,7 +41,28 @@ const singleSample =
   (value: () => number): (() => MetricSample[]) =>
   () => [[[], value()]];
 
-function observeEndpoint({ endpoint, sessions, storage }: BrokerSources, registry: MetricRegistry): void {
+/** A store may have an old and a renewed certificate with the same subject. The later end counts. */
+function certificateExpiries(broker: Pick<BrokerSources, 'certificates'>): MetricSample[] {
+  const byExpiry = [...broker.certificates()].sort(([, one], [, other]) => one.expiresAt - other.expiresAt);
+  const samples = byExpiry.map(
+    ([listener, { store, subject, expiresAt }]): MetricSample => [
+      [listener, store, subject],
+      expiresAt / 1000,
+    ],
+  );
+  return [...new Map(samples.map((sample) => [sample[0].join(), sample])).values()];
+}
+
+export function observeCertificates(
+  broker: Pick<BrokerSources, 'certificates'>,
+  registry: MetricRegistry,
+): void {
+  registry.observe(endpointMetrics.certificateExpiry, () => certificateExpiries(broker));
+}
+
+function observeEndpoint(broker: BrokerSources, registry: MetricRegistry): void {
+  const { endpoint, sessions, storage } = broker;
+  observeCertificates(broker, registry);
   const values: [MetricDefinition, () => number][] = [
     [endpointMetrics.requestsWaiting, () => endpoint.waitingRequests],
     [endpointMetrics.bytesInFlight, () => endpoint.receivedBytes],

@@ -32,8 +32,10 @@ export class TcpStream implements Stream {
   #handler: StreamHandler | undefined;
   /** Buffer for the next bytes, with direct reads. */
   #armed: Uint8Array;
-  /** Bytes of a `data` event that are not delivered yet, because the handler has paused. */
-  #rest: Uint8Array | undefined;
+  /** Bytes that are not delivered yet, because the handler has paused. TLS decrypts all that it has read, also after a pause. */
+  #rest: Uint8Array[] = [];
+  /** The peer has closed its side after the bytes in `#rest`. */
+  #endsAfterRest = false;
   #writes = new Set<PendingWrite>();
   #queuedBytes = 0;
   #paused = false;
@@ -52,7 +54,10 @@ export class TcpStream implements Stream {
     socket.on('error', (error) => {
       this.#error = error;
     });
-    socket.on('end', () => this.#onEnd(undefined));
+    socket.on('end', () => {
+      if (this.#rest.length === 0) this.#onEnd(undefined);
+      else this.#endsAfterRest = true;
+    });
     socket.on('close', () => {
       this.#onEnd(this.#error);
       for (const write of this.#writes) this.#finish(write);
@@ -85,7 +90,7 @@ export class TcpStream implements Stream {
     let rest = bytes;
     while (rest.length > 0 && !this.#closed && this.#handler !== undefined) {
       if (this.#paused) {
-        this.#rest = rest;
+        this.#rest.push(new Uint8Array(rest));
         return;
       }
       const target = this.#handler.nextBuffer();
@@ -153,12 +158,12 @@ export class TcpStream implements Stream {
       if (next !== undefined)
         (this.#socket as unknown as { _handle?: SocketHandle | null })._handle?.useUserBuffer?.(next);
     }
-    const rest = this.#rest;
-    if (rest !== undefined) {
-      this.#rest = undefined;
-      this.onData(rest);
+    if (this.#rest.length > 0) {
+      const rest = Buffer.concat(this.#rest.splice(0));
+      this.onData(new Uint8Array(rest.buffer, rest.byteOffset, rest.length));
       if (this.#paused || this.#closed) return;
     }
+    if (this.#endsAfterRest) return this.#onEnd(undefined);
     this.#socket.resume();
   }
 

@@ -18,6 +18,8 @@ import {
   type Network,
   type Stream,
   type StreamHandler,
+  type TlsNetwork,
+  type TlsOptions,
 } from '../port/network.ts';
 import { TcpStream, type SocketHandle } from './tcp-stream.ts';
 
@@ -28,6 +30,8 @@ export interface TcpNetworkOptions {
   readonly keepAliveDelayMs?: number;
   /** False: receive by `data` events, as if the private hook were missing. */
   readonly directReads?: boolean;
+  /** Time that a client has for its TLS handshake. */
+  readonly handshakeMs?: number;
   /** Called when accepting a connection has failed, for example without free descriptors. The listener continues. */
   readonly onAcceptError?: (error: Error) => void;
 }
@@ -67,7 +71,17 @@ export class TcpNetwork implements Network {
     this.#shared = new Uint8Array(options.receiveBufferBytes ?? 256 * 1024);
   }
 
-  async listen(host: string, port: number, accept: Accept): Promise<Listener> {
+  listen(host: string, port: number, accept: Accept): Promise<Listener> {
+    return this.#listen(host, port, (socket) => this.#adopt(socket, accept), accept);
+  }
+
+  /** With `accept`, sockets receive directly if Node allows it. All others go to `onSocket`. */
+  async #listen(
+    host: string,
+    port: number,
+    onSocket: (socket: net.Socket) => void,
+    accept?: Accept,
+  ): Promise<Listener> {
     const server = net.createServer({
       allowHalfOpen: true,
       noDelay: true,
@@ -79,8 +93,8 @@ export class TcpNetwork implements Network {
     const address = server.address();
     if (address === null || typeof address === 'string')
       throw new ListenError('other', `${host}:${port} has no address`);
-    const direct = this.#options.directReads !== false && this.#hook(server, accept);
-    if (!direct) server.on('connection', (socket) => this.#adopt(socket, accept));
+    const direct = accept !== undefined && this.#options.directReads !== false && this.#hook(server, accept);
+    if (!direct) server.on('connection', onSocket);
     return { host: address.address, port: address.port, close: () => closeServer(server, direct) };
   }
 
@@ -88,32 +102,35 @@ export class TcpNetwork implements Network {
     target: ConnectTarget,
     open: (stream: Stream) => Handler,
   ): Promise<Handler> {
-    const { host, port, timeoutMs } = target;
-    const address = addressOf(target);
-    if (!isConnectable(target))
-      return Promise.reject(new ConnectError('other', `${address} is not an address to connect to`));
-    const { promise, resolve, reject } = Promise.withResolvers<Handler>();
     const { socket, adopt } = this.#directSocket();
-    const timer = setTimeout(() => {
-      reject(new ConnectError('timed-out', `cannot connect to ${address}: no answer within ${timeoutMs} ms`));
-      socket.destroy();
-    }, timeoutMs);
-    const onError = (error: NodeJS.ErrnoException): void => {
-      clearTimeout(timer);
-      const code = connectErrorCodes[error.code ?? ''] ?? 'other';
-      const text = connectErrorTexts[code] ?? error.message;
-      reject(new ConnectError(code, `cannot connect to ${address}: ${text}`));
-    };
-    socket.once('error', onError);
-    socket.connect({ host, port }, () => {
-      clearTimeout(timer);
-      socket.off('error', onError);
+    return dial(socket, target, () => {
       const stream = adopt();
       const handler = open(stream);
       stream.setHandler(handler);
-      resolve(handler);
+      return handler;
     });
-    return promise;
+  }
+
+  /** A process without TLS does not load its code. */
+  async withTls(options: TlsOptions): Promise<TlsNetwork> {
+    const { SecureTcpNetwork } = await import('./tls/secure-tcp.ts');
+    const { directReads = true, handshakeMs = 10_000 } = this.#options;
+    return new SecureTcpNetwork(
+      {
+        listen: (host, port, onSocket) => this.#listen(host, port, onSocket),
+        connect: (target) => {
+          const socket = this.#tuned(new net.Socket({ allowHalfOpen: true }));
+          return dial(socket, target, () => socket);
+        },
+        directReads,
+        handshakeMs,
+      },
+      options,
+    );
+  }
+
+  #tuned(socket: net.Socket): net.Socket {
+    return socket.setNoDelay(true).setKeepAlive(true, this.#keepAliveDelayMs);
   }
 
   get #keepAliveDelayMs(): number {
@@ -152,8 +169,7 @@ export class TcpNetwork implements Network {
         callback: (count: number) => stream === undefined || stream.onRead(count),
       },
     } as unknown as net.SocketConstructorOpts);
-    socket.setNoDelay(true);
-    socket.setKeepAlive(true, this.#keepAliveDelayMs);
+    this.#tuned(socket);
     const adopt = (): TcpStream => (stream = new TcpStream(socket, this.#shared, true));
     return { socket, adopt };
   }
@@ -165,6 +181,32 @@ export class TcpNetwork implements Network {
       if (typeof bytes !== 'string') stream.onData(bytes);
     });
   }
+}
+
+/** Connects `socket`, and resolves with the result of `onConnect`. Rejects with ConnectError. */
+function dial<T>(socket: net.Socket, target: ConnectTarget, onConnect: () => T): Promise<T> {
+  const { host, port, timeoutMs } = target;
+  const address = addressOf(target);
+  if (!isConnectable(target))
+    return Promise.reject(new ConnectError('other', `${address} is not an address to connect to`));
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  const timer = setTimeout(() => {
+    reject(new ConnectError('timed-out', `cannot connect to ${address}: no answer within ${timeoutMs} ms`));
+    socket.destroy();
+  }, timeoutMs);
+  const onError = (error: NodeJS.ErrnoException): void => {
+    clearTimeout(timer);
+    const code = connectErrorCodes[error.code ?? ''] ?? 'other';
+    const text = connectErrorTexts[code] ?? error.message;
+    reject(new ConnectError(code, `cannot connect to ${address}: ${text}`));
+  };
+  socket.once('error', onError);
+  socket.connect({ host, port }, () => {
+    clearTimeout(timer);
+    socket.off('error', onError);
+    resolve(onConnect());
+  });
+  return promise;
 }
 
 function attach(stream: TcpStream, accept: Accept): boolean {

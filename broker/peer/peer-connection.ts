@@ -236,8 +236,10 @@ export class PeerConnection implements StreamHandler {
     if (this.#assembler.isStarved) this.#stream.pause();
   }
 
-  onClose(): void {
-    this.#fail(new PeerError('closed', `${this.address} closed the connection`));
+  onClose(error?: Error & { readonly reason?: string }): void {
+    // With TLS 1.3, a client learns only after its handshake that its certificate is refused.
+    const why = error?.reason === undefined ? '' : `: ${error.reason}`;
+    this.#fail(new PeerError('closed', `${this.address} closed the connection${why}`));
   }
 
   onDrain(): void {

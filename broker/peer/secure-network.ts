@@ -4,11 +4,12 @@
 import { type ListenerSecurity, usesSasl, usesTls } from '../base/security-protocol.ts';
 import type { Clock } from '../port/clock.ts';
 import type { Cryptography } from '../port/cryptography.ts';
-import type { Logger } from '../port/logger.ts';
 import { type Network, TlsError, type TlsNetwork, type TlsOptions } from '../port/network.ts';
 import type { Timers } from '../port/timers.ts';
 
 export interface OutgoingSecurity extends ListenerSecurity {
+  /** The name of the listener at the other nodes. */
+  readonly listener?: string;
   readonly role: 'broker' | 'controller' | 'client';
 }
 
@@ -22,14 +23,14 @@ export interface SecurityPorts {
   readonly timers: Timers;
   readonly clock: Clock;
   readonly cryptography: Cryptography;
-  readonly logger?: Logger;
+  readonly logger?: TlsOptions['logger'];
 }
 
 /** Rejects with TlsError and SaslSettingsError. */
 export async function secureNetwork(ports: SecurityPorts, security: OutgoingSecurity): Promise<Network> {
-  const { protocol, settings } = security;
+  const { protocol, settings, listener } = security;
   const network = usesTls(protocol)
-    ? await tlsOver(ports.network, { settings, logger: ports.logger })
+    ? await tlsOver(ports.network, { side: 'client', listener, settings, logger: ports.logger })
     : ports.network;
   if (!usesSasl(protocol)) return network;
   const { saslNetwork } = await import('./sasl/sasl-network.ts');

@@ -155,6 +155,7 @@ export const partitionMetrics: Readonly<
 export const endpointMetrics: Readonly<
   Record<
     | 'connections'
+    | 'certificateExpiry'
     | 'connectionsOpened'
     | 'connectionsClosed'
     | 'logins'
@@ -181,6 +182,11 @@ export const endpointMetrics: Readonly<
     help: 'Open connections.',
     labels: ['listener'],
   },
+  certificateExpiry: gauge(
+    'caudal_certificate_expiry_timestamp_seconds',
+    'Time at which a certificate in the keystore or truststore of a listener expires.',
+    ['listener', 'store', 'subject'],
+  ),
   connectionsOpened: counter('caudal_connections_opened_total', 'Connections accepted.', ['listener']),
   connectionsClosed: counter('caudal_connections_closed_total', 'Connections closed, by reason.', [
     'listener',

@@ -2,14 +2,14 @@
 
 import type { WallMs } from '../base/brand.ts';
 import type { SecuritySettings } from '../base/security-protocol.ts';
-import type { Logger } from './logger.ts';
+import type { LogFields } from './logger.ts';
 
 export interface StreamHandler {
   /**
-   * The TLS handshake of an accepted stream is complete. Called before the first bytes. `subject` is the name in the verified certificate of
-   * the client, in the form of RFC 2253. It is undefined without a certificate.
+   * The TLS handshake of an accepted stream is complete. Called before the first bytes. `user` is the subject of the client's verified
+   * certificate, mapped by `ssl.principal.mapping.rules`. It is undefined without a certificate.
    */
-  onSecure?(subject: string | undefined): void;
+  onSecure?(user: string | undefined): void;
   /**
    * Returns the buffer for the next bytes. Undefined means the buffer that all idle streams share: its bytes are valid only during
    * the `onBytes` call that delivers them.
@@ -128,10 +128,14 @@ export interface Network {
 }
 
 export interface TlsOptions {
-  /** Kafka's `ssl.*` settings. */
+  /** A server needs a keystore, and only listens. A client only connects. */
+  readonly side: 'server' | 'client';
+  /** The name of the listener, for logs and errors. */
+  readonly listener?: string | undefined;
+  /** Kafka's `ssl.*` settings. For a client, `ssl.server.name` replaces the host name that the certificate must have. */
   readonly settings: () => SecuritySettings;
   /** Gets reloads and failed handshakes. */
-  readonly logger?: Pick<Logger, 'info' | 'warn'> | undefined;
+  readonly logger?: Record<'info' | 'warn', (message: string, fields: LogFields) => void> | undefined;
 }
 
 export interface CertificateInUse {

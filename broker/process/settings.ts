@@ -26,7 +26,7 @@ export interface BrokerArguments {
 }
 
 /** Converts flags with a name of their own, such as `--data-dir`, to settings. */
-function flagsOf(given: BrokerArguments): string[] {
+function flagsOf(given: BrokerArguments): Pick<ConfigInput, 'flags' | 'fallbacks'> {
   const flags = [...given.settings].map(([key, value]) => `${key}=${value}`);
   if (given.dataDir !== undefined) flags.push(`log.dirs=${given.dataDir}`);
   if (given.nodeId !== undefined) flags.push(`node.id=${given.nodeId}`);
@@ -41,11 +41,9 @@ function flagsOf(given: BrokerArguments): string[] {
   }
   if (listeners.size > 0)
     flags.push(`listeners=${[...listeners].map(([name, address]) => `${name}://${address}`).join(',')}`);
-  if (listeners.size > 1)
-    flags.push(
-      `listener.security.protocol.map=${[...listeners.keys()].map((name) => `${name}:PLAINTEXT`).join(',')}`,
-    );
-  return flags;
+  // These listeners are plaintext only if no source has a map of protocols.
+  const plaintext = `listener.security.protocol.map=${[...listeners.keys()].map((name) => `${name}:PLAINTEXT`).join(',')}`;
+  return { flags, fallbacks: listeners.size > 1 ? [plaintext] : [] };
 }
 
 async function readFile(path: string): Promise<unknown> {
@@ -99,7 +97,7 @@ export async function loadSettings(given: BrokerArguments): Promise<LoadedConfig
   const path = given.configFile ?? process.env['CAUDAL_CONFIG'];
   const file = path === undefined ? undefined : await readFile(path);
   const loaded = await withJaasFile({
-    flags: flagsOf(given),
+    ...flagsOf(given),
     environment: process.env,
     file,
     hostName: hostname(),

@@ -7,13 +7,14 @@ import { LogDirError } from '../log/log-dir.ts';
 import { DamagedLogError } from '../log/partition-recovery.ts';
 import { WalDamagedError } from '../log/wal/wal-recovery.ts';
 import { DiskError } from '../port/disk.ts';
-import { ListenError } from '../port/network.ts';
+import { ListenError, TlsError } from '../port/network.ts';
 
 function explain(error: unknown): string | undefined {
   if (error instanceof ConfigError) return error.problems.join('; ');
   const known =
     error instanceof LogDirError ||
     error instanceof ListenError ||
+    error instanceof TlsError ||
     error instanceof MetadataLogError ||
     error instanceof WalDamagedError ||
     error instanceof DamagedLogError ||

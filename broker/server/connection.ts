@@ -14,7 +14,7 @@
 import { AssertionError } from '../base/assert.ts';
 import type { MonotonicMs } from '../base/brand.ts';
 import type { ChunkPool } from '../base/chunk.ts';
-import { anonymous, type Principal } from '../base/principal.ts';
+import { anonymous, type Principal, userPrincipal } from '../base/principal.ts';
 import type { ConnectionLimits } from '../limits.ts';
 import type { Clock } from '../port/clock.ts';
 import type { LogFields } from '../port/logger.ts';
@@ -155,6 +155,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
   }
 
   // StreamHandler
+
+  onSecure(user: string | undefined): void {
+    if (user !== undefined) this.principal = userPrincipal(user);
+  }
 
   nextBuffer(): Uint8Array | undefined {
     return this.#assembler.nextBuffer();

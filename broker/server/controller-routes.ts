@@ -40,7 +40,7 @@ export interface ControllerRouteOptions {
   readonly active: Pick<ActiveController, 'isHere'>;
   readonly registry: BrokerRegistry;
   readonly admin: AdminDependencies;
-  readonly controllers: () => ControllerNodes;
+  readonly controllers: (listenerName: string) => ControllerNodes;
   readonly logger: Logger;
   /** The other routes of this listener (quorum-routes.ts, voter-routes.ts). */
   readonly quorum: readonly AnyRoute[];

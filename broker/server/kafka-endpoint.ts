@@ -6,6 +6,7 @@ import type { BrokerConfig } from '../core/metadata/config-tables.ts';
 import { type KeyedRecords, noKeyedRecords } from '../core/metadata/keyed-records.ts';
 import type { ListenerAddress } from '../core/metadata/listener-config.ts';
 import { connectionLimits as limits, loginLimits, stopGraceMs } from '../limits.ts';
+import type { CertificateInUse, TlsNetwork } from '../port/network.ts';
 import type { Tracer } from '../port/tracer.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Admission } from './admission.ts';
@@ -52,6 +53,7 @@ export class KafkaEndpoint {
   readonly #services: ConnectionServices;
   readonly #options: EndpointOptions;
   readonly #listeners: KafkaListener[] = [];
+  readonly #tls = new Map<string, TlsNetwork>();
 
   constructor(options: EndpointOptions) {
     const { ports, routes, admission, observer, pool, throttling } = options;
@@ -117,17 +119,14 @@ export class KafkaEndpoint {
     this.#services.tracer = tracer;
   }
 
-  /** Binds all listeners and returns their addresses. Throws ListenError. */
+  /** Binds all listeners and returns their addresses. Throws ListenError and TlsError. */
   async listen(addresses: readonly ListenerAddress[]): Promise<ListenerAddress[]> {
     const { ports } = this.#options;
     const bound: ListenerAddress[] = [];
     for (const { name, host, port } of addresses) {
       const security = this.#options.security?.(name);
-      const tls =
-        security !== undefined && usesTls(security.protocol)
-          ? await tlsOver(ports.network, security)
-          : undefined;
       const isProtected = name === this.#options.interBrokerListener && addresses.length > 1;
+      const tls = security && (await this.#tlsOf(name, security));
       const listener = new KafkaListener({
         name,
         network: tls ?? ports.network,
@@ -170,6 +169,19 @@ export class KafkaEndpoint {
   /** Call it after a change of the metadata with the credentials. */
   closeRevokedLogins(): void {
     this.closeConnections(({ sasl }) => sasl?.isRevoked === true, 'their SCRAM credential was deleted');
+  }
+
+  async #tlsOf(listener: string, { protocol, settings }: ListenerSecurity): Promise<TlsNetwork | undefined> {
+    if (!usesTls(protocol)) return undefined;
+    const { network } = this.#options.ports;
+    const tls = await tlsOver(network, { side: 'server', listener, settings, logger: this.#services.log });
+    this.#tls.set(listener, tls);
+    return tls;
+  }
+
+  /** The certificates that new connections get, and those that they trust. */
+  *certificates(): Generator<readonly [listener: string, certificate: CertificateInUse]> {
+    for (const [listener, tls] of this.#tls) for (const one of tls.certificates()) yield [listener, one];
   }
 
   async close(): Promise<void> {

@@ -35,7 +35,9 @@ for (const [what, clusterId, code] of [
       const request = encodeFetch(fetch, { maxWaitMs: 1, maxBytes: 1, clusterId });
       const routes = quorumRoutes({ node, log, clusterId: 'the-cluster' });
       const route = routes.find(({ api }) => api.key === fetchApi.key)!;
-      const response = await route.handle(request, {} as RequestContext);
+      const response = await route.handle(request, {
+        connection: { listenerName: 'CONTROLLER' },
+      } as RequestContext);
       assert.equal((response as { errorCode: number }).errorCode, code);
     });
   });

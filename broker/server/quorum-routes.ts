@@ -10,7 +10,6 @@ import {
   encodeEndResponse,
   encodeFetched,
   encodeVoteResponse,
-  leaderIn,
 } from '../host/quorum/quorum-wire.ts';
 import { MetadataLogError } from '../host/quorum/metadata-log-error.ts';
 import { decodeSnapshotRequest, encodeSnapshotPortion } from '../host/quorum/snapshot-wire.ts';
@@ -40,7 +39,7 @@ interface QuorumRoute<Request, Message, Response> {
   readonly minVersion: number;
   /** Returns undefined for an invalid request. */
   readonly decode: (request: Request) => Message | undefined;
-  readonly answer: (message: Message, request: Request) => Promise<Response>;
+  readonly answer: (message: Message, request: Request, listenerName: string) => Promise<Response>;
   readonly refuse: (error: { readonly errorCode: number }) => Response;
 }
 
@@ -57,13 +56,13 @@ export function quorumRoutes({ node, log, clusterId }: QuorumRouteOptions): AnyR
   ): AnyRoute =>
     route(api, {
       minVersion,
-      handle: (request) => {
+      handle: (request, { connection }) => {
         // This address may have belonged to another cluster, whose nodes still use it.
         if (request.clusterId !== null && request.clusterId !== clusterId)
           return refuse({ errorCode: errorCode.INCONSISTENT_CLUSTER_ID });
         const message = decode(request);
         if (message === undefined) return refuse({ errorCode: errorCode.INVALID_REQUEST });
-        return answer(message, request).catch((error: unknown) => {
+        return answer(message, request, connection.listenerName).catch((error: unknown) => {
           if (!(error instanceof MetadataLogError)) throw error;
           // This node stops. The other nodes retry.
           return refuse({ errorCode: errorCode.BROKER_NOT_AVAILABLE });
@@ -82,7 +81,10 @@ export function quorumRoutes({ node, log, clusterId }: QuorumRouteOptions): AnyR
       minVersion: 1,
       decode: decodeBegin,
       answer: async (begin, request) =>
-        encodeBeginResponse(await node.onBeginEpoch(begin, leaderIn(request)), epochError(begin.epoch)),
+        encodeBeginResponse(
+          await node.onBeginEpoch(begin, node.peers.choose(request.leaderEndpoints)),
+          epochError(begin.epoch),
+        ),
       refuse: beginQuorumEpochResponse,
     }),
     quorumRoute(endQuorumEpochApi, {
@@ -94,10 +96,10 @@ export function quorumRoutes({ node, log, clusterId }: QuorumRouteOptions): AnyR
     quorumRoute(fetchApi, {
       minVersion: 17,
       decode: decodeFetch,
-      answer: async (fetch, request) => {
+      answer: async (fetch, request, listenerName) => {
         const maxWaitMs = Math.min(request.maxWaitMs, maxWaitMsMax);
         const maxBytes = Math.min(Math.max(request.maxBytes, 0), maxBytesMax);
-        const fetched = await node.onFetch(fetch, { maxWaitMs, maxBytes });
+        const fetched = await node.onFetch(fetch, { maxWaitMs, maxBytes }, listenerName);
         return encodeFetched(fetch, fetched, log.position.startOffset);
       },
       refuse: fetchResponse,

@@ -83,6 +83,7 @@ import type { AnyRoute } from './api/route.ts';
 import { commandRoutes } from './command-routes.ts';
 import { FetchSessionCache } from './fetch-session-cache.ts';
 import type { ClientQuotas } from './quota/client-quotas.ts';
+import { withTlsChangeCheck } from './tls-change-check.ts';
 import type { TrafficObserver } from './traffic.ts';
 
 export interface RouteOptions {
@@ -189,10 +190,14 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
   const { clusterId, nodeId: brokerId } = options.storage.identity;
   const dependencies: AdminDependencies = { ...options, ...options.ports, clusterId, brokerId };
   const { commands = commandRoutes } = options;
+  const { metadata, configs } = dependencies;
+  const tls = { network: options.ports.network, brokerId, layers: () => configs.layers(metadata.image()) };
   return [
-    ...commands(dependencies).map((command) =>
-      command.api === createPartitionsApi ? afterGroupsKnow(command, options.readers) : command,
-    ),
+    ...commands(dependencies)
+      .map((command) => withTlsChangeCheck(command, tls))
+      .map((command) =>
+        command.api === createPartitionsApi ? afterGroupsKnow(command, options.readers) : command,
+      ),
     createAclsRoute(),
     deleteAclsRoute(),
     describeAclsRoute(),

@@ -57,6 +57,7 @@ export const suites: readonly Suite[] = [
       'test/cli/{topic,records}.test.ts',
     ],
   },
+  { name: 'tls', files: ['test/tls/**/*.test.ts'], quick: ['test/tls/listener.test.ts'] },
   {
     name: 'traps',
     files: ['test/traps/**/*.test.ts'],

@@ -235,6 +235,21 @@ function streamContract(name: string, make: () => NetworkHarness, link: Linked):
       assert.ok(recorder.bytes().equals(sent));
     }));
 
+  test(`${name}: a paused stream reports the end of the peer after all bytes`, () =>
+    link(make, async ({ harness, peer, recorder }) => {
+      const sent = pattern(40_000);
+      recorder.buffer = new Uint8Array(1000);
+      recorder.onEach = () => recorder.stream.pause();
+      peer.write(sent);
+      peer.end();
+      await harness.until(() => recorder.length > 0, 'the first bytes');
+      await harness.quiet();
+      recorder.onEach = undefined;
+      recorder.stream.resume();
+      await harness.until(() => recorder.closes.length === 1, 'the end of the peer');
+      assert.ok(recorder.bytes().equals(sent));
+    }));
+
   test(`${name}: a buffer of nextBuffer from before a pause is not used after it`, () =>
     link(make, async ({ harness, peer, recorder }) => {
       const old = new Uint8Array(50_000);

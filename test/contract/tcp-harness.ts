@@ -9,10 +9,12 @@ import type { NetworkHarness, Peer, PeerListener } from './network.contract.ts';
 
 class SocketPeer implements Peer {
   readonly socket: net.Socket;
+  readonly #raw: net.Socket;
   readonly #parts: Buffer[] = [];
   #ended = false;
 
-  constructor(socket: net.Socket) {
+  constructor(raw: net.Socket, socket: net.Socket) {
+    this.#raw = raw;
     this.socket = socket;
     socket.on('data', (bytes: Buffer) => this.#parts.push(bytes));
     socket.on('end', () => {
@@ -30,7 +32,7 @@ class SocketPeer implements Peer {
     this.socket.end();
   }
   reset(): void {
-    this.socket.resetAndDestroy();
+    this.#raw.resetAndDestroy();
   }
   pause(): void {
     this.socket.pause();
@@ -46,7 +48,11 @@ class SocketPeer implements Peer {
   }
 }
 
-export function tcpHarness(options: TcpNetworkOptions): NetworkHarness {
+/** `wrap` adds TLS to the socket of a peer. */
+export function tcpHarness(
+  options: TcpNetworkOptions,
+  wrap = (socket: net.Socket, _isServer: boolean): net.Socket => socket,
+): NetworkHarness {
   const peers: SocketPeer[] = [];
   return {
     network: new TcpNetwork(options),
@@ -56,7 +62,7 @@ export function tcpHarness(options: TcpNetworkOptions): NetworkHarness {
         socket.once('error', reject);
         socket.once('connect', () => {
           socket.off('error', reject);
-          const peer = new SocketPeer(socket);
+          const peer = new SocketPeer(socket, wrap(socket, false));
           peers.push(peer);
           resolve(peer);
         });
@@ -65,7 +71,7 @@ export function tcpHarness(options: TcpNetworkOptions): NetworkHarness {
     async listen(): Promise<PeerListener> {
       const accepted: SocketPeer[] = [];
       const server = net.createServer({ allowHalfOpen: true }, (socket) => {
-        const peer = new SocketPeer(socket);
+        const peer = new SocketPeer(socket, wrap(socket, true));
         accepted.push(peer);
         peers.push(peer);
       });

@@ -124,8 +124,8 @@ const rejected: readonly (readonly [Settings, Settings, RegExp])[] = [
   ],
   [
     combined,
-    { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:SSL' },
-    /CONTROLLER uses SSL/,
+    { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:TLS' },
+    /the protocol TLS of listener CONTROLLER/,
   ],
   [
     separateBroker,

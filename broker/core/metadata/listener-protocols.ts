@@ -4,7 +4,6 @@ import {
   parseSecurityProtocol,
   type SecurityProtocol,
   securityProtocols,
-  usesTls,
 } from '../../base/security-protocol.ts';
 import type { BrokerConfig } from './config-tables.ts';
 
@@ -22,11 +21,6 @@ function protocolText({ listenerSecurityProtocolMap }: ProtocolConfig, listener:
 export const protocolOf = (config: ProtocolConfig, listener: string): SecurityProtocol =>
   parseSecurityProtocol(protocolText(config, listener) ?? '') ?? 'PLAINTEXT';
 
-function notServed(protocol: SecurityProtocol): string | undefined {
-  if (usesTls(protocol)) return 'TLS is not served yet';
-  return undefined;
-}
-
 /** Returns an error if one of `listeners` has no valid protocol. Those in `optional` may be missing in the map. */
 export function protocolProblem(
   config: ProtocolConfig,
@@ -36,11 +30,8 @@ export function protocolProblem(
   for (const name of listeners) {
     const text = protocolText(config, name) ?? (optional.has(name) ? 'PLAINTEXT' : undefined);
     if (text === undefined) return `listener.security.protocol.map has no protocol for listener ${name}`;
-    const protocol = parseSecurityProtocol(text);
-    if (protocol === undefined)
+    if (parseSecurityProtocol(text) === undefined)
       return `listener.security.protocol.map: the protocol ${text} of listener ${name} must be one of ${securityProtocols.join(', ')}`;
-    const problem = notServed(protocol);
-    if (problem !== undefined) return `listener ${name} uses ${protocol}: ${problem}`;
   }
   return undefined;
 }

@@ -68,8 +68,12 @@ function wantedVoters({
   return second !== undefined && voters.size < most ? voters.with(candidate) : undefined;
 }
 
+/** Ignores the order, because each node puts the listener first at which it calls the others. */
 export function hasSameEndpoints(left: Voter, right: Voter): boolean {
   const textOf = ({ endpoints }: Voter): string =>
-    endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`).join();
+    endpoints
+      .map(({ name, host, port }) => `${name}://${host}:${port}`)
+      .sort()
+      .join();
   return textOf(left) === textOf(right);
 }

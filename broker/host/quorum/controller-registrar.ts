@@ -4,6 +4,7 @@
 // Older releases of Caudal cannot read the record. So it is written only when the cluster has a level of `metadata.version`.
 
 import type { Uuid } from '../../base/brand.ts';
+import { type SecurityProtocol, securityProtocols } from '../../base/security-protocol.ts';
 import { controllerFeatures, metadataVersion } from '../../core/metadata/features.ts';
 import { controllerIn } from '../../core/metadata/keyed-records.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
@@ -21,6 +22,7 @@ export interface ControllerRegistrarOptions {
   readonly metadata: MetadataView;
   readonly controller: ControllerGate;
   readonly self: Voter;
+  readonly protocolOf: (listener: string) => SecurityProtocol;
   /** Identifies this process. */
   readonly incarnationId: Uuid;
 }
@@ -53,11 +55,16 @@ export class ControllerRegistrar {
   }
 
   async #register(): Promise<void> {
-    const { timers, controller, self, incarnationId } = this.#options;
+    const { timers, controller, self, incarnationId, protocolOf } = this.#options;
     const request = controllerRegistrationRequest({
       controllerId: self.id,
       incarnationId,
-      listeners: self.endpoints.map((endpoint) => controllerRegistrationRequestListener({ ...endpoint })),
+      listeners: self.endpoints.map((endpoint) =>
+        controllerRegistrationRequestListener({
+          ...endpoint,
+          securityProtocol: securityProtocols.indexOf(protocolOf(endpoint.name)),
+        }),
+      ),
       features: controllerFeatures.map((feature) => controllerRegistrationRequestFeature({ ...feature })),
     });
     while (!this.#isDone()) {

@@ -45,6 +45,8 @@ export interface QuorumMetadataOptions {
   readonly self: Voter;
   /** True if this node is the first voter, in a cluster whose log has no voters yet. */
   readonly isFounder: boolean;
+  /** The listener at which this node calls the others. */
+  readonly listenerName?: string;
   /** Addresses of nodes that may know the leader. */
   readonly bootstrap: readonly Endpoint[];
   readonly timeouts: RaftTimeouts & { readonly requestMs: number };
@@ -104,6 +106,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
         ports,
         clusterId,
         self,
+        listenerName: options.listenerName,
         bootstrap,
         voters: () => voters.latest,
         requestTimeoutMs: timeouts.requestMs,

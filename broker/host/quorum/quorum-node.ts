@@ -428,7 +428,11 @@ export class QuorumNode {
   }
 
   /** Waits for news, at most `maxWaitMs`. Rejects with DiskError, and with MetadataLogError after a stop. */
-  async onFetch(request: RaftFetchRequest, { maxWaitMs, maxBytes }: FetchTerms): Promise<FetchedMetadata> {
+  async onFetch(
+    request: RaftFetchRequest,
+    { maxWaitMs, maxBytes }: FetchTerms,
+    listenerName?: string,
+  ): Promise<FetchedMetadata> {
     this.#checkRunning();
     const first = this.#on((now) => this.raft.onFetch(request, now));
     if (first.kind === 'records' && !this.raft.hasNewsFor(request)) await this.#held.hold(request, maxWaitMs);
@@ -440,7 +444,7 @@ export class QuorumNode {
     const isSame = this.raft.leadership === leadership;
     const response = this.#on((now) => this.raft.onFetch(request, now));
     const { leaderId } = response;
-    const leader = leaderId === undefined ? undefined : this.#options.peers.leaderAt(leaderId);
+    const leader = leaderId === undefined ? undefined : this.#options.peers.leaderOn(leaderId, listenerName);
     return {
       response,
       records: isSame && response.kind === 'records' ? records : new Uint8Array(0),

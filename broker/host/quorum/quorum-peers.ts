@@ -1,4 +1,6 @@
 // Requests from this node to the other nodes of the quorum, and what they tell about the address of the leader.
+//
+// A voter may have several listeners, for example while the cluster moves to TLS. This node calls the one whose security it has.
 
 import type {
   KnownLeader,
@@ -6,7 +8,7 @@ import type {
   RaftRequest,
   RaftVoteResponse,
 } from '../../core/raft/messages.ts';
-import type { Voter, VoterSet } from '../../core/raft/voter-set.ts';
+import type { Voter, VoterEndpoint, VoterSet } from '../../core/raft/voter-set.ts';
 import { PeerError, type PeerPorts } from '../../peer/peer-connection.ts';
 import { PeerPool } from '../../peer/peer-pool.ts';
 import type { Endpoint } from '../../port/network.ts';
@@ -38,6 +40,8 @@ export interface QuorumPeersOptions {
   readonly ports: PeerPorts;
   readonly clusterId: string;
   readonly self: Voter;
+  /** The listener at which this node calls the others. Undefined, or if a voter has no such listener: its first one. */
+  readonly listenerName?: string | undefined;
   /** Addresses of nodes that may know the leader (controller.quorum.bootstrap.servers). */
   readonly bootstrap: readonly Endpoint[];
   /** The present voters. */
@@ -67,7 +71,7 @@ export class QuorumPeers {
   /** Asks a voter for its vote. Rejects with ConnectError and PeerError. */
   async vote(request: Extract<RaftRequest, { kind: 'vote' }>): Promise<RaftVoteResponse> {
     const body = encodeVote(request.request, this.#options.clusterId);
-    const response = decodeVoteResponse(await this.#call(endpointOf(request.to), voteApi, body));
+    const response = decodeVoteResponse(await this.#call(this.#voterAt(request.to), voteApi, body));
     if (response === undefined) throw new PeerError('bad-answer', 'a vote without a result');
     return response;
   }
@@ -75,7 +79,7 @@ export class QuorumPeers {
   /** Tells a voter that this node leads now, or that it resigns. Rejects with ConnectError and PeerError. */
   async announce(request: Exclude<ElectionRequest, { kind: 'vote' }>): Promise<KnownLeader> {
     const { clusterId, self: leader } = this.#options;
-    const to = endpointOf(request.to);
+    const to = this.#voterAt(request.to);
     const { topics } =
       request.kind === 'begin-epoch'
         ? await this.#call(
@@ -129,8 +133,26 @@ export class QuorumPeers {
   /** Returns the address of the leader, if it is known. */
   leaderAt(id: number): Endpoint | undefined {
     const { self, voters } = this.#options;
-    if (id === self.id) return self.endpoints[0];
-    return this.#leader?.id === id ? this.#leader.endpoint : voters().find(id)?.endpoints[0];
+    if (id !== self.id && this.#leader?.id === id) return this.#leader.endpoint;
+    return this.choose((id === self.id ? self : voters().find(id))?.endpoints ?? []);
+  }
+
+  /** Returns the address of the leader for a node that has called this one at `listenerName`. */
+  leaderOn(id: number, listenerName: string | undefined): Endpoint | undefined {
+    const { self, voters, listenerName: own = listenerName } = this.#options;
+    if (listenerName === undefined || listenerName === own) return this.leaderAt(id);
+    return (id === self.id ? self : voters().find(id))?.endpoints.find(({ name }) => name === listenerName);
+  }
+
+  /** Returns the address at which this node calls a voter. */
+  choose(endpoints: readonly VoterEndpoint[]): Endpoint | undefined {
+    return endpoints.find(({ name }) => name === this.#options.listenerName) ?? endpoints[0];
+  }
+
+  #voterAt({ id, endpoints }: Voter): Endpoint {
+    const endpoint = this.choose(endpoints);
+    if (endpoint === undefined) throw new PeerError('closed', `voter ${id} has no address`);
+    return endpoint;
   }
 
   /** Sends a request to the leader. Rejects with ConnectError and PeerError. */
@@ -162,7 +184,7 @@ export class QuorumPeers {
     const { voters, self, bootstrap } = this.#options;
     const others = voters()
       .othersThan(self)
-      .flatMap(({ endpoints }) => endpoints);
+      .flatMap(({ endpoints }) => this.choose(endpoints) ?? []);
     const all = [...others, ...bootstrap];
     return all[this.#nextAsked++ % all.length];
   }
@@ -176,9 +198,3 @@ export class QuorumPeers {
     this.#pool.close();
   }
 }
-
-const endpointOf = ({ id, endpoints }: Voter): Endpoint => {
-  const [endpoint] = endpoints;
-  if (endpoint === undefined) throw new PeerError('closed', `voter ${id} has no address`);
-  return endpoint;
-};

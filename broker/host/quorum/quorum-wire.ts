@@ -126,12 +126,6 @@ export function decodeBegin({ topics }: begin.BeginQuorumEpochRequest): BeginEpo
     : { epoch: leaderEpoch(partition.leaderEpoch), leaderId: partition.leaderId };
 }
 
-/** Returns the address that the leader tells in its request. */
-export function leaderIn({ leaderEndpoints }: begin.BeginQuorumEpochRequest): Endpoint | undefined {
-  const [endpoint] = leaderEndpoints;
-  return endpoint === undefined ? undefined : { host: endpoint.host, port: endpoint.port };
-}
-
 export function encodeBeginResponse(known: KnownLeader, code: ErrorCode): begin.BeginQuorumEpochResponse {
   const partition = begin.beginQuorumEpochResponsePartition({
     errorCode: code,

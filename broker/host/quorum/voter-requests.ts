@@ -116,8 +116,7 @@ export class VoterRequests {
   }
 
   /**
-   * The nodes of the quorum reach each other by the first address. Returns the voter with that of the controller's listener first, or
-   * undefined if it has none.
+   * Returns the voter with the address first at which this node calls it. Returns undefined if it has none.
    */
   #withAddress(voter: Voter): Voter | undefined {
     const { node } = this.#options;

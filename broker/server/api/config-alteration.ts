@@ -10,15 +10,18 @@ interface Resource {
   readonly resourceName: string;
 }
 
-interface AlterationRequest<Config> {
+export interface AlterationRequest<Config> {
   readonly resources: readonly (Resource & { readonly configs: readonly Config[] })[];
   readonly validateOnly: boolean;
 }
 
+/** The index is the code of IncrementalAlterConfigs. */
+export const operations = ['set', 'delete', 'append', 'subtract'] as const;
+
 interface Change {
   readonly name: string;
   /** Undefined if the protocol does not define the operation code of the request. */
-  readonly operation: 'set' | 'delete' | 'append' | 'subtract' | undefined;
+  readonly operation: (typeof operations)[number] | undefined;
   readonly value: string | null;
 }
 
@@ -29,7 +32,7 @@ interface ResourceAnswer {
   resourceName: string;
 }
 
-interface AlterationResponse {
+export interface AlterationResponse {
   throttleTimeMs: number;
   responses: ResourceAnswer[];
 }

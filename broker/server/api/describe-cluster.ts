@@ -69,15 +69,18 @@ export interface ControllerNodes {
 }
 
 /** DescribeCluster on the listener of the controllers. Returns them instead of the brokers. */
-export const describeControllersRoute = (clusterId: string, controllers: () => ControllerNodes): AnyRoute =>
+export const describeControllersRoute = (
+  clusterId: string,
+  controllers: (listenerName: string) => ControllerNodes,
+): AnyRoute =>
   route(describeClusterApi, {
-    handle(request) {
+    handle(request, { connection }) {
       if (request.endpointType !== endpointType.controller)
         return refused(
           errorCode.MISMATCHED_ENDPOINT_TYPE,
           'This is the endpoint of a controller, not of a broker.',
         );
-      const { leaderId, nodes } = controllers();
+      const { leaderId, nodes } = controllers(connection.listenerName);
       return describeClusterResponse({
         endpointType: endpointType.controller,
         clusterId,

@@ -10,10 +10,8 @@ import {
   type IncrementalAlterConfigsRequestConfig,
 } from '../../protocol/generated/incremental-alter-configs.ts';
 import type { AdminDependencies } from './admin-dependencies.ts';
-import { configAlterationRoute } from './config-alteration.ts';
+import { configAlterationRoute, operations } from './config-alteration.ts';
 import type { AnyRoute } from './route.ts';
-
-const operations = ['set', 'delete', 'append', 'subtract'] as const;
 
 export function incrementalAlterConfigsRoute(dependencies: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return configAlterationRoute(incrementalAlterConfigsApi, dependencies, {

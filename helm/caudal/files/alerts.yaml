@@ -29,6 +29,16 @@ groups:
         annotations:
           summary: '{{ $labels.pod }} has {{ $value | humanizePercentage }} of its maximum number of partitions'
           description: The broker rejects new partitions above max.broker.partitions. Delete topics, or increase this setting and the memory.
+      - alert: CaudalCertificateExpiresSoon
+        # A truststore may keep an old authority beside its successor, so only its newest certificate counts.
+        expr: >-
+          min by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="keystore"}) - time() < 7 * 86400
+          or max by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="truststore"}) - time() < 7 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.store }} of listener {{ $labels.listener }} on {{ $labels.pod }} expires in {{ $value | humanizeDuration }}
+          description: New connections fail after that time. Replace the file; the broker reloads it without a restart. Its log reports an invalid new file.
       - alert: CaudalDamagedData
         expr: >-
           sum by (namespace, pod) (caudal_damaged_partitions) > 0

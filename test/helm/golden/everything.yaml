@@ -923,6 +923,20 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalCertificateExpiresSoon
+          annotations:
+            description: New connections fail after that time. Replace the file; the broker
+              reloads it without a restart. Its log reports an invalid new file.
+            summary: The {{ $labels.store }} of listener {{ $labels.listener }} on {{ $labels.pod
+              }} expires in {{ $value | humanizeDuration }}
+          expr: min by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="keystore"})
+            - time() < 7 * 86400 or max by (namespace, pod, listener, store) (caudal_certificate_expiry_timestamp_seconds{store="truststore"})
+            - time() < 7 * 86400
+          for: 15m
+          labels:
+            severity: warning
+            team: data
+        -
           alert: CaudalDamagedData
           annotations:
             description: The broker deletes nothing. Its log names the partitions. Read the

@@ -1,0 +1,36 @@
+// The ports with which a node connects to others. Controllers and brokers may have different security protocols.
+
+import type { ListenerSecurity } from '../base/security-protocol.ts';
+import type { ClusterConfig } from '../core/metadata/controller-config.ts';
+import { connectionLimits } from '../limits.ts';
+import { secureNetwork } from '../peer/secure-network.ts';
+import type { BrokerPorts } from '../ports.ts';
+import { LogLimiter } from '../server/log-limiter.ts';
+
+export interface PeerNetworks {
+  readonly toControllers: BrokerPorts;
+  readonly toBrokers: BrokerPorts;
+}
+
+/** Rejects with TlsError. */
+export async function peerNetworks(
+  { ports, cluster }: { readonly ports: BrokerPorts; readonly cluster: ClusterConfig },
+  security: (listener: string) => ListenerSecurity,
+): Promise<PeerNetworks> {
+  // A node repeats a failed handshake many times a second.
+  const logger = new LogLimiter({ ...ports, linesPerPeriod: 2, periodMs: connectionLimits.logPeriodMs });
+  const secured = async (
+    role: 'broker' | 'controller',
+    listener: string | undefined,
+  ): Promise<BrokerPorts> =>
+    listener === undefined
+      ? ports
+      : {
+          ...ports,
+          network: await secureNetwork({ ...ports, logger }, { ...security(listener), listener, role }),
+        };
+  return {
+    toControllers: await secured('controller', cluster.controllerListener),
+    toBrokers: await secured('broker', cluster.interBrokerListener),
+  };
+}

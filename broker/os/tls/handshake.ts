@@ -1,0 +1,101 @@
+// The two sides of a TLS handshake on a connected socket. Each has a deadline. After any error of TLS, also a later one, the socket is destroyed.
+
+import { isIP, type Socket } from 'node:net';
+import { checkServerIdentity, connect, TLSSocket } from 'node:tls';
+import { addressOf, ConnectError, type ConnectTarget } from '../../port/network.ts';
+import type { TlsContext } from './contexts.ts';
+import { subjectName } from './subject-name.ts';
+
+/** The message of OpenSSL has file names and addresses around the reason. */
+export const reasonOf = (error: Error & { reason?: unknown }): string =>
+  typeof error.reason === 'string' ? error.reason : error.message;
+
+/** True for an error of the connection itself, such as the reset that ends a TCP probe. */
+export const isLost = ({ syscall, code }: NodeJS.ErrnoException): boolean =>
+  syscall !== undefined || code === 'ECONNRESET';
+
+/** Node verifies the certificate of a client, but only its own server class reads the result. */
+const verifyErrorOf = (socket: TLSSocket): Error | null =>
+  (socket as unknown as { ssl: { verifyError(): Error | null } }).ssl.verifyError();
+
+/** Returns the name of the user; undefined for a client without a certificate. Throws if the client must be refused. */
+function userOf(socket: TLSSocket, { clientAuth, principalRules }: TlsContext): string | undefined {
+  const certificate = clientAuth === 'none' ? undefined : socket.getPeerX509Certificate();
+  if (certificate === undefined) {
+    if (clientAuth === 'required') throw new Error('the client has no certificate');
+    return undefined;
+  }
+  const error = verifyErrorOf(socket);
+  if (error !== null) throw new Error(`the certificate of the client is not trusted: ${error.message}`);
+  const subject = subjectName(certificate);
+  const user = principalRules(subject);
+  if (user === undefined) throw new Error(`no rule of ssl.principal.mapping.rules matches ${subject}`);
+  return user;
+}
+
+export interface ServerHandshake {
+  readonly context: TlsContext;
+  readonly timeoutMs: number;
+  /** Called when the client is accepted. Bytes of the socket must not be used before. */
+  readonly onSecure: (socket: TLSSocket, user: string | undefined) => void;
+}
+
+/** If the handshake fails, the returned socket emits `error` and `close`. A client that has sent nothing causes no error. */
+export function acceptTls(raw: Socket, { context, timeoutMs, onSecure }: ServerHandshake): TLSSocket {
+  const socket = new TLSSocket(raw, {
+    isServer: true,
+    secureContext: context.secureContext,
+    requestCert: context.clientAuth !== 'none',
+    rejectUnauthorized: context.clientAuth === 'required',
+  });
+  const timer = setTimeout(
+    () =>
+      socket.destroy(raw.bytesRead === 0 ? undefined : new Error(`no TLS handshake within ${timeoutMs} ms`)),
+    timeoutMs,
+  );
+  socket.once('close', () => clearTimeout(timer));
+  // Without its server class, Node reports errors of OpenSSL after the handshake only by this event.
+  socket.on('_tlsError', (error: Error) => socket.destroy(error));
+  socket.once('secure', () => {
+    clearTimeout(timer);
+    let user: string | undefined;
+    try {
+      user = userOf(socket, context);
+    } catch (error) {
+      return void socket.destroy(error as Error);
+    }
+    onSecure(socket, user);
+  });
+  return socket;
+}
+
+/** Rejects with ConnectError. */
+export function connectTls(raw: Socket, target: ConnectTarget, context: TlsContext): Promise<TLSSocket> {
+  const { timeoutMs } = target;
+  const host = context.serverName ?? target.host;
+  const { promise, resolve, reject } = Promise.withResolvers<TLSSocket>();
+  const socket = connect({
+    socket: raw,
+    host,
+    ...(isIP(host) === 0 && { servername: host }),
+    secureContext: context.secureContext,
+    // NODE_TLS_REJECT_UNAUTHORIZED has no effect here.
+    rejectUnauthorized: true,
+    checkServerIdentity: context.verifiesHost ? checkServerIdentity : () => undefined,
+  });
+  const fail = (code: ConnectError['code'], reason: string): void => {
+    clearTimeout(timer);
+    reject(new ConnectError(code, `cannot connect to ${addressOf(target)} with TLS: ${reason}`));
+    socket.destroy();
+  };
+  const timer = setTimeout(() => fail('timed-out', 'no handshake in time'), timeoutMs);
+  socket.on('error', (error: NodeJS.ErrnoException) => {
+    if (isLost(error)) fail('closed', 'the connection was closed; the listener may be plaintext');
+    else fail('insecure', reasonOf(error));
+  });
+  socket.once('secureConnect', () => {
+    clearTimeout(timer);
+    resolve(socket);
+  });
+  return promise;
+}

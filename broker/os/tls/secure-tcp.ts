@@ -1,0 +1,135 @@
+// TCP with TLS. An accepted stream exists from the start of its handshake, so that the limits on connections count it. Its handler gets no
+// byte before the client is accepted.
+//
+// Node decrypts one record of 16 KB at a time. It normally allocates memory for each one. `receiveInto` avoids that.
+
+import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import {
+  type CertificateInUse,
+  ConnectError,
+  type ConnectTarget,
+  type Listener,
+  type Stream,
+  type StreamHandler,
+  type TlsNetwork,
+  type TlsOptions,
+} from '../../port/network.ts';
+import { type SocketHandle, TcpStream } from '../tcp-stream.ts';
+import { TlsContexts } from './contexts.ts';
+import { acceptTls, connectTls, isLost, reasonOf } from './handshake.ts';
+
+/** Creates the sockets below TLS. */
+export interface SocketSource {
+  listen(host: string, port: number, onSocket: (socket: Socket) => void): Promise<Listener>;
+  connect(target: ConnectTarget): Promise<Socket>;
+  /** False: receive by `data` events, as if the private fields of Node were missing. */
+  readonly directReads: boolean;
+  /** Time that a client has for its handshake. */
+  readonly handshakeMs: number;
+}
+
+const recordBytesMax = 16 * 1024;
+
+/**
+ * Does what the option `onread` does, which Node ignores for TLS over an existing socket. Without Node's private fields, `data` events
+ * deliver the bytes.
+ */
+function receiveInto(socket: TLSSocket, buffer: Uint8Array, onRead: (count: number) => void): void {
+  const fields = socket as unknown as Record<symbol, unknown> & { _handle?: SocketHandle | null };
+  const [bufferField, callbackField] = ['kBuffer', 'kBufferCb'].map((name) =>
+    Object.getOwnPropertySymbols(socket).find(({ description }) => description === name),
+  );
+  if (bufferField === undefined || callbackField === undefined || fields._handle?.useUserBuffer === undefined)
+    return;
+  fields[bufferField] = buffer;
+  fields[callbackField] = onRead;
+  fields._handle.useUserBuffer(buffer);
+}
+
+export class SecureTcpNetwork implements TlsNetwork {
+  readonly #sockets: SocketSource;
+  readonly #options: TlsOptions;
+  readonly #contexts: TlsContexts;
+  /** All streams share it. That is safe, because each record is delivered or copied before the next one is decrypted. */
+  readonly #record = new Uint8Array(recordBytesMax);
+
+  /** Throws TlsError. */
+  constructor(sockets: SocketSource, options: TlsOptions) {
+    this.#sockets = sockets;
+    this.#options = options;
+    this.#contexts = new TlsContexts(options);
+  }
+
+  certificates(): readonly CertificateInUse[] {
+    return this.#contexts.current().certificates;
+  }
+
+  listen(
+    host: string,
+    port: number,
+    accept: (stream: Stream) => StreamHandler | undefined,
+  ): Promise<Listener> {
+    return this.#sockets.listen(host, port, (raw) => this.#accept(raw, accept));
+  }
+
+  #accept(raw: Socket, accept: (stream: Stream) => StreamHandler | undefined): void {
+    const { listener, logger } = this.#options;
+    let isSecure = false;
+    const socket = acceptTls(raw, {
+      context: this.#contexts.current(),
+      timeoutMs: this.#sockets.handshakeMs,
+      onSecure: (_, user) => {
+        isSecure = true;
+        handler?.onSecure?.(user);
+      },
+    });
+    const stream = this.#streamOf(socket, () => isSecure);
+    socket.once('error', (error) => {
+      if (!isSecure && !isLost(error))
+        logger?.warn('TLS handshake failed', {
+          reason: reasonOf(error),
+          listener,
+          remoteAddress: stream.remoteAddress,
+        });
+    });
+    const handler = accept(stream);
+    if (handler === undefined) stream.destroy();
+    else stream.setHandler(handler);
+  }
+
+  async connect<Handler extends StreamHandler>(
+    target: ConnectTarget,
+    open: (stream: Stream) => Handler,
+  ): Promise<Handler> {
+    const endsAt = performance.now() + target.timeoutMs;
+    const raw = await this.#sockets.connect(target);
+    const timeoutMs = Math.max(1, endsAt - performance.now());
+    const socket = await connectTls(raw, { ...target, timeoutMs }, this.#contexts.current()).catch(
+      (error: unknown) => {
+        if (error instanceof ConnectError && error.code === 'insecure')
+          this.#options.logger?.warn('TLS handshake failed', { reason: error.message });
+        throw error;
+      },
+    );
+    const stream = this.#streamOf(socket, () => true);
+    const handler = open(stream);
+    stream.setHandler(handler);
+    return handler;
+  }
+
+  #streamOf(socket: TLSSocket, isSecure: () => boolean): TcpStream {
+    const record = this.#record;
+    const stream = new TcpStream(socket, record, false);
+    const deliver = (bytes: Uint8Array): void => {
+      if (isSecure()) stream.onData(bytes);
+    };
+    // The event also delivers the bytes that have arrived together with the end of the handshake.
+    socket.on('data', deliver);
+    if (this.#sockets.directReads && socket.readableLength === 0)
+      receiveInto(socket, record, (count) =>
+        deliver(count === record.length ? record : record.subarray(0, count)),
+      );
+    return stream;
+  }
+}

@@ -1,0 +1,28 @@
+/** Applies the security settings of Kafka's `client.properties` to the ports of a client. All other settings of the file are ignored. */
+import {
+  parseSecurityProtocol,
+  securityProtocols,
+  type SecuritySettings,
+} from '../broker/base/security-protocol.ts';
+import { SaslSettingsError } from '../broker/peer/sasl/mechanisms.ts';
+import { secureNetwork, type SecurityPorts } from '../broker/peer/secure-network.ts';
+import { TlsError } from '../broker/port/network.ts';
+import { SettingsError } from './errors.ts';
+import type { ClientPorts } from './ports.ts';
+
+/** Rejects with SettingsError. */
+export async function securePorts(ports: SecurityPorts, settings: SecuritySettings): Promise<ClientPorts> {
+  const protocol = parseSecurityProtocol(settings.get('security.protocol') ?? 'PLAINTEXT');
+  if (protocol === undefined)
+    throw new SettingsError(`security.protocol must be one of ${securityProtocols.join(', ')}`);
+  try {
+    return {
+      ...ports,
+      network: await secureNetwork(ports, { role: 'client', protocol, settings: () => settings }),
+    };
+  } catch (error) {
+    throw error instanceof TlsError || error instanceof SaslSettingsError
+      ? new SettingsError(error.message)
+      : error;
+  }
+}
