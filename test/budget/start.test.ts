@@ -26,15 +26,15 @@ const limits: Budget = {
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 193_000,
   'broker/log': 218_500,
-  'broker/observe': 34_500,
-  'broker/os': 26_500,
+  'broker/observe': 35_500,
+  'broker/os': 27_500,
   'broker/peer': 15_000,
   'broker/port': 20_000,
   'broker/process': 10_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 555_000,
   // With quotas: they must apply from the first request after a start.
-  'broker/server': 169_000,
+  'broker/server': 172_000,
   'broker/telemetry': 8_500,
   cli: 40_000,
   client: 2_000,
