@@ -46,6 +46,7 @@ import type { LogCleaner } from './log/cleaner/log-cleaner.ts';
 import type { DiskState } from './log/log-store.ts';
 import type { CertificateInUse } from './port/network.ts';
 import type { BrokerPorts } from './ports.ts';
+import type { Authorizer } from './server/access/authorizer.ts';
 import { PendingBytesAdmission } from './server/admission.ts';
 import { addPartitionsToTxn } from './server/api/add-partitions-to-txn.ts';
 import type { AnyRoute } from './server/api/route.ts';
@@ -68,6 +69,12 @@ export interface BrokerOptions {
   readonly onFatal: (error: Error) => void;
   /** The start may wait for other nodes, or recover logs. `reason` tells at any time why. */
   readonly onWait?: (reason: () => string | undefined) => void;
+}
+
+/** The parts that are loaded only if the settings ask for them. */
+interface OptionalParts {
+  readonly node: ClusterNode | undefined;
+  readonly authorizer: Authorizer | undefined;
 }
 
 const never: Promise<never> = new Promise(() => undefined);
@@ -104,8 +111,8 @@ export class Broker {
   listeners: readonly ListenerAddress[] = [];
   #stopping: Promise<void> | undefined;
 
-  private constructor(options: BrokerOptions, storage: Storage, configs: ConfigCache, node?: ClusterNode) {
-    this.#node = node;
+  private constructor(options: BrokerOptions, storage: Storage, configs: ConfigCache, parts: OptionalParts) {
+    this.#node = parts.node;
     const { ports, loaded } = options;
     this.#options = options;
     this.storage = storage;
@@ -156,12 +163,12 @@ export class Broker {
       peers: storage.metadata.peers?.('leader-offsets'),
     });
     this.control = this.#groupControl();
-    this.quotas = node?.quotas ?? new ClientQuotas(ports.clock, loaded.config);
+    this.quotas = parts.node?.quotas ?? new ClientQuotas(ports.clock, loaded.config);
     this.routes = this.#servedRoutes();
-    this.endpoint = this.#newEndpoint();
+    this.endpoint = this.#newEndpoint(parts.authorizer);
   }
 
-  #newEndpoint(): KafkaEndpoint {
+  #newEndpoint(authorizer: Authorizer | undefined): KafkaEndpoint {
     const { ports, loaded, traffic } = this.#options;
     const { timers } = ports;
     const { storage, configs, quotas } = this;
@@ -171,6 +178,7 @@ export class Broker {
       security: (listener) => listenerSecurity(() => configs.layers(this.metadata.image()), listener),
       credentials: () => this.metadata.image().keyed,
       routes: this.routes,
+      guard: authorizer?.brokerGuard,
       admission: new PendingBytesAdmission({
         timers,
         pendingBytes: () => storage.store.wal.pendingBytes(),
@@ -178,7 +186,12 @@ export class Broker {
       }),
       observer: traffic,
       pool: storage.pool,
-      throttling: { quotas, timers, image: () => this.metadata.image(), mayActAsBroker: () => true },
+      throttling: {
+        quotas,
+        timers,
+        image: () => this.metadata.image(),
+        mayActAsBroker: (connection) => authorizer?.mayActAsBroker(connection) ?? true,
+      },
       interBrokerListener: loaded.cluster?.interBrokerListener,
     });
   }
@@ -337,11 +350,15 @@ export class Broker {
     const reasons: Partial<Record<'recovery' | 'cluster', () => string | undefined>> = {};
     options.onWait?.(() => (reasons.recovery ?? reasons.cluster)?.());
     const onWait: BrokerOptions['onWait'] = (reason) => (reasons.cluster = reason);
+    const authorizer =
+      loaded.config.authorizerClassName === ''
+        ? undefined
+        : new (await import('./server/access/authorizer.ts')).Authorizer(loaded.config, ports);
     // The only broker of a cluster does not load this code.
     const node =
       cluster &&
       (await import('./cluster/cluster-node.ts').then((module) =>
-        module.ClusterNode.join({ ending: never, ...options, onWait, cluster, owner }),
+        module.ClusterNode.join({ ending: never, ...options, onWait, cluster, owner, authorizer }),
       ));
     const storage = await openStorage({
       ports,
@@ -368,7 +385,8 @@ export class Broker {
       throw error;
     });
     delete reasons.recovery;
-    const broker = new Broker(options, storage, configs, node);
+    if (node === undefined) authorizer?.load(storage.metadata.view);
+    const broker = new Broker(options, storage, configs, { node, authorizer });
     try {
       await broker.#serve();
       return broker;

@@ -78,7 +78,7 @@ test('reports every problem with its source and the most similar valid key', () 
       'file: Invalid value many for configuration num.partitions: Not a number of type INT',
       'environment CAUDAL_NUM_PARTITIONS: Invalid value 0 for configuration num.partitions: Value must be at least 1',
       'flag: Unknown broker config name: message.max.byte. Did you mean message.max.bytes?',
-      'flag: Invalid value x for configuration authorizer.class.name: Not supported by Caudal: authorization is not served yet',
+      'flag: Invalid value x for configuration authorizer.class.name: String must be one of: org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'flag: Unknown broker config name: retention.ms. Did you mean log.retention.ms?',
     ],
   );

@@ -224,6 +224,8 @@ export const changeFeedLimits = {
   /** Changes within this time are sent in one response. */
   gatherMs: 5,
 } as const;
+/** Cached decisions of the authorizer for all connections, up to 300 bytes each. A full cache starts again empty. */
+export const accessDecisionsMax = 100_000;
 /** Limits of the audit log. Further lines are counted, and the next line of their kind has the number. */
 export const auditLimits = {
   /** Length of the period in which lines are counted. */

@@ -4,6 +4,7 @@
  */
 import { Command, type CommanderError, Help } from 'commander';
 
+import { aclCommand } from './commands/acl.ts';
 import { brokerCommand, type RunBroker } from './commands/broker.ts';
 import { clusterCommand } from './commands/cluster.ts';
 import { consumeCommand } from './commands/consume.ts';
@@ -35,6 +36,7 @@ export function buildProgram(runs: Runs): Command {
     .addCommand(topicCommand())
     .addCommand(groupCommand())
     .addCommand(transactionCommand())
+    .addCommand(aclCommand())
     .addCommand(produceCommand())
     .addCommand(consumeCommand())
     .addCommand(clusterCommand())

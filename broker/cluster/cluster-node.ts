@@ -33,6 +33,7 @@ import { Replication } from '../host/replication/replication.ts';
 import { connectionLimits } from '../limits.ts';
 import { isNewLogDir, type LogDirIdentity } from '../log/log-dir.ts';
 import type { BrokerPorts } from '../ports.ts';
+import type { Authorizer } from '../server/access/authorizer.ts';
 import { alwaysAdmit } from '../server/admission.ts';
 import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
 import type { AnyRoute } from '../server/api/route.ts';
@@ -55,6 +56,8 @@ export interface ClusterNodeOptions {
   readonly loaded: LoadedConfig;
   readonly cluster: ClusterConfig;
   readonly owner: ConfigOwner;
+  /** It gets the access rules from this node, when the metadata is complete. */
+  readonly authorizer?: Authorizer | undefined;
   /** The only cluster that this node may belong to. Undefined allows any. */
   readonly clusterId: string | undefined;
   /** The cluster `clusterId` existed already. An empty folder then joins it, and founds none. */
@@ -104,6 +107,7 @@ export class ClusterNode {
       credentials: () => (this.quorum?.publisher.image() ?? emptyImage).keyed,
       precedesMetadata: true,
       routes: [formationRoute(formation), saslHandshakeRoute(), saslAuthenticateRoute()],
+      guard: options.authorizer?.controllerGuard,
       admission: alwaysAdmit,
       observer: noObserver,
       pool: new ChunkPool({ chunkBytesMin: connectionLimits.carryBytesMin, freeBytesMax: 0 }),
@@ -217,6 +221,7 @@ export class ClusterNode {
       }
     });
     isStarting = false;
+    this.#options.authorizer?.load(publisher);
     this.#options.onWait?.(() => undefined);
     return { ...this.#partsForBroker(publisher, controller, identity), removedTopics, close };
   }
@@ -315,6 +320,7 @@ export class ClusterNode {
       controllerRoutes({
         active: quorum,
         registry: sessions,
+        guard: this.#options.authorizer?.controllerGuard,
         admin: {
           metadata,
           controller: quorum,

@@ -5,8 +5,10 @@ import { alterClientQuotasRoute } from './api/alter-client-quotas.ts';
 import { alterConfigsRoute } from './api/alter-configs.ts';
 import { alterPartitionReassignmentsRoute } from './api/alter-partition-reassignments.ts';
 import { alterUserScramCredentialsRoute } from './api/alter-user-scram-credentials.ts';
+import { createAclsRoute } from './api/create-acls.ts';
 import { createPartitionsRoute } from './api/create-partitions.ts';
 import { createTopicsRoute } from './api/create-topics.ts';
+import { deleteAclsRoute } from './api/delete-acls.ts';
 import { deleteTopicsRoute } from './api/delete-topics.ts';
 import { electLeadersRoute } from './api/elect-leaders.ts';
 import { incrementalAlterConfigsRoute } from './api/incremental-alter-configs.ts';
@@ -21,8 +23,10 @@ export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
   alterConfigsRoute(dependencies),
   alterPartitionReassignmentsRoute(dependencies),
   alterUserScramCredentialsRoute(dependencies),
+  createAclsRoute(dependencies),
   withMutationQuota(createPartitionsRoute(dependencies), dependencies),
   withMutationQuota(createTopicsRoute(dependencies), dependencies),
+  deleteAclsRoute(dependencies),
   withMutationQuota(deleteTopicsRoute(dependencies), dependencies),
   electLeadersRoute(dependencies),
   incrementalAlterConfigsRoute(dependencies),

@@ -27,10 +27,11 @@ import {
 import type { Api } from '../protocol/schema.ts';
 import { type AdminDependencies, orRefusal } from './api/admin-dependencies.ts';
 import { apiVersionsRoute, featuresOf } from './api/api-versions.ts';
+import { describeAclsRoute } from './api/describe-acls.ts';
 import { type ControllerNodes, describeControllersRoute } from './api/describe-cluster.ts';
 import { envelopeRoute } from './api/envelope.ts';
 import { listPartitionReassignmentsRoute } from './api/list-partition-reassignments.ts';
-import { type AnyRoute, type Route, route } from './api/route.ts';
+import { type AnyRoute, type Route, type RouteGuard, route } from './api/route.ts';
 import { saslAuthenticateRoute } from './api/sasl-authenticate.ts';
 import { saslHandshakeRoute } from './api/sasl-handshake.ts';
 import { clusterCommandRoutes } from './command-routes.ts';
@@ -44,24 +45,28 @@ export interface ControllerRouteOptions {
   readonly logger: Logger;
   /** The other routes of this listener (quorum-routes.ts, voter-routes.ts). */
   readonly quorum: readonly AnyRoute[];
+  /** For the requests inside an Envelope. Undefined without an authorizer. */
+  readonly guard?: RouteGuard | undefined;
 }
 
 export function controllerRoutes(options: ControllerRouteOptions): AnyRoute[] {
-  const { active, admin, controllers, logger, quorum } = options;
+  const { active, admin, controllers, logger, quorum, guard } = options;
   const { metadata, clusterId, brokerId: nodeId } = admin;
   // Apache Kafka's brokers forward the last one too.
   const commands = (quotas?: AdminDependencies['quotas']): AnyRoute[] => [
     ...clusterCommandRoutes({ ...admin, quotas }),
     listPartitionReassignmentsRoute(admin),
   ];
+  const forwardable = [...commands(admin.quotas), ...forwardedVoterRoutes(quorum)];
   const requests = [
     ...commands(),
-    envelopeRoute({ routes: [...commands(admin.quotas), ...forwardedVoterRoutes(quorum)], metadata, logger }),
+    envelopeRoute({ routes: guard === undefined ? forwardable : forwardable.map(guard), metadata, logger }),
     ...brokerRequestRoutes(options),
   ];
   const routes = [
     ...quorum,
     ...requests.map((request) => onlyWhileActive(request, active)),
+    describeAclsRoute(admin),
     describeControllersRoute(clusterId, controllers),
     saslHandshakeRoute(),
     saslAuthenticateRoute(),

@@ -63,17 +63,26 @@ export class FetchSessionCache {
     return this.#partitions;
   }
 
-  /** Returns the partitions that this request reads, and updates the session. */
-  plan(request: FetchRequest, owner: FetchSessionOwner, now: MonotonicMs): FetchPlan | SessionFault {
+  /** Returns the partitions that this request reads, and updates the session. Other principals cannot use or end a session. */
+  plan(
+    request: FetchRequest,
+    owner: FetchSessionOwner,
+    now: MonotonicMs,
+    rightsVersion?: number,
+  ): FetchPlan | SessionFault {
     const { sessionId, sessionEpoch } = request;
+    const found = this.#sessions.get(sessionId);
+    const session = found?.owner.principal === owner.principal ? found : undefined;
     if (sessionEpoch === finalEpoch || sessionEpoch === initialEpoch) {
-      this.drop(sessionId);
-      return sessionEpoch === finalEpoch ? withoutSession(request) : this.#open(request, owner, now);
+      if (session !== undefined) this.drop(sessionId);
+      const plan = sessionEpoch === finalEpoch ? withoutSession(request) : this.#open(request, owner, now);
+      plan.session?.onRights(rightsVersion);
+      return plan;
     }
-    const session = this.#sessions.get(sessionId);
     if (session === undefined || session.owner.follower !== owner.follower) return 'session-not-found';
     if (session.owner.usesTopicIds !== owner.usesTopicIds) return 'topic-id-error';
     if (session.epoch !== sessionEpoch) return 'invalid-epoch';
+    session.onRights(rightsVersion);
     const watched = this.#use(session, request, now);
     // Partitions that are added later count too. A session that exceeds the limit is dropped.
     if (this.#partitions > this.#limits.partitionsMax && owner.follower === undefined) {

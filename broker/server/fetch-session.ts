@@ -15,6 +15,8 @@ export interface FetchSessionOwner {
   readonly usesTopicIds: boolean;
   /** Undefined for a consumer. */
   readonly follower: BrokerId | undefined;
+  /** Undefined without an authorizer. */
+  readonly principal?: string | undefined;
 }
 
 interface IdlePartition extends FetchWaiter {
@@ -36,6 +38,7 @@ export class FetchSession implements IdleTargets<WatchedTarget> {
   readonly #idle = new Map<WatchedPartition, IdlePartition>();
   /** Partitions that have become active since the last request. */
   #changed: WatchedTarget[] = [];
+  #rightsVersion: number | undefined;
 
   constructor(id: number, owner: FetchSessionOwner) {
     this.id = id;
@@ -49,6 +52,12 @@ export class FetchSession implements IdleTargets<WatchedTarget> {
 
   get hasIdle(): boolean {
     return this.#idle.size > 0;
+  }
+
+  /** Requests skip idle partitions. So all become active when the rights of the reader may have changed, and are checked again. */
+  onRights(version: number | undefined): void {
+    if (version !== this.#rightsVersion) this.#activateAll();
+    this.#rightsVersion = version;
   }
 
   /** Applies the changes in a request. Returns the partitions that it reads. */
@@ -139,6 +148,10 @@ export class FetchSession implements IdleTargets<WatchedTarget> {
   /** Stops watching the idle partitions. */
   close(): void {
     this.epoch = -1;
+    this.#activateAll();
+  }
+
+  #activateAll(): void {
     for (const watched of this.#idle.keys()) this.#activate(watched);
   }
 }

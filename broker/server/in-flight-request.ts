@@ -7,6 +7,7 @@ import type { MonotonicMs } from '../base/brand.ts';
 import type { Chunk } from '../base/chunk.ts';
 import type { Span } from '../port/tracer.ts';
 import type { RequestHeader } from '../protocol/frame.ts';
+import type { Access } from './access/access.ts';
 import type { AnyRoute } from './api/route.ts';
 import type { ConnectionInfo, RequestContext } from './request-context.ts';
 
@@ -38,6 +39,7 @@ export class InFlightRequest implements RequestContext {
   /** The request that started after this one. Used only by the pipeline. */
   next: InFlightRequest | undefined;
   answer: object | undefined;
+  access: Access | undefined;
   /** Set if the request is sampled; ends with the response. */
   span: Span | undefined;
   /** Set if the connection must be closed instead of sending a response. */

@@ -10,7 +10,7 @@ import type { CertificateInUse, TlsNetwork } from '../port/network.ts';
 import type { Tracer } from '../port/tracer.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Admission } from './admission.ts';
-import type { AnyRoute } from './api/route.ts';
+import type { AnyRoute, RouteGuard } from './api/route.ts';
 import type { ConnectionServices } from './connection.ts';
 import { type ConnectionBounds, ConnectionTable } from './connection-table.ts';
 import { Dispatcher } from './dispatch.ts';
@@ -38,6 +38,8 @@ export interface EndpointOptions {
   /** True for the endpoint of a controller, which the nodes need before they have metadata. */
   readonly precedesMetadata?: boolean;
   readonly routes: readonly AnyRoute[];
+  /** Checks the rights of clients on all routes, also on those that are added later. Undefined without an authorizer. */
+  readonly guard?: RouteGuard | undefined;
   readonly admission: Admission;
   readonly observer: RequestObserver;
   readonly pool: ChunkPool;
@@ -70,7 +72,7 @@ export class KafkaEndpoint {
       bounds: boundsOf(options.config),
     });
     this.#services = {
-      dispatcher: new Dispatcher(routes, logger),
+      dispatcher: new Dispatcher(this.#guarded(routes), logger),
       admission,
       observer,
       clock,
@@ -111,7 +113,12 @@ export class KafkaEndpoint {
 
   /** Serves more APIs from now on. The listener of a controller opens before there is a cluster. */
   addRoutes(routes: readonly AnyRoute[]): void {
-    this.#services.dispatcher.add(routes);
+    this.#services.dispatcher.add(this.#guarded(routes));
+  }
+
+  #guarded(routes: readonly AnyRoute[]): readonly AnyRoute[] {
+    const { guard } = this.#options;
+    return guard === undefined ? routes : routes.map(guard);
   }
 
   /** Enables tracing: from now on, sampled requests create spans. */

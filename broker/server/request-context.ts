@@ -5,6 +5,7 @@ import type { Chunk } from '../base/chunk.ts';
 import type { Principal } from '../base/principal.ts';
 import type { SaslAuthenticateResponse } from '../protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeResponse } from '../protocol/generated/sasl-handshake.ts';
+import type { Access } from './access/access.ts';
 
 /** The login of a connection. A promise resolves with undefined if there is no response. */
 export interface SaslRequests {
@@ -38,6 +39,8 @@ export interface RequestContext {
   readonly clientId: string | null;
   readonly connection: ConnectionInfo;
   readonly receivedAt: MonotonicMs;
+  /** The rights of the client. The guard of the route sets it. Undefined without an authorizer. */
+  access?: Access | undefined;
   /**
    * Owner of the memory of the request's byte fields; retain it to keep them. Undefined if they are in the receive buffer that all
    * connections share: they are then valid only until the handler returns, or returns its promise.

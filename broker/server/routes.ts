@@ -38,8 +38,6 @@ import { describeGroupRetentionRoute } from './api/describe-group-retention.ts';
 import { describeTopicReadersRoute } from './api/describe-topic-readers.ts';
 import { findUnreadRecordsRoute } from './api/find-unread-records.ts';
 import { apiVersionsRoute, featuresOf } from './api/api-versions.ts';
-import { createAclsRoute } from './api/create-acls.ts';
-import { deleteAclsRoute } from './api/delete-acls.ts';
 import { describeAclsRoute } from './api/describe-acls.ts';
 import { describeClientQuotasRoute } from './api/describe-client-quotas.ts';
 import { describeClusterRoute } from './api/describe-cluster.ts';
@@ -198,9 +196,7 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
       .map((command) =>
         command.api === createPartitionsApi ? afterGroupsKnow(command, options.readers) : command,
       ),
-    createAclsRoute(),
-    deleteAclsRoute(),
-    describeAclsRoute(),
+    describeAclsRoute(dependencies),
     describeClientQuotasRoute(dependencies),
     describeClusterRoute(dependencies),
     describeConfigsRoute(dependencies),

@@ -24,6 +24,7 @@ export class CommandError extends Error {
 }
 
 const otherAddress = 'give another address with --bootstrap-server HOST:PORT';
+const noRight = 'the audit log of the broker names the missing right; see `caudal acl allow --help`';
 
 const hints: Readonly<Record<number, string>> = {
   [errorCode.TOPIC_ALREADY_EXISTS]: 'pass --if-not-exists to accept that',
@@ -34,6 +35,11 @@ const hints: Readonly<Record<number, string>> = {
   [errorCode.RECORD_LIST_TOO_LARGE]: 'increase segment.bytes of the topic, or send smaller records',
   [errorCode.NOT_ENOUGH_REPLICAS]: 'fewer replicas are in sync than min.insync.replicas requires',
   [errorCode.KAFKA_STORAGE_ERROR]: 'the disk of the broker is full or has failed; see the log of the broker',
+  [errorCode.TOPIC_AUTHORIZATION_FAILED]: noRight,
+  [errorCode.GROUP_AUTHORIZATION_FAILED]: noRight,
+  [errorCode.CLUSTER_AUTHORIZATION_FAILED]: noRight,
+  [errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED]: noRight,
+  [errorCode.SECURITY_DISABLED]: 'start the brokers with authorizer.class.name',
   [errorCode.TRANSACTIONAL_ID_NOT_FOUND]: 'see `caudal transaction list`',
   [errorCode.LEADER_NOT_AVAILABLE]: 'the partition has no leader; see `caudal topic describe`',
 };

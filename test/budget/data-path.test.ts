@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { receiveBufferBytes } from '../../broker/limits.ts';
+import { createAclsApi } from '../../broker/protocol/generated/create-acls.ts';
 import {
   createTopicsApi,
   createTopicsRequest,
@@ -22,6 +23,7 @@ import {
   produceRequestTopicData,
   type ProduceRequest,
 } from '../../broker/protocol/generated/produce.ts';
+import { flagsOf, withAuthorizer } from '../access/rules.ts';
 import { simEpochMs } from '../sim/sim-clock.ts';
 import { batchOf, record } from '../wire/batch.ts';
 import { fetchVersion, produceVersion } from '../wire/client.ts';
@@ -63,8 +65,12 @@ async function fetch(broker: MeasuredBroker, fetchOffset: number): Promise<numbe
 }
 
 /** Starts a broker with a topic that has one batch. The first batch also creates the files. */
-async function brokerWithTopic(context: TestContext, first: Uint8Array): Promise<MeasuredBroker> {
-  const broker = await MeasuredBroker.start(context);
+async function brokerWithTopic(
+  context: TestContext,
+  first: Uint8Array,
+  settings?: readonly string[],
+): Promise<MeasuredBroker> {
+  const broker = await MeasuredBroker.start(context, settings);
   const topics = [createTopicsRequestTopic({ name: topic, numPartitions: 1, replicationFactor: 1 })];
   await broker.requestAll(createTopicsApi, 7, [createTopicsRequest({ topics, timeoutMs: 30_000 })]);
   await produce(broker, [first]);
@@ -135,4 +141,30 @@ test('a fetch of an old 1 MB reads it once and does not copy it', async (context
     'bytes read': large.length,
     'socket writes': 1,
   });
+});
+
+test('among 10,000 access rules, only the first produce of a connection searches, and only a few patterns', async (context) => {
+  const settings = flagsOf({ ...withAuthorizer, 'allow.everyone.if.no.acl.found': 'true' });
+  const broker = await brokerWithTopic(context, small, settings);
+  const write = { resourceType: 2, principal: 'User:ANONYMOUS', host: '*', operation: 4, permissionType: 3 };
+  const creations = Array.from({ length: 10_000 }, (_, at) => ({
+    ...write,
+    resourceName: at === 0 ? topic : `${topic.slice(0, at % 7)}-${at}`,
+    resourcePatternType: 3 + (at % 2),
+  }));
+  await broker.requestAll(createAclsApi, 3, [{ creations }]);
+  const { byId, byPattern } = broker.image.acls;
+  assert.equal(byId.size, 10_000);
+  const spies = [
+    context.mock.method(byPattern, 'get'),
+    context.mock.method(byPattern, 'entries'),
+    context.mock.method(byId, 'entries'),
+  ];
+  const searches = (): number => spies.reduce((sum, spy) => sum + spy.mock.callCount(), 0);
+  await produce(broker, [small]);
+  const first = searches();
+  // The name, the wildcard, and each of the seven prefixes.
+  assert.ok(first > 0 && first <= 9, `${first} searches`);
+  for (let count = 0; count < 100; count++) await produce(broker, [small]);
+  assert.equal(searches(), first);
 });

@@ -13,6 +13,7 @@
  */
 import type { TestContext } from 'node:test';
 import type { Broker } from '../../broker/broker.ts';
+import type { MetadataImage } from '../../broker/core/metadata/image.ts';
 import type { Stream, StreamHandler } from '../../broker/port/network.ts';
 import type { BrokerPorts } from '../../broker/ports.ts';
 import type { Api } from '../../broker/protocol/schema.ts';
@@ -50,6 +51,7 @@ export class MeasuredBroker {
   #accept: (stream: Stream) => StreamHandler | undefined = () => undefined;
   #client: MemoryStream | undefined;
   #costs = new Costs();
+  #settings: readonly string[] = [];
   #isCounting = false;
 
   private constructor(context: TestContext) {
@@ -77,8 +79,9 @@ export class MeasuredBroker {
     watchCopies(context, (bytes) => count('bytes copied', bytes));
   }
 
-  static async start(context: TestContext): Promise<MeasuredBroker> {
+  static async start(context: TestContext, settings: readonly string[] = []): Promise<MeasuredBroker> {
     const measured = new MeasuredBroker(context);
+    measured.#settings = settings;
     await measured.restart();
     return measured;
   }
@@ -88,13 +91,17 @@ export class MeasuredBroker {
     this.disconnect();
     this.#broker = await this.#world.run(async () => {
       await this.#broker?.stop();
-      return startBroker({ address, ports: this.#ports });
+      return startBroker({ address, ports: this.#ports }, { settings: this.#settings });
     });
   }
 
   #count(name: string, amount: number): void {
     const source = this.#isCounting ? productCaller() : undefined;
     if (source !== undefined) this.#costs.add(name, amount, source);
+  }
+
+  get image(): MetadataImage {
+    return this.#broker!.metadata.image();
   }
 
   /** Returns the costs since the last call. */

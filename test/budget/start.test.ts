@@ -15,14 +15,14 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 660,
+  modules: 667,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
-  broker: 21_500,
+  broker: 22_000,
   'broker/admin': 3_000,
-  'broker/base': 24_500,
+  'broker/base': 25_000,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 378_500,
+  'broker/core': 386_500,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 193_000,
   'broker/log': 218_500,
@@ -32,11 +32,11 @@ const limits: Budget = {
   'broker/port': 20_000,
   'broker/process': 10_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
-  'broker/protocol': 555_000,
+  'broker/protocol': 556_000,
   // With quotas: they must apply from the first request after a start.
-  'broker/server': 172_000,
+  'broker/server': 177_500,
   'broker/telemetry': 8_500,
-  cli: 40_000,
+  cli: 42_000,
   client: 2_000,
   commander: 66_000,
   '\0rolldown': 1_500,
@@ -88,6 +88,7 @@ test('a start loads only what it needs', async (context) => {
       const part = partOf(module);
       costs.add('modules', 1, part);
       costs.add(part, bytes, module);
+      if (module.startsWith('broker/server/access/')) costs.add('modules of the authorizer', 1, module);
     }
   }
   costs.assertWithin(limits);

@@ -5,8 +5,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { allApis, allRecords } from '../../broker/protocol/generated/all.ts';
+import { allRecords } from '../../broker/protocol/generated/all.ts';
 import type { Reader } from '../../broker/protocol/reader.ts';
+import type { AnyApi } from '../../broker/protocol/schema.ts';
 import type { Writer } from '../../broker/protocol/writer.ts';
 import { type Field, type Message, parseSchema, type VersionRange } from '../../scripts/protocol-grammar.ts';
 
@@ -17,6 +18,8 @@ export interface CatalogEntry {
   /** File name of its API or record, without extension. */
   readonly file: string;
   readonly message: Message;
+  /** Undefined for a record. */
+  readonly api: AnyApi | undefined;
   readonly minVersion: number;
   readonly maxVersion: number;
   read(reader: Reader, version: number): object;
@@ -28,30 +31,37 @@ export interface CatalogEntry {
 const protocol = join(dirname(fileURLToPath(import.meta.url)), '../../broker/protocol');
 const camel = (name: string): string => name.charAt(0).toLowerCase() + name.slice(1);
 
-async function entriesOf(kind: 'api' | 'record', file: string): Promise<CatalogEntry[]> {
+/** `own` has the APIs that Kafka does not have. */
+type SchemaFolder = 'api' | 'record' | 'own';
+
+async function entriesOf(kind: SchemaFolder, file: string): Promise<CatalogEntry[]> {
   const path = join(protocol, 'schema', kind, `${file}.schema`);
   const schema = parseSchema(readFileSync(path, 'utf8'), path);
   const module = (await import(
-    join(protocol, 'generated', kind === 'api' ? '' : 'record', `${file}.ts`)
+    join(protocol, 'generated', kind === 'record' ? 'record' : '', `${file}.ts`)
   )) as Record<string, (fields?: object) => Fields>;
+  const api = module[`${camel(schema.name)}Api`] as AnyApi | undefined;
   return schema.messages.map((message) => {
     const suffix = { request: 'Request', response: 'Response', value: '' }[message.kind];
     const name = schema.name + suffix;
     const defaults = (structure = ''): Fields => module[camel(name + structure)]!();
     const versions = { minVersion: message.versions.from, maxVersion: message.versions.to };
-    return { name, file, message, ...versions, ...codecOf(schema.name, message.kind), defaults };
+    return { name, file, message, api, ...versions, ...codecOf(schema.name, message.kind, api), defaults };
   });
 }
 
-function codecOf(name: string, kind: Message['kind']): Pick<CatalogEntry, 'read' | 'write'> {
-  if (kind === 'value') {
+function codecOf(
+  name: string,
+  kind: Message['kind'],
+  api: AnyApi | undefined,
+): Pick<CatalogEntry, 'read' | 'write'> {
+  if (api === undefined) {
     const record = allRecords.find((candidate) => candidate.name === name)!;
     return {
       read: (reader, version) => record.read(reader, version),
       write: (writer, value, version) => record.write(writer, value, version),
     };
   }
-  const api = allApis.find((candidate) => candidate.name === name)!;
   return kind === 'request'
     ? {
         read: (reader, version) => api.readRequest(reader, version),
@@ -63,10 +73,10 @@ function codecOf(name: string, kind: Message['kind']): Pick<CatalogEntry, 'read'
       };
 }
 
-/** Returns all messages, sorted by file name. */
-export async function catalog(): Promise<CatalogEntry[]> {
+/** Returns the messages of these folders, sorted by file name. By default, these are all messages of Kafka. */
+export async function catalog(folders: readonly SchemaFolder[] = ['api', 'record']): Promise<CatalogEntry[]> {
   const entries: CatalogEntry[] = [];
-  for (const kind of ['api', 'record'] as const)
+  for (const kind of folders)
     for (const file of readdirSync(join(protocol, 'schema', kind)).sort())
       entries.push(...(await entriesOf(kind, file.replace(/\.schema$/, ''))));
   return entries;

@@ -6,15 +6,14 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { apiKey } from '../../broker/protocol/api-keys.ts';
 import { arrayElementsMax } from '../../broker/protocol/reader.ts';
-import { allApis } from '../../broker/protocol/generated/all.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../broker/protocol/generated/api-versions.ts';
-import type { AnyApi } from '../../broker/protocol/schema.ts';
 import { type Field, primitives } from '../../scripts/protocol-grammar.ts';
 import { patienceMs } from '../env/patience.ts';
-import { catalog, type CatalogEntry, type Fields, isIn } from '../golden/catalog.ts';
+import { type CatalogEntry, type Fields, isIn } from '../golden/catalog.ts';
 import { ConnectionClosed, WireConnection } from '../wire/connection.ts';
 import { requestBody, requestFrame } from '../wire/request-frame.ts';
 import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
+import { ownClientSoftware, type RequestKind, servedKinds } from './served-kinds.ts';
 import { Witness } from './witness.ts';
 
 const mib = 1_048_576;
@@ -23,7 +22,6 @@ const rssBytesMax = 512 * mib;
 const workUnitsMax = 250;
 
 let broker: ProbedBroker;
-const entries = await catalog();
 
 before(async () => {
   broker = await startProbed();
@@ -70,26 +68,13 @@ function smallest(type: string, index: number): unknown {
   return type === 'bool' ? false : index;
 }
 
-interface Served {
-  readonly api: AnyApi;
-  readonly entry: CatalogEntry;
-  readonly version: number;
-}
-
 /** Each served API, in its oldest and latest version. */
-async function servedVersions(): Promise<Served[]> {
+async function servedVersions(): Promise<RequestKind[]> {
   const connection = await WireConnection.connect(broker.bootstrap);
-  const answer = await connection.request(apiVersionsApi, 0, apiVersionsRequest());
+  const answer = await connection.request(apiVersionsApi, 3, apiVersionsRequest(ownClientSoftware));
   await connection.close();
-  return answer.apiKeys.flatMap(({ apiKey, minVersion, maxVersion }) => {
-    const api = allApis.find(({ key }) => key === apiKey)!;
-    const entry = entries.find(({ name }) => name === `${api.name}Request`)!;
-    return [...new Set([Math.max(minVersion, api.minVersion), maxVersion])].map((version) => ({
-      api,
-      entry,
-      version,
-    }));
-  });
+  const kinds = await servedKinds(answer.apiKeys);
+  return kinds.filter(({ api }, at) => kinds[at - 1]?.api !== api || kinds[at + 1]?.api !== api);
 }
 
 /** Sends one frame on a separate connection and waits until the broker has processed it. */

@@ -3,19 +3,11 @@
  * frame can be reproduced. The frames cycle through all APIs and versions that the broker serves.
  */
 import { Prng } from '../../broker/base/prng.ts';
-import { allApis } from '../../broker/protocol/generated/all.ts';
-import type { AnyApi } from '../../broker/protocol/schema.ts';
-import { catalog, type CatalogEntry } from '../golden/catalog.ts';
 import { randomMessage } from '../golden/random-message.ts';
 import { requestBody, requestFrame } from '../wire/request-frame.ts';
 import { mutations, pickMutation } from './mutations.ts';
 import { plant, type ExistingObjects } from './seed-requests.ts';
-
-export interface ServedApi {
-  readonly apiKey: number;
-  readonly minVersion: number;
-  readonly maxVersion: number;
-}
+import { type RequestKind, type ServedApi, servedKinds } from './served-kinds.ts';
 
 export interface HostileFrame {
   readonly number: number;
@@ -25,20 +17,14 @@ export interface HostileFrame {
   readonly bytes: Uint8Array;
 }
 
-interface Kind {
-  readonly api: AnyApi;
-  readonly entry: CatalogEntry;
-  readonly version: number;
-}
-
 const goldenRatio32 = 0x9e37_79b1;
 
 export class FrameSource {
   readonly seed: number;
-  readonly #kinds: readonly Kind[];
+  readonly #kinds: readonly RequestKind[];
   readonly #places: ExistingObjects;
 
-  private constructor(seed: number, kinds: readonly Kind[], places: ExistingObjects) {
+  private constructor(seed: number, kinds: readonly RequestKind[], places: ExistingObjects) {
     this.seed = seed;
     this.#kinds = kinds;
     this.#places = places;
@@ -49,15 +35,7 @@ export class FrameSource {
     served: readonly ServedApi[],
     places: ExistingObjects,
   ): Promise<FrameSource> {
-    const entries = await catalog();
-    const kinds: Kind[] = [];
-    for (const { apiKey, minVersion, maxVersion } of served) {
-      const api = allApis.find(({ key }) => key === apiKey)!;
-      const entry = entries.find(({ name }) => name === `${api.name}Request`)!;
-      for (let version = Math.max(minVersion, api.minVersion); version <= maxVersion; version++)
-        kinds.push({ api, entry, version });
-    }
-    return new FrameSource(seed, kinds, places);
+    return new FrameSource(seed, await servedKinds(served), places);
   }
 
   /** Number of combinations of API and version. */
@@ -78,7 +56,7 @@ export class FrameSource {
     return { number, api: kind.api.name, version: kind.version, mutation, bytes };
   }
 
-  #valid({ api, entry, version }: Kind, number: number, random: Prng): Uint8Array {
+  #valid({ api, entry, version }: RequestKind, number: number, random: Prng): Uint8Array {
     const message = randomMessage(entry, version, random);
     plant(message, entry.message.fields, { random, places: this.#places, version });
     const body = requestBody(api, version, message);

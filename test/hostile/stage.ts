@@ -8,6 +8,7 @@ import { batchOf, record } from '../wire/batch.ts';
 import { WireClient } from '../wire/client.ts';
 import { FrameSource } from './frame-source.ts';
 import { type ProbedBroker, startProbed } from './probed-broker.ts';
+import { ownClientSoftware } from './served-kinds.ts';
 
 export interface Stage {
   readonly broker: ProbedBroker;
@@ -27,11 +28,7 @@ export async function startTargetBroker(seed: number): Promise<Stage> {
   const client = await WireClient.connect(broker.bootstrap);
   const topicIds: Uuid[] = [];
   for (const topic of topics) topicIds.push(await client.createTopic(topic, { partitions: 3 }));
-  const served = await client.connection.request(
-    apiVersionsApi,
-    3,
-    apiVersionsRequest({ clientSoftwareName: 'stage', clientSoftwareVersion: '1' }),
-  );
+  const served = await client.connection.request(apiVersionsApi, 3, apiVersionsRequest(ownClientSoftware));
   await client.close();
   const places = { topics, topicIds, batches: await batches() };
   return { broker, source: await FrameSource.open(seed, served.apiKeys, places) };

@@ -44,13 +44,14 @@ const [topic, broker] = [2, 4];
 
 /** Settings for security and policies that Caudal does not have yet. */
 const securitySettings =
-  /^(sasl\.kerberos|sasl\.oauthbearer\.assertion|delegation\.token)\.|^(security\.providers|ssl\.(engine|provider))|^(authorizer|client\.quota\.callback|principal\.builder|(create\.topic|alter\.config)\.policy)\.class|^config\.providers$/;
+  /^(sasl\.kerberos|sasl\.oauthbearer\.assertion|delegation\.token)\.|^(security\.providers|ssl\.(engine|provider))|^(client\.quota\.callback|principal\.builder|(create\.topic|alter\.config)\.policy)\.class|^config\.providers$/;
 /** Settings of the metadata quorum. */
 const quorumSettings = /^(controller\.|process\.roles$)/;
 
 /** Values for settings that depend on others or have a format of their own. */
 const chosen: Readonly<Record<string, string>> = {
   'advertised.listeners': 'PLAINTEXT://a.example:1',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'cleanup.policy': 'compact',
   'group.consumer.assignment.interval.ms': '2000',
   'group.consumer.assignors': 'range',

@@ -7,6 +7,7 @@ import { assert } from '../../base/assert.ts';
 import { offsetAdd, type BrokerId, type Offset, type WallMs } from '../../base/brand.ts';
 import type { Decision, ReplicatedMachine } from '../../base/machine.ts';
 import type { AlterClientQuotasRequest } from '../../protocol/generated/alter-client-quotas.ts';
+import type { CodedAclFilter } from '../../protocol/acl-codes.ts';
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
@@ -21,11 +22,13 @@ import type {
 } from '../../protocol/generated/assign-replicas-to-dirs.ts';
 import type { ControllerRegistrationRequest } from '../../protocol/generated/controller-registration.ts';
 import type { ElectLeadersRequest, ElectLeadersResponse } from '../../protocol/generated/elect-leaders.ts';
+import type { AccessControlEntryRecord } from '../../protocol/generated/record/access-control-entry-record.ts';
 import type { UnregisterControllerRequest } from '../../protocol/generated/unregister-controller.ts';
 import { ConfigCache, type ConfigOwner } from '../metadata/config-cache.ts';
 import { abortTransaction, MetadataDelta } from '../metadata/delta.ts';
 import { imageRecords, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
+import { decideAclCreation, decideAclDeletion, type DeleteAclsResult } from './acl-change.ts';
 import type { ApiError } from './api-error.ts';
 import { decideBrokerFencing, type FenceBrokersCommand, type FenceBrokersResult } from './broker-fencing.ts';
 import {
@@ -71,6 +74,8 @@ export type ControllerCommands = {
   createPartitions: { command: CreatePartitionsCommand; response: readonly CreatePartitionsResult[] };
   alterConfigs: { command: AlterConfigsCommand; response: readonly AlterConfigsResult[] };
   alterScramCredentials: { command: AlterScramCommand; response: readonly AlterScramResult[] };
+  createAcls: { command: readonly AccessControlEntryRecord[]; response: readonly ApiError[] };
+  deleteAcls: { command: readonly CodedAclFilter[]; response: readonly DeleteAclsResult[] };
   allocateProducerIds: { command: AllocateProducerIdsCommand; response: AllocateProducerIdsResult };
   registerBroker: { command: RegisterBrokerCommand; response: RegisterBrokerResult };
   unregisterBroker: { command: UnregisterBrokerCommand; response: ApiError };
@@ -106,6 +111,8 @@ const handlers: CommandHandlers = {
   createPartitions: decidePartitionGrowth,
   alterConfigs: decideConfigChange,
   alterScramCredentials: decideScramChange,
+  createAcls: decideAclCreation,
+  deleteAcls: decideAclDeletion,
   allocateProducerIds: decideProducerIds,
   registerBroker: decideBrokerRegistration,
   unregisterBroker: decideBrokerRemoval,

@@ -11,6 +11,7 @@ import type { TopicCatalog } from './topic-catalog.ts';
 /** Input of the last subscription check of a consumer group. If it is unchanged, the next check is skipped. */
 export interface SubscriptionCheck {
   readonly version: unknown;
+  readonly visibilityVersion: unknown;
   readonly subscribers: unknown;
   readonly patternUsers: unknown;
   readonly metadataHash: number;

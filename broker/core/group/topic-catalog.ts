@@ -9,6 +9,15 @@ export interface CatalogTopic {
   readonly partitionCount: number;
 }
 
+/** The topics that the sender of a request may know. */
+export interface TopicVisibility {
+  /** Changes with the access rules. Compare it by identity. */
+  readonly version: unknown;
+  readonly includes: (name: string) => boolean;
+}
+
+export const allVisible: TopicVisibility = { version: undefined, includes: () => true };
+
 export interface TopicCatalog {
   /** Changes whenever a topic changes. Compare it by identity. */
   readonly version: unknown;

@@ -1,5 +1,5 @@
-// Broker configurations that promise protection: encryption, authentication, authorization, and policy classes. None of these
-// exists in Caudal yet. So only the default and an empty value are accepted: a cluster must not look protected when it is not.
+// Broker configurations that promise a protection which Caudal does not have, such as policy classes. So only the default and an empty
+// value are accepted: a cluster must not look protected when it is not.
 
 import { definitionsFromRows, type BrokerConfigDefinition } from './config-definition.ts';
 
@@ -10,8 +10,8 @@ export const brokerProtectionConfigDefinitions: readonly BrokerConfigDefinition[
     ['delegation.token.max.lifetime.ms', 'long', '604800000', 'medium', 'read-only', { min: 1 }],
     ['delegation.token.secret.key', 'password', null, 'medium', 'read-only'],
   ]),
-  ...definitionsFromRows({ unsupported: 'authorization is not served yet' }, [
-    ['authorizer.class.name', 'string', '', 'low', 'read-only'],
+  ...definitionsFromRows({ unsupported: 'Caudal loads no Java classes' }, [
+    ['alter.config.policy.class.name', 'class', null, 'low', 'read-only'],
     [
       'principal.builder.class',
       'class',
@@ -19,9 +19,6 @@ export const brokerProtectionConfigDefinitions: readonly BrokerConfigDefinition[
       'medium',
       'per-broker',
     ],
-  ]),
-  ...definitionsFromRows({ unsupported: 'Caudal loads no Java classes' }, [
-    ['alter.config.policy.class.name', 'class', null, 'low', 'read-only'],
     ['client.quota.callback.class', 'class', null, 'low', 'read-only'],
     ['config.providers', 'list', '', 'low', 'cluster-wide'],
     ['create.topic.policy.class.name', 'class', null, 'low', 'read-only'],

@@ -53,7 +53,7 @@ const listenerScopes = new Set([
   'sasl.mechanism.inter.broker.protocol',
 ]);
 /** Kafka also accepts the names of Java classes. */
-const classesInKafka = new Set(['group.consumer.assignors']);
+const classesInKafka = new Set(['group.consumer.assignors', 'authorizer.class.name']);
 /** Kafka has no upper bound for these; Caudal's is `batchBytesMax`. */
 const boundedBatches = new Set(['max.message.bytes', 'message.max.bytes']);
 const ownTopicConfigs = [
@@ -90,6 +90,8 @@ const ownBrokerConfigs = [
   'log.flush.mode',
   'admin.listener',
   'max.broker.partitions',
+  'super.users',
+  'allow.everyone.if.no.acl.found',
   'ssl.keystore.key.location',
 ];
 

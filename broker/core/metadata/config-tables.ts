@@ -1,5 +1,6 @@
 // All configuration definitions by name, and the types of configuration objects that are derived from them.
 
+import { brokerAccessConfigDefinitions } from './broker-access-configs.ts';
 import { brokerBalanceConfigDefinitions } from './broker-balance-configs.ts';
 import {
   brokerControllerConfigDefinitions,
@@ -28,6 +29,7 @@ export type TopicConfig = TypedConfig<typeof topicConfigDefinitions>;
 /** Effective configuration of a broker, without the idle and the protection settings. `logSegmentBytes` is `log.segment.bytes`. */
 export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
   TypedConfig<typeof brokerEndpointConfigDefinitions> &
+  TypedConfig<typeof brokerAccessConfigDefinitions> &
   TypedConfig<typeof brokerTlsConfigDefinitions> &
   TypedConfig<typeof brokerSaslConfigDefinitions> &
   TypedConfig<typeof brokerCoordinatorConfigDefinitions> &
@@ -57,6 +59,7 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
   [
     ...brokerLogConfigDefinitions,
     ...brokerEndpointConfigDefinitions,
+    ...brokerAccessConfigDefinitions,
     ...brokerTlsConfigDefinitions,
     ...idleTlsConfigDefinitions,
     ...brokerCoordinatorConfigDefinitions,

@@ -1,6 +1,7 @@
 // Validates configuration changes. The functions return the error message for the client, or undefined if the change is valid.
 // Messages equal Kafka's where Kafka has one. For an unknown name, the message suggests the most similar valid one.
 
+import { superUsersIn } from './broker-access-configs.ts';
 import type { ConfigDefinition } from './config-definition.ts';
 import { brokerConfigDefinition, brokerConfigs, groupConfigs, topicConfigs } from './config-tables.ts';
 import type { BrokerConfig } from './config-tables.ts';
@@ -115,6 +116,9 @@ export function brokerConfigsProblem(layers: BrokerConfigLayers): string | undef
   if (logRetentionMs === 0) return 'log.retention.ms must be unlimited (-1) or, greater than or equal to 1';
   if (config.groupMinSessionTimeoutMs > config.groupMaxSessionTimeoutMs) {
     return 'group.min.session.timeout.ms must not be above group.max.session.timeout.ms';
+  }
+  if (superUsersIn(config.superUsers).some((principal) => !principal.includes(':'))) {
+    return 'super.users must have principals with a type and a name, such as User:admin;User:broker';
   }
   const consumer = consumerGroupsProblem(config);
   if (consumer !== undefined) return consumer;

@@ -127,7 +127,7 @@ function choiceProblem(choices: readonly string[], value: string | readonly stri
   const values = typeof value === 'string' ? [value] : value;
   return values.every((one) => choices.includes(one))
     ? undefined
-    : `String must be one of: ${choices.join(', ')}`;
+    : `String must be one of: ${choices.filter((choice) => choice !== '').join(', ')}`;
 }
 
 const emptyProblem = (name: string, choices: readonly string[]): ConfigProblem => ({

@@ -4,6 +4,7 @@
 import { assertNever } from '../../base/assert.ts';
 import type { Offset } from '../../base/brand.ts';
 import { abortTransactionRecord } from '../../protocol/generated/record/abort-transaction-record.ts';
+import { type AclsImage, withAcl, withoutAcl } from './acls.ts';
 import { BrokersDelta } from './brokers.ts';
 import { ConfigsDelta } from './configs.ts';
 import { FeaturesDelta } from './features.ts';
@@ -26,6 +27,8 @@ export class MetadataDelta {
   readonly keyed: KeyedRecordsDelta;
   /** True if a snapshot replaces the image. Its deleted topics are only missing: no record has deleted them. */
   isFromSnapshot = false;
+  /** The access rules after the applied records. */
+  acls: AclsImage;
   #nextProducerId: number;
   #transaction: EffectiveRecord[] | undefined;
   #lastContainedOffset: Offset;
@@ -36,6 +39,7 @@ export class MetadataDelta {
     this.brokers = new BrokersDelta(before.brokers);
     this.topics = new TopicsDelta(before.topics);
     this.configs = new ConfigsDelta(before.configs);
+    this.acls = before.acls;
     this.keyed = new KeyedRecordsDelta(before.keyed);
     this.#nextProducerId = before.nextProducerId;
     this.#transaction = before.transaction && [...before.transaction];
@@ -84,12 +88,16 @@ export class MetadataDelta {
       case 'ProducerIdsRecord':
         this.#nextProducerId = record.value.nextProducerId;
         return;
+      case 'AccessControlEntryRecord':
+        this.acls = withAcl(this.acls, record.value);
+        return;
+      case 'RemoveAccessControlEntryRecord':
+        this.acls = withoutAcl(this.acls, record.value.id);
+        return;
       case 'NoOpRecord':
         return;
       case 'RegisterControllerRecord':
       case 'UnregisterControllerRecord':
-      case 'AccessControlEntryRecord':
-      case 'RemoveAccessControlEntryRecord':
       case 'UserScramCredentialRecord':
       case 'RemoveUserScramCredentialRecord':
       case 'DelegationTokenRecord':
@@ -110,6 +118,7 @@ export class MetadataDelta {
       brokers: this.brokers.toImage(),
       topics: this.topics.toImage(),
       configs: this.configs.toImage(),
+      acls: this.acls,
       nextProducerId: this.#nextProducerId,
       keyed: this.keyed.toImage(),
       transaction: this.#transaction,

@@ -6,6 +6,7 @@ import { configRecord } from '../../protocol/generated/record/config-record.ts';
 import { featureLevelRecord } from '../../protocol/generated/record/feature-level-record.ts';
 import { removeTopicRecord } from '../../protocol/generated/record/remove-topic-record.ts';
 import { unregisterBrokerRecord } from '../../protocol/generated/record/unregister-broker-record.ts';
+import { emptyAcls } from './acls.ts';
 import { abortTransaction, MetadataDelta } from './delta.ts';
 import { imageRecords, type MetadataImage } from './image.ts';
 import type { MetadataRecord } from './metadata-record.ts';
@@ -20,6 +21,7 @@ export function replaceImage(
   delta.isFromSnapshot = true;
   delta.apply(abortTransaction, at);
   delta.keyed.clear();
+  delta.acls = emptyAcls;
   const kept = new Set(snapshot.map(keyOf));
   for (const record of imageRecords(before)) {
     const removal = kept.has(keyOf(record)) ? undefined : removalOf(record);

@@ -5,6 +5,7 @@
 
 import { offset, type Offset } from '../../base/brand.ts';
 import { producerIdsRecord } from '../../protocol/generated/record/producer-ids-record.ts';
+import { aclRecords, type AclsImage, emptyAcls } from './acls.ts';
 import { brokerRecords, emptyBrokers, type BrokersImage } from './brokers.ts';
 import { configRecords, emptyConfigs, type ConfigsImage } from './configs.ts';
 import { emptyFeatures, featureRecords, type FeaturesImage } from './features.ts';
@@ -19,6 +20,7 @@ export interface MetadataImage {
   readonly brokers: BrokersImage;
   readonly topics: TopicsImage;
   readonly configs: ConfigsImage;
+  readonly acls: AclsImage;
   /** The first producer id that is not assigned to a broker yet. */
   readonly nextProducerId: number;
   readonly keyed: KeyedRecords;
@@ -32,6 +34,7 @@ export const emptyImage: MetadataImage = {
   brokers: emptyBrokers,
   topics: emptyTopics,
   configs: emptyConfigs,
+  acls: emptyAcls,
   nextProducerId: 0,
   keyed: noKeyedRecords,
   transaction: undefined,
@@ -43,6 +46,7 @@ export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
   yield* brokerRecords(image.brokers);
   yield* topicRecords(image.topics);
   yield* configRecords(image.configs);
+  yield* aclRecords(image.acls);
   if (image.nextProducerId > 0) {
     const value = producerIdsRecord({ brokerId: -1, nextProducerId: image.nextProducerId });
     yield { type: 'ProducerIdsRecord', value };

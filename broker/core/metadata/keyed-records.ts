@@ -1,6 +1,5 @@
-// The parts of the metadata that consist of the last record for each key. Most of them have no meaning for Caudal yet: access rules,
-// SCRAM credentials, delegation tokens and client quotas. Nodes that run Apache Kafka write them, and must find them again in the snapshots
-// of a Caudal node.
+// The parts of the metadata that consist of the last record for each key: controllers, SCRAM credentials, client quotas and delegation
+// tokens. Caudal does not use the tokens. Nodes that run Apache Kafka write them, and must find them again in the snapshots of a Caudal node.
 
 import type { RegisterControllerRecord } from '../../protocol/generated/record/register-controller-record.ts';
 import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
@@ -10,7 +9,7 @@ export type KeyedRecord = Extract<
   MetadataRecord,
   {
     readonly type:
-      | `${'' | 'Remove'}${'AccessControlEntry' | 'UserScramCredential' | 'DelegationToken'}Record`
+      | `${'' | 'Remove'}${'UserScramCredential' | 'DelegationToken'}Record`
       | `${'Register' | 'Unregister'}ControllerRecord`
       | 'ClientQuotaRecord'
       | 'ZkMigrationStateRecord';
@@ -37,10 +36,6 @@ function changeOf({ type, value }: KeyedRecord): Change {
       return { key: controllerKey(value.controllerId) };
     case 'UnregisterControllerRecord':
       return { key: controllerKey(value.controllerId), isRemoval: true };
-    case 'AccessControlEntryRecord':
-      return { key: `access ${value.id}` };
-    case 'RemoveAccessControlEntryRecord':
-      return { key: `access ${value.id}`, isRemoval: true };
     case 'UserScramCredentialRecord':
       return { key: scramKey(value.name, value.mechanism) };
     case 'RemoveUserScramCredentialRecord':

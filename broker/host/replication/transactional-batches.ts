@@ -37,7 +37,7 @@ export interface FirstBatch {
   readonly baseSequence: number;
 }
 
-const isTransactional = ({ records }: ProduceRequestPartitionData): boolean =>
+export const isTransactional = ({ records }: ProduceRequestPartitionData): boolean =>
   records instanceof Uint8Array && records.length >= batchHeaderBytes && isTransactionalBatch(records, 0);
 
 /** Returns the batches of `topic` whose transaction is not open in their partition. */

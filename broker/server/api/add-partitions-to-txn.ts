@@ -22,7 +22,7 @@ import { hasPartition } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
 
-const severalTransactionsVersion = 4;
+export const severalTransactionsVersion = 4;
 const fencedVersion = 2;
 
 type CodeOf = (topic: string, partition: number) => ErrorCode;

@@ -13,7 +13,7 @@ import {
   consumerGroupDescribeResponseGroup,
   type ConsumerGroupDescribeResponseGroup,
 } from '../../protocol/generated/consumer-group-describe.ts';
-import { groupOperations, operationsNotRequested } from './authorized-operations.ts';
+import { groupOperations } from './authorized-operations.ts';
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
@@ -25,12 +25,13 @@ export function consumerGroupDescribeRoute({ groups: host, image }: GroupDepende
     return answer instanceof CoordinatorRefusal ? failed(groupId, answer.errorCode) : answer[0]!;
   };
   return route(consumerGroupDescribeApi, {
-    async handle({ groupIds, includeAuthorizedOperations }) {
+    async handle({ groupIds, includeAuthorizedOperations }, { access }) {
       const groups = await host.inTurns(groupIds, describe);
-      const authorizedOperations = includeAuthorizedOperations ? groupOperations : operationsNotRequested;
       return consumerGroupDescribeResponse({
         groups: groups.map((group) =>
-          group.errorCode === errorCode.NONE ? { ...group, authorizedOperations } : group,
+          group.errorCode === errorCode.NONE && includeAuthorizedOperations
+            ? { ...group, authorizedOperations: groupOperations(access, group.groupId) }
+            : group,
         ),
       });
     },

@@ -15,7 +15,7 @@ import { route, type AnyRoute } from './route.ts';
 
 export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies): AnyRoute {
   return route(consumerGroupHeartbeatApi, {
-    async handle(request, { apiVersion, clientId, connection }) {
+    async handle(request, { apiVersion, clientId, connection, access }) {
       if (!hasConsumerProtocol(image().features))
         return consumerGroupHeartbeatResponse({ errorCode: errorCode.UNSUPPORTED_VERSION });
       if (request.groupId === '') {
@@ -28,6 +28,10 @@ export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies
         clientId: clientId ?? '',
         clientHost: `/${connection.remoteAddress}`,
         uniqueId: groups.uniqueSuffix(),
+        visible: access && {
+          version: access.rules,
+          includes: (name) => access.allows('Describe', 'Topic', name),
+        },
       });
       if (answer instanceof CoordinatorRefusal) {
         return consumerGroupHeartbeatResponse({ errorCode: answer.errorCode });

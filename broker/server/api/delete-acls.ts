@@ -1,4 +1,7 @@
-// DeleteAcls (key 31, KIP-140), versions 1-3. This broker has no authorizer, so each filter gets SECURITY_DISABLED.
+// DeleteAcls (key 31, KIP-140), versions 1-3. Deletes the ACLs that match the filters, and returns them. Without an authorizer, each
+// filter gets SECURITY_DISABLED.
+//
+// Changes by version: v2 flexible · v3 resources of type User
 
 import { errorCode } from '../../protocol/error-codes.ts';
 import {
@@ -8,13 +11,24 @@ import {
   type DeleteAclsResponse,
   deleteAclsResponseFilterResult,
 } from '../../protocol/generated/delete-acls.ts';
+import { type AdminDependencies, orRefusal } from './admin-dependencies.ts';
 import { type AnyRoute, route } from './route.ts';
 
-const noAuthorizer = 'No Authorizer is configured.';
-
-export function deleteAclsRoute(): AnyRoute {
+export function deleteAclsRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(deleteAclsApi, {
-    handle: (request) => refused(request, errorCode.SECURITY_DISABLED, noAuthorizer),
+    handle(request, { access }) {
+      if (access === undefined)
+        return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');
+      const work = controller.propose('deleteAcls', request.filters).then((results) =>
+        deleteAclsResponse({
+          filterResults: results.map(({ deleted, ...error }) => ({
+            ...error,
+            matchingAcls: deleted.map((acl) => ({ ...acl, errorCode: errorCode.NONE, errorMessage: null })),
+          })),
+        }),
+      );
+      return orRefusal(work, (code, message) => refused(request, code, message));
+    },
     failure: (request, code) => refused(request, code, null),
   });
 }

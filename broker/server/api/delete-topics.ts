@@ -16,7 +16,7 @@ import {
 import { orRefusal, type AdminDependencies } from './admin-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
-const idsSinceVersion = 6;
+export const deletionByIdVersion = 6;
 const disabledSinceVersion = 3;
 
 export function deleteTopicsRoute(
@@ -41,7 +41,7 @@ export function deleteTopicsRoute(
 type Wanted = Pick<DeleteTopicsRequestTopic, 'name' | 'topicId'>;
 
 const wantedTopics = (request: DeleteTopicsRequest, version: number): readonly Wanted[] =>
-  version >= idsSinceVersion
+  version >= deletionByIdVersion
     ? request.topics
     : request.topicNames.map((name) => ({ name, topicId: zeroUuid }));
 

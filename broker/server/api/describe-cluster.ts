@@ -54,7 +54,7 @@ export function describeClusterRoute(
         controllerId: controllerAmong(reachable, brokerId),
         brokers,
         clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-          ? clusterOperations
+          ? clusterOperations(context.access)
           : operationsNotRequested,
       });
     },

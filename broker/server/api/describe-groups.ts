@@ -11,7 +11,7 @@ import {
   describeGroupsResponseGroup,
   type DescribeGroupsResponseGroup,
 } from '../../protocol/generated/describe-groups.ts';
-import { groupOperations, operationsNotRequested } from './authorized-operations.ts';
+import { groupOperations } from './authorized-operations.ts';
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
@@ -21,14 +21,13 @@ export function describeGroupsRoute({ groups: host }: GroupDependencies): AnyRou
     return answer instanceof CoordinatorRefusal ? failed(groupId, answer.errorCode) : answer[0]!;
   };
   return route(describeGroupsApi, {
-    async handle(request, { apiVersion }) {
+    async handle(request, { apiVersion, access }) {
       const groups = await host.inTurns(request.groups, (groupId) => describe(groupId, apiVersion));
-      const authorizedOperations = request.includeAuthorizedOperations
-        ? groupOperations
-        : operationsNotRequested;
       return describeGroupsResponse({
         groups: groups.map((group) =>
-          group.errorCode === errorCode.NONE ? { ...group, authorizedOperations } : group,
+          group.errorCode === errorCode.NONE && request.includeAuthorizedOperations
+            ? { ...group, authorizedOperations: groupOperations(access, group.groupId) }
+            : group,
         ),
       });
     },

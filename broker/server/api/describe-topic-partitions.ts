@@ -17,6 +17,7 @@ import {
   type DescribeTopicPartitionsResponse,
   type DescribeTopicPartitionsResponseTopic,
 } from '../../protocol/generated/describe-topic-partitions.ts';
+import type { Access } from '../access/access.ts';
 import type { AdminDependencies } from './admin-dependencies.ts';
 import { topicOperations } from './authorized-operations.ts';
 import { leaderErrorCode, offlineReplicas } from './cluster-brokers.ts';
@@ -27,13 +28,13 @@ export function describeTopicPartitionsRoute(
 ): AnyRoute {
   const { metadata, configs } = dependencies;
   return route(describeTopicPartitionsApi, {
-    handle(request) {
+    handle(request, { access }) {
       if (request.cursor !== null && (request.cursor.partitionIndex < 0 || request.cursor.topicName === '')) {
         return failure(request, errorCode.INVALID_REQUEST);
       }
       const image = metadata.image();
       const most = configs.brokerConfig(image).maxRequestPartitionSizeLimit;
-      return page(image, request, Math.max(1, Math.min(request.responsePartitionLimit, most)));
+      return page(image, request, Math.max(1, Math.min(request.responsePartitionLimit, most)), access);
     },
     failure,
   });
@@ -50,11 +51,20 @@ function page(
   image: MetadataImage,
   request: DescribeTopicPartitionsRequest,
   limit: number,
+  access: Access | undefined,
 ): DescribeTopicPartitionsResponse {
   const { cursor } = request;
   const topics: DescribeTopicPartitionsResponseTopic[] = [];
   let left = limit;
   for (const [name, topic] of wantedTopics(image, request)) {
+    // A list of all topics, and its cursor, must not reveal names.
+    if (request.topics.length === 0 && access?.allows('Describe', 'Topic', name) === false) continue;
+    if (access?.check('Describe', 'Topic', name) === false) {
+      topics.push(
+        describeTopicPartitionsResponseTopic({ name, errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED }),
+      );
+      continue;
+    }
     if (topic === undefined) {
       topics.push(missingTopic(name));
       continue;
@@ -67,7 +77,7 @@ function page(
       });
     }
     const end = Math.min(topic.partitions.length, first + left);
-    topics.push(topicOf(image, topic, { first, end }));
+    topics.push(topicOf(image, topic, { first, end }, access));
     left -= Math.max(0, end - first);
     if (end < topic.partitions.length) {
       return describeTopicPartitionsResponse({
@@ -107,12 +117,13 @@ function topicOf(
   image: MetadataImage,
   topic: TopicImage,
   { first, end }: { readonly first: number; readonly end: number },
+  access: Access | undefined,
 ): DescribeTopicPartitionsResponseTopic {
   return describeTopicPartitionsResponseTopic({
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
-    topicAuthorizedOperations: topicOperations,
+    topicAuthorizedOperations: topicOperations(access, topic.name),
     partitions: topic.partitions.slice(first, end).map((partition, index) =>
       describeTopicPartitionsResponsePartition({
         errorCode: leaderErrorCode(image, partition),

@@ -3,16 +3,39 @@
 //
 // Changes by version: v1 election type (KIP-460) · v2 flexible
 
-import { electLeadersApi, electLeadersResponse } from '../../protocol/generated/elect-leaders.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import {
+  electLeadersApi,
+  type ElectLeadersRequest,
+  electLeadersResponse,
+  type ElectLeadersResponse,
+} from '../../protocol/generated/elect-leaders.ts';
+import type { RequestContext } from '../request-context.ts';
 import { orRefusal, type AdminDependencies } from './admin-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
 export function electLeadersRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(electLeadersApi, {
-    handle: (request) =>
-      orRefusal(controller.propose('electLeaders', request), (code) =>
-        electLeadersResponse({ errorCode: code }),
-      ),
-    failure: (_request, code) => electLeadersResponse({ errorCode: code }),
+    handle: (request, context) =>
+      orRefusal(controller.propose('electLeaders', request), (code) => failure(request, code, context)),
+    failure,
   });
 }
+
+/** Version 0 has error codes only for partitions. */
+const failure = (
+  { topicPartitions }: ElectLeadersRequest,
+  code: number,
+  { apiVersion }: RequestContext,
+): ElectLeadersResponse =>
+  electLeadersResponse({
+    errorCode: apiVersion === 0 ? errorCode.NONE : code,
+    replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
+      topic,
+      partitionResult: partitions.map((partitionId) => ({
+        partitionId,
+        errorCode: code,
+        errorMessage: null,
+      })),
+    })),
+  });

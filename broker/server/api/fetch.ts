@@ -12,6 +12,7 @@
 // - A follower reads all written records. The leader counts the records below its fetch offset as replicated. So it must send its
 //   current broker epoch (version 15). Otherwise all partitions have an error: a forged replica id must not change the state of a
 //   partition.
+// - A consumer needs the right Read on each topic, at each request of a session. A follower needs ClusterAction.
 
 import { assert } from '../../base/assert.ts';
 import type { BrokerId } from '../../base/brand.ts';
@@ -116,8 +117,13 @@ class FetchHandler {
     const { sessions, clock, replicas } = this.#dependencies;
     const follower = followerOf(request);
     const isBroker = follower !== undefined && replicas.brokers.has(follower.id);
-    const owner = { usesTopicIds, follower: isBroker ? follower.id : undefined };
-    const plan = sessions.plan(request, owner, clock.monotonic());
+    const { access } = context;
+    const owner = {
+      usesTopicIds,
+      follower: isBroker ? follower.id : undefined,
+      principal: access?.principal,
+    };
+    const plan = sessions.plan(request, owner, clock.monotonic(), access?.version);
     if (typeof plan === 'string') return fetchResponse({ errorCode: sessionCodeOf[plan] });
     const { session } = plan;
     const epoch = session?.epoch;
@@ -175,7 +181,7 @@ class FetchHandler {
     const { replicas } = this.#dependencies;
     const find = (topic: HostedTopic | undefined, partition: number): PartitionLeader | NotServed =>
       replicas.leaderOf(topic, partition);
-    const targets = this.#targets(plan, usesTopicIds, outcomes, find);
+    const targets = this.#targets(plan, { usesTopicIds }, outcomes, find);
     return targets.filter((target) => reportFollower(follower, target, outcomes));
   }
 
@@ -183,11 +189,12 @@ class FetchHandler {
   #forConsumer(
     plan: FetchPlan,
     { rackId }: FetchRequest,
-    { apiVersion }: RequestContext,
+    { apiVersion, access }: RequestContext,
     outcomes: Outcomes,
   ): WatchedTarget[] {
     const { replicas } = this.#dependencies;
-    const targets = this.#targets(plan, apiVersion >= topicIdVersion, outcomes, (topic, partition) =>
+    const reader = { usesTopicIds: apiVersion >= topicIdVersion, access };
+    const targets = this.#targets(plan, reader, outcomes, (topic, partition) =>
       apiVersion < nearestReplicaVersion
         ? replicas.leaderOf(topic, partition)
         : replicas.readableOf(topic, partition),
@@ -197,7 +204,7 @@ class FetchHandler {
 
   #targets<Partition extends ReadablePartition>(
     plan: FetchPlan,
-    usesTopicIds: boolean,
+    { usesTopicIds, access }: { readonly usesTopicIds: boolean } & Pick<RequestContext, 'access'>,
     outcomes: Outcomes,
     find: (topic: HostedTopic | undefined, partition: number) => Partition | NotServed,
   ): WatchedTarget<Partition>[] {
@@ -205,6 +212,11 @@ class FetchHandler {
     const targets: WatchedTarget<Partition>[] = [];
     for (const watched of plan.watched) {
       const topic = usesTopicIds ? replicas.topicById(watched.topicId) : replicas.topicByName(watched.topic);
+      const name = usesTopicIds ? topic?.name : watched.topic;
+      if (name !== undefined && access?.check('Read', 'Topic', name) === false) {
+        outcomes.set(watched, failedOutcome(errorCode.TOPIC_AUTHORIZATION_FAILED));
+        continue;
+      }
       const partition = find(topic, watched.partition);
       if (!('errorCode' in partition)) {
         targets.push(watched.targetOn(partition));
@@ -264,7 +276,7 @@ interface FetchingFollower {
   readonly epoch: number;
 }
 
-function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower | undefined {
+export function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower | undefined {
   if (replicaId >= 0) return { id: replicaId as BrokerId, epoch: missingEpoch };
   return replicaState.replicaId < 0
     ? undefined
@@ -349,8 +361,10 @@ function partitionAnswer(
   };
 }
 
-function failure(request: FetchRequest, code: number, context: RequestContext): FetchResponse {
-  if (context.apiVersion >= 7) return fetchResponse({ errorCode: code });
+const failure = (request: FetchRequest, code: number, { apiVersion }: RequestContext): FetchResponse =>
+  apiVersion >= 7 ? fetchResponse({ errorCode: code }) : failedPartitions(request, code);
+
+export function failedPartitions(request: FetchRequest, code: number): FetchResponse {
   return fetchResponse({
     responses: request.topics.map((topic) => ({
       topic: topic.topic,

@@ -28,7 +28,7 @@ export interface FindCoordinatorDependencies {
   readonly image: () => MetadataImage;
 }
 
-const severalKeysVersion = 4;
+export const severalKeysVersion = 4;
 const topicOfType: Partial<Record<number, InternalTopicName>> = {
   0: offsetsTopicName,
   1: transactionTopicName,

@@ -8,6 +8,9 @@
 // before version 4 does. The response waits for the new topic and has its partitions. An invalid name gets INVALID_TOPIC_EXCEPTION,
 // also without auto-creation. So does a name that collides with another topic. After other codes, clients would repeat the request.
 //
+// Rights: a topic needs Describe, whether it exists or not. A list of all topics leaves out the others. Auto-creation needs Create on the
+// topic or on the cluster.
+//
 // Changes by version: v1 null for all topics, controller, isInternal, rack · v2 cluster id · v3 throttle time · v4
 // allowAutoTopicCreation · v5 offline replicas · v7 leader epochs · v8 authorized operations · v9 flexible · v10 topic ids in the
 // response · v11 no authorized operations of the cluster · v12 topic ids in the request · v13 error code of the whole response
@@ -17,6 +20,7 @@ import type { Uuid } from '../../base/brand.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { isInternalTopic, topicNameProblem } from '../../core/metadata/topic-name.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
+import { clusterResourceName } from '../../protocol/acl-codes.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import {
   metadataApi,
@@ -30,6 +34,7 @@ import {
   type MetadataResponseTopic,
 } from '../../protocol/generated/metadata.ts';
 import { affordableTopics } from '../quota/mutation-quota.ts';
+import type { Access } from '../access/access.ts';
 import type { RequestContext } from '../request-context.ts';
 import { orRefusal, type AdminDependencies } from './admin-dependencies.ts';
 import { clusterOperations, operationsNotRequested, topicOperations } from './authorized-operations.ts';
@@ -47,9 +52,23 @@ export function metadataRoute(dependencies: Dependencies): AnyRoute {
         return failure(request, errorCode.INVALID_REQUEST);
       }
       const image = dependencies.metadata.image();
-      const missing = affordableTopics(dependencies, missingTopics(dependencies, request, image), context);
+      const { access } = context;
+      const missing = missingTopics(dependencies, request, image);
       if (missing.length === 0) return answer(dependencies, request, context, new Map());
-      return create(dependencies, missing).then((codes) => answer(dependencies, request, context, codes));
+      const denied = new Set(missing.filter((name) => !mayCreate(access, name)));
+      const denials = [...denied].map((name): [string, number] => [
+        name,
+        errorCode.TOPIC_AUTHORIZATION_FAILED,
+      ]);
+      const allowed = affordableTopics(
+        dependencies,
+        missing.filter((name) => !denied.has(name)),
+        context,
+      );
+      if (allowed.length === 0) return answer(dependencies, request, context, new Map(denials));
+      return create(dependencies, allowed, access).then((codes) =>
+        answer(dependencies, request, context, new Map([...denials, ...codes])),
+      );
     },
     failure,
   });
@@ -78,10 +97,16 @@ function missingTopics(
   return names.size > 0 && configs.brokerConfig(image).autoCreateTopicsEnable ? [...names] : [];
 }
 
+const mayCreate = (access: Access | undefined, name: string): boolean =>
+  access === undefined ||
+  (access.allows('Describe', 'Topic', name) &&
+    (access.allows('Create', 'Cluster', clusterResourceName) || access.check('Create', 'Topic', name)));
+
 /** Creates topics with the defaults of the broker. Returns the error codes of those that could not be created. */
 async function create(
   { controller, random }: Dependencies,
   names: readonly string[],
+  access: Access | undefined,
 ): Promise<ReadonlyMap<string, number>> {
   const topics = names.map((name) => ({
     name,
@@ -95,6 +120,8 @@ async function create(
     .propose('createTopics', { topics, validateOnly: false })
     .then((results) => results.map(({ name, errorCode: code }): [string, number] => [name, code]));
   const codes = await orRefusal(work, (code) => names.map((name): [string, number] => [name, code]));
+  for (const [name, code] of codes)
+    if (code === errorCode.NONE) access?.onChanged(`Topic:${name}`, 'auto-creation');
   return new Map(
     codes.filter(([, code]) => code !== errorCode.NONE && code !== errorCode.TOPIC_ALREADY_EXISTS),
   );
@@ -108,13 +135,20 @@ function answer(
 ): MetadataResponse {
   const image = metadata.image();
   const brokers = brokersOn(image, context.connection.listenerName).filter(({ broker }) => !broker.fenced);
-  const operations = request.includeTopicAuthorizedOperations ? topicOperations : operationsNotRequested;
+  const { access } = context;
+  const described = (topic: TopicImage): MetadataResponseTopic =>
+    topicOf(
+      image,
+      topic,
+      request.includeTopicAuthorizedOperations ? topicOperations(access, topic.name) : operationsNotRequested,
+    );
   const topics: MetadataResponseTopic[] = [];
   if (wantsAll(request, context.apiVersion)) {
-    for (const topic of image.topics.byName.values()) topics.push(topicOf(image, topic, operations));
+    for (const topic of image.topics.byName.values())
+      if (access?.allows('Describe', 'Topic', topic.name) !== false) topics.push(described(topic));
   } else {
     for (const wanted of distinct(request.topics ?? [])) {
-      topics.push(wantedTopic(image, wanted, { creationErrors, operations }));
+      topics.push(wantedTopic(image, wanted, { creationErrors, described, access }));
     }
   }
   return metadataResponse({
@@ -125,7 +159,7 @@ function answer(
     controllerId: controllerAmong(brokers, brokerId),
     topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-      ? clusterOperations
+      ? clusterOperations(access)
       : operationsNotRequested,
   });
 }
@@ -138,22 +172,32 @@ function distinct(topics: readonly MetadataRequestTopic[]): Iterable<MetadataReq
   return new Map(topics.map((topic) => [`${topic.name} ${topic.topicId}`, topic])).values();
 }
 
+interface TopicAnswering {
+  readonly creationErrors: ReadonlyMap<string, number>;
+  readonly described: (topic: TopicImage) => MetadataResponseTopic;
+  readonly access: Access | undefined;
+}
+
 function wantedTopic(
   image: MetadataImage,
   { name, topicId }: MetadataRequestTopic,
-  given: { readonly creationErrors: ReadonlyMap<string, number>; readonly operations: number },
+  { creationErrors, described, access }: TopicAnswering,
 ): MetadataResponseTopic {
+  const isHidden = (topic: string): boolean => access?.check('Describe', 'Topic', topic) === false;
   if (topicId !== zeroUuid) {
     const topic = image.topics.byId.get(topicId);
     if (topic === undefined) return failedTopic(null, topicId, errorCode.UNKNOWN_TOPIC_ID);
-    return topicOf(image, topic, given.operations);
+    return isHidden(topic.name)
+      ? failedTopic(null, topicId, errorCode.TOPIC_AUTHORIZATION_FAILED)
+      : described(topic);
   }
   if (name === null) return failedTopic(name, topicId, errorCode.INVALID_REQUEST);
+  if (isHidden(name)) return metadataResponseTopic({ name, errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED });
   const topic = image.topics.byName.get(name);
-  if (topic !== undefined) return topicOf(image, topic, given.operations);
+  if (topic !== undefined) return described(topic);
   const bad = topicNameProblem(name) !== undefined;
   const code = bad ? errorCode.INVALID_TOPIC_EXCEPTION : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  return failedTopic(name, topicId, given.creationErrors.get(name) ?? code);
+  return failedTopic(name, topicId, creationErrors.get(name) ?? code);
 }
 
 const failedTopic = (name: string | null, topicId: Uuid, code: number): MetadataResponseTopic =>

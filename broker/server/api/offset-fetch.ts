@@ -24,7 +24,7 @@ import { topicIdsVersion, topicNameOf, type GroupDependencies } from './group-de
 import { route, type AnyRoute } from './route.ts';
 
 const wholeErrorVersion = 2;
-const severalGroupsVersion = 8;
+export const severalGroupsVersion = 8;
 const memberVersion = 9;
 
 export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
@@ -93,7 +93,7 @@ function unknownTopic(
   return { name: '', topicId, partitions: partitions.map((index) => withoutOffset(index, code)) };
 }
 
-const withoutOffset = (partitionIndex: number, code: number): OffsetFetchResponsePartition => ({
+export const withoutOffset = (partitionIndex: number, code: number): OffsetFetchResponsePartition => ({
   partitionIndex,
   committedOffset: -1,
   committedLeaderEpoch: -1,

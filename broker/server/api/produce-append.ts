@@ -15,6 +15,7 @@ import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import type {
   ProduceRequest,
   ProduceRequestPartitionData,
+  ProduceRequestTopicData,
   ProduceResponse,
   ProduceResponsePartitionResponse,
 } from '../../protocol/generated/produce.ts';
@@ -67,12 +68,9 @@ export class ProduceAppend {
   run(): Answer<ProduceResponse> {
     const { request, context, refusedBatches } = this.#input;
     const response = this.#response;
-    const unknown =
-      context.apiVersion >= topicIdVersion
-        ? errorCode.UNKNOWN_TOPIC_ID
-        : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
     response.responses = request.topicData.map((topicData) => {
       const topic = topicOf(this.#dependencies.replicas, topicData, context);
+      const missing = topic === undefined ? this.#missingCode(topicData) : errorCode.NONE;
       const partitionResponses = topicData.partitionData.map((data) => {
         const records = recordsOf(data);
         const log = topic?.replicas[data.index]?.leader?.stored.log;
@@ -81,7 +79,7 @@ export class ProduceAppend {
           return this.#refused(topic, data, partitionAnswer(data.index, repeated, behindRefused));
         const answer =
           topic === undefined
-            ? this.#refused(undefined, data, partitionAnswer(data.index, unknown, null))
+            ? this.#refused(undefined, data, partitionAnswer(data.index, missing, null))
             : this.#append(topic, data);
         if (answer.errorCode === errorCode.NONE) return answer;
         const place = { topic: topicData.name, topicId: topicData.topicId, partition: data.index };
@@ -97,6 +95,17 @@ export class ProduceAppend {
       return undefined;
     }
     return this.#delayed.answer(request.timeoutMs);
+  }
+
+  /** The reason why `topicOf` has returned no topic. */
+  #missingCode(data: ProduceRequestTopicData): ErrorCode {
+    const { apiVersion, access } = this.#input.context;
+    const name =
+      apiVersion >= topicIdVersion ? this.#dependencies.replicas.topicById(data.topicId)?.name : data.name;
+    if (name === undefined) return errorCode.UNKNOWN_TOPIC_ID;
+    return access?.check('Write', 'Topic', name) === false
+      ? errorCode.TOPIC_AUTHORIZATION_FAILED
+      : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
   #append(topic: HostedTopic, data: ProduceRequestPartitionData): ProduceResponsePartitionResponse {

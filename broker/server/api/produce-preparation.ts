@@ -79,12 +79,15 @@ const zstdVersion = 7;
 
 export const takesZstd = ({ apiVersion }: RequestContext): boolean => apiVersion >= zstdVersion;
 
-export const topicOf = (
+/** Undefined if the topic is unknown, or if the client may not write to it. */
+export function topicOf(
   replicas: ReplicaManager,
   { topicId, name }: ProduceRequestTopicData,
-  { apiVersion }: RequestContext,
-): HostedTopic | undefined =>
-  apiVersion >= topicIdVersion ? replicas.topicById(topicId) : replicas.topicByName(name);
+  { apiVersion, access }: RequestContext,
+): HostedTopic | undefined {
+  const topic = apiVersion >= topicIdVersion ? replicas.topicById(topicId) : replicas.topicByName(name);
+  return topic && access?.allows('Write', 'Topic', topic.name) === false ? undefined : topic;
+}
 
 export class ProducePreparation {
   readonly #dependencies: PreparationDependencies;

@@ -6,6 +6,7 @@
 // - acks=1 or acks=all: the response waits until the leader, or every in-sync replica, acknowledges the records. By default this
 //   means that they are on disk (topic configuration `flush.mode`).
 // - Each partition has one batch in format v2, and its own error code.
+// - A topic needs the right Write. Batches for other topics are not even opened.
 // - A retry of one of the last five batches of an idempotent producer gets the offset of the first attempt.
 // - Requests of one connection overlap. They are appended in order, and their responses leave in order.
 // - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.

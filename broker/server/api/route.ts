@@ -30,6 +30,9 @@ export interface Route<Request, Response> {
 
 export type AnyRoute = Route<object, object>;
 
+/** Returns a route that checks the rights of the client first. */
+export type RouteGuard = (route: AnyRoute) => AnyRoute;
+
 /** Creates a route. Defaults: all stable versions, no overlap. */
 export function route<Request extends object, Response extends object>(
   api: Api<Request, Response>,

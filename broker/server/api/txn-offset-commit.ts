@@ -13,7 +13,7 @@ import { commitKnownTopics, committedTopics } from './committed-topics.ts';
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
-const topicIdsVersion = 6;
+export const txnTopicIdsVersion = 6;
 
 /** Errors that producers handle only from some version on, and the error that they get before. */
 const newerErrors = new Map<number, { readonly since: number; readonly before: number }>([
@@ -30,20 +30,24 @@ export function txnOffsetCommitRoute({ groups, image }: GroupDependencies): AnyR
         return txnOffsetCommitResponse({
           topics: committedTopics(request.topics, errorCode.INVALID_GROUP_ID),
         });
-      const codes = await commitKnownTopics(image(), request.topics, version >= topicIdsVersion, (topics) =>
-        groups.commitInTransaction(
-          {
-            apiVersion: version,
-            groupId,
-            generation: request.generationIdOrMemberEpoch,
-            memberId,
-            groupInstanceId,
-            retentionTimeMs: -1,
-            topics,
-            transaction: { producerId, producerEpoch },
-          },
-          { transactionalId, version },
-        ),
+      const codes = await commitKnownTopics(
+        image(),
+        request.topics,
+        version >= txnTopicIdsVersion,
+        (topics) =>
+          groups.commitInTransaction(
+            {
+              apiVersion: version,
+              groupId,
+              generation: request.generationIdOrMemberEpoch,
+              memberId,
+              groupInstanceId,
+              retentionTimeMs: -1,
+              topics,
+              transaction: { producerId, producerEpoch },
+            },
+            { transactionalId, version },
+          ),
       );
       const topics = committedTopics(request.topics, codes);
       for (const one of topics.flatMap(({ partitions }) => partitions)) {

@@ -10,6 +10,7 @@ import {
 } from '../../../protocol/generated/consumer-group-heartbeat.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
+import { allVisible, type TopicVisibility } from '../topic-catalog.ts';
 import { ConsumerDraft } from './consumer-draft.ts';
 import { emptyConsumerGroup, type ConsumerGroup } from './consumer-group.ts';
 import { joinEpoch, type ConsumerMember, type MemberMetadata } from './consumer-member.ts';
@@ -29,6 +30,8 @@ export interface ConsumerHeartbeatCommand {
   readonly clientHost: string;
   /** Member id for a member that has none. */
   readonly uniqueId: string;
+  /** Undefined without an authorizer. */
+  readonly visible?: TopicVisibility | undefined;
 }
 
 /** Heartbeat interval for a member that waits for partitions of others. */
@@ -70,7 +73,7 @@ function decideJoinOrStay(
   const isNewPattern = pattern !== '' && pattern !== member.metadata.subscribedTopicRegex;
   const fault = isNewPattern ? patternError(pattern, view) : undefined;
   if (fault !== undefined) return fault;
-  const after = progress(draft, { member, metadata, owned });
+  const after = progress(draft, { member, metadata, owned, visible: command.visible ?? allVisible });
   draft.expect('session', memberId, view.config.consumerSettings(request.groupId).sessionTimeoutMs);
   if (member.metadata.classicMemberMetadata !== null) forgetClassicWaits(draft, memberId);
   return draft.decision(answerOf(draft, request, member, after));

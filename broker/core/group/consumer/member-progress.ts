@@ -1,6 +1,7 @@
 // Steps of every heartbeat or join of a member, in this order: store the changed metadata of the member, raise the group's epoch if
 // subscriptions have changed, compute a new target if necessary, and move the member one step towards its target.
 
+import type { TopicVisibility } from '../topic-catalog.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
 import { sameProtocols } from '../member.ts';
 import type { ConsumerDraft } from './consumer-draft.ts';
@@ -24,16 +25,21 @@ export interface MemberUpdate {
   readonly metadata: MemberMetadata;
   /** Partitions that the member reports as its own. */
   readonly owned: TopicPartitions | undefined;
+  /** Undefined for a member with the classic protocol, which has no pattern. */
+  readonly visible?: TopicVisibility;
 }
 
 /** Returns the member after these steps. */
-export function progress(draft: ConsumerDraft, { member, metadata, owned }: MemberUpdate): ConsumerMember {
+export function progress(
+  draft: ConsumerDraft,
+  { member, metadata, owned, visible }: MemberUpdate,
+): ConsumerMember {
   const { memberId } = member;
   const { groupId } = draft.group;
   if (!draft.group.members.has(memberId) || !sameMetadata(member.metadata, metadata)) {
     draft.put(metadataRecord(groupId, { ...member, metadata }));
   }
-  refreshSubscription(draft, needsNewAssignment(member.metadata, metadata));
+  refreshSubscription(draft, needsNewAssignment(member.metadata, metadata), visible);
   maybeAssign(draft);
   reconcile(draft, memberId, owned);
   return draft.group.members.get(memberId)!;

@@ -1,9 +1,11 @@
 // Topic subscriptions of a consumer group, by name and by pattern. If a subscribed topic is created, deleted or gets more
 // partitions, or if a pattern matches other topics, the group needs a new assignment and its epoch is raised. A hash of the topics,
 // stored with the epoch, detects such changes.
+//
+// A pattern matches only topics that the client may describe. So patterns are resolved only in heartbeats, with the rights of their sender.
 
 import type { SubscriptionCheck } from '../group-view.ts';
-import type { TopicCatalog } from '../topic-catalog.ts';
+import type { TopicCatalog, TopicVisibility } from '../topic-catalog.ts';
 import type { ConsumerDraft } from './consumer-draft.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
@@ -49,36 +51,51 @@ function isChecked(
   );
 }
 
-/** Resolves patterns. Raises the epoch if `isChanged` is true or the topics have changed. */
-export function refreshSubscription(draft: ConsumerDraft, isChanged: boolean): void {
+/** Resolves patterns if `visible` is given. Raises the epoch if `isChanged` is true or the topics have changed. */
+export function refreshSubscription(
+  draft: ConsumerDraft,
+  isChanged: boolean,
+  visible?: TopicVisibility,
+): void {
   const { catalog, checks } = draft.view;
   const { groupId } = draft.group;
-  if (!isChanged && isChecked(draft.group, catalog, checks.get(groupId))) return;
-  resolvePatterns(draft);
+  const last = checks.get(groupId);
+  const visibilityVersion = visible?.version;
+  if (!isChanged && isChecked(draft.group, catalog, last) && last?.visibilityVersion === visibilityVersion)
+    return;
+  if (visible !== undefined) resolvePatterns(draft, visible);
+  for (const [pattern] of draft.group.patterns.entries()) {
+    if (!draft.group.patternUsers.has(pattern)) draft.put(patternTombstone(groupId, pattern));
+  }
   const metadataHash = hashOf(draft.group, catalog);
   if (isChanged || metadataHash !== draft.group.metadataHash) {
     draft.put(epochRecord({ ...draft.group, epoch: draft.group.epoch + 1, metadataHash }));
   }
   const { subscribers, patternUsers } = draft.group;
-  checks.set(groupId, { version: catalog.version, subscribers, patternUsers, metadataHash });
+  if (visible === undefined) checks.delete(groupId);
+  else
+    checks.set(groupId, {
+      version: catalog.version,
+      visibilityVersion,
+      subscribers,
+      patternUsers,
+      metadataHash,
+    });
 }
 
 /** If a pattern can no longer be resolved, it keeps its previous topics, so that no member loses partitions. */
-function resolvePatterns(draft: ConsumerDraft): void {
+function resolvePatterns(draft: ConsumerDraft, visible: TopicVisibility): void {
   const { groupId } = draft.group;
   for (const [regularExpression] of draft.group.patternUsers.entries()) {
     const matched = draft.view.catalog.matching(regularExpression);
     const before = draft.group.patterns.get(regularExpression);
-    if (before !== undefined && (typeof matched === 'string' || sameNames(before.topics, matched))) continue;
-    const topics = typeof matched === 'string' ? [] : [...matched];
+    const topics = (typeof matched === 'string' ? (before?.topics ?? []) : matched).filter(visible.includes);
+    if (before !== undefined && sameNames(before.topics, topics)) continue;
     draft.put({
       type: 'ConsumerGroupRegularExpression',
       key: { groupId, regularExpression },
       value: { topics, version: (before?.version ?? 0) + 1, timestamp: draft.now },
     });
-  }
-  for (const [pattern] of draft.group.patterns.entries()) {
-    if (!draft.group.patternUsers.has(pattern)) draft.put(patternTombstone(groupId, pattern));
   }
 }
 

@@ -1,0 +1,36 @@
+// Broker configurations of the authorizer. Kafka's authorizer reads the last two itself, so Kafka does not list them.
+
+export const brokerAccessConfigDefinitions = [
+  {
+    name: 'authorizer.class.name',
+    type: 'string',
+    default: '',
+    valid: { oneOf: ['', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'] },
+    importance: 'low',
+    scope: 'read-only',
+    documentation: 'Enables access rules (ACLs). While it is empty, each client may do everything.',
+  },
+  {
+    name: 'super.users',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'Principals that may do everything, separated by semicolons, such as User:admin;User:CN=broker. All nodes of a cluster must be among them.',
+  },
+  {
+    name: 'allow.everyone.if.no.acl.found',
+    type: 'boolean',
+    default: 'false',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation: 'Opens a resource to everybody while no access rule applies to it.',
+  },
+] as const;
+
+export const superUsersIn = (text: string): string[] =>
+  text
+    .split(';')
+    .map((principal) => principal.trim())
+    .filter((principal) => principal !== '');

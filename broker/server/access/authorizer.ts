@@ -1,0 +1,62 @@
+// The authorizer of a node. It puts a guard before each route. Until `load` is called, it knows no rules and allows only super users, also
+// with `allow.everyone.if.no.acl.found`. The listeners for clients open later.
+
+import { assert } from '../../base/assert.ts';
+import { superUsersIn } from '../../core/metadata/broker-access-configs.ts';
+import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
+import type { MetadataView } from '../../host/quorum/metadata-view.ts';
+import type { Audit } from '../../port/audit.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { clusterResourceName } from '../../protocol/acl-codes.ts';
+import type { AnyRoute, RouteGuard } from '../api/route.ts';
+import type { ConnectionInfo } from '../request-context.ts';
+import { AuditLog } from './audit-log.ts';
+import { DecisionCache } from './decision-cache.ts';
+import type { Guard } from './guard.ts';
+import { GuardedCall } from './guarded-call.ts';
+import { brokerGuards, controllerGuards, type GuardTable } from './guards.ts';
+
+export class Authorizer {
+  readonly brokerGuard: RouteGuard = (route) => this.#guarded(route, brokerGuards);
+  readonly controllerGuard: RouteGuard = (route) => this.#guarded(route, controllerGuards);
+  readonly #cache: DecisionCache;
+  readonly #audit: Audit;
+  #metadata: Pick<MetadataView, 'image'> | undefined;
+
+  constructor(
+    config: Pick<BrokerConfig, 'superUsers' | 'allowEveryoneIfNoAclFound'>,
+    ports: Pick<BrokerPorts, 'logger' | 'clock'>,
+  ) {
+    this.#cache = new DecisionCache({
+      superUsers: new Set(superUsersIn(config.superUsers)),
+      isOpenWithoutRule: config.allowEveryoneIfNoAclFound,
+    });
+    this.#audit = new AuditLog(ports);
+  }
+
+  /** Call it when `metadata` has everything that was committed before the start of this node. */
+  load(metadata: Pick<MetadataView, 'image'>): void {
+    this.#metadata = metadata;
+  }
+
+  /** True if the client has the right ClusterAction. */
+  mayActAsBroker(connection: ConnectionInfo): boolean {
+    const rights = this.#cache.rightsOf(connection, this.#metadata?.image().acls);
+    return rights.allows('ClusterAction', 'Cluster', clusterResourceName);
+  }
+
+  #guarded(route: AnyRoute, guards: GuardTable): AnyRoute {
+    const guard = guards[route.api.name] as Guard<object, object> | undefined;
+    assert(guard !== undefined, `${route.api.name} has no guard`);
+    return {
+      ...route,
+      handle: (request, context) => {
+        const image = this.#metadata?.image();
+        const rights = this.#cache.rightsOf(context.connection, image?.acls);
+        const call = new GuardedCall({ route, context, rights, image, audit: this.#audit });
+        context.access = call;
+        return guard(request, call);
+      },
+    };
+  }
+}

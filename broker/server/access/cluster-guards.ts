@@ -1,0 +1,106 @@
+// Guards of the APIs that change the cluster as a whole. Each change goes to the audit log.
+
+import { aclText, namedAcl } from '../../protocol/acl.ts';
+import { clusterResourceName, type CodedAcl } from '../../protocol/acl-codes.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import type {
+  AlterClientQuotasRequest,
+  AlterClientQuotasResponse,
+} from '../../protocol/generated/alter-client-quotas.ts';
+import type {
+  AlterPartitionReassignmentsRequest,
+  AlterPartitionReassignmentsResponse,
+} from '../../protocol/generated/alter-partition-reassignments.ts';
+import type {
+  AlterUserScramCredentialsRequest,
+  AlterUserScramCredentialsResponse,
+} from '../../protocol/generated/alter-user-scram-credentials.ts';
+import type { CreateAclsRequest, CreateAclsResponse } from '../../protocol/generated/create-acls.ts';
+import type { DeleteAclsRequest, DeleteAclsResponse } from '../../protocol/generated/delete-acls.ts';
+import type { ElectLeadersRequest, ElectLeadersResponse } from '../../protocol/generated/elect-leaders.ts';
+import type {
+  UpdateFeaturesRequest,
+  UpdateFeaturesResponse,
+} from '../../protocol/generated/update-features.ts';
+import type { Access } from './access.ts';
+import { aclOf } from '../api/create-acls.ts';
+import { after, type Guard, onCluster, succeeded } from './guard.ts';
+
+/** For an API that needs Alter and has one error code. `contentOf` returns undefined for a request that changes nothing. */
+export const clusterChange = <Request>(
+  contentOf: (request: Request) => string | undefined,
+): Guard<Request, { readonly errorCode: number }> =>
+  after(onCluster('Alter'), (response, call, request) => {
+    const content = contentOf(request);
+    if (response.errorCode === errorCode.NONE && content !== undefined)
+      call.onChanged(`Cluster:${clusterResourceName}`, content);
+  });
+
+export const updateFeatures: Guard<
+  UpdateFeaturesRequest,
+  Pick<UpdateFeaturesResponse, 'errorCode'>
+> = clusterChange(({ featureUpdates, validateOnly }) =>
+  validateOnly
+    ? undefined
+    : featureUpdates.map(({ feature, maxVersionLevel }) => `${feature}=${maxVersionLevel}`).join(', '),
+);
+
+function onAclChanged(access: Access, coded: CodedAcl): void {
+  const acl = namedAcl(coded);
+  access.onChanged(`${acl.resourceType}:${acl.resourceName}`, aclText(acl));
+}
+
+export const createAcls: Guard<CreateAclsRequest, CreateAclsResponse> = after(
+  onCluster('Alter'),
+  ({ results }, call, { creations }) => {
+    for (const [at, creation] of creations.entries())
+      if (results[at]?.errorCode === errorCode.NONE) onAclChanged(call, aclOf(creation));
+  },
+);
+
+export const deleteAcls: Guard<DeleteAclsRequest, DeleteAclsResponse> = after(
+  onCluster('Alter'),
+  ({ filterResults }, call) => {
+    for (const { matchingAcls } of filterResults)
+      for (const acl of succeeded(matchingAcls)) onAclChanged(call, acl);
+  },
+);
+
+export const electLeaders: Guard<ElectLeadersRequest, ElectLeadersResponse> = after(
+  onCluster('Alter'),
+  ({ replicaElectionResults }, call, { electionType }) => {
+    const kind = electionType === 0 ? 'preferred' : 'unclean';
+    for (const { topic, partitionResult } of replicaElectionResults)
+      for (const { partitionId } of succeeded(partitionResult))
+        call.onChanged(`Topic:${topic}`, `${kind} election in partition ${partitionId}`);
+  },
+);
+
+export const alterPartitionReassignments: Guard<
+  AlterPartitionReassignmentsRequest,
+  AlterPartitionReassignmentsResponse
+> = after(onCluster('Alter'), ({ responses }, call) => {
+  for (const { name, partitions } of responses)
+    for (const { partitionIndex } of succeeded(partitions))
+      call.onChanged(`Topic:${name}`, `replicas of partition ${partitionIndex}`);
+});
+
+export const alterUserScramCredentials: Guard<
+  AlterUserScramCredentialsRequest,
+  AlterUserScramCredentialsResponse
+> = after(onCluster('Alter'), ({ results }, call, { deletions }) => {
+  const deleted = new Set(deletions.map(({ name }) => name));
+  for (const { user } of succeeded(results))
+    call.onChanged(`User:${user}`, deleted.has(user) ? 'credential deleted' : 'credential set');
+});
+
+export const alterClientQuotas: Guard<AlterClientQuotasRequest, AlterClientQuotasResponse> = after(
+  onCluster('AlterConfigs'),
+  ({ entries }, call, { validateOnly }) => {
+    if (validateOnly) return;
+    for (const { entity } of succeeded(entries))
+      call.onChanged(
+        `Quota:${entity.map(({ entityType, entityName }) => `${entityType}=${entityName ?? '<default>'}`).join(',')}`,
+      );
+  },
+);

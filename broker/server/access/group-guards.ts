@@ -1,0 +1,186 @@
+// Guards of the APIs for groups and their offsets.
+
+import { errorCode } from '../../protocol/error-codes.ts';
+import {
+  type ConsumerGroupDescribeRequest,
+  type ConsumerGroupDescribeResponse,
+  consumerGroupDescribeResponseGroup,
+} from '../../protocol/generated/consumer-group-describe.ts';
+import type {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
+} from '../../protocol/generated/consumer-group-heartbeat.ts';
+import type { DeleteGroupsRequest, DeleteGroupsResponse } from '../../protocol/generated/delete-groups.ts';
+import type {
+  DescribeGroupRetentionRequest,
+  DescribeGroupRetentionResponse,
+} from '../../protocol/generated/describe-group-retention.ts';
+import type {
+  DescribeGroupsRequest,
+  DescribeGroupsResponse,
+} from '../../protocol/generated/describe-groups.ts';
+import type {
+  DescribeTopicReadersRequest,
+  DescribeTopicReadersResponse,
+} from '../../protocol/generated/describe-topic-readers.ts';
+import type {
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+} from '../../protocol/generated/find-coordinator.ts';
+import type { ListGroupsRequest, ListGroupsResponse } from '../../protocol/generated/list-groups.ts';
+import type { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/generated/offset-commit.ts';
+import type { OffsetDeleteRequest, OffsetDeleteResponse } from '../../protocol/generated/offset-delete.ts';
+import type { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/generated/offset-fetch.ts';
+import { severalKeysVersion } from '../api/find-coordinator.ts';
+import { topicIdsVersion } from '../api/group-dependencies.ts';
+import { severalGroupsVersion, withoutOffset } from '../api/offset-fetch.ts';
+import {
+  after,
+  type Checker,
+  type Denial,
+  denial,
+  each,
+  edited,
+  type Guard,
+  onGroup,
+  open,
+  succeeded,
+  topicDenial,
+  whole,
+} from './guard.ts';
+
+const transactionKeyType = 1;
+
+const mayKnow = (call: Checker, topic: string): boolean => call.allows('Describe', 'Topic', topic);
+const describeDenial = (groupId: string, call: Checker): Denial => denial(call, 'Describe', 'Group', groupId);
+
+type FindGuard = Guard<FindCoordinatorRequest, FindCoordinatorResponse>;
+
+export const findCoordinator: FindGuard = (request, call) => {
+  const type = request.keyType === transactionKeyType ? 'TransactionalId' : 'Group';
+  const denialOf = (key: string): Denial => denial(call, 'Describe', type, key);
+  const guard: FindGuard =
+    call.apiVersion >= severalKeysVersion
+      ? each(['coordinatorKeys', 'coordinators'], denialOf)
+      : whole(({ key }) => denialOf(key));
+  return guard(request, call);
+};
+
+/** The coordinator limits a subscription by pattern to the topics that the client may describe. */
+export const consumerGroupHeartbeat: Guard<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> =
+  onGroup(
+    'Read',
+    whole(({ subscribedTopicNames }, call) =>
+      (subscribedTopicNames ?? []).every((name) => call.check('Describe', 'Topic', name))
+        ? undefined
+        : errorCode.TOPIC_AUTHORIZATION_FAILED,
+    ),
+  );
+
+export const consumerGroupDescribe: Guard<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> =
+  after(each(['groupIds', 'groups'], describeDenial), (response, call) => {
+    response.groups = response.groups.map((group) => {
+      const topics = group.members.flatMap(({ assignment, targetAssignment }) => [
+        ...assignment.topicPartitions,
+        ...targetAssignment.topicPartitions,
+      ]);
+      if (topics.every(({ topicName }) => call.check('Describe', 'Topic', topicName))) return group;
+      return consumerGroupDescribeResponseGroup({
+        groupId: group.groupId,
+        errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED,
+        errorMessage: 'The group reads topics that the client may not describe.',
+      });
+    });
+  });
+
+export const describeGroups: Guard<DescribeGroupsRequest, DescribeGroupsResponse> = each(
+  ['groups', 'groups'],
+  describeDenial,
+);
+
+export const listGroups: Guard<ListGroupsRequest, ListGroupsResponse> = after(open, (response, call) => {
+  if (call.allows('Describe', 'Cluster')) return;
+  response.groups = response.groups.filter(({ groupId }) => call.allows('Describe', 'Group', groupId));
+});
+
+export const deleteGroups: Guard<DeleteGroupsRequest, DeleteGroupsResponse> = after(
+  each(['groupsNames', 'results'], (groupId, call) => denial(call, 'Delete', 'Group', groupId)),
+  ({ results }, call) => {
+    for (const { groupId } of succeeded(results)) call.onChanged(`Group:${groupId}`);
+  },
+);
+
+export const offsetCommit: Guard<OffsetCommitRequest, OffsetCommitResponse> = onGroup(
+  'Read',
+  each(['topics', 'topics'], (topic, call) =>
+    topicDenial(call, 'Read', topic, call.apiVersion >= topicIdsVersion),
+  ),
+);
+
+type FetchOffsetsGuard = Guard<OffsetFetchRequest, OffsetFetchResponse>;
+
+const ofOneGroup: FetchOffsetsGuard = onGroup('Describe');
+const ofSeveralGroups: FetchOffsetsGuard = each(['groups', 'groups'], ({ groupId }, call) =>
+  describeDenial(groupId, call),
+);
+
+/** Topics are checked in the response, which has their names also if the request has ids or asks for all topics. */
+export const offsetFetch: FetchOffsetsGuard = (request, call) => {
+  const hide = (answer: Pick<OffsetFetchResponse, 'topics'>, isForAll: boolean): void => {
+    if (isForAll) answer.topics = answer.topics.filter(({ name }) => mayKnow(call, name));
+    for (const topic of answer.topics) {
+      const isUnknownId = call.apiVersion >= topicIdsVersion && topic.name === '';
+      if (isUnknownId || call.check('Describe', 'Topic', topic.name)) continue;
+      topic.partitions = topic.partitions.map(({ partitionIndex, errorCode: code }) =>
+        withoutOffset(
+          partitionIndex,
+          code === errorCode.GROUP_AUTHORIZATION_FAILED ? code : errorCode.TOPIC_AUTHORIZATION_FAILED,
+        ),
+      );
+    }
+  };
+  if (call.apiVersion < severalGroupsVersion)
+    return edited(ofOneGroup(request, call), (response) => hide(response, request.topics === null));
+  const forAll = new Set(
+    request.groups.filter(({ topics }) => topics === null).map(({ groupId }) => groupId),
+  );
+  return edited(ofSeveralGroups(request, call), ({ groups }) => {
+    for (const group of groups) hide(group, forAll.has(group.groupId));
+  });
+};
+
+export const offsetDelete: Guard<OffsetDeleteRequest, OffsetDeleteResponse> = onGroup(
+  'Delete',
+  (request, call) => {
+    const { allowed = [], denied = [] } = Object.groupBy(request.topics, ({ name }) =>
+      call.check('Read', 'Topic', name) ? 'allowed' : 'denied',
+    );
+    return edited(call.pass({ ...request, topics: allowed }), (response) => {
+      if (response.errorCode !== errorCode.NONE) return;
+      for (const { name, partitions } of response.topics)
+        if (succeeded(partitions).length > 0)
+          call.onChanged(`Group:${request.groupId}`, `offsets of ${name}`);
+      const code = errorCode.TOPIC_AUTHORIZATION_FAILED;
+      for (const { name, partitions } of denied)
+        response.topics.push({ name, partitions: partitions.map((one) => ({ ...one, errorCode: code })) });
+    });
+  },
+);
+
+export const describeGroupRetention: Guard<DescribeGroupRetentionRequest, DescribeGroupRetentionResponse> =
+  after(onGroup('Describe'), (response, call) => {
+    response.partitions = response.partitions.filter(({ topic }) => mayKnow(call, topic));
+  });
+
+/** Brokers ask each other for all groups of a topic. Tools get those that they may describe. */
+export const describeTopicReaders: Guard<DescribeTopicReadersRequest, DescribeTopicReadersResponse> = (
+  request,
+  call,
+) => {
+  if (call.allows('ClusterAction', 'Cluster')) return call.pass(request);
+  const code = denial(call, 'Describe', 'Topic', request.topic);
+  if (code !== undefined) return call.refuse(request, code);
+  return edited(call.pass(request), (response) => {
+    response.groups = response.groups.filter(({ groupId }) => call.allows('Describe', 'Group', groupId));
+  });
+};

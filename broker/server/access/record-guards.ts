@@ -1,0 +1,59 @@
+// Guards of the APIs that write and read records. The handlers of Produce and Fetch check topics themselves. A topic id may become known
+// while a request waits, and a fetch session has partitions that its requests do not name.
+
+import { isTransactional } from '../../host/replication/transactional-batches.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import type { DeleteRecordsRequest, DeleteRecordsResponse } from '../../protocol/generated/delete-records.ts';
+import type {
+  DescribeProducersRequest,
+  DescribeProducersResponse,
+} from '../../protocol/generated/describe-producers.ts';
+import type { FetchRequest, FetchResponse } from '../../protocol/generated/fetch.ts';
+import type { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
+import type {
+  OffsetForLeaderEpochRequest,
+  OffsetForLeaderEpochResponse,
+} from '../../protocol/generated/offset-for-leader-epoch.ts';
+import type { ProduceRequest, ProduceResponse } from '../../protocol/generated/produce.ts';
+import { failedPartitions, followerOf } from '../api/fetch.ts';
+import { after, denial, each, type Guard, succeeded, whole } from './guard.ts';
+
+/** The batches tell whether a request is transactional. A forged one would leave out its transactional id (CVE-2018-17196). */
+export const produce: Guard<ProduceRequest, ProduceResponse> = whole(
+  ({ transactionalId, topicData }, call) => {
+    if (!topicData.some(({ partitionData }) => partitionData.some(isTransactional))) return undefined;
+    const code = denial(call, 'Write', 'TransactionalId', transactionalId ?? '');
+    return transactionalId === null ? errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : code;
+  },
+);
+
+/** A request with a forged replica id gets neither a session nor a say in the high watermark (CVE-2018-1288). */
+export const fetch: Guard<FetchRequest, FetchResponse> = (request, call) =>
+  followerOf(request) === undefined || call.check('ClusterAction', 'Cluster')
+    ? call.pass(request)
+    : failedPartitions(request, errorCode.TOPIC_AUTHORIZATION_FAILED);
+
+export const listOffsets: Guard<ListOffsetsRequest, ListOffsetsResponse> = each(
+  ['topics', 'topics'],
+  ({ name }, call) => denial(call, 'Describe', 'Topic', name),
+);
+
+export const offsetForLeaderEpoch: Guard<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> = each(
+  ['topics', 'topics'],
+  ({ topic }, call) =>
+    call.allows('ClusterAction', 'Cluster') ? undefined : denial(call, 'Describe', 'Topic', topic),
+);
+
+export const describeProducers: Guard<DescribeProducersRequest, DescribeProducersResponse> = each(
+  ['topics', 'topics'],
+  ({ name }, call) => denial(call, 'Read', 'Topic', name),
+);
+
+export const deleteRecords: Guard<DeleteRecordsRequest, DeleteRecordsResponse> = after(
+  each(['topics', 'topics'], ({ name }, call) => denial(call, 'Delete', 'Topic', name)),
+  ({ topics }, call) => {
+    for (const { name, partitions } of topics)
+      for (const { partitionIndex, lowWatermark } of succeeded(partitions))
+        call.onChanged(`Topic:${name}`, `partition ${partitionIndex} starts at offset ${lowWatermark}`);
+  },
+);

@@ -1,0 +1,133 @@
+// Guards of the APIs that create, change and delete topics, and of those for configurations. Each change goes to the audit log.
+
+import { zeroUuid } from '../../base/uuid.ts';
+import { configResourceType } from '../../core/metadata/configs.ts';
+import type { AclOperation } from '../../protocol/acl-codes.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import type { AlterConfigsRequest, AlterConfigsResponse } from '../../protocol/generated/alter-configs.ts';
+import type {
+  CreatePartitionsRequest,
+  CreatePartitionsResponse,
+} from '../../protocol/generated/create-partitions.ts';
+import type { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/generated/create-topics.ts';
+import type { DeleteTopicsRequest, DeleteTopicsResponse } from '../../protocol/generated/delete-topics.ts';
+import type {
+  DescribeConfigsRequest,
+  DescribeConfigsResponse,
+} from '../../protocol/generated/describe-configs.ts';
+import { deletionByIdVersion } from '../api/delete-topics.ts';
+import { after, type Checker, type Denial, denial, each, type Guard, succeeded, whole } from './guard.ts';
+
+export const createTopics: Guard<CreateTopicsRequest, CreateTopicsResponse> = after(
+  each(['topics', 'topics'], ({ name }, call) =>
+    call.allows('Create', 'Cluster') ? undefined : denial(call, 'Create', 'Topic', name),
+  ),
+  ({ topics }, call, { validateOnly }) => {
+    for (const topic of succeeded(topics)) {
+      if (!validateOnly) call.onChanged(`Topic:${topic.name}`);
+      if (call.allows('DescribeConfigs', 'Topic', topic.name)) continue;
+      topic.topicConfigErrorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
+      topic.numPartitions = -1;
+      topic.replicationFactor = -1;
+      topic.configs = [];
+    }
+  },
+);
+
+export const createPartitions: Guard<CreatePartitionsRequest, CreatePartitionsResponse> = after(
+  each(['topics', 'results'], ({ name }, call) => denial(call, 'Alter', 'Topic', name)),
+  ({ results }, call, { topics, validateOnly }) => {
+    if (validateOnly) return;
+    const counts = new Map(topics.map(({ name, count }) => [name, count]));
+    for (const { name } of succeeded(results))
+      call.onChanged(`Topic:${name}`, `${counts.get(name)} partitions`);
+  },
+);
+
+export const foldPartitions: Guard<
+  { name: string; count: number; validateOnly: boolean },
+  { errorCode: number }
+> = after(
+  whole(({ name }, call) => denial(call, 'Alter', 'Topic', name)),
+  (response, call, { name, count, validateOnly }) => {
+    if (response.errorCode === errorCode.NONE && !validateOnly)
+      call.onChanged(`Topic:${name}`, `${count} partitions`);
+  },
+);
+
+export const describeFolds: Guard<{ topics: string[] }, { topics: unknown[] }> = each(
+  ['topics', 'topics'],
+  (name, call) => denial(call, 'Describe', 'Topic', name),
+);
+
+/** A client that may only describe a name learns that the topic does not exist. The controller never gets such a name. */
+function deletionDenial(name: string, call: Checker): Denial {
+  if (call.allows('Delete', 'Cluster')) return undefined;
+  const code = denial(call, 'Describe', 'Topic', name);
+  if (code !== undefined || call.allows('Delete', 'Topic', name)) return code;
+  return call.topics.byName.has(name)
+    ? denial(call, 'Delete', 'Topic', name)
+    : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+}
+
+type DeletionGuard = Guard<DeleteTopicsRequest, DeleteTopicsResponse>;
+
+const byName: DeletionGuard = each(['topicNames', 'responses'], deletionDenial);
+
+const byNameOrId: DeletionGuard = each(['topics', 'responses'], ({ name, topicId }, call) => {
+  if (name !== null) return deletionDenial(name, call);
+  if (topicId === zeroUuid || call.allows('Delete', 'Cluster')) return undefined;
+  const topic = call.topics.byId.get(topicId);
+  return topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : denial(call, 'Delete', 'Topic', topic.name);
+});
+
+export const deleteTopics: DeletionGuard = after(
+  (request, call) => (call.apiVersion >= deletionByIdVersion ? byNameOrId : byName)(request, call),
+  ({ responses }, call) => {
+    for (const { name } of succeeded(responses)) call.onChanged(`Topic:${name}`);
+    for (const result of responses) {
+      const name = call.topics.byId.get(result.topicId)?.name;
+      if (name !== undefined && call.allows('Describe', 'Topic', name)) result.name ??= name;
+    }
+  },
+);
+
+interface ConfiguredResource {
+  readonly resourceType: number;
+  readonly resourceName: string;
+}
+
+const ownerType: Partial<Record<number, 'Topic' | 'Group'>> = {
+  [configResourceType.topic]: 'Topic',
+  [configResourceType.group]: 'Group',
+};
+
+/** All configurations except those of topics and groups belong to the cluster. */
+const configDenial =
+  (operation: AclOperation) =>
+  ({ resourceType, resourceName }: ConfiguredResource, call: Checker): Denial => {
+    const type = ownerType[resourceType];
+    return type === undefined
+      ? denial(call, operation, 'Cluster')
+      : denial(call, operation, type, resourceName);
+  };
+
+const resourceText = ({ resourceType, resourceName }: ConfiguredResource): string =>
+  `${ownerType[resourceType] ?? 'Broker'}:${resourceName}`;
+
+export const describeConfigs: Guard<DescribeConfigsRequest, DescribeConfigsResponse> = each(
+  ['resources', 'results'],
+  configDenial('DescribeConfigs'),
+);
+
+/** Also for IncrementalAlterConfigs. The audit log gets the names of the configurations. Their values may be secrets. */
+export const alterConfigs: Guard<AlterConfigsRequest, AlterConfigsResponse> = after(
+  each(['resources', 'responses'], configDenial('AlterConfigs')),
+  ({ responses }, call, { resources, validateOnly }) => {
+    if (validateOnly) return;
+    const changed = new Set(succeeded(responses).map(resourceText));
+    for (const resource of resources)
+      if (changed.has(resourceText(resource)))
+        call.onChanged(resourceText(resource), resource.configs.map(({ name }) => name).join(', '));
+  },
+);

@@ -1,0 +1,65 @@
+/** `caudal acl`: its commands with their options. Each command loads its code when it runs. */
+import { Command } from 'commander';
+
+import { type AclPermission, operationCode } from '../../broker/protocol/acl-codes.ts';
+import type { AddOptions } from '../acl/add.ts';
+import type { AclDeleteOptions } from '../acl/delete.ts';
+import type { AclSelection } from '../acl/selection.ts';
+import { newClientCommand, type ClusterVerbOptions as Common, withCluster } from './client-options.ts';
+import { collect, collectChoices } from './parsers.ts';
+
+const principalHelp = 'a user name, or a principal such as User:CN=ada; * is everybody';
+
+export function aclCommand(): Command {
+  return new Command('acl')
+    .description('list, add and delete access rules')
+    .addCommand(listVerb())
+    .addCommand(addVerb('allow', 'allow operations on resources'))
+    .addCommand(addVerb('deny', 'deny operations on resources, whatever other rules allow'))
+    .addCommand(deleteVerb());
+}
+
+const verb = (name: string, summary: string): Command =>
+  newClientCommand(name, summary)
+    .option('--topic <name>', 'a topic; shop-* is a prefix, and * are all (repeatable)', collect)
+    .option('--group <id>', 'a group, like --topic', collect)
+    .option('--transactional-id <id>', 'a transactional id, like --topic', collect)
+    .option('--cluster', 'the cluster itself', false)
+    .option(
+      '--operation <operation,...>',
+      'such as Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs or All',
+      collectChoices(Object.keys(operationCode)),
+    )
+    .option('--host <address>', 'IP address of the client, or a CIDR range');
+
+function listVerb(): Command {
+  return verb('list', 'list the rules that apply to resources, or all rules')
+    .alias('ls')
+    .argument('[principal]', principalHelp)
+    .action(async (principal: string | undefined, options: Common & AclSelection) => {
+      const { listCommand } = await import('../acl/list.ts');
+      await withCluster(options, (cluster) => listCommand(cluster, principal, options));
+    });
+}
+
+function addVerb(permission: AclPermission, summary: string): Command {
+  return verb(permission, summary)
+    .argument('<principal>', principalHelp)
+    .option('--producer', 'the operations of a producer, on topics and transactional ids', false)
+    .option('--consumer', 'the operations of a consumer, on topics and groups', false)
+    .action(async (principal: string, options: Common & AddOptions) => {
+      const { addCommand } = await import('../acl/add.ts');
+      await withCluster(options, (cluster) => addCommand(cluster, { principal, permission }, options));
+    });
+}
+
+function deleteVerb(): Command {
+  return verb('delete', 'delete the rules of a principal: all, or those with exactly these resources')
+    .argument('<principal>', principalHelp)
+    .option('-y, --yes', 'do not ask for confirmation', false)
+    .option('--dry-run', 'only show the rules', false)
+    .action(async (principal: string, options: Common & AclDeleteOptions) => {
+      const { deleteCommand } = await import('../acl/delete.ts');
+      await withCluster(options, (cluster) => deleteCommand(cluster, principal, options));
+    });
+}
