@@ -24,6 +24,7 @@ import { MetadataCatalog } from './host/coordinator/metadata-catalog.ts';
 import { PartitionVerifier } from './host/coordinator/partition-verifier.ts';
 import { TransactionMarkers } from './host/coordinator/transaction-markers.ts';
 import { RebalanceHistory } from './host/coordinator/rebalance-history.ts';
+import { Folds } from './host/fold/folds.ts';
 import { AbsenceReports } from './host/quorum/absence-reports.ts';
 import type { ControllerGate } from './host/quorum/controller-gate.ts';
 import type { MetadataView } from './host/quorum/metadata-view.ts';
@@ -88,6 +89,7 @@ export class Broker {
   readonly quotas: ClientQuotas;
   readonly groups: CoordinatorHost;
   readonly readers: Readers;
+  readonly folds: Folds;
   readonly markers: TransactionMarkers;
   readonly partitionVerifier: PartitionVerifier;
   readonly transactions: Transactions;
@@ -154,6 +156,7 @@ export class Broker {
     });
     this.groups = this.#groupCoordinator(readPath);
     this.readers = this.#newReaders();
+    this.folds = this.#newFolds();
     this.#backgroundWork = new BackgroundWork({ ports, storage, replicas, readers: this.readers, config });
     this.markers = new TransactionMarkers({ ...ports, replicas, groups: this.groups });
     this.transactions = this.#transactionCoordinator(readPath);
@@ -216,6 +219,7 @@ export class Broker {
       partitionVerifier,
       transactions,
       readers: this.readers,
+      folds: this.folds,
       producerIds: this.#producerIds,
       housekeeping: this.#backgroundWork.housekeeping,
       deadlines: this.#deadlines,
@@ -252,6 +256,20 @@ export class Broker {
     const readPath = new ReadPath({ ...ports, pool: storage.pool, coldReadsMax: storageLimits.lagReadsMax });
     const options = { ...ports, brokerId: storage.identity.nodeId, metadata, groups, replicas, readPath };
     return new Readers({ ...options, controller: this.#controller }, (id) => storage.metadata.peers?.(id));
+  }
+
+  #newFolds(): Folds {
+    const { storage, metadata, replicas } = this;
+    return new Folds({
+      ports: this.#options.ports,
+      brokerId: storage.identity.nodeId,
+      metadata,
+      controller: this.#controller,
+      isActiveController: () => this.quorum?.isHere ?? true,
+      replicas,
+      readPath: this.readers.dependencies.readPath,
+      peersFor: (purpose) => storage.metadata.peers?.(purpose),
+    });
   }
 
   #groupControl(): CoordinatorControl {
@@ -406,6 +424,7 @@ export class Broker {
     };
     this.groups.start();
     this.transactions.start();
+    this.folds.start();
     this.metadata.subscribe((_, delta) => this.#onMetadata(delta));
     this.storage.metadata.view.release();
     this.listeners = await this.endpoint.listen(loaded.listeners);
@@ -424,6 +443,7 @@ export class Broker {
     this.replicas.apply(delta);
     this.groups.onMetadata(delta);
     this.transactions.onMetadata(delta);
+    this.folds.onMetadata(delta);
     reportMetadataChanges(this.changes, delta);
     if (delta.before.keyed !== this.metadata.image().keyed) this.endpoint.closeRevokedLogins();
     const changed = delta.configs.changedResources;
@@ -447,6 +467,7 @@ export class Broker {
     this.partitionVerifier.close();
     this.leaderOffsets.close();
     this.readers.close();
+    this.folds.close();
     this.changes.close();
     this.groups.stop();
     this.transactions.stop();

@@ -212,6 +212,14 @@ export const storageLimits: StorageLimits = {
  * memory. A batch larger than `walFileBytes` needs files of its size in the write-ahead log, at most two.
  */
 export const batchBytesMax: number = 100 * mib;
+/** Limits of topics that fold. */
+export const foldLimits: Readonly<Record<'forwardedBytesMax' | 'keyMapBytesMax', number>> = {
+  /** Batches for closed partitions that wait for the leaders of their targets. Above it, Produce requests for closed partitions wait. */
+  forwardedBytesMax: 64 * mib,
+  /** Each of the three key maps of the copy of a compacted partition. With more keys, the partition is read several times. */
+  keyMapBytesMax: 32 * mib,
+};
+
 /** Limits of the change feed of the admin endpoint. */
 export const changeFeedLimits = {
   /**

@@ -2,6 +2,7 @@
 
 import type { Offset } from '../base/brand.ts';
 import type { BrokerConfig } from '../core/metadata/config-tables.ts';
+import type { StoredPartition } from '../log/stored-partition.ts';
 import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';
@@ -59,7 +60,7 @@ export class BackgroundWork {
       pause: (ms) =>
         new Promise((resolve) => void (ms > 0 ? timers.after(ms, resolve) : timers.atEndOfTurn(resolve))),
       checkpoint: () => this.housekeeping.checkpoint(),
-      stableOffset: (stored) => replicas.ofStored(stored)?.lastStableOffset,
+      stableOffset: (stored) => cleanableEnd(replicas, stored),
     });
   }
 
@@ -157,6 +158,15 @@ function releaseUnusedMemory({ store, pool }: Storage): void {
   if (store.context.tail.trim()) for (const { log } of store.partitions()) log.tail.trim();
   store.wal.buffers.trim();
   pool.trim();
+}
+
+/** The target of a fold keeps its newer records and tombstones until it has the keys of its sources (`fold/key-copy.ts`). */
+function cleanableEnd(replicas: ReplicaManager, stored: StoredPartition): Offset | undefined {
+  const stable = replicas.ofStored(stored)?.lastStableOffset;
+  const fold = replicas.topicById(stored.log.topicId)?.image.fold;
+  const awaitsKeys = fold?.copies === true && (fold.phase === 'fold' || fold.phase === 'drain');
+  const cut = awaitsKeys ? fold.cuts[stored.log.partition] : undefined;
+  return stable === undefined ? undefined : (Math.min(stable, cut ?? Infinity) as Offset);
 }
 
 const cleanerSettings = (config: BrokerConfig): CleanerSettings => ({

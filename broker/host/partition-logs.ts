@@ -3,6 +3,7 @@
 import type { TopicId } from '../base/brand.ts';
 import { ChunkPool } from '../base/chunk.ts';
 import type { ConfigCache } from '../core/metadata/config-cache.ts';
+import { isRetired } from '../core/metadata/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { batchBytesMax, storageLimits as limits } from '../limits.ts';
 import { FilePool } from '../log/file-pool.ts';
@@ -90,6 +91,8 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       removed,
       onStep: options.onStep,
       known: knownPartitions(image, configs),
+      isRetired: (topicId, partition) =>
+        isRetired(image.topics.byId.get(topicId) ?? { partitions: [] }, partition),
     });
     return { ...opened, pool };
   } catch (error) {

@@ -53,6 +53,8 @@ export interface OpenStoreOptions {
   readonly known: (topicId: TopicId, partition: number) => KnownPartition | undefined;
   /** Topics whose deletion is committed. Folders that a crash left behind are deleted. */
   readonly removed: ReadonlySet<TopicId>;
+  /** True for a partition that a fold has removed. Its folder is deleted too. */
+  readonly isRetired?: (topicId: TopicId, partition: number) => boolean;
   /** A step of the recovery begins. `progress` tells at any time how far it is. */
   readonly onStep?: ((progress: () => string) => void) | undefined;
 }
@@ -140,7 +142,8 @@ async function openFolder(opening: Opening, name: string): Promise<void> {
   const known = topicId === undefined ? undefined : opening.options.known(topicId, folder.partition);
   if (topicId === undefined || known?.topic !== folder.topic) {
     opening.strays.set(name, topicId);
-    if (topicId !== undefined && opening.options.removed.has(topicId))
+    const { removed, isRetired } = opening.options;
+    if (topicId !== undefined && (removed.has(topicId) || isRetired?.(topicId, folder.partition) === true))
       dropStray(opening, topicId, folder.partition);
     return;
   }

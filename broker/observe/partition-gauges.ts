@@ -4,6 +4,7 @@
 
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../base/metrics.ts';
 import type { ConfigCache } from '../core/metadata/config-cache.ts';
+import { listedCount } from '../core/metadata/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import type { PartitionImage } from '../core/metadata/partition-image.ts';
 import { noLeader, originalReplicas } from '../core/metadata/partition-image.ts';
@@ -87,7 +88,7 @@ function observeTotals(sources: PartitionSources, registry: MetricRegistry): voi
     }
   });
   registry.observe(metrics.topicPartitions, function* (): Generator<MetricSample> {
-    for (const { name, partitions } of topics().byName.values()) yield [[name], partitions.length];
+    for (const topic of topics().byName.values()) yield [[topic.name], listedCount(topic)];
   });
 }
 

@@ -104,6 +104,11 @@ export function setCreateTime(bytes: Uint8Array, start: number, newest: number):
   setInt64(bytes, start + 35, newest);
 }
 
+/** The caller must then update the checksum with `setBatchCrc`. */
+export function setBatchProducerId(bytes: Uint8Array, start: number, producerId: number): void {
+  setInt64(bytes, start + 43, producerId);
+}
+
 export function setBatchCrc(bytes: Uint8Array, start: number, crc: number): void {
   setInt32(bytes, start + crcOffset, crc);
 }

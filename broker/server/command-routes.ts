@@ -11,6 +11,7 @@ import { createTopicsRoute } from './api/create-topics.ts';
 import { deleteAclsRoute } from './api/delete-acls.ts';
 import { deleteTopicsRoute } from './api/delete-topics.ts';
 import { electLeadersRoute } from './api/elect-leaders.ts';
+import { foldPartitionsRoute } from './api/fold-partitions.ts';
 import { incrementalAlterConfigsRoute } from './api/incremental-alter-configs.ts';
 import type { AnyRoute } from './api/route.ts';
 import { unregisterBrokerRoute } from './api/unregister-broker.ts';
@@ -29,6 +30,7 @@ export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
   deleteAclsRoute(dependencies),
   withMutationQuota(deleteTopicsRoute(dependencies), dependencies),
   electLeadersRoute(dependencies),
+  foldPartitionsRoute(dependencies),
   incrementalAlterConfigsRoute(dependencies),
   updateFeaturesRoute(dependencies),
 ];

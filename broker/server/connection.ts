@@ -22,6 +22,7 @@ import type { Stream, StreamHandler } from '../port/network.ts';
 import type { Tracer } from '../port/tracer.ts';
 import { apiKey } from '../protocol/api-keys.ts';
 import { headerPrefixBytes } from '../protocol/frame.ts';
+import { appendFoldedApi } from '../protocol/generated/append-folded.ts';
 import { ProtocolError } from '../protocol/protocol-error.ts';
 import type { Admission } from './admission.ts';
 import type { Dispatcher } from './dispatch.ts';
@@ -38,6 +39,9 @@ import { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
 import type { TurnFlusher } from './turn-flusher.ts';
 import type { WriterPool } from './writer-pool.ts';
+
+const isWrite = (route: { readonly api: { readonly key: number } } | undefined): boolean =>
+  route?.api.key === apiKey.Produce || route?.api.key === appendFoldedApi.key;
 
 /** Dependencies that all connections share. */
 export interface ConnectionServices {
@@ -204,7 +208,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (this.#ending || this.#isTurnOver()) return false;
     const route = this.#services.dispatcher.route(frame);
     if (!this.#pipeline.mayStart(route) || this.#isOutputFull()) return false;
-    if (route?.api.key === apiKey.Produce && !this.#admitProduce()) return false;
+    if (isWrite(route) && !this.#admitProduce()) return false;
     if (this.throttle?.mayBegin() === false) return false;
     this.#frameBeganAt = this.#activeAt;
     const request =

@@ -8,6 +8,7 @@ import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import type { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
 import type { TransactionMarkers } from '../host/coordinator/transaction-markers.ts';
 import { InternalTopics } from '../host/coordinator/internal-topics.ts';
+import type { Folds } from '../host/fold/folds.ts';
 import type { ControllerGate } from '../host/quorum/controller-gate.ts';
 import type { MetadataView } from '../host/quorum/metadata-view.ts';
 import type { Readers } from '../host/readers/readers.ts';
@@ -34,6 +35,7 @@ import { addPartitionsToTxnRoute } from './api/add-partitions-to-txn.ts';
 import { announceChangesRoute } from './api/announce-changes.ts';
 import { afterGroupsKnow } from './api/create-partitions.ts';
 import { describeBacklogsRoute } from './api/describe-backlogs.ts';
+import { describeFoldsRoute } from './api/describe-folds.ts';
 import { describeGroupRetentionRoute } from './api/describe-group-retention.ts';
 import { describeTopicReadersRoute } from './api/describe-topic-readers.ts';
 import { findUnreadRecordsRoute } from './api/find-unread-records.ts';
@@ -46,6 +48,7 @@ import { describeTopicPartitionsRoute } from './api/describe-topic-partitions.ts
 import { describeTransactionsRoute } from './api/describe-transactions.ts';
 import { describeUserScramCredentialsRoute } from './api/describe-user-scram-credentials.ts';
 import { endTxnRoute } from './api/end-txn.ts';
+import { fetchFoldedRoute } from './api/fetch-folded.ts';
 import { initProducerIdRoute } from './api/init-producer-id.ts';
 import { listConfigResourcesRoute } from './api/list-config-resources.ts';
 import { listTransactionsRoute } from './api/list-transactions.ts';
@@ -57,7 +60,9 @@ import { describeProducersRoute } from './api/describe-producers.ts';
 import { fetchRoute } from './api/fetch.ts';
 import { listOffsetsRoute } from './api/list-offsets.ts';
 import { offsetForLeaderEpochRoute } from './api/offset-for-leader-epoch.ts';
-import { produceRoute } from './api/produce.ts';
+import { produceRoutes } from './api/produce.ts';
+import { returnProducersRoute } from './api/return-producers.ts';
+import { surveyFoldRoute } from './api/survey-fold.ts';
 import { writeTxnMarkersRoute } from './api/write-txn-markers.ts';
 import { consumerGroupDescribeRoute } from './api/consumer-group-describe.ts';
 import { consumerGroupHeartbeatRoute } from './api/consumer-group-heartbeat.ts';
@@ -97,6 +102,7 @@ export interface RouteOptions {
   readonly sessions: FetchSessionCache;
   readonly groups: CoordinatorHost;
   readonly readers: Readers;
+  readonly folds: Folds;
   readonly markers: TransactionMarkers;
   readonly partitionVerifier: PartitionVerifier;
   readonly transactions: Transactions;
@@ -146,7 +152,9 @@ function dataRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRout
   });
   const logDir = storage.store.context.directory;
   return [
-    produceRoute({
+    ...produceRoutes({
+      folds: options.folds,
+      crc32c,
       replicas,
       appendPath,
       validator,
@@ -200,6 +208,7 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
     describeClientQuotasRoute(dependencies),
     describeClusterRoute(dependencies),
     describeConfigsRoute(dependencies),
+    describeFoldsRoute(dependencies),
     describeTopicPartitionsRoute(dependencies),
     describeUserScramCredentialsRoute(dependencies),
     listConfigResourcesRoute(dependencies),
@@ -258,6 +267,7 @@ export function brokerRoutes(options: RouteOptions): AnyRoute[] {
   const routes = [
     ...dataRoutes(options, stranded),
     ...adminRoutes(options, stranded),
+    ...[surveyFoldRoute, returnProducersRoute, fetchFoldedRoute].map((routeOf) => routeOf(options.folds)),
     ...groupRoutes(options),
     ...transactionRoutes(options),
     saslHandshakeRoute(),

@@ -15,16 +15,16 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 667,
+  modules: 683,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
-  broker: 22_000,
+  broker: 23_000,
   'broker/admin': 3_000,
   'broker/base': 25_000,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 386_500,
+  'broker/core': 397_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 193_000,
+  'broker/host': 198_500,
   'broker/log': 218_500,
   'broker/observe': 35_500,
   'broker/os': 27_500,
@@ -32,9 +32,9 @@ const limits: Budget = {
   'broker/port': 20_000,
   'broker/process': 10_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
-  'broker/protocol': 556_000,
+  'broker/protocol': 579_000,
   // With quotas: they must apply from the first request after a start.
-  'broker/server': 177_500,
+  'broker/server': 187_500,
   'broker/telemetry': 8_500,
   cli: 42_000,
   client: 2_000,

@@ -17,6 +17,7 @@ import { zeroUuid } from '../../base/uuid.ts';
 import { absenceConfig, markDeletions } from '../metadata/broker-marks.ts';
 import { type BrokerEndpoint, type BrokerImage, registrationRecord } from '../metadata/brokers.ts';
 import {
+  foldVersion,
   levelRecord,
   maxLevelOf,
   metadataVersion,
@@ -118,7 +119,9 @@ function firstFeatureLevels(
   if (image.features.has(metadataVersion)) return [];
   const others = [...image.brokers.values()].filter(({ id }) => id !== brokerId);
   const levels = features
-    .filter(({ name }) => name !== quorumVersion && name !== ownApisVersion && !image.features.has(name))
+    .filter(
+      ({ name }) => ![quorumVersion, ownApisVersion, foldVersion].includes(name) && !image.features.has(name),
+    )
     .map(({ name, maxSupportedVersion }) => ({
       name,
       level: Math.min(maxSupportedVersion, ...others.map((other) => maxLevelOf(other.features, name))),

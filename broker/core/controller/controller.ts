@@ -48,6 +48,7 @@ import type { ControllerView } from './controller-view.ts';
 import { decideFeatureUpdate, type FeatureUpdateCommand } from './feature-update.ts';
 import { decideIsrChange } from './isr-change.ts';
 import { decideLeaderElection } from './leader-election.ts';
+import { decideFold, decideFoldStep, type FoldCommand, type FoldStepCommand } from './partition-fold.ts';
 import { decideReplicaDirectories } from './replica-directories.ts';
 import {
   decidePartitionGrowth,
@@ -72,6 +73,8 @@ export type ControllerCommands = {
   importTopics: { command: ImportTopicsCommand; response: readonly ImportTopicResult[] };
   deleteTopics: { command: DeleteTopicsCommand; response: readonly DeleteTopicResult[] };
   createPartitions: { command: CreatePartitionsCommand; response: readonly CreatePartitionsResult[] };
+  foldPartitions: { command: FoldCommand; response: ApiError };
+  stepFold: { command: FoldStepCommand; response: void };
   alterConfigs: { command: AlterConfigsCommand; response: readonly AlterConfigsResult[] };
   alterScramCredentials: { command: AlterScramCommand; response: readonly AlterScramResult[] };
   createAcls: { command: readonly AccessControlEntryRecord[]; response: readonly ApiError[] };
@@ -109,6 +112,8 @@ const handlers: CommandHandlers = {
   importTopics: decideTopicImport,
   deleteTopics: decideTopicDeletion,
   createPartitions: decidePartitionGrowth,
+  foldPartitions: decideFold,
+  stepFold: decideFoldStep,
   alterConfigs: decideConfigChange,
   alterScramCredentials: decideScramChange,
   createAcls: decideAclCreation,

@@ -9,6 +9,7 @@ import type {
 } from '../../protocol/generated/update-features.ts';
 import {
   controllerFeatures,
+  foldVersion,
   kRaftVersion,
   levelProblem,
   levelRecord,
@@ -68,9 +69,22 @@ function invalidUpdate(
   update: UpdateFeaturesRequestFeatureUpdate,
   voterIds: readonly number[],
 ): string | undefined {
-  const problem = typeProblem(image.features, update) ?? supportProblem(image, update, voterIds);
+  const problem =
+    typeProblem(image.features, update) ??
+    foldProblem(image, update) ??
+    supportProblem(image, update, voterIds);
   if (problem === undefined) return undefined;
   return `Invalid update version ${update.maxVersionLevel} for feature ${update.feature}. ${problem}`;
+}
+
+/** A node without the feature cannot read the record of a topic that has folded. */
+function foldProblem(
+  { topics }: MetadataImage,
+  { feature, maxVersionLevel: level }: UpdateFeaturesRequestFeatureUpdate,
+): string | undefined {
+  if (feature !== foldVersion || level > 0) return undefined;
+  const folded = topics.byName.values().find(({ fold }) => fold !== undefined);
+  return folded && `The topic ${folded.name} has folded.`;
 }
 
 function typeProblem(
@@ -88,9 +102,13 @@ function typeProblem(
   return level > current && isDowngrade ? "Can't downgrade to a newer version." : undefined;
 }
 
-function supportProblem(
+/** Returns the reason why a node cannot work with a level; undefined if all can. */
+export function supportProblem(
   { features, brokers, keyed }: MetadataImage,
-  { feature, maxVersionLevel: level }: UpdateFeaturesRequestFeatureUpdate,
+  {
+    feature,
+    maxVersionLevel: level,
+  }: Pick<UpdateFeaturesRequestFeatureUpdate, 'feature' | 'maxVersionLevel'>,
   voterIds: readonly number[],
 ): string | undefined {
   if (level === levelOf(features, feature)) return undefined;

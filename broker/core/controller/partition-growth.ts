@@ -1,14 +1,19 @@
 // CreatePartitions adds partitions to a topic, and never removes any. New partitions have as many replicas as the first one, or as
 // it will have after a reassignment.
+//
+// While a topic folds, it cannot grow until its closed partitions are gone. They are then reopened, all of them: clients that still use the
+// old count keep their keys in place.
 
-import { partitionId, type BrokerId, type WallMs } from '../../base/brand.ts';
+import { leaderEpoch, partitionId, type BrokerId, type WallMs } from '../../base/brand.ts';
 import type { Decision } from '../../base/machine.ts';
+import { isForwarding, listedCount } from '../metadata/fold.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { recordOfPartition, targetReplicas, type PartitionImage } from '../metadata/partition-image.ts';
 import type { TopicImage } from '../metadata/topics.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
+import { busy, foldRecords, undone } from './partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartition, placeReplicas } from './placement.ts';
 import { duplicatesOf, partitionsPerRequestMax } from './topic-creation.ts';
@@ -77,18 +82,18 @@ function grow(
     return apiError('UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.');
   }
   const before = topic.partitions.length;
-  if (growth.count === before) {
-    return apiError('INVALID_PARTITIONS', `Topic already has ${before} partition(s).`);
-  }
-  if (growth.count < before) {
-    const message = `The topic ${growth.name} currently has ${before} partition(s); ${growth.count} would not be an increase.`;
-    return apiError('INVALID_PARTITIONS', message);
-  }
+  const { fold } = topic;
+  const reopens = fold?.phase === 'gone' && growth.count >= before;
+  const isHigher = growth.count > listedCount(topic);
+  if (fold !== undefined && (fold.phase === 'prepare' || isForwarding(fold)) && isHigher && !reopens)
+    return busy(topic.name, fold);
+  if (!isHigher) return notHigher(topic, growth.count);
   const added = growth.count - before;
-  if (growth.assignments !== null && growth.assignments.length !== added) {
+  const assignments = growth.assignments?.slice(before - listedCount(topic)) ?? null;
+  if (growth.assignments !== null && growth.assignments.length !== growth.count - listedCount(topic)) {
     return apiError(
       'INVALID_REPLICA_ASSIGNMENT',
-      `Attempted to add ${added} additional partition(s), but only ${growth.assignments.length} ` +
+      `Attempted to add ${growth.count - listedCount(topic)} additional partition(s), but only ${growth.assignments.length} ` +
         'assignment(s) were specified.',
     );
   }
@@ -96,15 +101,20 @@ function grow(
     const message = `Excessively large number of additional partitions per request: at most ${partitionsPerRequestMax} are made at a time.`;
     return apiError('POLICY_VIOLATION', message);
   }
-  const placed = placements(view, topic, growth);
+  const placed = placements(view, topic, { ...growth, assignments });
   if ('errorCode' in placed) return placed;
   const partitions: PartitionImage[] = [];
   for (const [index, replicas] of placed.entries()) {
     const partition = newPartition(view.image.brokers, replicas, before + index);
     if ('errorCode' in partition) return partition;
-    partitions.push(partition);
+    const lastEpoch = fold?.history[before + index]?.leaderEpoch ?? -1;
+    partitions.push({ ...partition, leaderEpoch: leaderEpoch(lastEpoch + 1) });
   }
-  const barrier = startOrderBarrier(view, topic.name, { from: before, to: growth.count, sinceMs: now });
+  const barrier = startOrderBarrier(view, topic.name, {
+    from: listedCount(topic),
+    to: growth.count,
+    sinceMs: now,
+  });
   if ('errorCode' in barrier) return barrier;
   const noRoom = room.take(topic.name, partitions);
   if (noRoom !== undefined) return noRoom;
@@ -112,7 +122,17 @@ function grow(
     const value = recordOfPartition(topic.id, partitionId(before + index), partition);
     return { type: 'PartitionRecord', value };
   });
-  return [...records, ...barrier];
+  return [...(reopens ? foldRecords(topic, undone(fold), now) : []), ...records, ...barrier];
+}
+
+function notHigher(topic: TopicImage, count: number): ApiError {
+  const present = listedCount(topic);
+  return apiError(
+    'INVALID_PARTITIONS',
+    count === present
+      ? `Topic already has ${present} partition(s).`
+      : `The topic ${topic.name} currently has ${present} partition(s); ${count} would not be an increase.`,
+  );
 }
 
 function placements(

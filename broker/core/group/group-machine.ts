@@ -14,7 +14,7 @@
 // Progress of a rebalance and deadlines are records that are not stored. A new coordinator starts without them: members join again,
 // with the generation and the ids from the log.
 
-import type { WallMs } from '../../base/brand.ts';
+import type { TopicId, WallMs } from '../../base/brand.ts';
 import { Deadlines } from '../../base/deadlines.ts';
 import type { ReplicatedMachine } from '../../base/machine.ts';
 import type { ErrorCode } from '../../protocol/error-codes.ts';
@@ -73,6 +73,7 @@ import { decideResetOffsets, type ResetOffsetsCommand, type ResetOffsetsResult }
 import {
   decideDeleteOffsets,
   decideExpireOffsets,
+  decidePartitionsGone,
   decideTopicsDeleted,
   type DeleteOffsetsCommand,
   type DeleteOffsetsResult,
@@ -104,6 +105,7 @@ export type GroupCommands = {
   topicReaders: { command: string; response: readonly DescribeTopicReadersResponseGroup[] };
   deleteGroups: { command: DeleteGroupsCommand; response: readonly ErrorCode[] };
   topicsDeleted: { command: TopicsDeletedCommand; response: void };
+  partitionsGone: { command: TopicId; response: void };
   announce: { command: Omit<AnnounceChangesRequest, 'shards'>; response: void };
   expireOffsets: { command: ExpireOffsetsCommand; response: void };
   expire: { command: undefined; response: void };
@@ -155,6 +157,7 @@ const handlers: CommandHandlers = {
   topicReaders: (view, topic) => answered(topicReaders(view, topic)),
   deleteGroups: decideDeleteGroups,
   topicsDeleted: decideTopicsDeleted,
+  partitionsGone: decidePartitionsGone,
   announce: (view, { growths, expiries }, now) =>
     answered(undefined, [
       ...growths.flatMap((growth) => firstOffsets(view, growth, now)),

@@ -1,5 +1,7 @@
 // Commits offset 0 for new partitions, in each group that has offsets or members for the topic. Without it, a consumer with
 // `auto.offset.reset=latest` would skip the records that are written before it notices the partition. An existing offset stays.
+//
+// An index that a fold has removed does not begin at 0, but at its old end.
 
 import type { WallMs } from '../../base/brand.ts';
 import type { AnnounceChangesRequestGrowth } from '../../protocol/generated/announce-changes.ts';
@@ -15,8 +17,7 @@ export function firstOffsets(
 ): OffsetCommitRecord[] {
   const topic = view.catalog.byId(topicId);
   if (topic === undefined) return [];
-  const value = {
-    offset: 0,
+  const first = {
     leaderEpoch: -1,
     metadata: '',
     commitTimestamp: now,
@@ -28,7 +29,9 @@ export function firstOffsets(
     for (let partition = from; partition < to; partition++) {
       const key = { group, topic: topic.name, partition };
       const present = view.offsets.get(group, topic.name, partition);
-      const hasOffset = present !== undefined && isOfTopic(present.topicId, topicId);
+      const value = { ...first, offset: topic.history?.[partition]?.startOffset ?? 0 };
+      const isOwn = present !== undefined && isOfTopic(present.topicId, topicId);
+      const hasOffset = isOwn && (value.offset === 0 || present.offset >= value.offset);
       if (!hasOffset && !view.pending.isPending(key)) records.push({ type: 'OffsetCommit', key, value });
     }
   return records;

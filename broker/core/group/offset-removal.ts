@@ -19,7 +19,7 @@ import { consumerProtocolType, isSubscribed, subscribedTopics } from './group-su
 import { answered, type GroupDecision } from './group-decision.ts';
 import type { GroupRecord, OffsetCommitRecord } from './group-records.ts';
 import type { GroupView } from './group-view.ts';
-import { topicOfLossMark } from './loss-mark.ts';
+import { lossMarkOf, topicOfLossMark } from './loss-mark.ts';
 import { isResetMark } from './reset-mark.ts';
 import { isOfCurrentTopic } from './topic-catalog.ts';
 
@@ -87,6 +87,20 @@ export function decideTopicsDeleted(view: GroupView, { topics }: TopicsDeletedCo
   for (const { key, value } of view.pending.records())
     if (topics.some(({ name, topicId }) => name === key.topic && isOfTopic(value.topicId, topicId)))
       records.push(offsetTombstone(key.group, key.topic, key.partition));
+  return answered(undefined, records);
+}
+
+/** Deletes the offsets of partitions that a fold has retired. Those with a loss stay, so that the loss is still reported. */
+export function decidePartitionsGone(view: GroupView, topicId: TopicId): GroupDecision<void> {
+  const topic = view.catalog.byId(topicId);
+  const records: GroupRecord[] = [];
+  if (topic === undefined) return answered(undefined, records);
+  for (const groupId of view.offsets.groupIds()) {
+    const offsets = view.offsets.topics(groupId);
+    for (const partition of offsets.get(topic.name)?.keys() ?? [])
+      if (partition >= topic.partitionCount && lossMarkOf(offsets, topic, partition) === undefined)
+        records.push(offsetTombstone(groupId, topic.name, partition));
+  }
   return answered(undefined, records);
 }
 

@@ -7,6 +7,8 @@ export interface CatalogTopic {
   readonly topicId: TopicId;
   readonly name: string;
   readonly partitionCount: number;
+  /** By partition, for a topic that has folded: an index that returns begins at `startOffset`. */
+  readonly history?: readonly { readonly startOffset: number }[];
 }
 
 /** The topics that the sender of a request may know. */

@@ -45,14 +45,21 @@ export const supportedFeatures: readonly SupportedFeature[] = [
 /** Level 1 serves Caudal's own APIs between brokers. It is never finalized, so nodes without it can always join. */
 export const ownApisVersion = 'caudal.api.version';
 
+/** Level 1 has topics with fewer partitions than before (`fold.ts`). The first fold finalizes it. */
+export const foldVersion = 'caudal.fold.version';
+
 /** The features in the registration of a broker. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
   range(ownApisVersion, 0, 1),
+  range(foldVersion, 0, 1),
 ];
 
 /** What an active controller of this release can work with. It writes records in their newest form, and always has an ELR. */
-export const controllerFeatures: readonly SupportedFeature[] = supportedFeatures.map((feature) => {
+export const controllerFeatures: readonly SupportedFeature[] = [
+  ...supportedFeatures,
+  range(foldVersion, 0, 1),
+].map((feature) => {
   const isFixed = [metadataVersion, elrVersion, quorumVersion].includes(feature.name);
   return isFixed ? { ...feature, minSupportedVersion: feature.maxSupportedVersion } : feature;
 });

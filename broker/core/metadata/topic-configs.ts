@@ -8,6 +8,16 @@ import { performanceNames } from '../../base/performance-level.ts';
 
 export const topicConfigDefinitions = [
   {
+    name: 'caudal.fold.grace.ms',
+    type: 'long',
+    default: '900000',
+    valid: { min: 1000 },
+    importance: 'low',
+    documentation:
+      'Time for which a topic with fewer partitions still serves clients that use the old count, after their last write to a closed partition. It must be longer than the metadata age plus the delivery timeout of the producers.',
+    synonyms: [],
+  },
+  {
     name: 'caudal.ordering',
     type: 'string',
     default: 'bestEffort',

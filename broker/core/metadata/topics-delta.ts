@@ -3,6 +3,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { TopicId } from '../../base/brand.ts';
+import type { Fold } from '../../protocol/fold.ts';
 import {
   partitionChangeRecord,
   type PartitionChangeRecord,
@@ -10,6 +11,7 @@ import {
 import type { PartitionRecord } from '../../protocol/generated/record/partition-record.ts';
 import type { RemoveTopicRecord } from '../../protocol/generated/record/remove-topic-record.ts';
 import type { TopicRecord } from '../../protocol/generated/record/topic-record.ts';
+import { foldIn, keptPartitionsIn } from './fold.ts';
 import { partitionChanged, partitionFromRecord, type PartitionImage } from './partition-image.ts';
 import { topicsWith, topicsWithout, type TopicImage, type TopicsImage } from './topics.ts';
 
@@ -21,17 +23,29 @@ export class TopicDelta {
   readonly #name: string;
   readonly #id: TopicId;
   readonly #partitions: PartitionImage[];
+  #fold: Fold | undefined;
 
   constructor(name: string, id: TopicId, before: TopicImage | undefined) {
     this.#name = name;
     this.#id = id;
     this.before = before;
+    this.#fold = before?.fold;
     this.#partitions = before === undefined ? [] : [...before.partitions];
   }
 
   /** The topic after the records so far. Final once `toImage` was called. */
   get after(): TopicImage {
-    return { name: this.#name, id: this.#id, partitions: this.#partitions };
+    const topic = { name: this.#name, id: this.#id, partitions: this.#partitions };
+    return this.#fold === undefined ? topic : { ...topic, fold: this.#fold };
+  }
+
+  /** Removes the partitions from index `kept` on. */
+  applyFold(fold: Fold, kept: number): void {
+    this.#fold = fold;
+    while (this.#partitions.length > kept) {
+      this.#partitions.pop();
+      this.changedPartitions.delete(this.#partitions.length);
+    }
   }
 
   apply(record: PartitionRecord): void {
@@ -65,7 +79,10 @@ export class TopicsDelta {
   }
 
   applyTopic(record: TopicRecord): void {
-    this.changed.set(record.topicId, new TopicDelta(record.name, record.topicId, undefined));
+    const kept = keptPartitionsIn(record);
+    if (kept === 0) this.changed.set(record.topicId, new TopicDelta(record.name, record.topicId, undefined));
+    const fold = foldIn(record);
+    if (fold !== undefined) this.#topic(record.topicId).applyFold(fold, kept);
   }
 
   applyPartition(record: PartitionRecord): void {

@@ -3,7 +3,9 @@
 
 import { partitionId, type PartitionId, type TopicId } from '../../base/brand.ts';
 import { SortedMap } from '../../base/sorted-map.ts';
+import type { Fold } from '../../protocol/fold.ts';
 import { topicRecord } from '../../protocol/generated/record/topic-record.ts';
+import { recordWithFold } from './fold.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 import { recordOfPartition, type PartitionImage } from './partition-image.ts';
 import { collisionKey, mayCollide } from './topic-name.ts';
@@ -13,6 +15,8 @@ export interface TopicImage {
   readonly id: TopicId;
   /** By partition index. */
   readonly partitions: readonly PartitionImage[];
+  /** The last reduction of its partitions. Missing if there was none. */
+  readonly fold?: Fold;
 }
 
 export interface TopicsImage {
@@ -77,7 +81,8 @@ export function partitionOf(
 
 export function* topicRecords(topics: TopicsImage): Generator<MetadataRecord> {
   for (const topic of topics.byName.values()) {
-    yield { type: 'TopicRecord', value: topicRecord({ name: topic.name, topicId: topic.id }) };
+    const value = topicRecord({ name: topic.name, topicId: topic.id });
+    yield { type: 'TopicRecord', value: topic.fold ? recordWithFold(value, topic.fold, 0) : value };
     for (const [index, image] of topic.partitions.entries()) {
       yield { type: 'PartitionRecord', value: recordOfPartition(topic.id, partitionId(index), image) };
     }

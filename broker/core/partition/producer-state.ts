@@ -74,6 +74,25 @@ export function sequenceAdd(sequence: number, count: number): number {
   return sum > sequenceMax ? sum - sequenceMax - 1 : sum;
 }
 
+export function checkSequence(entry: ProducerEntry | undefined, batch: ProducerBatch): ProducerVerdict {
+  if (entry === undefined) return fresh;
+  if (batch.producerEpoch < entry.producerEpoch)
+    return { kind: 'stale-epoch', currentEpoch: entry.producerEpoch };
+  const last = entry.batches.at(-1);
+  if (batch.producerEpoch > entry.producerEpoch)
+    return batch.baseSequence === 0
+      ? fresh
+      : { kind: 'out-of-order', lastSequence: last?.lastSequence ?? -1 };
+  if (last === undefined)
+    return batch.baseSequence === 0 ? fresh : { kind: 'out-of-order', lastSequence: -1 };
+  const lastSequence = sequenceAdd(batch.baseSequence, batch.recordsCount - 1);
+  for (const kept of entry.batches)
+    if (kept.baseSequence === batch.baseSequence && kept.lastSequence === lastSequence)
+      return { kind: 'duplicate', batch: kept };
+  if (batch.baseSequence === sequenceAdd(last.lastSequence, 1)) return fresh;
+  return { kind: 'out-of-order', lastSequence: last.lastSequence };
+}
+
 export class ProducerState {
   readonly #entries = new Map<number, ProducerEntry>();
   /** Former values of the producers that changed since the last `keep`. */
@@ -98,23 +117,7 @@ export class ProducerState {
   }
 
   check(batch: ProducerBatch): ProducerVerdict {
-    const entry = this.#entries.get(batch.producerId);
-    if (entry === undefined) return fresh;
-    if (batch.producerEpoch < entry.producerEpoch)
-      return { kind: 'stale-epoch', currentEpoch: entry.producerEpoch };
-    const last = entry.batches.at(-1);
-    if (batch.producerEpoch > entry.producerEpoch)
-      return batch.baseSequence === 0
-        ? fresh
-        : { kind: 'out-of-order', lastSequence: last?.lastSequence ?? -1 };
-    if (last === undefined)
-      return batch.baseSequence === 0 ? fresh : { kind: 'out-of-order', lastSequence: -1 };
-    const lastSequence = sequenceAdd(batch.baseSequence, batch.recordsCount - 1);
-    for (const kept of entry.batches)
-      if (kept.baseSequence === batch.baseSequence && kept.lastSequence === lastSequence)
-        return { kind: 'duplicate', batch: kept };
-    if (batch.baseSequence === sequenceAdd(last.lastSequence, 1)) return fresh;
-    return { kind: 'out-of-order', lastSequence: last.lastSequence };
+    return checkSequence(this.#entries.get(batch.producerId), batch);
   }
 
   /** True if the producer has an open transaction in this epoch. */

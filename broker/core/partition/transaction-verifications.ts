@@ -49,6 +49,10 @@ export class TransactionVerifications {
     return known;
   }
 
+  pendingProducers(): Iterable<number> {
+    return this.#pending.keys();
+  }
+
   /** Checks the first batch of a transaction. The coordinator has confirmed `verification`. */
   check(batch: SequencedBatch, verification: Verification | undefined): VerificationFault | undefined {
     if (verification === undefined || this.#pending.get(batch.producerId) !== verification)

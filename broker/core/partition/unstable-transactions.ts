@@ -21,6 +21,11 @@ export class UnstableTransactions {
     return first;
   }
 
+  /** The producers with an open transaction. */
+  openProducers(): Iterable<number> {
+    return this.#open.keys();
+  }
+
   begin(producerId: number, firstOffset: number): void {
     this.#open.set(producerId, firstOffset);
   }

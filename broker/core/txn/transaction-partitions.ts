@@ -10,6 +10,8 @@ export interface PartitionsCommand extends Producer {
   readonly transactionalId: string;
   readonly topics: readonly TransactionTopic[];
   readonly clientVersion: number;
+  /** For a verification: the partitions are closed, and their records go to this one. */
+  readonly foldTarget?: number | undefined;
 }
 
 export function decideAddPartitions(
@@ -35,13 +37,27 @@ export function decideAddPartitions(
   return { records: [recordOf(after)], response: errorCode.NONE };
 }
 
-/** Returns the partitions that are part of the transaction, or the reason why the producer must not write at all. */
+/**
+ * Returns the partitions that are part of the transaction, or the reason why the producer must not write at all. A target is added in the
+ * same decision: after a separate one, a late batch could begin a transaction that no client knows.
+ */
 export function decideOpenPartitions(
   view: TxnView,
   command: PartitionsCommand,
 ): TxnDecision<readonly TransactionTopic[] | ErrorCode> {
   const transaction = changeable(view, command);
-  return { records: [], response: typeof transaction === 'number' ? transaction : transaction.partitions };
+  if (typeof transaction === 'number') return { records: [], response: transaction };
+  const { foldTarget, topics } = command;
+  const before = transaction.partitions;
+  if (foldTarget === undefined || united(before, topics) !== before) return { records: [], response: before };
+  const partitions = united(
+    before,
+    topics.map(({ topic }) => ({ topic, partitionIds: [foldTarget] })),
+  );
+  return {
+    records: partitions === before ? [] : [recordOf({ ...transaction, partitions })],
+    response: partitions,
+  };
 }
 
 function changeable(view: TxnView, command: PartitionsCommand): Transaction | ErrorCode {

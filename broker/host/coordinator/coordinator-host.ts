@@ -4,6 +4,7 @@ import { answerToken, type AnswerToken } from '../../base/machine.ts';
 import type { GroupCommandName, GroupCommands, GroupMachine } from '../../core/group/group-machine.ts';
 import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
+import { listedCount } from '../../core/metadata/fold.ts';
 import type { Crc32c } from '../../port/checksum.ts';
 import type { Clock } from '../../port/clock.ts';
 import type { Compression } from '../../port/compression.ts';
@@ -108,11 +109,14 @@ export class CoordinatorHost {
     this.#shards.onMetadata(delta);
     const { changed, deleted } = delta.topics;
     // The growth was announced before. This covers groups that have joined since, and a growth through a node of Apache Kafka.
-    const growths = Array.from(changed.values(), ({ before, after: { id, partitions } }) => ({
-      topicId: id,
-      from: before?.partitions.length ?? partitions.length,
-      to: partitions.length,
-    })).filter(({ from, to }) => from < to);
+    const counts = Array.from(changed.values(), ({ after }) => ({
+      topicId: after.id,
+      from: listedCount(delta.before.topics.byId.get(after.id) ?? after),
+      to: listedCount(after),
+    }));
+    for (const { topicId } of counts.filter(({ from, to }) => from > to))
+      for (const shard of this.shards()) void shard.afterLoad(() => shard.ask('partitionsGone', topicId));
+    const growths = counts.filter(({ from, to }) => from < to);
     if (growths.length > 0)
       for (const shard of this.shards())
         void shard.afterLoad(() => shard.ask('announce', { growths, expiries: [] }));

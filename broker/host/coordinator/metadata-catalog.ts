@@ -3,8 +3,10 @@
 
 import type { CatalogTopic, TopicCatalog } from '../../core/group/topic-catalog.ts';
 import { TopicPattern } from '../../core/group/pattern/topic-pattern.ts';
+import { listedCount } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicId } from '../../base/brand.ts';
+import type { TopicImage } from '../../core/metadata/topics.ts';
 
 type TopicsImage = MetadataImage['topics'];
 
@@ -72,12 +74,10 @@ export class MetadataCatalog implements TopicCatalog {
   }
 }
 
-function catalogTopic(
-  topic:
-    | { readonly id: TopicId; readonly name: string; readonly partitions: { readonly length: number } }
-    | undefined,
-): CatalogTopic | undefined {
-  return topic && { topicId: topic.id, name: topic.name, partitionCount: topic.partitions.length };
+function catalogTopic(topic: TopicImage | undefined): CatalogTopic | undefined {
+  if (topic === undefined) return undefined;
+  const listed = { topicId: topic.id, name: topic.name, partitionCount: listedCount(topic) };
+  return topic.fold === undefined ? listed : { ...listed, history: topic.fold.history };
 }
 
 function resolved({ pattern, verdicts }: KnownPattern, topics: TopicsImage): readonly string[] | string {

@@ -27,6 +27,9 @@ export interface PartitionVerifierOptions {
   readonly timeoutMs: () => number;
 }
 
+/** A tagged field of a transaction that is verified for a closed partition: the coordinator also adds this target. */
+export const foldTargetTag = 10_000;
+
 /** Returns the answer of the coordinator for one partition. */
 export type PartitionCodes = (topic: string, partition: number) => ErrorCode;
 

@@ -14,7 +14,7 @@ import {
 import { encodeMarker, type TransactionMarker } from '../../protocol/transaction-marker.ts';
 import { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
-import { committed, endTransaction } from '../replication/transaction-end.ts';
+import { committed, endTransaction, laneMarkers } from '../replication/transaction-end.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
 import { offsetsTopicName } from './internal-topics.ts';
 
@@ -63,6 +63,8 @@ export class TransactionMarkers {
     return topic === offsetsTopicName
       ? groups.endTransaction(partition, marker, transactionVersion)
       : endTransaction(partition, marker, transactionVersion, () => {
+          for (const inLane of laneMarkers(partition, marker, transactionVersion))
+            replicas.append(partition, encodeMarker(inLane, clock.wall(), crc32c), undefined);
           const batch = encodeMarker(marker, clock.wall(), crc32c);
           return committed(partition, replicas.append(partition, batch, undefined).nextOffset);
         });

@@ -13,7 +13,7 @@
 import type { BrokerId, Uuid } from '../../base/brand.ts';
 import { lostDirectoryId } from '../../core/controller/replica-directories.ts';
 import { type BrokerEndpoint, brokerStateOf } from '../../core/metadata/brokers.ts';
-import { registeredFeatures, registrationProblem, supportedFeatures } from '../../core/metadata/features.ts';
+import { registeredFeatures, registrationProblem } from '../../core/metadata/features.ts';
 import type { ListenerAddress } from '../../core/metadata/listener-config.ts';
 import type { TimerHandle } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
@@ -175,7 +175,7 @@ export class BrokerLifecycle implements BrokerMembership {
     if (code !== errorCode.NONE) {
       const error =
         (code === errorCode.UNSUPPORTED_VERSION &&
-          registrationProblem(metadata.image().features, supportedFeatures)) ||
+          registrationProblem(metadata.image().features, registeredFeatures)) ||
         errorName(code);
       ports.logger.warn('the controller refuses the registration of this broker', { error });
       if (code !== errorCode.DUPLICATE_BROKER_REGISTRATION)

@@ -23,9 +23,12 @@ export async function receiveAnnouncement(
   const { shards, growths, expiries } = request;
   let added = 0;
   for (const { topicId, from, to } of growths) {
-    const count = metadata.image().topics.byId.get(topicId)?.partitions.length ?? -1;
+    const topic = metadata.image().topics.byId.get(topicId);
+    const count = topic?.partitions.length ?? -1;
+    const phase = topic?.fold?.phase;
     // The metadata here may be older than that of the sender, which tries again.
-    if (from > count) return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION };
+    if (from > count || phase === 'prepare' || phase === 'fold' || phase === 'drain')
+      return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION };
     added += from < 0 ? Infinity : Math.max(1, to - from);
   }
   if (added > partitionsPerRequestMax || expiries.length > expiriesMax)

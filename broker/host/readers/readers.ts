@@ -1,5 +1,6 @@
 // Protects the groups that read a topic from silent loss: when the topic gets more partitions, and when its records expire.
 
+import { listedCount } from '../../core/metadata/fold.ts';
 import { announce } from './announcements.ts';
 import { BrokerCalls, type BrokerCallsOptions } from './broker-calls.ts';
 import { ExpiryAnnouncer } from './expiry-announcer.ts';
@@ -45,9 +46,7 @@ export class Readers {
     for (;;) {
       const growths = topics.flatMap(({ name, count: to }) => {
         const topic = metadata.image().topics.byName.get(name);
-        return topic === undefined
-          ? []
-          : [{ topicId: topic.id, from: Math.min(topic.partitions.length, to), to }];
+        return topic === undefined ? [] : [{ topicId: topic.id, from: Math.min(listedCount(topic), to), to }];
       });
       const reason =
         growths.length < topics.length

@@ -139,7 +139,7 @@ export class AppendPath {
   #checkProducer(request: AppendRequest, producerId: number): Appended | AppendRefusal | undefined {
     const { partition, records } = request;
     const batch = producerBatchOf(records);
-    const verdict = partition.stored.log.producers.check(batch);
+    const verdict = partition.checkProducer(batch);
     switch (verdict.kind) {
       case 'fresh':
         return this.#checkTransaction(request, batch);

@@ -20,11 +20,19 @@ import {
   isrWithCaughtUp,
   isrWithoutLagging,
 } from '../../core/partition/isr.ts';
+import { foldedState } from '../../core/partition/producer-lanes.ts';
+import {
+  checkSequence,
+  type ProducerBatch,
+  type ProducerEntry,
+  type ProducerVerdict,
+} from '../../core/partition/producer-state.ts';
 import { TransactionVerifications } from '../../core/partition/transaction-verifications.ts';
 import { storageLimits } from '../../limits.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { Clock } from '../../port/clock.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { Fold } from '../../protocol/fold.ts';
 import { AckQueue, type AckRefusal, type AckWaiter } from './ack-queue.ts';
 import type { PendingFetches } from './pending-fetches.ts';
 import { type FollowerPosition, positionProblem } from './reader-position.ts';
@@ -60,6 +68,13 @@ export interface LeaderContext {
 /** A topic whose configuration may change. */
 export interface ConfiguredTopic {
   readonly config: Pick<TopicConfig, 'minInsyncReplicas'>;
+  readonly image?: { readonly fold?: Fold };
+}
+
+/** The state that producers have in the other log of a fold. */
+export interface InheritedProducers {
+  readonly foldId: number;
+  readonly producers: Map<number, ProducerEntry>;
 }
 
 const noFollowers: readonly FollowerProgress[] = [];
@@ -84,6 +99,7 @@ export class PartitionLeader {
   readonly #startAcks = new AckQueue();
   #verifications: TransactionVerifications | undefined;
   #hasEnded = false;
+  inherited: InheritedProducers | undefined;
 
   constructor(replica: LedReplica, image: PartitionImage, topic: ConfiguredTopic, context: LeaderContext) {
     this.#replica = replica;
@@ -127,6 +143,42 @@ export class PartitionLeader {
 
   get verifications(): TransactionVerifications {
     return (this.#verifications ??= new TransactionVerifications(storageLimits.transactionVerificationsMax));
+  }
+
+  /** The last fold of the topic. */
+  get fold(): Fold | undefined {
+    return this.#topic.image?.fold;
+  }
+
+  /** The state that decides on the next batch of a producer. */
+  producer(producerId: number): ProducerEntry | undefined {
+    const own = this.stored.log.producers.get(producerId);
+    const { fold } = this;
+    if (fold === undefined) return own;
+    const inherits = fold.phase !== 'done' && this.inherited?.foldId === fold.id;
+    return foldedState(fold, this.partition, {
+      own,
+      inherited: inherits ? this.inherited?.producers.get(producerId) : undefined,
+    });
+  }
+
+  checkProducer(batch: ProducerBatch): ProducerVerdict {
+    return checkSequence(this.producer(batch.producerId), batch);
+  }
+
+  /**
+   * True if every later leader has the records below `offset`, and no other records from earlier epochs. The high watermark does not prove
+   * the second part: a follower that has not fetched in this epoch may still have records of an earlier leader.
+   */
+  isSettled(offset: number): boolean {
+    const replicated = lowestReplicatedOffset(this.stored.acknowledgeableOffset, this.#inSync);
+    return !this.#hasEnded && !this.isUnderMinIsr() && replicated >= offset;
+  }
+
+  /** The lowest log start offset in the ISR. */
+  get replicatedStartOffset(): Offset {
+    const starts = this.#inSync.map(({ logStartOffset }) => logStartOffset);
+    return Math.min(this.stored.log.logStartOffset, ...starts) as Offset;
   }
 
   /** True if other brokers have a replica. */
@@ -178,9 +230,7 @@ export class PartitionLeader {
   }
 
   #acknowledgeStart(): void {
-    if (this.#startAcks.isEmpty) return;
-    const starts = this.#inSync.map(({ logStartOffset }) => logStartOffset);
-    this.#startAcks.acknowledge(Math.min(this.stored.log.logStartOffset, ...starts) as Offset);
+    if (!this.#startAcks.isEmpty) this.#startAcks.acknowledge(this.replicatedStartOffset);
   }
 
   #await(queue: AckQueue, offset: Offset, waiter: AckWaiter, slot: number): void {

@@ -4,6 +4,7 @@
 import { brokerId, type BrokerId, type Offset, type TopicId } from '../../base/brand.ts';
 import type { Chunk } from '../../base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
+import { startOffsetOf } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
@@ -62,6 +63,8 @@ export interface ReplicationPeers {
    */
   readonly isRegistered: () => boolean;
 }
+
+const fullDiskRetryMs = 1_000;
 
 const noProposals: IsrProposals = {
   watch: () => undefined,
@@ -260,6 +263,11 @@ export class ReplicaManager {
       this.#byName.set(name, hosted);
     }
     hosted.image = topic;
+    // A fold has removed partitions.
+    while (hosted.replicas.length > topic.partitions.length) {
+      const replica = hosted.replicas.pop();
+      if (replica !== undefined) this.#leave(hosted, hosted.replicas.length, replica);
+    }
     for (const index of changed ?? topic.partitions.keys()) this.#applyPartition(hosted, index);
   }
 
@@ -301,6 +309,8 @@ export class ReplicaManager {
     const { peers } = this.#options;
     const { follower } = replica;
     if (peers?.isRegistered() === false || image.leader === noLeader) replica.resign();
+    else if (replica.stored.log.logEndOffset < startOffsetOf(topic.image, index))
+      this.#skipToStart(topic, replica);
     else if (image.leader !== this.#brokerId) {
       const started = replica.follow(image, this.#followerContext);
       if (started !== undefined) peers?.fetchers.start(started);
@@ -312,6 +322,22 @@ export class ReplicaManager {
       replica.lead(image, topic, this.#leaderContext).onProgress();
     }
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
+  }
+
+  /** An index that a fold has removed continues at its old end. The replica has no role until then. */
+  #skipToStart(topic: HostedTopic, replica: Replica): void {
+    replica.resign();
+    if (replica.isRewriting || replica.offline) return;
+    const start = startOffsetOf(topic.image, replica.partition) as Offset;
+    void replica.rewrite(async () => {
+      try {
+        await this.store.restartAt(replica.stored, start);
+        replica.advanceHighWatermark(start);
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        await new Promise<void>((resolve) => void this.#options.timers.after(fullDiskRetryMs, resolve));
+      }
+    });
   }
 
   #warnOfUncleanElection({ log: { name: partition, logEndOffset } }: StoredPartition): void {
@@ -334,6 +360,7 @@ export class ReplicaManager {
   #onLeft(topic: HostedTopic, index: number): void {
     this.#leaving.delete(`${topic.id}/${index}`);
     if (this.#byId.get(topic.id) !== topic || topic.replicas[index] !== undefined) return;
+    if (index >= topic.image.partitions.length) return;
     this.#applyPartition(topic, index);
     this.onLateLeader(topic);
   }

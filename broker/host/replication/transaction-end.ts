@@ -3,6 +3,7 @@
 // the coordinator.
 
 import type { Offset } from '../../base/brand.ts';
+import { isLaneOf } from '../../core/partition/producer-lanes.ts';
 import type { MarkerVerdict } from '../../core/partition/producer-state.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import { epochPerTransactionVersion, type TransactionMarker } from '../../protocol/transaction-marker.ts';
@@ -32,8 +33,31 @@ export async function endTransaction(
   if (verdict !== 'fresh') return refusalCode[verdict];
   // Since version 2, the marker has the epoch of the next transaction. Its first batch may already wait for the coordinator.
   const isNextEpoch = transactionVersion >= epochPerTransactionVersion;
-  partition.verifications.end(marker.producerId, marker.producerEpoch - (isNextEpoch ? 1 : 0));
+  const { verifications } = partition;
+  for (const id of [marker.producerId, ...lanesOf(partition, marker, verifications.pendingProducers())])
+    verifications.end(id, marker.producerEpoch - (isNextEpoch ? 1 : 0));
   return append();
+}
+
+const lanesOf = (
+  { fold }: PartitionLeader,
+  { producerId }: TransactionMarker,
+  ids: Iterable<number>,
+): number[] => (fold === undefined ? [] : [...ids].filter((id) => isLaneOf(id, producerId)));
+
+/**
+ * Returns the markers for the folded batches of a transaction, which have other producer ids. They must be appended before the marker
+ * itself: a log that has this one does not get the marker again.
+ */
+export function laneMarkers(
+  partition: PartitionLeader,
+  marker: TransactionMarker,
+  transactionVersion: number,
+): TransactionMarker[] {
+  const { producers } = partition.stored.log;
+  return lanesOf(partition, marker, producers.transactions.openProducers())
+    .map((producerId) => ({ ...marker, producerId }))
+    .filter((one) => producers.checkMarker(one, transactionVersion) === 'fresh');
 }
 
 /** Resolves when all in-sync replicas have the records below `offset`, with an error code if that fails. */

@@ -6,6 +6,7 @@
 //
 // Errors of the coordinator become errors that a producer of this version can handle.
 
+import { isClosed } from '../../core/metadata/fold.ts';
 import type { PartitionVerifier } from '../coordinator/partition-verifier.ts';
 import { PartitionLeader } from './partition-leader.ts';
 import type { HostedTopic, ReplicaManager } from './replica-manager.ts';
@@ -48,7 +49,8 @@ export function firstBatches(
 ): FirstBatch[] {
   const first: FirstBatch[] = [];
   for (const data of batches) {
-    if (!isTransactional(data)) continue;
+    // The leader of the target verifies a batch for a closed partition.
+    if (!isTransactional(data) || (topic !== undefined && isClosed(topic.image, data.index))) continue;
     const partition = replicas.leaderOf(topic, data.index);
     if (!(partition instanceof PartitionLeader)) continue;
     const records = data.records as Uint8Array;
@@ -78,7 +80,7 @@ export async function verifyBatches(
   const batches = given.filter((one) => one.producerId === producerId && one.producerEpoch === producerEpoch);
   const verifications = batches.map((batch) => {
     // The state of a known producer decides on its sequence. It may have kept its epoch, whatever the version of this request.
-    const isNew = batch.partition.stored.log.producers.get(producerId) === undefined;
+    const isNew = batch.partition.producer(producerId) === undefined;
     return batch.partition.verifications.begin(batch, addsPartitions && isNew);
   });
   const byTopic = Map.groupBy(batches, ({ partition }) => partition.topic);

@@ -5,6 +5,7 @@
 // the markers of earlier coordinators.
 
 import type { BrokerId, LeaderEpoch } from '../../base/brand.ts';
+import { listedCount } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import { isCommit, type Transaction } from '../../core/txn/transaction.ts';
@@ -100,9 +101,10 @@ export class MarkerSender {
     return isCurrent && !isWritten;
   }
 
-  /** Returns undefined if the topic was deleted. */
+  /** Returns undefined if the topic was deleted, or the partition is gone. Such a partition has no open transaction. */
   #leaderOf({ topic, partition }: Marker): BrokerId | undefined {
-    return this.#options.image().topics.byName.get(topic)?.partitions[partition]?.leader;
+    const image = this.#options.image().topics.byName.get(topic);
+    return image && partition < listedCount(image) ? image.partitions[partition]?.leader : undefined;
   }
 
   #enqueue(markers: readonly Marker[]): void {

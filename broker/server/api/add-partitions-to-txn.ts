@@ -5,10 +5,15 @@
 // partitions of new clients, and only verify those of older clients: a partition that is not in the transaction gets
 // TRANSACTION_ABORTABLE.
 //
+// A leader that verifies a batch for a closed partition names its target, which is added then. Without a target, a closed partition gets
+// a temporary error: the leader knows an undo that this broker does not know yet, so this broker might send no marker.
+//
 // Changes by version: v2 PRODUCER_FENCED · v3 flexible · v4 several transactions, verification · v5 TRANSACTION_ABORTABLE
 
 import type { ProducerId } from '../../base/brand.ts';
+import { isClosed } from '../../core/metadata/fold.ts';
 import { CoordinatorRefusal } from '../../host/coordinator/held-answers.ts';
+import { foldTargetTag } from '../../host/coordinator/partition-verifier.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import {
   addPartitionsToTxnApi,
@@ -18,6 +23,7 @@ import {
   type AddPartitionsToTxnRequestTransaction,
   type AddPartitionsToTxnResponse,
 } from '../../protocol/generated/add-partitions-to-txn.ts';
+import { numberIn } from '../../protocol/number-tag.ts';
 import { hasPartition } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
@@ -72,7 +78,14 @@ const transactionsOf = (
 
 async function decide(
   { transactions, image }: TransactionDependencies,
-  { transactionalId, producerId, producerEpoch, verifyOnly, topics }: AddPartitionsToTxnRequestTransaction,
+  {
+    transactionalId,
+    producerId,
+    producerEpoch,
+    verifyOnly,
+    topics,
+    unknownTags,
+  }: AddPartitionsToTxnRequestTransaction,
   version: number,
 ): Promise<CodeOf> {
   const { byName } = image().topics;
@@ -80,7 +93,17 @@ async function decide(
   if (topics.some(({ name, partitions }) => partitions.some((one) => !exists(name, one))))
     return (topic, partition) =>
       exists(topic, partition) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const foldTarget = verifyOnly ? numberIn(unknownTags, foldTargetTag) : undefined;
+  if (foldTarget !== undefined && !topics.every(({ name }) => exists(name, foldTarget)))
+    return () => errorCode.INVALID_REQUEST;
+  const isFromLeader = version >= severalTransactionsVersion && foldTarget === undefined;
+  if (
+    isFromLeader &&
+    topics.some(({ name, partitions }) => partitions.some((one) => isClosed(byName.get(name)!, one)))
+  )
+    return () => errorCode.COORDINATOR_LOAD_IN_PROGRESS;
   const command = {
+    foldTarget,
     transactionalId,
     producerId: producerId as ProducerId,
     producerEpoch,

@@ -1,7 +1,8 @@
 // The topics of OffsetCommit and TxnOffsetCommit, which have the same form. Unknown topics and partitions get an error, and the offsets
-// of the others are committed.
+// of the others are committed. A commit for a partition that a fold has retired succeeds without effect.
 
 import type { TopicId } from '../../base/brand.ts';
+import { isRetired } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicCommit } from '../../host/coordinator/commands.ts';
 import { CoordinatorRefusal } from '../../host/coordinator/held-answers.ts';
@@ -42,10 +43,14 @@ export async function commitKnownTopics(
   const codes = topics.map(({ name, topicId, partitions }, topicAt) => {
     const topic = byId ? image.topics.byId.get(topicId) : image.topics.byName.get(name);
     const code = topic === undefined && byId ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
-    const places = [...partitions.keys()].filter((at) => hasPartition(topic, partitions[at]!.partitionIndex));
+    const isGone = (index: number): boolean => topic !== undefined && isRetired(topic, index);
+    const isListed = (index: number): boolean => hasPartition(topic, index) && !isGone(index);
+    const places = [...partitions.keys()].filter((at) => isListed(partitions[at]!.partitionIndex));
     if (topic !== undefined && places.length > 0)
       known.push({ topicAt, places, topic: commitOf(topic, partitions, places) });
-    return partitions.map((): ErrorCode => code);
+    return partitions.map(
+      ({ partitionIndex }): ErrorCode => (isGone(partitionIndex) ? errorCode.NONE : code),
+    );
   });
   if (known.length === 0) return codes;
   const answer = await commit(known.map(({ topic }) => topic));

@@ -4,6 +4,7 @@
 import { type MonotonicMs, monotonicAdd } from '../../base/brand.ts';
 import type { Clock } from '../../port/clock.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { AppendFoldedResponse } from '../../protocol/generated/append-folded.ts';
 import {
   type ProduceResponse,
   type ProduceResponsePartitionResponse,
@@ -86,7 +87,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
   readonly #membership: DelayedProduceDependencies['membership'];
   readonly #context: RequestContext;
   readonly #stranded: DelayedProduceDependencies['stranded'];
-  readonly #refused: RefusedBatches;
+  readonly #refused: RefusedBatches | undefined;
   readonly #sequences: number[] = [];
   #leaders: CurrentLeaders | undefined;
 
@@ -94,7 +95,7 @@ export class DelayedProduce implements AckWaiter, Waiter {
     response: ProduceResponse,
     { clock, deadlines, observer, replicas, membership, stranded }: DelayedProduceDependencies,
     context: RequestContext,
-    refused: RefusedBatches,
+    refused: RefusedBatches | undefined,
   ) {
     this.#refused = refused;
     this.#stranded = stranded;
@@ -138,10 +139,18 @@ export class DelayedProduce implements AckWaiter, Waiter {
     answer.baseOffset = -1;
     answer.logAppendTimeMs = -1;
     const { topic, stored } = this.#partitions[slot]!;
-    this.#refused.onRefused(this.#context, stored.log, this.#sequences[slot]!, answer.errorCode);
+    this.#refused?.onRefused(this.#context, stored.log, this.#sequences[slot]!, answer.errorCode);
     this.nameLeader(answer, this.#replicas.topicByName(topic));
     this.#observer.onLost(topic, answer.errorCode);
     this.#settle();
+  }
+
+  /** The leader of the target has answered for a closed partition. */
+  onForwarded(slot: number, response: AppendFoldedResponse): void {
+    if (this.#waiting === 0) return;
+    const { errorCode: code, errorMessage, baseOffset, logAppendTimeMs } = response;
+    Object.assign(this.#slots[slot]!, { errorCode: code, errorMessage, baseOffset, logAppendTimeMs });
+    this.onAcknowledged(slot);
   }
 
   #settle(): void {

@@ -4,6 +4,7 @@
 // The number of partitions in a response is limited by the request and by `max.request.partition.size.limit`, but at least one is
 // returned. `nextCursor` is the start of the next page. If the topic of a cursor was deleted, the page starts at the next topic.
 
+import { listedCount } from '../../core/metadata/fold.ts';
 import { isInternalTopic, topicNameProblem } from '../../core/metadata/topic-name.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
@@ -76,10 +77,10 @@ function page(
         nextCursor: { topicName: name, partitionIndex: first },
       });
     }
-    const end = Math.min(topic.partitions.length, first + left);
+    const end = Math.min(listedCount(topic), first + left);
     topics.push(topicOf(image, topic, { first, end }, access));
     left -= Math.max(0, end - first);
-    if (end < topic.partitions.length) {
+    if (end < listedCount(topic)) {
       return describeTopicPartitionsResponse({
         topics,
         nextCursor: { topicName: name, partitionIndex: end },

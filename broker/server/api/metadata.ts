@@ -11,12 +11,15 @@
 // Rights: a topic needs Describe, whether it exists or not. A list of all topics leaves out the others. Auto-creation needs Create on the
 // topic or on the cluster.
 //
+// Partitions that a fold has emptied are listed only to clients that still write to them.
+//
 // Changes by version: v1 null for all topics, controller, isInternal, rack · v2 cluster id · v3 throttle time · v4
 // allowAutoTopicCreation · v5 offline replicas · v7 leader epochs · v8 authorized operations · v9 flexible · v10 topic ids in the
 // response · v11 no authorized operations of the cluster · v12 topic ids in the request · v13 error code of the whole response
 
 import { zeroUuid } from '../../base/uuid.ts';
 import type { Uuid } from '../../base/brand.ts';
+import { countListedTo, writerName } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { isInternalTopic, topicNameProblem } from '../../core/metadata/topic-name.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
@@ -139,7 +142,7 @@ function answer(
   const described = (topic: TopicImage): MetadataResponseTopic =>
     topicOf(
       image,
-      topic,
+      listedTo(topic, context),
       request.includeTopicAuthorizedOperations ? topicOperations(access, topic.name) : operationsNotRequested,
     );
   const topics: MetadataResponseTopic[] = [];
@@ -202,6 +205,12 @@ function wantedTopic(
 
 const failedTopic = (name: string | null, topicId: Uuid, code: number): MetadataResponseTopic =>
   metadataResponseTopic({ name, topicId, errorCode: code, isInternal: isInternalTopic(name ?? '') });
+
+function listedTo(topic: TopicImage, { clientId, connection }: RequestContext): TopicImage {
+  if (topic.fold?.phase !== 'gone') return topic;
+  const count = countListedTo(topic, writerName(clientId, connection.remoteAddress));
+  return { ...topic, partitions: topic.partitions.slice(0, count) };
+}
 
 function topicOf(image: MetadataImage, topic: TopicImage, operations: number): MetadataResponseTopic {
   return metadataResponseTopic({

@@ -1,6 +1,10 @@
 // Appends the batches of one Produce request, and builds its response with an error code for each partition.
 
+import { isClosed, isInFold, writerName } from '../../core/metadata/fold.ts';
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
+import type { FoldingLeader } from '../../host/fold/fold-context.ts';
+import type { FoldSource } from '../../host/fold/fold-source.ts';
+import type { Folds } from '../../host/fold/folds.ts';
 import {
   type AppendFault,
   type AppendPath,
@@ -21,13 +25,21 @@ import type {
 } from '../../protocol/generated/produce.ts';
 import { batchRecordsCount } from '../../protocol/record-batch.ts';
 import type { RequestContext } from '../request-context.ts';
+import type { AppendToTarget } from './append-folded.ts';
 import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from './delayed-produce.ts';
-import { type PreparedBatches, recordsOf, takesZstd, topicOf } from './produce-preparation.ts';
+import {
+  type FoldedBatch,
+  type PreparedBatches,
+  recordsOf,
+  takesZstd,
+  topicOf,
+} from './produce-preparation.ts';
 import { type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
 import type { Answer } from './route.ts';
 
 export interface AppendDependencies extends DelayedProduceDependencies {
   readonly appendPath: AppendPath;
+  readonly folds: Folds;
 }
 
 export interface PreparedRequest {
@@ -36,6 +48,9 @@ export interface PreparedRequest {
   readonly prepared: PreparedBatches;
   readonly sampling: BatchSampling;
   readonly refusedBatches: RefusedBatches;
+  /** Defined if the request comes from the leader of a closed partition, which tracks the refused batches of its client. */
+  readonly folded: FoldedBatch | undefined;
+  readonly appendFolded: AppendToTarget;
 }
 
 const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
@@ -51,6 +66,9 @@ const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
 };
 
 const behindRefused = 'an earlier batch of this partition was refused';
+const notFinal = 'the partition changes its log in a fold, and waits for a replica';
+/** Time for which a batch with acks=0 may wait for its target. */
+const unacknowledgedTimeoutMs = 30_000;
 const unverified = 'the transaction coordinator has not confirmed the partition';
 
 export class ProduceAppend {
@@ -58,43 +76,48 @@ export class ProduceAppend {
   readonly #input: PreparedRequest;
   readonly #response: ProduceResponse = { responses: [], throttleTimeMs: 0, nodeEndpoints: [] };
   readonly #delayed: DelayedProduce;
+  #hasForwarded = false;
 
   constructor(dependencies: AppendDependencies, input: PreparedRequest) {
     this.#dependencies = dependencies;
     this.#input = input;
-    this.#delayed = new DelayedProduce(this.#response, dependencies, input.context, input.refusedBatches);
+    this.#delayed = new DelayedProduce(
+      this.#response,
+      dependencies,
+      input.context,
+      input.folded ? undefined : input.refusedBatches,
+    );
   }
 
   run(): Answer<ProduceResponse> {
-    const { request, context, refusedBatches } = this.#input;
+    const { request, context, refusedBatches, folded } = this.#input;
     const response = this.#response;
     response.responses = request.topicData.map((topicData) => {
       const topic = topicOf(this.#dependencies.replicas, topicData, context);
       const missing = topic === undefined ? this.#missingCode(topicData) : errorCode.NONE;
       const partitionResponses = topicData.partitionData.map((data) => {
         const records = recordsOf(data);
-        const log = topic?.replicas[data.index]?.leader?.stored.log;
-        const repeated = log && refusedBatches.errorFor(context, log, records);
+        const isOwn = folded === undefined && topic !== undefined && !isClosed(topic.image, data.index);
+        const leader = isOwn ? topic.replicas[data.index]?.leader : undefined;
+        const repeated = leader && refusedBatches.errorFor(context, leader, records);
         if (repeated !== undefined)
           return this.#refused(topic, data, partitionAnswer(data.index, repeated, behindRefused));
         const answer =
           topic === undefined
             ? this.#refused(undefined, data, partitionAnswer(data.index, missing, null))
             : this.#append(topic, data);
-        if (answer.errorCode === errorCode.NONE) return answer;
+        if (answer.errorCode === errorCode.NONE || folded !== undefined) return answer;
         const place = { topic: topicData.name, topicId: topicData.topicId, partition: data.index };
         refusedBatches.onRefused(context, place, sequenceOf(records), answer.errorCode);
         return answer;
       });
       return { name: topicData.name, topicId: topicData.topicId, partitionResponses };
     });
-    if (request.acks === 0) {
-      const codes = errorCodesIn(response);
-      if (codes !== '')
-        context.closeConnection(`Produce request with acks=0 failed with error code ${codes}`);
-      return undefined;
-    }
-    return this.#delayed.answer(request.timeoutMs);
+    if (request.acks !== 0) return this.#delayed.answer(request.timeoutMs);
+    if (!this.#hasForwarded) return closeAfterError(response, context);
+    return Promise.resolve(this.#delayed.answer(unacknowledgedTimeoutMs)).then((late) =>
+      closeAfterError(late, context),
+    );
   }
 
   /** The reason why `topicOf` has returned no topic. */
@@ -121,6 +144,11 @@ export class ProduceAppend {
     // Only coordinators write to internal topics.
     if (isInternalTopic(topic.name))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.INVALID_TOPIC_EXCEPTION, null));
+    const { fold } = topic.image;
+    const refusal = this.#input.folded?.admit();
+    if (refusal !== undefined) return partitionAnswer(data.index, refusal, null);
+    const inFold = fold && this.#inFold({ topic, fold, leader: partition }, data);
+    if (inFold !== undefined) return inFold;
     if (request.acks === -1 && partition.isUnderMinIsr(topic.config.minInsyncReplicas))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, null));
     const records = recordsOf(data);
@@ -159,6 +187,56 @@ export class ProduceAppend {
     return answer;
   }
 
+  /** Returns undefined if the partition takes the batch itself. */
+  #inFold(
+    partition: FoldingLeader,
+    data: ProduceRequestPartitionData,
+  ): ProduceResponsePartitionResponse | undefined {
+    const { context } = this.#input;
+    const { topic } = partition;
+    if (!isInFold(topic.image, data.index)) return undefined;
+    const source = this.#dependencies.folds.work?.source;
+    if (source?.takesBatch(partition, context.connection) !== true)
+      return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, notFinal));
+    return isClosed(topic.image, data.index) ? this.#forward(source, partition, recordsOf(data)) : undefined;
+  }
+
+  #forward(
+    source: FoldSource,
+    partition: FoldingLeader,
+    batch: Uint8Array,
+  ): ProduceResponsePartitionResponse {
+    const { request, context, refusedBatches, appendFolded } = this.#input;
+    const { leader } = partition;
+    const { log } = leader.stored;
+    const sequence = sequenceOf(batch);
+    const answer = partitionAnswer(leader.partition, errorCode.NONE, null);
+    const slot = this.#delayed.expect(answer, leader, sequence);
+    this.#hasForwarded = true;
+    const hasPredecessor: boolean = source.forward(partition, {
+      batch,
+      acks: request.acks,
+      timeoutMs: request.acks === 0 ? unacknowledgedTimeoutMs : request.timeoutMs,
+      transactionalId: request.transactionalId,
+      produceVersion: context.apiVersion,
+      connection: context.connection,
+      writer: writerName(context.clientId, context.connection.remoteAddress),
+      isBehindRefused: refusedBatches.isBehindRefused(context, log, sequence),
+      appendHere: (forwarded) => appendFolded(forwarded, context),
+      onResponse: (response) => {
+        refusedBatches.onRefused(context, log, sequence, response.errorCode);
+        const isBehind = hasPredecessor && response.errorCode === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
+        const repeated = {
+          ...response,
+          errorCode: errorCode.NOT_LEADER_OR_FOLLOWER,
+          errorMessage: behindRefused,
+        };
+        this.#delayed.onForwarded(slot, isBehind ? repeated : response);
+      },
+    });
+    return answer;
+  }
+
   #refused(
     topic: HostedTopic | undefined,
     { records }: ProduceRequestPartitionData,
@@ -185,11 +263,13 @@ function refusalAnswer(
   return answer;
 }
 
-/** Returns the distinct error codes of a response, for the log; empty without errors. */
-function errorCodesIn(response: ProduceResponse): string {
+/** Ends a request with acks=0. */
+function closeAfterError(response: ProduceResponse, context: RequestContext): undefined {
   const codes = new Set<number>();
   for (const topic of response.responses)
     for (const answer of topic.partitionResponses)
       if (answer.errorCode !== errorCode.NONE) codes.add(answer.errorCode);
-  return [...codes].join(', ');
+  if (codes.size > 0)
+    context.closeConnection(`Produce request with acks=0 failed with error code ${[...codes].join(', ')}`);
+  return undefined;
 }

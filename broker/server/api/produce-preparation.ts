@@ -2,8 +2,12 @@
 //
 // - Some batches must be recompressed in the `compression.type` of the topic, or decompressed and checked (`record-validator.ts`).
 // - The first batch of a transaction in a partition needs a confirmation of the coordinator (`transactional-batches.ts`).
+// - In a topic that folds, a batch may have to wait until it is certain which log takes it (`host/fold/fold-source.ts`).
 
+import { isClosed } from '../../core/metadata/fold.ts';
 import type { PartitionVerifier } from '../../host/coordinator/partition-verifier.ts';
+import type { WrittenPartition } from '../../host/fold/fold-source.ts';
+import type { Folds } from '../../host/fold/folds.ts';
 import type { AppendPath } from '../../host/replication/append-path.ts';
 import { BatchSampling } from '../../host/replication/batch-sampling.ts';
 import {
@@ -22,6 +26,7 @@ import {
   verifyBatches,
 } from '../../host/replication/transactional-batches.ts';
 import type { CheckedRecords } from '../../log/record-check.ts';
+import type { ErrorCode } from '../../protocol/error-codes.ts';
 import type {
   ProduceRequest,
   ProduceRequestPartitionData,
@@ -37,6 +42,16 @@ export interface PreparationDependencies {
   readonly validator: RecordValidator;
   readonly recompression: Recompression;
   readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
+  readonly folds: Folds;
+}
+
+/** A request with one batch, which a closed partition has passed to its target (`append-folded.ts`). */
+export interface FoldedBatch {
+  readonly mustWait: boolean;
+  untilReady(): Promise<void>;
+  /** Returns the reason if the target must not take the batch now. */
+  admit(): ErrorCode | undefined;
+  readonly verifier: Pick<PartitionVerifier, 'ask'>;
 }
 
 /** Results of `RecordValidator.validate`, per partition of the request. */
@@ -98,11 +113,16 @@ export class ProducePreparation {
   }
 
   /** Returns undefined if the batches can be appended at once. `mustWait`: they cannot, whatever they need. */
-  plan(request: ProduceRequest, context: RequestContext, mustWait: boolean): Preparation | undefined {
+  plan(
+    request: ProduceRequest,
+    context: RequestContext,
+    mustWait: boolean,
+    folded?: FoldedBatch,
+  ): Preparation | undefined {
     const inOtherCodec = this.#batchesInOtherCodec(request, context);
     const batches = inOtherCodec.length > 0 ? [] : this.#batchesToOpen(request, context);
     const isReady = inOtherCodec.length + batches.length + this.#firstBatches(request, context).length === 0;
-    if (isReady && !mustWait) return undefined;
+    if (isReady && !mustWait && !(folded?.mustWait ?? this.#awaitsFold(request, context))) return undefined;
     const prepared = { ...nothingToPrepare };
     return {
       prepared,
@@ -114,9 +134,33 @@ export class ProducePreparation {
         );
       },
       lastStep: async () => {
-        prepared.verified = await this.#verify(request, context);
+        const { folds, partitionVerifier } = this.#dependencies;
+        if (folded !== undefined) await folded.untilReady();
+        else if (folds.isUsed)
+          await (await folds.loaded()).source.untilReady(
+            this.#partitionsOf(request, context),
+            context.connection,
+          );
+        if (folded?.admit() === undefined)
+          prepared.verified = await this.#verify(request, context, folded?.verifier ?? partitionVerifier);
       },
     };
+  }
+
+  #awaitsFold(request: ProduceRequest, context: RequestContext): boolean {
+    const { isUsed, work } = this.#dependencies.folds;
+    if (!isUsed) return false;
+    return this.#partitionsOf(request, context).some(
+      (one) => work?.source.mustWait(one, context.connection) ?? true,
+    );
+  }
+
+  /** Returns the partitions of topics that have folded. */
+  #partitionsOf({ topicData }: ProduceRequest, context: RequestContext): WrittenPartition[] {
+    return topicData.flatMap((data) => {
+      const topic = topicOf(this.#dependencies.replicas, data, context);
+      return topic?.image.fold === undefined ? [] : data.partitionData.map(({ index }) => ({ topic, index }));
+    });
   }
 
   #firstBatches({ transactionalId, topicData }: ProduceRequest, context: RequestContext): FirstBatch[] {
@@ -127,9 +171,13 @@ export class ProducePreparation {
     );
   }
 
-  async #verify(request: ProduceRequest, context: RequestContext): Promise<VerifiedBatches> {
+  async #verify(
+    request: ProduceRequest,
+    context: RequestContext,
+    verifier: FoldedBatch['verifier'],
+  ): Promise<VerifiedBatches> {
     const batches = this.#firstBatches(request, context);
-    return verifyBatches(this.#dependencies.partitionVerifier, batches, {
+    return verifyBatches(verifier, batches, {
       transactionalId: request.transactionalId ?? '',
       version: context.apiVersion,
     });
@@ -151,7 +199,7 @@ export class ProducePreparation {
       if (topic === undefined || topic.config.compressionType === 'producer') continue;
       for (const data of topicData.partitionData) {
         const records = recordsOf(data);
-        if (!isInOtherCodec(topic.config, records)) continue;
+        if (!isInOtherCodec(topic.config, records) || isClosed(topic.image, data.index)) continue;
         const refusal = this.#dependencies.appendPath.validate({
           topic,
           records,
@@ -172,6 +220,7 @@ export class ProducePreparation {
         if (records.length < batchHeaderBytes || validator.isCheckedInPlace(records)) continue;
         const topic = topicOf(this.#dependencies.replicas, topicData, context);
         if (topic === undefined) break;
+        if (isClosed(topic.image, data.index)) continue;
         const batch = { topic, partition: data.index, records };
         const reason = validator.reasonToOpen(batch, this.samplingOf(context));
         if (reason !== undefined) batches.push({ topic, data, reason });

@@ -14,7 +14,7 @@ import { RequestDeadlines } from '../../host/replication/request-deadlines.ts';
 import { StoredPartition } from '../../log/stored-partition.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import { produceApi, produceRequest, produceRequestTopicData } from '../../protocol/generated/produce.ts';
-import { type ProduceDependencies, produceRoute } from './produce.ts';
+import { type ProduceDependencies, produceRoutes } from './produce.ts';
 
 interface Outcome {
   readonly code: number | undefined;
@@ -29,7 +29,12 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
   const clock = new SimClock(timers);
   const replica = new Replica(new StoredPartition(new LogFixture().log, true));
   const partition = lead(replica, 0);
-  const topic = { name: 't', replicas: [], config: { compressionType: 'producer', minInsyncReplicas: 1 } };
+  const topic = {
+    name: 't',
+    image: {},
+    replicas: [],
+    config: { compressionType: 'producer', minInsyncReplicas: 1 },
+  };
   const lost: number[] = [];
   const dependencies = {
     replicas: { topicByName: () => topic, leaderOf: () => partition },
@@ -38,6 +43,7 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
     deadlines: new RequestDeadlines(clock, timers),
     membership: { mayBeReplaced },
     stranded: { onRefused: () => undefined },
+    folds: { isUsed: false },
     clock,
     observer: { onAppended: () => undefined, onLost: (_: string, code: number) => lost.push(code) },
   };
@@ -48,7 +54,7 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
       produceRequestTopicData({ name: 't', partitionData: [{ index: 0, records: timedBatch([1]) }] }),
     ],
   });
-  const route = produceRoute(dependencies as unknown as ProduceDependencies);
+  const [route] = produceRoutes(dependencies as unknown as ProduceDependencies);
   const began = timers.nowMs;
   const asked = ask(route, produceApi, request, 9);
   await timers.run();
@@ -76,7 +82,7 @@ for (const [acks, responses, state] of [
       },
     };
     const endpoint = new Endpoint({
-      routes: [produceRoute(dependencies as unknown as ProduceDependencies)],
+      routes: produceRoutes(dependencies as unknown as ProduceDependencies),
     });
     const { stream } = endpoint.connect();
     const body = produceRequest({ acks, topicData: [produceRequestTopicData({ name: 't' })] });

@@ -10,6 +10,7 @@
 // - A retry of one of the last five batches of an idempotent producer gets the offset of the first attempt.
 // - Requests of one connection overlap. They are appended in order, and their responses leave in order.
 // - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.
+// - A batch for a partition that a fold has closed is appended to its target. The response has the offset in the target.
 
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -19,10 +20,17 @@ import {
   produceResponse,
 } from '../../protocol/generated/produce.ts';
 import type { RequestContext } from '../request-context.ts';
+import {
+  appendFolded,
+  type AppendFoldedDependencies,
+  appendFoldedRoute,
+  type ProduceFolded,
+} from './append-folded.ts';
 import { ConnectionOrder } from './connection-order.ts';
 import { partitionAnswer } from './delayed-produce.ts';
-import { type AppendDependencies, ProduceAppend } from './produce-append.ts';
+import { type AppendDependencies, type PreparedRequest, ProduceAppend } from './produce-append.ts';
 import {
+  type FoldedBatch,
   nothingToPrepare,
   type PreparationDependencies,
   type PreparedBatches,
@@ -32,40 +40,51 @@ import {
 import { RefusedBatches } from './refused-batches.ts';
 import { type Answer, type AnyRoute, route } from './route.ts';
 
-export type ProduceDependencies = AppendDependencies & PreparationDependencies;
+export type ProduceDependencies = AppendDependencies & PreparationDependencies & AppendFoldedDependencies;
 
 class ProduceHandler {
   readonly #dependencies: ProduceDependencies;
   readonly #preparation: ProducePreparation;
   readonly #order = new ConnectionOrder();
+  /** A request of a client may wait for its earlier folded batches. So these must not wait behind it. */
+  readonly #foldedOrder = new ConnectionOrder();
   readonly #refusedBatches = new RefusedBatches();
+  readonly #produceFolded: ProduceFolded = (...given) => this.handle(...given);
+  readonly appendFolded: PreparedRequest['appendFolded'] = (request, context) =>
+    appendFolded(this.#dependencies, this.#produceFolded, request, context);
 
   constructor(dependencies: ProduceDependencies) {
     this.#dependencies = dependencies;
     this.#preparation = new ProducePreparation(dependencies);
   }
 
-  handle(request: ProduceRequest, context: RequestContext): Answer<ProduceResponse> {
+  handle(request: ProduceRequest, context: RequestContext, folded?: FoldedBatch): Answer<ProduceResponse> {
     if (request.acks !== 1 && request.acks !== -1 && request.acks !== 0)
       return failure(request, errorCode.INVALID_REQUIRED_ACKS);
     const { connection } = context;
-    const plan = this.#preparation.plan(request, context, this.#order.isWaiting(connection));
-    if (plan === undefined) return this.#append(request, context, nothingToPrepare);
+    const order = folded === undefined ? this.#order : this.#foldedOrder;
+    const plan = this.#preparation.plan(request, context, order.isWaiting(connection), folded);
+    if (plan === undefined) return this.#append(request, context, nothingToPrepare, folded);
     const releaseRecords = holdRecords(request, context);
-    const append = (): Answer<ProduceResponse> => this.#append(request, context, plan.prepared);
-    return this.#order
-      .run(connection, plan.firstStep(), append, () => plan.lastStep())
-      .finally(releaseRecords);
+    const append = (): Answer<ProduceResponse> => this.#append(request, context, plan.prepared, folded);
+    return order.run(connection, plan.firstStep(), append, () => plan.lastStep()).finally(releaseRecords);
   }
 
   #append(
     request: ProduceRequest,
     context: RequestContext,
     prepared: PreparedBatches,
+    folded: FoldedBatch | undefined,
   ): Answer<ProduceResponse> {
-    const sampling = this.#preparation.samplingOf(context);
-    const input = { request, context, prepared, sampling, refusedBatches: this.#refusedBatches };
-    return new ProduceAppend(this.#dependencies, input).run();
+    return new ProduceAppend(this.#dependencies, {
+      request,
+      context,
+      prepared,
+      folded,
+      sampling: this.#preparation.samplingOf(context),
+      refusedBatches: this.#refusedBatches,
+      appendFolded: this.appendFolded,
+    }).run();
   }
 }
 
@@ -92,11 +111,13 @@ function failure(request: ProduceRequest, code: number): ProduceResponse {
   });
 }
 
-export function produceRoute(dependencies: ProduceDependencies): AnyRoute {
+/** Returns the routes of Produce and AppendFolded. */
+export function produceRoutes(dependencies: ProduceDependencies): [AnyRoute, AnyRoute] {
   const handler = new ProduceHandler(dependencies);
-  return route(produceApi, {
+  const produce = route(produceApi, {
     overlaps: true,
     handle: (request, context) => handler.handle(request, context),
     failure: (request, code) => (request.acks === 0 ? undefined : failure(request, code)),
   });
+  return [produce, appendFoldedRoute(handler.appendFolded)];
 }

@@ -6,7 +6,7 @@
 
 import { topicNameLengthMax } from '../../core/metadata/topic-name.ts';
 import { producerBatchOf } from '../../host/replication/append-path.ts';
-import type { PartitionLog } from '../../log/partition-log.ts';
+import type { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import { batchBaseSequence, batchHeaderBytes, batchProducerId } from '../../protocol/record-batch.ts';
 import type { ConnectionInfo, RequestContext } from '../request-context.ts';
@@ -59,14 +59,25 @@ export class RefusedBatches {
     if (refusals.size > refusalsMax) refusals.delete(refusals.keys().next().value!);
   }
 
+  /** For a closed partition, where only the target knows if the batch would leave a gap. */
+  isBehindRefused(context: RequestContext, place: ProducedPartition, sequence: number): boolean {
+    const refusals = this.#byConnection.get(context.connection);
+    const refused = refusals?.get(keyOf(context, place));
+    if (refused === undefined || sequence < 0) return false;
+    if (sequence > refused.sequence && refused.repeatsLeft-- > 0) return true;
+    refusals!.delete(keyOf(context, place));
+    return false;
+  }
+
   /** Returns the error for a batch that is behind a refused one. */
-  errorFor(context: RequestContext, log: PartitionLog, records: Uint8Array): ErrorCode | undefined {
+  errorFor(context: RequestContext, leader: PartitionLeader, records: Uint8Array): ErrorCode | undefined {
+    const { log } = leader.stored;
     const refusals = this.#byConnection.get(context.connection);
     const refused = refusals?.get(keyOf(context, log));
     if (refused === undefined || sequenceOf(records) < 0) return undefined;
     const batch = producerBatchOf(records);
-    const { kind } = log.producers.check(batch);
-    const mayLeaveGap = kind === 'out-of-order' || log.producers.get(batch.producerId) === undefined;
+    const { kind } = leader.checkProducer(batch);
+    const mayLeaveGap = kind === 'out-of-order' || leader.producer(batch.producerId) === undefined;
     if (mayLeaveGap && batch.baseSequence > refused.sequence && refused.repeatsLeft-- > 0)
       return refused.code;
     if (kind !== 'duplicate') refusals!.delete(keyOf(context, log));

@@ -2,9 +2,13 @@
 
 import { apiKey } from '../../protocol/api-keys.ts';
 import { announceChangesApi } from '../../protocol/generated/announce-changes.ts';
+import { appendFoldedApi } from '../../protocol/generated/append-folded.ts';
 import { describeBacklogsApi } from '../../protocol/generated/describe-backlogs.ts';
+import { fetchFoldedApi } from '../../protocol/generated/fetch-folded.ts';
 import type { FetchRequest } from '../../protocol/generated/fetch.ts';
 import type { OffsetForLeaderEpochRequest } from '../../protocol/generated/offset-for-leader-epoch.ts';
+import { returnProducersApi } from '../../protocol/generated/return-producers.ts';
+import { surveyFoldApi } from '../../protocol/generated/survey-fold.ts';
 import type { InFlightRequest } from '../in-flight-request.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 
@@ -13,6 +17,19 @@ const greetings: ReadonlySet<number> = new Set([
   apiKey.ApiVersions,
   apiKey.SaslHandshake,
   apiKey.SaslAuthenticate,
+]);
+
+/** A folded batch has counted on the broker that got it from the client. */
+const betweenBrokers: ReadonlySet<number> = new Set([
+  apiKey.WriteTxnMarkers,
+  ...[
+    announceChangesApi,
+    describeBacklogsApi,
+    appendFoldedApi,
+    surveyFoldApi,
+    returnProducersApi,
+    fetchFoldedApi,
+  ].map(({ key }) => key),
 ]);
 
 const firstBrokerVersionOfAddPartitions = 4;
@@ -34,8 +51,6 @@ function isOfBroker({ apiKey: key, apiVersion, body }: InFlightRequest): boolean
     case apiKey.AddPartitionsToTxn:
       return apiVersion >= firstBrokerVersionOfAddPartitions;
     default:
-      return (
-        key === apiKey.WriteTxnMarkers || key === announceChangesApi.key || key === describeBacklogsApi.key
-      );
+      return betweenBrokers.has(key);
   }
 }

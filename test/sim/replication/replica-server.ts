@@ -142,6 +142,7 @@ export class ReplicaServer {
       producerIds: new ProducerIdAllocator({ metadata: link.view, controller: link, brokerId: this.id }),
       housekeeping: background.housekeeping,
       deadlines: new RequestDeadlines(ports.clock, ports.timers),
+      folds: { isUsed: false } as RouteOptions['folds'],
       traffic: noTraffic,
       membership: controllerOnly,
     } as Partial<RouteOptions> as RouteOptions);

@@ -1,0 +1,56 @@
+// Reads the batches with records from a log of this broker, for the copy of a compacted partition.
+
+import { abortedBetween } from '../../log/log-reader.ts';
+import type { PartitionLog } from '../../log/partition-log.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchLastOffset,
+  batchProducerId,
+  batchRecordsCount,
+  isControlBatch,
+} from '../../protocol/record-batch.ts';
+import type { ReadPath } from '../replication/read-path.ts';
+
+export interface BatchRange {
+  readonly from: number;
+  readonly limit: number;
+  /** True: aborted transactions are left out. `limit` must not be above the last stable offset then. */
+  readonly isCommitted: boolean;
+}
+
+export interface BatchRun {
+  /** Copies of the batches. */
+  readonly batches: readonly Uint8Array[];
+  readonly nextOffset: number;
+}
+
+const readBytes = 262_144;
+
+/** Returns the first part of the range. Rejects with DiskError and CorruptLogError. */
+export async function readBatches(
+  readPath: ReadPath,
+  log: PartitionLog,
+  { from, limit, isCommitted }: BatchRange,
+): Promise<BatchRun> {
+  const offset = Math.max(from, log.logStartOffset);
+  if (offset >= limit) return { batches: [], nextOffset: Math.max(from, limit) };
+  // Compaction may replace a segment and its list during the read.
+  const aborted = isCommitted ? abortedBetween(log, offset, limit) : [];
+  // An empty batch that compaction has left may reach beyond the limit.
+  const range = { offset, limitOffset: log.writtenOffset, maxBytes: readBytes, minOneBatch: true };
+  const { parts, chunks } = await readPath.read(log, range);
+  const batches: Uint8Array[] = [];
+  let nextOffset = offset;
+  for (const bytes of parts)
+    for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
+      nextOffset = Math.min(batchLastOffset(bytes, at) + 1, limit);
+      const [id, base] = [batchProducerId(bytes, at), batchBaseOffset(bytes, at)];
+      if (base >= limit || isControlBatch(bytes, at) || batchRecordsCount(bytes, at) === 0) continue;
+      if (aborted.some((one) => one.producerId === id && one.firstOffset <= base && base <= one.lastOffset))
+        continue;
+      batches.push(new Uint8Array(bytes.subarray(at, at + batchBytes(bytes, at))));
+    }
+  for (const chunk of chunks) chunk.release();
+  return { batches, nextOffset };
+}

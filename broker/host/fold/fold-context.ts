@@ -1,0 +1,62 @@
+// Dependencies of the files in this folder.
+
+import type { BrokerId, TopicId } from '../../base/brand.ts';
+import type { Fold } from '../../protocol/fold.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import type { BrokerPeers } from '../broker-peers.ts';
+import type { ControllerGate } from '../quorum/controller-gate.ts';
+import type { MetadataView } from '../quorum/metadata-view.ts';
+import type { BrokerCalls } from '../readers/broker-calls.ts';
+import type { PartitionLeader } from '../replication/partition-leader.ts';
+import type { ReadPath } from '../replication/read-path.ts';
+import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
+
+export interface FoldOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression' | 'random'>;
+  readonly brokerId: BrokerId;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly controller: ControllerGate;
+  readonly isActiveController: () => boolean;
+  readonly replicas: ReplicaManager;
+  readonly readPath: ReadPath;
+  /** Returns undefined if there are no other brokers. */
+  readonly peersFor: (purpose: string) => BrokerPeers | undefined;
+}
+
+export interface FoldContext extends FoldOptions {
+  readonly calls: BrokerCalls;
+  /** True once the broker stops. */
+  readonly isStopped: () => boolean;
+}
+
+/** A partition of a topic that folds, on its leader. */
+export interface FoldingLeader {
+  readonly topic: HostedTopic;
+  readonly fold: Fold;
+  readonly leader: PartitionLeader;
+}
+
+/** Returns undefined unless this broker leads the partition, and knows this fold as the last one of the topic. */
+export function foldingLeader(
+  { replicas }: FoldContext,
+  { topicId, foldId }: { readonly topicId: TopicId; readonly foldId: number },
+  index: number,
+): FoldingLeader | undefined {
+  const topic = replicas.topicById(topicId);
+  const fold = topic?.image.fold;
+  const leader = topic?.replicas[index]?.leader;
+  return topic && leader && fold?.id === foldId ? { topic, fold, leader } : undefined;
+}
+
+export const sleep = ({ ports }: FoldContext, ms: number): Promise<void> =>
+  new Promise((resolve) => void ports.timers.after(ms, resolve));
+
+/** The longest time that a request waits for a step of a fold. Later requests of its connection wait too. */
+const waitMsMax = 2_000;
+
+/** Resolves when the condition is true, or when a request must not wait longer. Such waits occur only when a phase or a leader changes. */
+export async function briefly(context: FoldContext, isTrue: () => boolean): Promise<void> {
+  const { clock } = context.ports;
+  const endMs = clock.monotonic() + waitMsMax;
+  while (!isTrue() && !context.isStopped() && clock.monotonic() < endMs) await sleep(context, 5);
+}

@@ -1,0 +1,150 @@
+// This broker as the leader of a source. At any time, only one log takes new batches of a producer for the source. It needs the state of the
+// producer in the other log, and that state must be final:
+//
+//   closed     A batch goes to the target with the state in the source, once no replica of the source can have another batch.
+//   reopened   A batch is appended here, once the target has closed the lane and returned its state.
+//
+// Nothing of this is stored. A new leader repeats it.
+
+import type { MonotonicMs } from '../../base/brand.ts';
+import { writersMax } from '../../core/controller/fold-phases.ts';
+import { isClosed, isInFold } from '../../core/metadata/fold.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import { everyWriter } from '../../protocol/fold.ts';
+import type { AppendFoldedRequest } from '../../protocol/generated/append-folded.ts';
+import { returnProducersApi } from '../../protocol/generated/return-producers.ts';
+import type { SurveyFoldResponseWriter } from '../../protocol/generated/survey-fold.ts';
+import type { PartitionLeader } from '../replication/partition-leader.ts';
+import type { HostedTopic } from '../replication/replica-manager.ts';
+import { briefly, type FoldContext, type FoldingLeader, sleep } from './fold-context.ts';
+import type { FoldTarget } from './fold-target.ts';
+import type { ForwardedBatches, ClientBatch } from './forwarded-batches.ts';
+import { producerIdOf } from './lane-batches.ts';
+import { decodeHandover, encodeHandover } from './producer-handover.ts';
+
+/** A batch for a closed partition, as the client has sent it. */
+export interface ClosedWrite
+  extends ClientBatch,
+    Pick<AppendFoldedRequest, 'produceVersion' | 'transactionalId' | 'acks' | 'timeoutMs' | 'batch'> {
+  /** The name of the client in `writers`. */
+  readonly writer: string;
+  /** An earlier batch of the connection was refused, and has not been repeated. */
+  readonly isBehindRefused: boolean;
+}
+
+/** A partition that a Produce request names. */
+export interface WrittenPartition {
+  readonly topic: HostedTopic;
+  readonly index: number;
+}
+
+const retryMs = 100;
+/** Limits the time for which one slow target delays the responses for others. */
+const targetTimeoutMsMax = 30_000;
+
+export class FoldSource {
+  readonly #context: FoldContext;
+  readonly #target: FoldTarget;
+  readonly #forwarded: ForwardedBatches;
+  /** The id of the fold in which the content of a leader's log became final. */
+  readonly #sealed = new WeakMap<PartitionLeader, number>();
+  /** Leaders that are asking for the state of their producers. */
+  readonly #asking = new WeakSet<PartitionLeader>();
+  /** The last write of each client to a closed partition, oldest first. */
+  readonly #writers = new WeakMap<HostedTopic, Map<string, MonotonicMs>>();
+
+  constructor(context: FoldContext, target: FoldTarget, forwarded: ForwardedBatches) {
+    this.#context = context;
+    this.#target = target;
+    this.#forwarded = forwarded;
+  }
+
+  /** True if no later leader of a closed partition can have other batches of producers. */
+  isSealed({ fold, leader }: FoldingLeader): boolean {
+    if (fold.phase !== 'fold' || this.#sealed.get(leader) === fold.id) return true;
+    if (!leader.isSettled(leader.stored.log.logEndOffset)) return false;
+    this.#sealed.set(leader, fold.id);
+    return true;
+  }
+
+  /** True if a batch for a closed or reopened partition can be forwarded or appended now. */
+  takesBatch(source: FoldingLeader, connection: object): boolean {
+    const { topic, fold, leader } = source;
+    if (fold.phase !== 'undo') return this.isSealed(source);
+    if (leader.inherited?.foldId !== fold.id) void this.#askForProducers(source);
+    // The target refuses a batch that is still on its way. The next one must not overtake it.
+    else return !this.#forwarded.hasPending(connection, topic.id, leader.partition);
+    return false;
+  }
+
+  mustWait({ topic, index }: WrittenPartition, connection: object): boolean {
+    const { fold } = topic.image;
+    const leader = topic.replicas[index]?.leader;
+    if (fold === undefined || leader === undefined) return false;
+    if (!isInFold(topic.image, index)) return this.#target.isPaused(leader);
+    if (isClosed(topic.image, index) && this.#forwarded.isFull) return true;
+    return !this.takesBatch({ topic, fold, leader }, connection);
+  }
+
+  untilReady(partitions: readonly WrittenPartition[], connection: object): Promise<void> {
+    return briefly(
+      this.#context,
+      () => partitions.filter((one) => this.mustWait(one, connection)).length === 0,
+    );
+  }
+
+  async #askForProducers({ topic, fold, leader }: FoldingLeader): Promise<void> {
+    if (this.#asking.has(leader)) return;
+    this.#asking.add(leader);
+    const request = { topicId: topic.id, foldId: fold.id, source: leader.partition };
+    const { leader: broker } = topic.image.partitions[leader.partition % fold.to]!;
+    const response = await this.#context.calls.ask(broker, returnProducersApi, request, () =>
+      this.#target.returnProducers(request),
+    );
+    if (response?.errorCode === errorCode.NONE) {
+      const producers = new Map(decodeHandover(response.handover).map((one) => [one.producerId, one]));
+      leader.inherited = { foldId: fold.id, producers };
+    } else if (!this.#context.isStopped()) await sleep(this.#context, retryMs);
+    this.#asking.delete(leader);
+  }
+
+  /** Passes a batch to the target. Returns true if an earlier batch of the connection may be missing there. */
+  forward({ topic, fold, leader }: FoldingLeader, write: ClosedWrite): boolean {
+    const { batch, connection, produceVersion, transactionalId } = write;
+    const source = leader.partition;
+    this.#onWriter(topic, write.writer);
+    const state = fold.inherits ? leader.producer(producerIdOf(batch)) : undefined;
+    const hasPredecessor = write.isBehindRefused || this.#forwarded.hasPending(connection, topic.id, source);
+    const request = {
+      topicId: topic.id,
+      foldId: fold.id,
+      source,
+      target: source % fold.to,
+      produceVersion,
+      transactionalId,
+      acks: write.acks === 0 ? 1 : write.acks,
+      timeoutMs: Math.min(Math.max(0, write.timeoutMs), targetTimeoutMsMax),
+      hasPredecessor,
+      handover: encodeHandover(state === undefined ? [] : [state]),
+      batch: new Uint8Array(batch),
+    };
+    this.#forwarded.send(request, write);
+    return hasPredecessor;
+  }
+
+  #onWriter(topic: HostedTopic, writer: string): void {
+    const writers = this.#writers.get(topic) ?? new Map<string, MonotonicMs>();
+    this.#writers.set(topic, writers);
+    const name = writers.size < writersMax || writers.has(writer) ? writer : everyWriter;
+    writers.delete(name);
+    writers.set(name, this.#context.ports.clock.monotonic());
+  }
+
+  /** Returns the clients that have written to closed partitions within the grace period. */
+  writersOf(topic: HostedTopic): SurveyFoldResponseWriter[] {
+    const now = this.#context.ports.clock.monotonic();
+    const writers = this.#writers.get(topic) ?? new Map<string, MonotonicMs>();
+    for (const [name, at] of writers) if (now - at > topic.config.caudalFoldGraceMs) writers.delete(name);
+    return Array.from(writers, ([client, at]) => ({ client, idleMs: Math.floor(now - at) }));
+  }
+}

@@ -1,0 +1,111 @@
+// Answers SurveyFold for the partitions that this broker leads, and does their part of the drain.
+//
+//   phase     a target reports                                  a source reports
+//   prepare   its high watermark
+//   fold                                                        its end, once it is final
+//   drain     its bytes since the cut, and if it has all keys   its end, once it has no records
+//   gone                                                        its end
+
+import type { Offset } from '../../base/brand.ts';
+import { endOf } from '../../core/metadata/fold.ts';
+import { bytesFrom } from '../../log/bytes-behind.ts';
+import { DiskError } from '../../port/disk.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import type {
+  SurveyFoldRequest,
+  SurveyFoldRequestPartition,
+  SurveyFoldResponse,
+  SurveyFoldResponsePartition,
+} from '../../protocol/generated/survey-fold.ts';
+import type { FoldContext, FoldingLeader } from './fold-context.ts';
+import type { FoldSource } from './fold-source.ts';
+import type { KeyCopies } from './key-copies.ts';
+
+type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
+
+/** Segments whose index is not in memory count only if they are wholly after the cut. */
+function bytesSinceCut({ fold, leader }: FoldingLeader): number {
+  const { log } = leader.stored;
+  const from = Math.max(fold.cuts[leader.partition]!, log.logStartOffset);
+  if (from >= log.logEndOffset) return 0;
+  const later = log.segments.filter(({ baseOffset }) => baseOffset >= from);
+  return bytesFrom(log, from) ?? later.reduce((sum, { size }) => sum + size, 0);
+}
+
+export class FoldSurvey {
+  readonly #context: FoldContext;
+  readonly #source: FoldSource;
+  readonly #copies: KeyCopies;
+
+  constructor(context: FoldContext, source: FoldSource, copies: KeyCopies) {
+    this.#context = context;
+    this.#source = source;
+    this.#copies = copies;
+  }
+
+  answer({ topicId, revision, partitions }: SurveyFoldRequest): Promise<SurveyFoldResponse> {
+    const topic = this.#context.replicas.topicById(topicId);
+    const fold = topic?.image.fold;
+    if (topic === undefined || fold?.revision !== revision)
+      return Promise.resolve({ errorCode: errorCode.NONE, partitions: [], writers: [] });
+    const reports = partitions.flatMap((asked) => {
+      const { index } = asked;
+      const leader = topic.replicas[index]?.leader;
+      if (leader?.isWritable !== true || index >= fold.from) return [];
+      const found = { topic, fold, leader };
+      return [{ index, ...(index < fold.to ? this.#ofTarget(found) : this.#ofSource(found, asked)) }];
+    });
+    return Promise.resolve({
+      errorCode: errorCode.NONE,
+      partitions: reports,
+      writers: this.#source.writersOf(topic),
+    });
+  }
+
+  #ofTarget(target: FoldingLeader): LeaderReport {
+    const { fold, leader } = target;
+    if (fold.phase !== 'drain')
+      return { isDone: leader.knowsHighWatermark, offset: leader.highWatermark, bytes: 0 };
+    return { isDone: fold.copies && this.#copies.isDone(target), offset: -1, bytes: bytesSinceCut(target) };
+  }
+
+  #ofSource(source: FoldingLeader, asked: SurveyFoldRequestPartition): LeaderReport {
+    const { fold, leader } = source;
+    const { log } = leader.stored;
+    const report = { offset: log.logEndOffset, bytes: 0 };
+    if (fold.phase === 'fold') return { ...report, isDone: this.#source.isSealed(source) };
+    if (fold.phase !== 'drain' && fold.phase !== 'gone') return { ...report, isDone: false };
+    if (fold.phase === 'drain') this.#drain(source, asked);
+    // After Gone, coordinators send no markers to the partition. Transactions that have not written here may send some before.
+    const isStable = log.producers.transactions.firstOffset(leader.highWatermark) === Infinity;
+    const isEmpty = leader.replicatedStartOffset >= endOf(fold, leader.partition);
+    return {
+      isDone: isEmpty && isStable && leader.knowsHighWatermark,
+      offset: leader.highWatermark,
+      bytes: 0,
+    };
+  }
+
+  /** Records that expire early go through retention. So groups learn what they lose, and `caudal.retention.keep.for` applies. */
+  #drain({ topic, fold, leader }: FoldingLeader, { bytesMax, isCopied }: SurveyFoldRequestPartition): void {
+    const { store } = this.#context.replicas;
+    const { stored } = leader;
+    const end = endOf(fold, leader.partition);
+    if (isCopied && leader.highWatermark >= end)
+      store.deleteRecordsBefore(stored, end as Offset).catch((error: unknown) => {
+        // The next survey tries again.
+        if (!(error instanceof DiskError)) throw error;
+      });
+    if (fold.copies) return;
+    const limited = { ...topic.config, cleanupPolicy: ['delete'] as const, retentionBytes: bytesMax };
+    store.configure(stored, bytesMax < 0 ? topic.config : limited);
+    if (bytesMax !== 0 || stored.log.active.baseOffset >= end) return;
+    store.endOfTurn();
+    try {
+      stored.checkpointDue = stored.log.roll() || stored.checkpointDue;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      store.onWriteFailure(error);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+// This broker as the leader of a target. It takes the batches of its sources in their lanes (`core/partition/producer-lanes.ts`), but only
+// while its own metadata says that they are closed. So a source that has missed an undo cannot write here.
+
+import { isClosed, isSource } from '../../core/metadata/fold.ts';
+import { laneSize, laneStart } from '../../core/partition/producer-lanes.ts';
+import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { AppendFoldedRequest } from '../../protocol/generated/append-folded.ts';
+import {
+  type ReturnProducersRequest,
+  type ReturnProducersResponse,
+  returnProducersResponse,
+} from '../../protocol/generated/return-producers.ts';
+import { batchBaseSequence } from '../../protocol/record-batch.ts';
+import type { PartitionLeader } from '../replication/partition-leader.ts';
+import { briefly, type FoldContext, foldingLeader } from './fold-context.ts';
+import type { KeyCopies } from './key-copies.ts';
+import { producerIdOf } from './lane-batches.ts';
+import { decodeHandover, encodeHandover } from './producer-handover.ts';
+
+export class FoldTarget {
+  readonly #context: FoldContext;
+  readonly #copies: KeyCopies;
+
+  constructor(context: FoldContext, copies: KeyCopies) {
+    this.#context = context;
+    this.#copies = copies;
+  }
+
+  /** True while batches should wait, so that copied keys can be appended. */
+  isPaused(leader: PartitionLeader): boolean {
+    return this.#copies.isAppending(leader);
+  }
+
+  /** True while a batch should wait: the source may know the fold earlier than this broker. */
+  mustWait({ topicId, foldId, target }: AppendFoldedRequest): boolean {
+    const topic = this.#context.replicas.topicById(topicId);
+    const fold = topic?.image.fold;
+    if (fold === undefined || fold.id < foldId || (fold.id === foldId && fold.phase === 'prepare'))
+      return true;
+    const leader = topic?.replicas[target]?.leader;
+    return leader !== undefined && this.isPaused(leader);
+  }
+
+  untilReady(request: AppendFoldedRequest): Promise<void> {
+    return briefly(this.#context, () => !this.mustWait(request));
+  }
+
+  /**
+   * Gives the lane of a batch the state that its producer has in the source. Returns the reason if the batch must not be appended now.
+   * `request.batch` has the id of the lane.
+   */
+  admit(request: AppendFoldedRequest): ErrorCode | undefined {
+    const { source, target, batch, foldId } = request;
+    const found = foldingLeader(this.#context, request, target);
+    if (found === undefined || !isClosed(found.topic.image, source) || source % found.fold.to !== target)
+      return errorCode.NOT_LEADER_OR_FOLLOWER;
+    const laneId = producerIdOf(batch);
+    if (laneId < 0) return undefined;
+    const { leader } = found;
+    if (leader.inherited?.foldId !== foldId) leader.inherited = { foldId, producers: new Map() };
+    const [state] = decodeHandover(request.handover);
+    if (state === undefined) leader.inherited.producers.delete(laneId);
+    else leader.inherited.producers.set(laneId, state);
+    // An unknown producer may begin with any sequence. So this batch would overtake the one before it.
+    const mayOvertake = request.hasPredecessor && batchBaseSequence(batch, 0) > 0;
+    return mayOvertake && leader.producer(laneId) === undefined
+      ? errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+      : undefined;
+  }
+
+  /** Answers ReturnProducers, when no later leader can have other batches in the lane. */
+  async returnProducers(request: ReturnProducersRequest): Promise<ReturnProducersResponse> {
+    const { topicId, foldId, source } = request;
+    const context = this.#context;
+    const refusal = returnProducersResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
+    const fold = context.replicas.topicById(topicId)?.image.fold;
+    if (fold?.phase !== 'undo' || !isSource(fold, source)) return refusal;
+    const leader = foldingLeader(context, request, source % fold.to)?.leader;
+    if (leader === undefined) return refusal;
+    const { log } = leader.stored;
+    const end = log.logEndOffset;
+    const isFinal = (): boolean => leader.isSettled(Math.min(end, log.logEndOffset));
+    await briefly(context, () => leader.hasEnded || isFinal());
+    if (!isFinal()) return refusal;
+    const start = laneStart(foldId, source);
+    const lane = [...log.producers.entries()]
+      .filter(({ producerId }) => producerId >= start && producerId < start + laneSize)
+      .map((entry) => ({ ...entry, producerId: entry.producerId - start }));
+    return returnProducersResponse({ handover: encodeHandover(lane) });
+  }
+}

@@ -1,0 +1,110 @@
+// The batches that this broker has passed to the leaders of their targets, until these have answered. All batches for one broker share
+// a connection, so they arrive in order.
+
+import type { BrokerId } from '../../base/brand.ts';
+import { foldLimits } from '../../limits.ts';
+import { isPeerFailure } from '../../peer/peer-connection.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import {
+  appendFoldedApi,
+  type AppendFoldedRequest,
+  type AppendFoldedResponse,
+  appendFoldedResponse,
+} from '../../protocol/generated/append-folded.ts';
+import type { BrokerPeers } from '../broker-peers.ts';
+import type { FoldContext } from './fold-context.ts';
+
+/** A batch of a client on its way to the target. */
+export interface ClientBatch {
+  /** Identifies the connection of the client. */
+  readonly connection: object;
+  /** Appends the batch if this broker leads the target. */
+  readonly appendHere: (request: AppendFoldedRequest) => Promise<AppendFoldedResponse>;
+  /** Called once, and never before `send` has returned. */
+  readonly onResponse: (response: AppendFoldedResponse) => void;
+}
+
+interface PendingForward {
+  readonly request: AppendFoldedRequest;
+  readonly leader: BrokerId | undefined;
+  readonly settle: (response: AppendFoldedResponse) => void;
+}
+
+/** The target answers at the timeout of the client. Only a broker that is silent for longer loses its connection. */
+const responseMarginMs = 5_000;
+
+const unreachable = appendFoldedResponse({
+  errorCode: errorCode.NOT_LEADER_OR_FOLLOWER,
+  errorMessage: 'the partition is closed, and the leader of its target is not available',
+});
+
+const keyOf = (topicId: string, source: number): string => `${topicId}/${source}`;
+
+export class ForwardedBatches {
+  readonly #context: FoldContext;
+  readonly #peers: BrokerPeers | undefined;
+  readonly #pending = new Set<PendingForward>();
+  /** Number of pending batches, by connection and source. */
+  readonly #counts = new WeakMap<object, Map<string, number>>();
+  #bytes = 0;
+  /** Batches that targets have acknowledged. */
+  acknowledged = 0;
+
+  constructor(context: FoldContext) {
+    this.#context = context;
+    this.#peers = context.peersFor('folded-batches');
+  }
+
+  get isFull(): boolean {
+    return this.#bytes > foldLimits.forwardedBytesMax;
+  }
+
+  hasPending(connection: object, topicId: string, source: number): boolean {
+    return this.#counts.get(connection)?.has(keyOf(topicId, source)) === true;
+  }
+
+  send(request: AppendFoldedRequest, { connection, appendHere, onResponse }: ClientBatch): void {
+    const key = keyOf(request.topicId, request.source);
+    const counts = this.#counts.get(connection) ?? new Map<string, number>();
+    this.#counts.set(connection, counts.set(key, (counts.get(key) ?? 0) + 1));
+    const leader = this.#leaderOf(request);
+    const settle = (response: AppendFoldedResponse): void => {
+      if (!this.#pending.delete(pending)) return;
+      const left = counts.get(key)! - 1;
+      if (left === 0) counts.delete(key);
+      else counts.set(key, left);
+      if (response.errorCode === errorCode.NONE) this.acknowledged++;
+      onResponse(response);
+    };
+    const pending = { request, leader, settle };
+    this.#pending.add(pending);
+    this.#bytes += request.batch.length;
+    const sent = leader === this.#context.brokerId ? appendHere(request) : this.#call(leader, request);
+    void sent.then(settle).finally(() => (this.#bytes -= request.batch.length));
+  }
+
+  #leaderOf({ topicId, target }: AppendFoldedRequest): BrokerId | undefined {
+    return this.#context.replicas.topicById(topicId)?.image.partitions[target]?.leader;
+  }
+
+  async #call(leader: BrokerId | undefined, request: AppendFoldedRequest): Promise<AppendFoldedResponse> {
+    if (leader === undefined || this.#peers === undefined) return unreachable;
+    try {
+      const timeoutMs = request.timeoutMs + responseMarginMs;
+      return await this.#peers.call(leader, appendFoldedApi, { request, timeoutMs });
+    } catch (error) {
+      if (!isPeerFailure(error)) throw error;
+      return unreachable;
+    }
+  }
+
+  /** A former leader may never answer. Its batches fail at once, so that the clients send them again. */
+  onNewLeaders(): void {
+    for (const { request, leader, settle } of this.#pending)
+      if (this.#leaderOf(request) !== leader) settle(unreachable);
+  }
+
+  close(): void {
+    this.#peers?.close();
+  }
+}

@@ -1,0 +1,133 @@
+// Runs the copies of compacted sources into the targets that this broker leads (`key-copy.ts`), and serves the sources that it leads. One
+// copy runs at a time, which limits the memory.
+
+import { endOf, isSource, sourcesOf } from '../../core/metadata/fold.ts';
+import { CorruptLogError } from '../../log/corrupt-log.ts';
+import { DecompressionError } from '../../port/compression.ts';
+import { DiskError } from '../../port/disk.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import {
+  fetchFoldedApi,
+  type FetchFoldedRequest,
+  type FetchFoldedResponse,
+  fetchFoldedResponse,
+} from '../../protocol/generated/fetch-folded.ts';
+import { ProtocolError } from '../../protocol/protocol-error.ts';
+import type { PartitionLeader } from '../replication/partition-leader.ts';
+import { type BatchRun, readBatches } from './committed-batches.ts';
+import { type FoldContext, type FoldingLeader, foldingLeader } from './fold-context.ts';
+import { CopyInterrupted, KeyCopy } from './key-copy.ts';
+
+interface CopyProgress {
+  readonly foldId: number;
+  /** The sources that are not copied yet. */
+  readonly left: Set<number>;
+  /** After a failure, the next attempt waits until this time. */
+  retryAt: number;
+}
+
+/** Time between attempts after a damaged batch or a disk error. */
+const failureRetryMs = 60_000;
+
+const isUnreadable = (error: unknown): error is Error =>
+  [CorruptLogError, DiskError, DecompressionError, ProtocolError].some((kind) => error instanceof kind);
+
+export class KeyCopies {
+  readonly #context: FoldContext;
+  readonly #progress = new WeakMap<PartitionLeader, CopyProgress>();
+  #isRunning = false;
+  #copy: KeyCopy | undefined;
+  /** Records that were appended to targets. */
+  copiedRecords = 0;
+
+  constructor(context: FoldContext) {
+    this.#context = context;
+  }
+
+  isAppending(leader: PartitionLeader): boolean {
+    return this.#copy?.isAppendingTo(leader) === true;
+  }
+
+  /** True if the target has committed the keys of all its sources. Otherwise the copy begins, unless another one runs. */
+  isDone(target: FoldingLeader): boolean {
+    const { fold, leader } = target;
+    const known = this.#progress.get(leader);
+    const progress =
+      known?.foldId === fold.id
+        ? known
+        : { foldId: fold.id, left: new Set(sourcesOf(fold, leader.partition)), retryAt: -Infinity };
+    this.#progress.set(leader, progress);
+    if (progress.left.size === 0) return true;
+    if (!this.#isRunning && this.#context.ports.clock.monotonic() >= progress.retryAt)
+      void this.#run(target, progress);
+    return false;
+  }
+
+  async #run(target: FoldingLeader, progress: CopyProgress): Promise<void> {
+    const { clock, logger } = this.#context.ports;
+    this.#isRunning = true;
+    try {
+      for (const source of progress.left) {
+        const onCopied = (records: number): void => void (this.copiedRecords += records);
+        const end = endOf(target.fold, source);
+        this.#copy = new KeyCopy(this.#context, target, {
+          end,
+          read: this.#readerOf(target, source),
+          onCopied,
+        });
+        await this.#copy.run();
+        progress.left.delete(source);
+      }
+    } catch (error) {
+      const isInterrupted = error instanceof CopyInterrupted;
+      if (!isInterrupted && !isUnreadable(error)) throw error;
+      // Other targets of this broker get their turn.
+      progress.retryAt = clock.monotonic() + (isInterrupted ? 1_500 : failureRetryMs);
+      const details = { partition: target.leader.stored.log.name, reason: error.message };
+      logger[isInterrupted ? 'debug' : 'warn']('the copy of a closed partition will begin again', details);
+    } finally {
+      this.#isRunning = false;
+      this.#copy = undefined;
+    }
+  }
+
+  /** Replicas are compacted independently. A copy that mixed two of them could miss a tombstone, so it reads in one leader epoch. */
+  #readerOf({ topic, fold }: FoldingLeader, source: number): (offset: number) => Promise<BatchRun> {
+    const { leader, leaderEpoch } = topic.image.partitions[source]!;
+    return async (offset) => {
+      const request = { topicId: topic.id, foldId: fold.id, source, leaderEpoch, offset };
+      const response = await this.#context.calls.ask(leader, fetchFoldedApi, request, () =>
+        this.readSource(request),
+      );
+      if (response?.errorCode !== errorCode.NONE)
+        throw new CopyInterrupted(`partition ${source} is not available, or has an open transaction`);
+      return { batches: response.batches.map(({ bytes }) => bytes), nextOffset: response.nextOffset };
+    };
+  }
+
+  /** Answers FetchFolded, once all transactions of the source have ended. */
+  async readSource(request: FetchFoldedRequest): Promise<FetchFoldedResponse> {
+    const { source, leaderEpoch, offset } = request;
+    const found = foldingLeader(this.#context, request, source);
+    const refusal = fetchFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
+    if (found?.fold.phase !== 'drain' || !isSource(found.fold, source)) return refusal;
+    const { leader } = found;
+    const limit = endOf(found.fold, source);
+    if (leader.leaderEpoch !== leaderEpoch || leader.lastStableOffset < limit) return refusal;
+    const { log } = leader.stored;
+    try {
+      const read = await readBatches(this.#context.readPath, log, { from: offset, limit, isCommitted: true });
+      return fetchFoldedResponse({
+        nextOffset: read.nextOffset,
+        batches: read.batches.map((bytes) => ({ bytes })),
+      });
+    } catch (error) {
+      if (!isUnreadable(error)) throw error;
+      this.#context.ports.logger.warn('a closed partition cannot be copied', {
+        partition: log.name,
+        reason: error.message,
+      });
+      return fetchFoldedResponse({ errorCode: errorCode.KAFKA_STORAGE_ERROR });
+    }
+  }
+}

@@ -1,0 +1,34 @@
+// Encodes the state of producers for the leader of another partition.
+
+import type { Offset } from '../../base/brand.ts';
+import type { ProducerEntry } from '../../core/partition/producer-state.ts';
+import {
+  readProducerHandover,
+  writeProducerHandover,
+} from '../../protocol/generated/record/producer-handover.ts';
+import { Reader } from '../../protocol/reader.ts';
+import { Writer } from '../../protocol/writer.ts';
+
+export function encodeHandover(entries: readonly ProducerEntry[]): Uint8Array {
+  const writer = new Writer(256);
+  const producers = entries.map((entry) => ({ ...entry, batches: [...entry.batches] }));
+  writeProducerHandover(writer, { producers }, 0);
+  return writer.toBytes();
+}
+
+/** The batches are committed in the other log. So a retry of one waits for no offset here. Throws ProtocolError. */
+export const decodeHandover = (bytes: Uint8Array): ProducerEntry[] =>
+  readProducerHandover(new Reader(bytes), 0).producers.map(({ producerId, producerEpoch, batches }) => ({
+    producerId,
+    producerEpoch,
+    coordinatorEpoch: -1,
+    currentTxnFirstOffset: -1,
+    lastTimestamp: -1,
+    batches: batches.map(({ baseSequence, lastSequence, baseOffset }) => ({
+      baseSequence,
+      lastSequence,
+      baseOffset: baseOffset as Offset,
+      lastOffset: -1 as Offset,
+      timestamp: -1,
+    })),
+  }));

@@ -1,0 +1,177 @@
+/** The end of closed partitions, and their return. Partition 1 closes, and partition 0 is its target. */
+import assert from 'node:assert/strict';
+import { commitOffsets, committedOffsets } from '../../../client/group-offsets.ts';
+import { readers } from '../scenario/raw-client.ts';
+import type { Actors } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { FoldingTopic, graceMs } from './folding-topic.ts';
+import { apart } from './producer-stories.ts';
+import { TransactionControl } from './transaction-control.ts';
+
+/** The number of partitions that the writing client sees on broker 3, and the number that another client sees. */
+async function counts({ client, admin }: Actors): Promise<readonly number[]> {
+  const response = await client.metadata(3);
+  assert.ok(response !== 'no response');
+  const other = await admin.client.metadata(null);
+  return [response, other].map(({ topics }) => topics.find(({ name }) => name === orders)!.partitions.length);
+}
+
+async function commit({ admin }: Actors, offsets: readonly number[]): Promise<void> {
+  const all = offsets.map((offset, partition) => ({ topic: orders, partition, offset }));
+  assert.deepEqual(await commitOffsets(admin.client, readers, all), []);
+}
+
+const storedOffsets = ({ cluster }: Actors): readonly number[] =>
+  [...cluster.brokers.values()].flatMap(({ groups }) =>
+    Array.from(
+      groups.machineOf(readers)?.committed(readers).get(orders)?.values() ?? [],
+      ({ offset }) => offset,
+    ),
+  );
+
+export async function goneAndBack(actors: Actors): Promise<void> {
+  const { cluster, admin } = actors;
+  const topic = await FoldingTopic.create(actors, apart);
+  for (const value of ['a', 'b', 'c']) await topic.send({ partition: 1, value });
+  await commit(actors, [0, 3]);
+  await topic.failOver(1);
+  await topic.change(1, 'drain');
+  assert.equal(await topic.askGrowth(3), 'REASSIGNMENT_IN_PROGRESS');
+  await topic.send({ partition: 1, value: 'folded' });
+  await topic.change(1, 'gone', 0);
+  assert.deepEqual(await counts(actors), [2, 1]);
+  await commit(actors, [1, 3]);
+  assert.deepEqual(storedOffsets(actors), [1]);
+  for (const value of ['stale', 'still stale']) {
+    await cluster.world.sleep(graceMs * 0.7);
+    assert.equal(typeof (await topic.send({ partition: 1, value })), 'number');
+  }
+  const { leaderEpoch } = cluster.partitions()[1]!;
+  await cluster.stop(3);
+  await topic.until('done');
+  await cluster.start([3]);
+  await restart(actors, 3);
+  assert.deepEqual(await counts(actors), [1, 1]);
+  for (const id of [1, 2, 3])
+    assert.ok(cluster.folders(id).every((name) => !/^orders-1( stray)?$/.test(name)));
+  assert.equal(await topic.askGrowth(3), 'NONE');
+  await cluster.untilWhole();
+  await cluster.world.sleep(500);
+  assert.ok(cluster.partitions()[1]!.leaderEpoch > leaderEpoch);
+  assert.equal(await topic.send({ partition: 1, value: 'back' }), 3);
+  const offsets = await committedOffsets(admin.client, readers);
+  assert.deepEqual(
+    offsets.map(({ offset }) => offset),
+    [1, 3, 0],
+  );
+  await restart(actors, topic.leaderOf(1));
+  assert.deepEqual(await topic.values(1), ['back']);
+}
+
+async function restart({ cluster }: Actors, id: number): Promise<void> {
+  cluster.cutPower(id);
+  await cluster.start([id]);
+  await cluster.world.sleep(1_000);
+  await cluster.untilWhole();
+}
+
+export async function growthDuringTheGrace(actors: Actors): Promise<void> {
+  const topic = await FoldingTopic.create(actors, apart);
+  const sender = { producerId: 7, producerEpoch: 0 };
+  const send = (sequence: number) => topic.send({ partition: 1, value: String(sequence), sender, sequence });
+  await send(0);
+  await commit(actors, [0, 1]);
+  await topic.change(1, 'gone', 0);
+  assert.equal(await send(1), 0);
+  assert.equal(await topic.askGrowth(2), 'NONE');
+  await topic.until('undo');
+  assert.deepEqual([await send(1), await send(2)], [0, 1]);
+  assert.deepEqual([await topic.values(1), storedOffsets(actors)], [['2'], [0, 1]]);
+}
+
+export async function sharedSizeLimit(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const topic = await FoldingTopic.create(actors, apart, { 'retention.ms': -1, 'retention.bytes': 5_000 });
+  const write = async (partition: number, count: number): Promise<void> => {
+    for (let done = 0; done < count; done++) await topic.send({ partition, value: 'x'.repeat(1_000) });
+  };
+  await write(0, 4);
+  await write(1, 2);
+  await topic.change(1, 'drain');
+  await write(1, 2);
+  await cluster.world.sleep(8_000);
+  assert.equal((await topic.values(1)).length, 2);
+  await write(1, 3);
+  await topic.until('gone');
+}
+
+export async function openTransactionInTheDrain(actors: Actors): Promise<void> {
+  const topic = await FoldingTopic.create(actors, apart, { 'retention.ms': 2_000 });
+  const control = await TransactionControl.init(actors.admin.client, 'payments', 'old');
+  let sequence = 0;
+  const write = async (): Promise<void> => {
+    await control.add(1);
+    await topic.send({ partition: 1, value: 'open', sender: control.sender, sequence: sequence++ });
+  };
+  await write();
+  await topic.change(1, 'drain');
+  await actors.cluster.world.sleep(10_000);
+  assert.equal(topic.fold!.phase, 'drain');
+  // The markers of an old client keep arriving in the closed partition.
+  for (let left = 20; topic.fold!.phase === 'drain'; left--) {
+    assert.ok(left > 0);
+    await control.end(true);
+    await write();
+    await actors.cluster.world.sleep(500);
+  }
+}
+
+export async function compactedKeys(actors: Actors): Promise<void> {
+  const { cluster, admin } = actors;
+  const topic = await FoldingTopic.create(actors, apart, {
+    'cleanup.policy': 'compact',
+    'delete.retention.ms': 0,
+    'max.compaction.lag.ms': 500,
+    'min.cleanable.dirty.ratio': 0,
+  });
+  const put = (key: string, value: string | null, partition = 1) => topic.send({ partition, key, value });
+  const open = async (key: string): Promise<TransactionControl> => {
+    const control = await TransactionControl.init(admin.client, key, 'new');
+    await topic.send({ partition: 1, key, value: 'in a transaction', sender: control.sender });
+    return control;
+  };
+  await put('grown', 'from before a growth', 0);
+  const keys = ['kept', 'grown', 'replaced', 'deleted', 'committed', 'aborted', 'aborted before'];
+  for (const value of ['older', 'old']) for (const key of keys) await put(key, value);
+  const before = await open('aborted before');
+  await topic.change(1, 'drain');
+  assert.match(await topic.askFold(2), /^POLICY_VIOLATION .*cannot be undone/);
+  await put('replaced', 'new');
+  await put('deleted', null);
+  // The cleaner would remove the tombstone meanwhile.
+  for (let round = 0; round < 8; round++) {
+    await put('clock', 'tick', 0);
+    await cluster.world.sleep(1_500);
+  }
+  const [committed, aborted] = [await open('committed'), await open('aborted')];
+  await before.end(false);
+  await cluster.world.sleep(4_000);
+  await topic.failOver(0);
+  await committed.end(true);
+  await aborted.end(false);
+  await topic.until('gone');
+  const records = (await topic.records(0)).filter(
+    ({ key, value }) => key !== 'clock' && value !== 'from before a growth',
+  );
+  assert.deepEqual(records.flatMap(({ key, value }) => (value === null ? [] : `${key}: ${value}`)).sort(), [
+    'aborted before: old',
+    'aborted: old',
+    'committed: in a transaction',
+    'grown: old',
+    'kept: old',
+    'replaced: new',
+  ]);
+  assert.deepEqual(await topic.values(1), []);
+  // Replicas are compacted independently, so their bytes cannot be compared.
+  await admin.deleteTopic();
+}

@@ -1,0 +1,207 @@
+/** The topic of a scenario, with the requests that fold it, write to it and read it. */
+// A simulation does not wait for files, so this module must be loaded before the first fold.
+import '../../../broker/host/fold/fold-work.ts';
+import assert from 'node:assert/strict';
+import { crc32c } from '../../../broker/base/crc32c.ts';
+import { errorName } from '../../../broker/protocol/error-codes.ts';
+import type { Fold, FoldPhase } from '../../../broker/protocol/fold.ts';
+import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
+import {
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
+} from '../../../broker/protocol/generated/create-topics.ts';
+import {
+  fetchApi,
+  fetchRequest,
+  fetchRequestPartition,
+  fetchRequestTopic,
+} from '../../../broker/protocol/generated/fetch.ts';
+import { foldPartitionsApi } from '../../../broker/protocol/generated/fold-partitions.ts';
+import {
+  produceApi,
+  type ProduceRequest,
+  produceRequest,
+  produceRequestTopicData,
+} from '../../../broker/protocol/generated/produce.ts';
+import { attribute } from '../../../broker/protocol/record-batch.ts';
+import { batchPayload, decodeRecords } from '../../../broker/protocol/record.ts';
+import { wholeRecordBytes } from '../../../broker/protocol/writer.ts';
+import { AbortedFilter } from '../../../client/aborted.ts';
+import { splitBatches } from '../../../client/batch-decoder.ts';
+import type { WireIdentity } from '../../transactions/requests.ts';
+import { batchOf, record } from '../../wire/batch.ts';
+import type { Actors } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { simEpochMs } from '../sim-clock.ts';
+
+export const graceMs = 20_000;
+
+/** A producer. Without a transactional id, it is only idempotent. */
+export interface Sender extends WireIdentity {
+  readonly transactionalId?: string;
+  /** Of Produce. From 12 on, the producer does not add partitions to its transaction itself. */
+  readonly version?: number;
+}
+
+export interface Sent {
+  readonly partition: number;
+  readonly key?: string;
+  readonly value: string | null;
+  readonly sender?: Sender | undefined;
+  readonly sequence?: number;
+}
+
+export interface ReadRecord {
+  readonly offset: number;
+  readonly key: string;
+  readonly value: string | null;
+}
+
+export interface ReadRecords {
+  readonly error: string;
+  readonly records: readonly ReadRecord[];
+  readonly nextOffset: number;
+}
+
+export function requestOf(
+  { partition, key, value, sender, sequence = 0 }: Sent,
+  nowMs: number,
+): ProduceRequest {
+  const transactionalId = sender?.transactionalId ?? null;
+  const header = sender && {
+    producerId: sender.producerId,
+    producerEpoch: sender.producerEpoch,
+    baseSequence: sequence,
+    attributes: transactionalId === null ? 0 : attribute.transactional,
+  };
+  const one = record(value, { key: Buffer.from(key ?? 'key'), timestamp: Math.floor(simEpochMs + nowMs) });
+  const partitionData = [{ index: partition, records: batchOf([one], header) }];
+  const topicData = [produceRequestTopicData({ name: orders, partitionData })];
+  return produceRequest({ transactionalId, acks: -1, timeoutMs: 4_000, topicData });
+}
+
+const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
+
+export class FoldingTopic {
+  readonly #actors: Actors;
+
+  private constructor(actors: Actors) {
+    this.#actors = actors;
+  }
+
+  /** `replicas` has the brokers of each partition, the leader first. */
+  static async create(
+    actors: Actors,
+    replicas: readonly (readonly number[])[],
+    configs: Readonly<Record<string, string | number>> = {},
+  ): Promise<FoldingTopic> {
+    const all = { 'caudal.fold.grace.ms': graceMs, 'min.insync.replicas': 2, ...configs };
+    const topic = createTopicsRequestTopic({
+      name: orders,
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments: replicas.map((ids, partitionIndex) => ({ partitionIndex, brokerIds: [...ids] })),
+      configs: Object.entries(all).map(([name, value]) => ({ name, value: String(value) })),
+    });
+    await actors.admin.client.askAdmin(createTopicsApi, createTopicsRequest({ topics: [topic] }));
+    await actors.cluster.until(() => actors.cluster.isInSync(orders));
+    return new FoldingTopic(actors);
+  }
+
+  get fold(): Fold | undefined {
+    return this.#actors.cluster.image.topics.byName.get(orders)?.fold;
+  }
+
+  leaderOf(partition: number): number {
+    return this.#actors.cluster.partitions()[partition]?.leader ?? -1;
+  }
+
+  /** Returns the name of the error code, with its message. */
+  async askFold(count: number, drainUntilMs = -1, validateOnly = false): Promise<string> {
+    const request = { name: orders, count, drainUntilMs, validateOnly };
+    const response = await this.#actors.admin.client.askAdmin(foldPartitionsApi, request);
+    return `${errorName(response.errorCode)} ${response.errorMessage ?? ''}`.trim();
+  }
+
+  async askGrowth(count: number): Promise<string> {
+    const request = {
+      topics: [{ name: orders, count, assignments: null }],
+      timeoutMs: 10_000,
+      validateOnly: false,
+    };
+    const { results } = await this.#actors.admin.client.askAdmin(createPartitionsApi, request);
+    return errorName(results[0]!.errorCode);
+  }
+
+  /** Resolves when all running brokers, or these, know the phase. */
+  until(phase: FoldPhase, ids?: readonly number[]): Promise<void> {
+    const { cluster } = this.#actors;
+    const knows = (id: number): boolean =>
+      cluster.broker(id).metadata.image().topics.byName.get(orders)?.fold?.phase === phase;
+    return cluster.until(() => (ids ?? [...cluster.brokers.keys()]).every(knows));
+  }
+
+  async change(count: number, phase: FoldPhase, drainUntilMs = -1): Promise<void> {
+    assert.equal(await this.askFold(count, drainUntilMs), 'NONE');
+    await this.until(phase);
+  }
+
+  /** Kills the leader of a partition, and starts it again when another broker leads. */
+  async failOver(partition: number): Promise<void> {
+    const { cluster } = this.#actors;
+    const leader = this.leaderOf(partition);
+    cluster.kill(leader);
+    await cluster.until(() => ![leader, -1].includes(this.leaderOf(partition)));
+    await cluster.start([leader]);
+    await cluster.untilWhole();
+  }
+
+  /** Sends one record once. Returns its offset, or the name of the error code. */
+  async send(sent: Sent): Promise<number | string> {
+    const { cluster, client } = this.#actors;
+    const asked = {
+      api: produceApi,
+      version: sent.sender?.version ?? 12,
+      request: requestOf(sent, cluster.nowMs),
+    };
+    const { responses } = await client.ask(this.leaderOf(sent.partition), asked);
+    const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
+    return errorCode === 0 ? baseOffset : errorName(errorCode);
+  }
+
+  /** Fetches with read_committed. */
+  async read(partition: number, fetchOffset = 0, maxWaitMs = 0): Promise<ReadRecords> {
+    const partitions = [fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes: 1 << 20 })];
+    const topics = [fetchRequestTopic({ topic: orders, partitions })];
+    const request = fetchRequest({ isolationLevel: 1, maxWaitMs, minBytes: 1, topics });
+    const asked = { api: fetchApi, version: 12, request, timeoutMs: 3_000 };
+    const { responses } = await this.#actors.client.ask(this.leaderOf(partition), asked);
+    const { errorCode, records: bytes, abortedTransactions } = responses[0]!.partitions[0]!;
+    const batches = splitBatches(wholeRecordBytes(bytes), orders, crc32c);
+    const filter = new AbortedFilter(abortedTransactions ?? []);
+    const records = batches
+      .filter((batch) => filter.accepts(batch))
+      .flatMap(({ header, bytes: one }) => [...decodeRecords(header, batchPayload(one, 0, one.length))])
+      .map(({ offset, key, value }) => ({ offset, key: text(key!), value: value && text(value) }));
+    const nextOffset = (batches.at(-1)?.lastOffset ?? fetchOffset - 1) + 1;
+    return { error: errorName(errorCode), records, nextOffset };
+  }
+
+  /** All committed records of a partition, from its log start. */
+  async records(partition: number): Promise<readonly ReadRecord[]> {
+    const all: ReadRecord[] = [];
+    let offset: number = this.#actors.cluster.log(this.leaderOf(partition), orders, partition).logStartOffset;
+    for (;;) {
+      const { error, records, nextOffset } = await this.read(partition, offset);
+      assert.equal(error, 'NONE');
+      if (nextOffset === offset) return all;
+      all.push(...records);
+      offset = nextOffset;
+    }
+  }
+
+  async values(partition: number): Promise<readonly (string | null)[]> {
+    return (await this.records(partition)).map(({ value }) => value);
+  }
+}

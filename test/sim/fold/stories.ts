@@ -1,0 +1,27 @@
+/** The stories of folds, by their titles. */
+import type { Actors } from '../scenario/scenario.ts';
+import * as drains from './drain-stories.ts';
+import * as producers from './producer-stories.ts';
+
+/** Settings of the brokers. */
+export const quickCleanup: readonly string[] = [
+  'log.retention.check.interval.ms=1000',
+  'log.cleaner.backoff.ms=1000',
+];
+
+export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>> = {
+  'a retry is stored once across the fold, failovers and a power cut': producers.retriesAcrossTheFold,
+  'a source forwards nothing while a replica may have another batch': producers.sourceWithUnknownReplica,
+  'sequences continue across an undo, its end, and a second fold': producers.retriesAcrossTheUndo,
+  'a reopened source waits until the batches in its lane are committed': producers.undoWithUncommittedLane,
+  'a target refuses a source that has missed the undo': producers.sourceThatMissedTheUndo,
+  'folded batches do not overtake a refused one': producers.batchesBehindARefusedOne,
+  'a damaged batch gets no new checksum, and a producer id cannot claim a lane': producers.damagedBatch,
+  'transactions of an old client span the fold and the undo': producers.oldTransactions,
+  'transactions of a new client span the fold and the undo': producers.newTransactions,
+  'only writers see gone partitions, and a removed index returns at its old end': drains.goneAndBack,
+  'a growth during the grace period reopens the sources': drains.growthDuringTheGrace,
+  'a source shares retention.bytes with the new records of its target': drains.sharedSizeLimit,
+  'the drain waits for an open transaction, but not for markers': drains.openTransactionInTheDrain,
+  'keys are copied unless the target has a newer committed value or tombstone': drains.compactedKeys,
+};
