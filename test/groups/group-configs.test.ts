@@ -56,7 +56,9 @@ async function heartbeatInterval(side: ConsumerSide): Promise<number> {
   });
   const answer = await side.client.connection.request(consumerGroupHeartbeatApi, 1, request);
   assert.equal(errorName(answer.errorCode), 'NONE');
-  return answer.heartbeatIntervalMs;
+  // The first interval of a group is shorter.
+  const next = { ...request, memberEpoch: answer.memberEpoch };
+  return (await side.client.connection.request(consumerGroupHeartbeatApi, 1, next)).heartbeatIntervalMs;
 }
 
 test('group configurations override the broker settings, within the limits of the broker', async () => {

@@ -60,7 +60,8 @@ test('a member that does not revoke partitions within its rebalance timeout is r
 test('assignments respect the interval, and waiting members get a shorter heartbeat interval (KIP-1263)', () => {
   const group = fixture({ assignmentIntervalMs: 3_000 });
   const one = group.beat({ memberId: 'one' });
-  assert.equal(one.heartbeatIntervalMs, 5_000);
+  assert.equal(one.heartbeatIntervalMs, 1_000, 'more members may start at the same time');
+  assert.equal(group.beat({ memberId: 'one', epoch: one.epoch }).heartbeatIntervalMs, 5_000);
   group.pass(1_000);
   const two = group.beat({ memberId: 'two' });
   assert.deepEqual([two.epoch, two.assigned, two.heartbeatIntervalMs], [one.epoch, {}, 2_000]);

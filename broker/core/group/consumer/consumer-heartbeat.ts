@@ -142,17 +142,21 @@ function answerOf(
     errorCode: errorCode.NONE,
     memberId: after.memberId,
     memberEpoch: current.memberEpoch,
-    heartbeatIntervalMs: heartbeatIntervalMs(draft, after),
+    heartbeatIntervalMs: heartbeatIntervalMs(draft, after, request.memberEpoch === joinEpoch),
     assignment: hasAssignment ? { topicPartitions: listed(current.assigned) } : null,
   });
 }
 
-/** Returns a shorter interval for a member that waits for the next assignment or for partitions of others. */
-function heartbeatIntervalMs(draft: ConsumerDraft, { current }: ConsumerMember): number {
+/**
+ * Returns a shorter interval for a member that waits for the next assignment or for partitions of others. So does the first member of a
+ * group: it has all partitions, and members that start at the same time wait for its next heartbeat.
+ */
+function heartbeatIntervalMs(draft: ConsumerDraft, { current }: ConsumerMember, isJoining: boolean): number {
   const { group, view } = draft;
   const usual = view.config.consumerSettings(group.groupId).heartbeatIntervalMs;
   if (isAssigning(group)) return Math.min(usual, Math.max(assignmentWaitMs(draft), 1));
-  return current.state === 'unreleased' ? Math.min(usual, waitingHeartbeatMs) : usual;
+  const isFirst = isJoining && group.members.size === 1;
+  return isFirst || current.state === 'unreleased' ? Math.min(usual, waitingHeartbeatMs) : usual;
 }
 
 const isAssigning = ({ epoch, targetEpoch }: ConsumerGroup): boolean => epoch > targetEpoch;
