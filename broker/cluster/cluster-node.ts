@@ -330,7 +330,7 @@ export class ClusterNode {
           quotas: this.quotas,
           clusterId,
           ...owner,
-          voterIds: () => this.#voterIds(),
+          ...this.#quorumDependencies(),
         },
         controllers: (listenerName) => ({
           leaderId: node.raft.leaderId ?? -1,
@@ -359,9 +359,9 @@ export class ClusterNode {
    */
   commandRoutes(dependencies: AdminDependencies): AnyRoute[] {
     const forwarding = this.#controller!;
-    const withVoters = { ...dependencies, voterIds: () => this.#voterIds() };
+    const withQuorum = { ...dependencies, ...this.#quorumDependencies() };
     return [
-      ...clusterCommandRoutes(withVoters).map((command) => forwarded(command, forwarding)),
+      ...clusterCommandRoutes(withQuorum).map((command) => forwarded(command, forwarding)),
       ...voterForwardingRoutes(forwarding),
     ];
   }
@@ -369,6 +369,14 @@ export class ClusterNode {
   /** Level of `kraft.version`. With level 0, Kafka's controllers have fixed voters, which are not in the metadata log. */
   get quorumLevel(): number {
     return this.#voterIds().length > 0 ? kRaftVersion : 0;
+  }
+
+  #quorumDependencies(): Required<Pick<AdminDependencies, 'voterIds' | 'untilNodesKnow'>> {
+    return {
+      voterIds: () => this.#voterIds(),
+      untilNodesKnow: async () =>
+        this.quorum?.node.knownCommits.untilKnown(this.quorum.node.raft.highWatermark),
+    };
   }
 
   #voterIds(): readonly number[] {

@@ -40,7 +40,17 @@ export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
  * controllers.
  */
 export const clusterCommandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
-  ...commandRoutes(dependencies),
+  ...commandRoutes(dependencies).map((command) => afterNodesKnow(command, dependencies)),
   unregisterBrokerRoute(dependencies),
   unregisterControllerRoute(dependencies),
 ];
+
+/** Holds the response until the other brokers know the change. Otherwise the next request of the client might not find its new topic. */
+const afterNodesKnow = (command: AnyRoute, { untilNodesKnow }: AdminDependencies): AnyRoute => ({
+  ...command,
+  async handle(request, context) {
+    const response = await command.handle(request, context);
+    await untilNodesKnow?.();
+    return response;
+  },
+});

@@ -29,6 +29,7 @@ import { batchBytes } from '../../protocol/record-batch.ts';
 import type { BallotFile } from './ballot-file.ts';
 import { encodeEpochStart, encodeVoters, votersIn, votersOfSnapshot } from './control-records.ts';
 import { HeldFetches } from './held-fetches.ts';
+import { KnownCommits } from './known-commits.ts';
 import type { MetadataBatchStart } from './metadata-batch.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 import { removePart, type SnapshotId } from './metadata-snapshot.ts';
@@ -71,6 +72,7 @@ export class QuorumNode {
   readonly self: Voter;
   readonly log: RaftLog;
   readonly peers: QuorumPeers;
+  readonly knownCommits: KnownCommits;
   readonly #options: QuorumNodeOptions;
   /** The ballot that is on the disk, or will be when `#saving` resolves. */
   #ballot: Ballot;
@@ -107,6 +109,7 @@ export class QuorumNode {
       timeouts,
       random: () => ports.random.uint32() / two32,
     });
+    this.knownCommits = new KnownCommits(ports);
     this.#held = new HeldFetches(ports.timers);
     this.#snapshotReads = new SnapshotReads(this.raft, log.tools, ports.clock);
     this.#snapshots = new SnapshotWriter({
@@ -435,6 +438,7 @@ export class QuorumNode {
   ): Promise<FetchedMetadata> {
     this.#checkRunning();
     const first = this.#on((now) => this.raft.onFetch(request, now));
+    if (first.kind === 'records') this.knownCommits.onFetch(request);
     if (first.kind === 'records' && !this.raft.hasNewsFor(request)) await this.#held.hold(request, maxWaitMs);
     this.#checkRunning();
     const { leadership } = this.raft;

@@ -26,6 +26,8 @@ export interface AdminDependencies {
   readonly quotas?: ClientQuotas | undefined;
   /** Ids of the voters of the metadata quorum. Undefined without a quorum. */
   readonly voterIds?: () => readonly number[];
+  /** Resolves when the other nodes know what is committed now. Undefined without a quorum. */
+  readonly untilNodesKnow?: () => Promise<void>;
 }
 
 /** If the controller does not execute the command (ProposalError), returns `refusal` with a retriable error code. */
