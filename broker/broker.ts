@@ -448,7 +448,10 @@ export class Broker {
     if (delta.before.keyed !== this.metadata.image().keyed) this.endpoint.closeRevokedLogins();
     const changed = delta.configs.changedResources;
     const all = changed.some((resource) => resource.type === configResourceType.broker);
-    if (all) this.#membership.refresh();
+    if (all) {
+      this.#membership.refresh();
+      this.endpoint.closeRevokedCertificates();
+    }
     const names = changed.filter((one) => one.type === configResourceType.topic).map((one) => one.name);
     this.replicas.refreshConfigs(all ? this.#topicNames() : names);
     this.readers.barriers.refresh(names, true);

@@ -18,7 +18,7 @@ import { ApiError } from './errors.ts';
 const resourceTypes = { topic: 2, broker: 4, group: 32 } as const;
 export type ConfigResourceType = keyof typeof resourceTypes;
 
-const operation = { set: 0, delete: 1 } as const;
+const operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
 
 /** Sources of a value. The index is the number in the protocol. */
 const sources = [
@@ -76,6 +76,9 @@ export interface ConfigChange {
   readonly set: ReadonlyMap<string, string>;
   /** Keys that are reset to their default. */
   readonly remove: readonly string[];
+  /** Items that are added to lists, and items that are taken out of them. */
+  readonly append?: ReadonlyMap<string, string>;
+  readonly subtract?: ReadonlyMap<string, string>;
 }
 
 export interface AlterConfigsOptions {
@@ -102,8 +105,10 @@ export async function alterConfigs(
   change: ConfigChange,
   options: AlterConfigsOptions = {},
 ): Promise<void> {
-  const sets = [...change.set].map(([name, value]) =>
-    incrementalAlterConfigsRequestConfig({ name, value, configOperation: operation.set }),
+  const sets = (['set', 'append', 'subtract'] as const).flatMap((kind) =>
+    [...(change[kind] ?? [])].map(([name, value]) =>
+      incrementalAlterConfigsRequestConfig({ name, value, configOperation: operation[kind] }),
+    ),
   );
   const removals = change.remove.map((name) =>
     incrementalAlterConfigsRequestConfig({ name, value: null, configOperation: operation.delete }),

@@ -193,6 +193,74 @@ spec:
                   description: Other namespaces whose Topics and ConsumerGroups may refer to this cluster. They can create, change and
                     delete any topic that no resource manages.
                   maxItems: 256
+                userNamespaces:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      namespace:
+                        type: string
+                        maxLength: 63
+                        description: The namespace.
+                        minLength: 1
+                      userNames:
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 250
+                          description: A name, or its beginning with *.
+                          minLength: 1
+                          pattern: ^[^*]*[*]?$
+                        x-kubernetes-list-type: set
+                        description: The names that its Users may have. The name of a super user is never allowed.
+                        maxItems: 64
+                      resourceNames:
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 250
+                          description: A name, or its beginning with *.
+                          minLength: 1
+                          pattern: ^[^*]*[*]?$
+                        x-kubernetes-list-type: set
+                        description: The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames.
+                          They get no rights on the cluster itself.
+                        maxItems: 256
+                      quotas:
+                        type: object
+                        properties:
+                          producerByteRate:
+                            type: integer
+                            format: int64
+                            description: Bytes per second that it may write to each broker. At least 1.
+                            minimum: 1
+                          consumerByteRate:
+                            type: integer
+                            format: int64
+                            description: Bytes per second that it may read from each broker. At least 1.
+                            minimum: 1
+                          requestPercentage:
+                            type: integer
+                            format: int32
+                            description: Its share of the time of each broker, in percent. From 1 to 100.
+                            minimum: 1
+                            maximum: 100
+                          controllerMutationRate:
+                            type: integer
+                            format: int32
+                            description: Partitions per second that it may create or delete. At least 1.
+                            minimum: 1
+                        description: The quotas of each of its Users. A User may lower them, and may set no others.
+                    required:
+                      - namespace
+                      - userNames
+                    description: The limits for the Users of a namespace.
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - namespace
+                  description: The namespaces that may have Users of this cluster, with their limits. The namespace of the cluster has no
+                    limits, unless it is in this list.
+                  maxItems: 256
                 replaceLostAfterSeconds:
                   type: integer
                   format: int32

@@ -7,9 +7,10 @@ import type { LogFields } from './logger.ts';
 export interface StreamHandler {
   /**
    * The TLS handshake of an accepted stream is complete. Called before the first bytes. `user` is the subject of the client's verified
-   * certificate, mapped by `ssl.principal.mapping.rules`. It is undefined without a certificate.
+   * certificate, mapped by `ssl.principal.mapping.rules`. It is undefined without a certificate. `alternativeNames` are those of
+   * that certificate, in the form of OpenSSL.
    */
-  onSecure?(user: string | undefined): void;
+  onSecure?(user: string | undefined, alternativeNames?: string): void;
   /**
    * Returns the buffer for the next bytes. Undefined means the buffer that all idle streams share: its bytes are valid only during
    * the `onBytes` call that delivers them.

@@ -13,6 +13,7 @@
 
 import { AssertionError } from '../base/assert.ts';
 import type { MonotonicMs } from '../base/brand.ts';
+import { certificateIdIn } from '../base/certificate-id.ts';
 import type { ChunkPool } from '../base/chunk.ts';
 import { anonymous, type Principal, userPrincipal } from '../base/principal.ts';
 import type { ConnectionLimits } from '../limits.ts';
@@ -61,6 +62,8 @@ export interface ConnectionServices {
   readonly idleMs: number;
   /** Undefined on the listener of a controller, where no quotas apply. */
   readonly throttling?: Throttling | undefined;
+  /** `ssl.client.certificate.ids`. */
+  readonly certificateIds?: () => readonly string[];
   /** Creates spans for sampled requests. Undefined while tracing is disabled. */
   tracer?: Tracer;
 }
@@ -87,6 +90,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   readonly remoteAddress: string;
   readonly throttle: ConnectionThrottle | undefined;
   principal: Principal = anonymous;
+  certificateId: string | undefined;
   readonly sasl: SaslSession | undefined;
   #clientSoftware = '';
   readonly #stream: Stream;
@@ -160,7 +164,13 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   // StreamHandler
 
-  onSecure(user: string | undefined): void {
+  onSecure(user: string | undefined, alternativeNames = ''): void {
+    this.certificateId = certificateIdIn(alternativeNames);
+    if (
+      this.certificateId !== undefined &&
+      this.#services.certificateIds?.().includes(this.certificateId) !== true
+    )
+      return this.#refuse(`the certificate of ${user} is revoked`);
     if (user !== undefined) this.principal = userPrincipal(user);
   }
 

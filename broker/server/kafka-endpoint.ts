@@ -90,6 +90,7 @@ export class KafkaEndpoint {
       requestBytesMax: config.socketRequestMaxBytes,
       idleMs,
       throttling,
+      certificateIds: () => options.config().sslClientCertificateIds,
     };
   }
 
@@ -189,6 +190,15 @@ export class KafkaEndpoint {
   /** The certificates that new connections get, and those that they trust. */
   *certificates(): Generator<readonly [listener: string, certificate: CertificateInUse]> {
     for (const [listener, tls] of this.#tls) for (const one of tls.certificates()) yield [listener, one];
+  }
+
+  /** Call it after a change of the configuration. */
+  closeRevokedCertificates(): void {
+    const valid = new Set(this.#options.config().sslClientCertificateIds);
+    this.closeConnections(
+      ({ certificateId: id }) => id !== undefined && !valid.has(id),
+      'their certificate was revoked',
+    );
   }
 
   async close(): Promise<void> {

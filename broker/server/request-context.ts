@@ -25,6 +25,8 @@ export interface ConnectionInfo {
   readonly listenerName: string;
   readonly remoteAddress: string;
   readonly principal: Principal;
+  /** Defined if the client has a certificate that can be revoked. */
+  readonly certificateId?: string | undefined;
   /** Undefined on a listener without SASL. */
   readonly sasl?: SaslRequests | undefined;
   /** Name and version of the client software, from ApiVersions; empty before that request. */

@@ -9,8 +9,11 @@ import { KafkaBrokerAdmin } from '../kafka/broker-admin.ts';
 import { ChangeFeed } from '../kafka/change-feed.ts';
 import { BrokerGroupAdmin } from '../kafka/group-admin.ts';
 import { KafkaTopicAdmin } from '../kafka/topic-admin.ts';
+import { KafkaUserAdmin } from '../kafka/user-admin.ts';
+import { operatorCryptography } from '../os/cryptography.ts';
 import type { Controller, ControllerDeps } from '../runtime/controller.ts';
 import { createTopicController } from '../topic/controller.ts';
+import { createUserController } from '../user/controller.ts';
 
 /** Default image of the brokers. The chart sets the variable to the image of the operator. */
 const brokerImage = (): string => process.env['CAUDAL_BROKER_IMAGE'] ?? `caudal:${version}`;
@@ -56,5 +59,6 @@ export function createControllers(
       changes,
       admin: new BrokerGroupAdmin({ ...deps, access }),
     }),
+    createUserController({ ...deps, cryptography: operatorCryptography, admin: new KafkaUserAdmin(access) }),
   ];
 }

@@ -1,4 +1,4 @@
-/** The BrokerCluster that a Topic or a ConsumerGroup refers to. It may be in another namespace, if it allows this. */
+/** The BrokerCluster that a Topic, a ConsumerGroup or a User refers to. It may be in another namespace, if it allows this. */
 import type { ClusterRef } from '../api/v1alpha1/common.ts';
 import { type ClusterAvailability, availabilityOf } from './brokers.ts';
 import { isGone, type KubeObject, type Kubernetes, type ObjectKey } from './kubernetes.ts';
@@ -37,26 +37,37 @@ export function availabilityFor(
 }
 
 /** Explains the availability `missing`, as the end of a sentence. */
-export const missingWords = ({ namespace }: ClusterRef): string =>
+export const missingWords = ({ namespace }: ClusterRef, field = 'allowedNamespaces'): string =>
   namespace === undefined
     ? 'does not exist. Create it, or create this resource again with another clusterRef'
-    : `does not exist in namespace ${namespace}, or does not name the namespace of this resource in allowedNamespaces`;
+    : `does not exist in namespace ${namespace}, or does not name the namespace of this resource in ${field}`;
+
+interface ClusterSources {
+  readonly kubernetes: Kubernetes;
+  readonly stores: Stores;
+}
 
 /**
- * Returns the state of the cluster of a resource that is being deleted. Reads from the API server if the store has no such cluster, since
- * the store may lag behind. The result is `missing` too if the kind does not exist or may not be read.
+ * Returns the cluster of a resource that is being deleted. Reads from the API server if the store has no such cluster, since the store may
+ * lag behind. The result is undefined too if the kind does not exist or may not be read.
  */
-export async function confirmedAvailability(
-  { kubernetes, stores }: { readonly kubernetes: Kubernetes; readonly stores: Stores },
+export async function confirmedCluster(
+  { kubernetes, stores }: ClusterSources,
   user: ClusterUser,
-): Promise<ClusterAvailability> {
+): Promise<BrokerCluster | undefined> {
   const key = clusterKeyOf(user);
-  const known = stores.of<BrokerCluster>(brokerClusters).get(key);
-  if (known !== undefined) return availabilityFor(user, known);
   try {
-    return availabilityFor(user, await kubernetes.get<BrokerCluster>(brokerClusters, key));
+    return (
+      stores.of<BrokerCluster>(brokerClusters).get(key) ??
+      (await kubernetes.get<BrokerCluster>(brokerClusters, key))
+    );
   } catch (error) {
-    if (isGone(error)) return 'missing';
+    if (isGone(error)) return undefined;
     throw error;
   }
 }
+
+export const confirmedAvailability = async (
+  sources: ClusterSources,
+  user: ClusterUser,
+): Promise<ClusterAvailability> => availabilityFor(user, await confirmedCluster(sources, user));

@@ -11,8 +11,10 @@ import {
   brokerPoolKind,
   consumerGroupKind,
   topicKind,
+  userKind,
 } from '../api/v1alpha1/kinds.ts';
 import type { TopicSpec, TopicStatus } from '../api/v1alpha1/topic.ts';
+import type { UserSpec, UserStatus } from '../api/v1alpha1/user.ts';
 import type { KubeObject, ResourceType } from './kubernetes.ts';
 
 export interface BrokerCluster extends KubeObject {
@@ -40,6 +42,11 @@ export interface ConsumerGroup extends KubeObject {
   readonly status?: ConsumerGroupStatus;
 }
 
+export interface User extends KubeObject {
+  readonly spec: UserSpec;
+  readonly status?: UserStatus;
+}
+
 const namespaced = (version: string, kind: string, plural: string): ResourceType => ({
   apiVersion: version,
   kind,
@@ -54,6 +61,7 @@ export const brokerPools: ResourceType = own(brokerPoolKind);
 export const brokerBackups: ResourceType = own(brokerBackupKind);
 export const topics: ResourceType = own(topicKind);
 export const consumerGroups: ResourceType = own(consumerGroupKind);
+export const users: ResourceType = own(userKind);
 
 export const pods: ResourceType = namespaced('v1', 'Pod', 'pods');
 export const services: ResourceType = namespaced('v1', 'Service', 'services');

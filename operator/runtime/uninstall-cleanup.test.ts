@@ -206,6 +206,7 @@ test('installDefinitions resolves when all definitions are served, and rejects i
       'brokerbackups.caudal.dev',
       'topics.caudal.dev',
       'consumergroups.caudal.dev',
+      'users.caudal.dev',
     ],
   );
   await assert.rejects(installDefinitions(world().deps, 5), /is not served/);

@@ -1,8 +1,8 @@
 /**
  * Cleanup before the operator is uninstalled, so that no object waits for a finalizer that nobody removes. The steps:
- * 1. Topics and ConsumerGroups of the release are deleted while the operator still runs and can apply their deletion policies.
+ * 1. Topics, ConsumerGroups and Users of the release are deleted while the operator still runs and can apply their deletion policies.
  * 2. The operator is stopped, so that it does not restore the finalizers that the next step removes.
- * 3. Its finalizer is removed from all other Topics and ConsumerGroups. They stay, and so does all data in the brokers. Namespaces
+ * 3. Its finalizer is removed from all others of these kinds. They stay, and so does all data in the brokers. Namespaces
  *    of another installation are skipped: its operator still runs and would restore the finalizer.
  *
  * The cleanup may be repeated. Objects or kinds that no longer exist are skipped.
@@ -20,7 +20,7 @@ import {
   type ObjectKey,
   type ResourceType,
 } from './kubernetes.ts';
-import { consumerGroups, deployments, topics } from './resources.ts';
+import { consumerGroups, deployments, topics, users } from './resources.ts';
 import { sleep } from './waiting.ts';
 
 export interface UninstallCleanup {
@@ -45,7 +45,7 @@ interface Deployment extends KubeObject {
 
 const pollMs = 500;
 /** ConsumerGroups first, since they may refer to Topics. */
-const finalizedTypes: readonly ResourceType[] = [consumerGroups, topics];
+const finalizedTypes: readonly ResourceType[] = [consumerGroups, topics, users];
 /** Number of consecutive checks that must find no finalizer: the last write of a stopping operator may arrive late. */
 const cleanChecks = 3;
 

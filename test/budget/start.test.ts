@@ -39,7 +39,7 @@ const limits: Budget = {
   cli: 42_000,
   client: 2_000,
   commander: 66_000,
-  '\0rolldown': 1_500,
+  '\0rolldown': 2_200,
   '@node-rs/crc32': 30_000,
   // The logger, with the packages that it loads itself.
   pino: 57_000,

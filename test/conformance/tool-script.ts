@@ -330,6 +330,7 @@ const quotas: readonly Step[] = [
   quota('set a quota of an address', '--ip 10.1.2.3 --add-config connection_creation_rate=5'),
   quota('set a quota of 0', '--user ada --add-config producer_byte_rate=0'),
   quota('set a fraction of a byte', '--user ada --add-config producer_byte_rate=1.5'),
+  quotasOf('describe the quotas of users', '--entity-type users'),
   quotasOf(
     'describe the quotas of the clients of a user',
     '--entity-type users --entity-name ada --entity-type clients',

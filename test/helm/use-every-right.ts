@@ -61,6 +61,13 @@ const group = (name: string, spec: object = {}, metadata: object = {}): object =
   spec: { clusterRef, ...spec },
 });
 
+const user = (name: string, metadata: object = {}): object => ({
+  apiVersion,
+  kind: 'User',
+  metadata: { name, ...metadata },
+  spec: { clusterRef },
+});
+
 /** A workload of a user, with 0 replicas. */
 function workload(kind: 'Deployment' | 'StatefulSet', name: string): object {
   const labels = { app: name };
@@ -244,9 +251,12 @@ class Scenario {
     const labels = { 'app.kubernetes.io/instance': 'caudal', 'app.kubernetes.io/managed-by': 'Helm' };
     await installation.apply(
       group('brought', {}, { labels, finalizers }),
+      user('brought', { labels, finalizers }),
+      user('users', { finalizers }),
       group('users', { deletionPolicy: 'Delete' }, { finalizers }),
       topic('users', { deletionPolicy: 'Delete' }, { finalizers }),
     );
+    await installation.ask('wait', '--for=jsonpath={.status.principal}', 'user/brought', waitFlag);
     await installation.upgrade({ logLevel: 'debug' });
     const [said] = await Promise.all([installation.runHook('release'), this.#whenScaledDown(installation)]);
     return said;

@@ -118,8 +118,11 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
     world.kubernetes.remove(brokerClusters, key);
   });
   assert.equal(world.brokers.starts, 1);
-  // The other two controllers read it: other-namespaces.test.ts.
-  assert.deepEqual(left, ['spec.allowedNamespaces']);
+  // Other controllers read them: other-namespaces.test.ts and user.test.ts.
+  assert.deepEqual(
+    left.filter((path) => !path.startsWith('spec.userNamespaces')),
+    ['spec.allowedNamespaces'],
+  );
 });
 
 test('every field of the BrokerPool spec is used by a controller', async () => {

@@ -38,6 +38,8 @@ const operator: readonly Layer[] = [
   { path: 'operator/broker-backup', colour: 'portable', mayImport: operatorGround },
   { path: 'operator/topic', colour: 'portable', mayImport: operatorGround },
   { path: 'operator/consumer-group', colour: 'portable', mayImport: operatorGround },
+  // `broker/peer` has the format of JAAS lines.
+  { path: 'operator/user', colour: 'portable', mayImport: [...operatorGround, 'broker/peer'] },
   // Connects to the brokers, by Kafka's protocol and the admin endpoint.
   {
     path: 'operator/kafka',
@@ -47,6 +49,7 @@ const operator: readonly Layer[] = [
       'operator/broker-cluster',
       'operator/topic',
       'operator/consumer-group',
+      'operator/user',
       'client',
       'broker/protocol',
       'broker/os',

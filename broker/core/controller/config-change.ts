@@ -6,6 +6,7 @@ import { assertNever } from '../../base/assert.ts';
 import type { BrokerId } from '../../base/brand.ts';
 import type { Decision } from '../../base/machine.ts';
 import { configRecord } from '../../protocol/generated/record/config-record.ts';
+import { stringBytesMax } from '../../protocol/reader.ts';
 import { brokerConfigDefinition, groupConfigs, topicConfigs } from '../metadata/config-tables.ts';
 import {
   advertisedListenersProblem,
@@ -180,7 +181,13 @@ function changedValues(
           operation === 'append'
             ? [...items, ...named.filter((item) => !items.includes(item))]
             : items.filter((item) => !named.includes(item));
-        values.set(name, changed.join(','));
+        const text = changed.join(',');
+        if (new TextEncoder().encode(text).length > stringBytesMax)
+          return apiError(
+            'INVALID_CONFIG',
+            `The value of ${name} would be longer than ${stringBytesMax} bytes.`,
+          );
+        values.set(name, text);
         break;
       }
       case undefined:

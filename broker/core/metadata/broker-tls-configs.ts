@@ -31,6 +31,15 @@ export const brokerTlsConfigDefinitions = [
       'PEM file with the private key, if ssl.keystore.location has only the certificates. Kafka does not have this setting.',
   },
   {
+    name: 'ssl.client.certificate.ids',
+    type: 'list',
+    default: '',
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation:
+      'A client certificate with the alternative name urn:caudal:certificate-id:ID is valid only while this list has ID. The removal of an ID closes its connections. Kafka does not have this setting.',
+  },
+  {
     name: 'ssl.keystore.type',
     type: 'string',
     default: 'JKS',

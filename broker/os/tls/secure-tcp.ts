@@ -81,7 +81,7 @@ export class SecureTcpNetwork implements TlsNetwork {
       timeoutMs: this.#sockets.handshakeMs,
       onSecure: (_, user) => {
         isSecure = true;
-        handler?.onSecure?.(user);
+        handler?.onSecure?.(user, socket.getPeerX509Certificate()?.subjectAltName);
       },
     });
     const stream = this.#streamOf(socket, () => isSecure);

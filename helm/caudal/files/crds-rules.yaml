@@ -11,4 +11,5 @@ everywhere:
       - brokerbackups.caudal.dev
       - topics.caudal.dev
       - consumergroups.caudal.dev
+      - users.caudal.dev
     verbs: [get, patch]

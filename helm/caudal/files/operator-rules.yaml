@@ -14,7 +14,10 @@ watched:
     resources: [topics, consumergroups]
     verbs: [get, list, watch, patch]
   - apiGroups: [caudal.dev]
-    resources: [brokerclusters/status, brokerpools/status, brokerbackups/status, topics/status, consumergroups/status]
+    resources: [users]
+    verbs: [list, watch, patch]
+  - apiGroups: [caudal.dev]
+    resources: [brokerclusters/status, brokerpools/status, brokerbackups/status, topics/status, consumergroups/status, users/status]
     verbs: [patch]
   # For ownerReferences with blockOwnerDeletion: the API server checks this permission.
   - apiGroups: [caudal.dev]

@@ -4,7 +4,7 @@
 #   everywhere   in all namespaces
 watched:
   - apiGroups: [caudal.dev]
-    resources: [topics, consumergroups]
+    resources: [topics, consumergroups, users]
     verbs: [list, patch, delete]
 own:
   - apiGroups: [apps]

@@ -28,6 +28,7 @@ import {
   zones,
 } from './broker-spec.ts';
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
+import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
 import { type Condition, conditions } from './conditions.ts';
 import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
@@ -58,6 +59,7 @@ export interface BrokerClusterSpec {
   readonly restoreFrom?: string;
   readonly zones?: readonly string[];
   readonly allowedNamespaces?: readonly string[];
+  readonly userNamespaces?: readonly UserNamespace[];
   readonly replaceLostAfterSeconds: number;
   readonly resources?: ResourcesSpec;
   readonly config?: Settings;
@@ -244,6 +246,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         maxItems: 256,
       }),
     ),
+    userNamespaces: optional(userNamespaces),
     replaceLostAfterSeconds: int32({
       description:
         'Seconds after which a broker gets an empty volume if its own was on a node that no longer exists. It then copies its data from the other brokers.',

@@ -6,20 +6,23 @@ export interface ClusterRef {
   readonly namespace?: string;
 }
 
-export const clusterRef: Field<ClusterRef> = fields<ClusterRef>(
-  {
-    name: text({ description: 'Its metadata.name.', minLength: 1 }),
-    namespace: optional(
-      text({
-        description:
-          'Its namespace, if it is another one. The BrokerCluster must name the namespace of this resource in allowedNamespaces.',
-        minLength: 1,
-        maxLength: 63,
-      }),
-    ),
-  },
-  { description: 'The BrokerCluster.', atomic: true },
-);
+/** `field` is the field of the BrokerCluster that allows other namespaces. */
+export const clusterRefAllowedBy = (field: string): Field<ClusterRef> =>
+  fields<ClusterRef>(
+    {
+      name: text({ description: 'Its metadata.name.', minLength: 1 }),
+      namespace: optional(
+        text({
+          description: `Its namespace, if it is another one. The BrokerCluster must name the namespace of this resource in ${field}.`,
+          minLength: 1,
+          maxLength: 63,
+        }),
+      ),
+    },
+    { description: 'The BrokerCluster.', atomic: true },
+  );
+
+export const clusterRef: Field<ClusterRef> = clusterRefAllowedBy('allowedNamespaces');
 
 export type LocalClusterRef = Pick<ClusterRef, 'name'>;
 

@@ -10,7 +10,9 @@ export const statusManager = 'caudal-operator-status';
 
 /** Label on every object that belongs to a BrokerCluster. The value is the name of the BrokerCluster. */
 export const clusterLabel = 'caudal.dev/cluster';
-/** Finalizer of a Topic or ConsumerGroup. It is removed after the deletion policy has been executed. */
+/** Label on the Secret of a User. The value is the name of the User. */
+export const userLabel = 'caudal.dev/user';
+/** Finalizer of a Topic, ConsumerGroup or User. It is removed when the deletion has had its effect in the brokers. */
 export const finalizer = 'caudal.dev/protection';
 /** Label on the Lease of each installation of the operator. */
 export const installationLabel = 'caudal.dev/installation';

@@ -8,6 +8,7 @@ import { brokerClusterSpec, brokerClusterStatus } from './broker-cluster.ts';
 import { brokerPoolSpec, brokerPoolStatus } from './broker-pool.ts';
 import { consumerGroupSpec, consumerGroupStatus } from './consumer-group.ts';
 import { topicSpec, topicStatus } from './topic.ts';
+import { userSpec, userStatus } from './user.ts';
 
 /** The category of all kinds, for `kubectl get caudal`. */
 export const category = 'caudal';
@@ -251,10 +252,51 @@ export const consumerGroupKind: Kind = {
   selectableFields: ['.spec.clusterRef.name', '.spec.groupId'],
 };
 
+export const userKind: Kind = {
+  kind: 'User',
+  plural: 'users',
+  singular: 'user',
+  shortNames: ['usr'],
+  description:
+    'A user of a BrokerCluster: its credential, access rules and quotas, and a Secret for its clients.',
+  spec: userSpec,
+  status: userStatus,
+  rules: [
+    {
+      // Its name is a label of the Secret, and the common name of its certificate.
+      rule: 'self.metadata.name.size() <= 63',
+      message: 'the name of a User has at most 63 characters',
+    },
+  ],
+  columns: [
+    {
+      name: 'Cluster',
+      type: 'string',
+      jsonPath: '.spec.clusterRef.name',
+      description: 'The BrokerCluster that it connects to.',
+    },
+    {
+      name: 'Authentication',
+      type: 'string',
+      jsonPath: '.spec.authentication.type',
+      description: 'How it proves its identity.',
+    },
+    {
+      name: 'Secret',
+      type: 'string',
+      jsonPath: '.status.secretName',
+      description: 'The Secret for its clients.',
+    },
+    ...readyColumns,
+  ],
+  selectableFields: ['.spec.clusterRef.name'],
+};
+
 export const kinds: readonly Kind[] = [
   brokerClusterKind,
   brokerPoolKind,
   brokerBackupKind,
   topicKind,
   consumerGroupKind,
+  userKind,
 ];

@@ -19,7 +19,7 @@ export type ListenerType = 'Internal' | 'NodePort' | 'LoadBalancer';
 
 export type NodeAddressType = 'ExternalIP' | 'ExternalDNS' | 'InternalIP' | 'InternalDNS' | 'Hostname';
 
-const authentications = ['scram-sha-512', 'tls'] as const;
+export const authentications = ['scram-sha-512', 'tls'] as const;
 export type Authentication = (typeof authentications)[number];
 
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;

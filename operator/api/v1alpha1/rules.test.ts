@@ -15,6 +15,7 @@ import {
   consumerGroupKind,
   kinds,
   topicKind,
+  userKind,
 } from './kinds.ts';
 
 const seen = new Set<string>();
@@ -55,6 +56,49 @@ test('BrokerPool: rejects another cluster, and a name that is too long for a lab
   const [error = ''] = admit(brokerPoolKind, named(orders, 'a'.repeat(64))).errors;
   assert.equal(error, ': the name of a BrokerPool has at most 63 characters');
   seen.add(error.slice(2));
+});
+
+test('User: rejects a name that is too long, and a change of its identity', () => {
+  const [error = ''] = admit(userKind, named(orders, 'a'.repeat(64))).errors;
+  assert.equal(error, ': the name of a User has at most 63 characters');
+  seen.add(error.slice(2));
+  const own = { passwordSecretRef: { name: 'own' } };
+  takes(userKind, { ...orders, authentication: own, listener: 'outside' }, orders);
+  const fixed = 'clusterRef, authentication.type and secretName cannot change: create another User';
+  for (const change of [
+    { clusterRef: { name: 'other' } },
+    { authentication: { type: 'tls' } },
+    { secretName: 'other' },
+  ])
+    refuses(userKind, [{ ...orders, ...change }, orders], '', fixed);
+  const spec = { ...orders, authentication: { ...own, type: 'tls' } };
+  refuses(userKind, [spec], '.authentication', 'passwordSecretRef is for the type scram-sha-512');
+});
+
+test('User: a rule has one resource, and operations that exist for it', () => {
+  const withRule = (resource: object, operation: string): object => ({
+    ...orders,
+    access: [{ ...resource, operations: [operation] }],
+  });
+  for (const resource of [{}, { topic: 'a', group: 'a' }, { cluster: false }])
+    refuses(
+      userKind,
+      [withRule(resource, 'Describe')],
+      '.access[0]',
+      'a rule has exactly one of topic, group, transactionalId and cluster: true',
+    );
+  for (const [resource, good, bad] of [
+    [{ topic: 'a*' }, 'Write', 'IdempotentWrite'],
+    [{ group: '*' }, 'Read', 'Write'],
+    [{ transactionalId: 'a' }, 'Write', 'Read'],
+    [{ cluster: true }, 'Describe', 'All'],
+  ] as const) {
+    takes(userKind, withRule(resource, good));
+    const [error = ''] = admit(userKind, named(withRule(resource, bad))).errors;
+    assert.match(error, new RegExp(`: the operations for ${Object.keys(resource)[0]} are .*${good}`));
+    seen.add(error.slice(error.indexOf(': ') + 2));
+  }
+  assert.equal(admit(userKind, named(withRule({ topic: 'a*b' }, 'Read'))).errors.length, 1);
 });
 
 test('BrokerBackup: rejects another cluster', () => {

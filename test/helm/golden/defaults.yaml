@@ -111,11 +111,20 @@ rules:
   - apiGroups:
     - caudal.dev
     resources:
+    - users
+    verbs:
+    - list
+    - watch
+    - patch
+  - apiGroups:
+    - caudal.dev
+    resources:
     - brokerclusters/status
     - brokerpools/status
     - brokerbackups/status
     - topics/status
     - consumergroups/status
+    - users/status
     verbs:
     - patch
   - apiGroups:
@@ -255,6 +264,7 @@ rules:
       - brokerbackups
       - topics
       - consumergroups
+      - users
       - brokerclusters/scale
       - brokerpools/scale
     verbs: ["create","delete","deletecollection","patch","update"]
@@ -281,6 +291,7 @@ rules:
       - brokerbackups
       - topics
       - consumergroups
+      - users
     verbs: ["get","list","watch"]
 ---
 # Source: caudal/templates/rbac.yaml
@@ -572,6 +583,7 @@ rules:
     - brokerbackups.caudal.dev
     - topics.caudal.dev
     - consumergroups.caudal.dev
+    - users.caudal.dev
     resources:
     - customresourcedefinitions
     verbs:
@@ -601,6 +613,7 @@ rules:
     resources:
     - topics
     - consumergroups
+    - users
     verbs:
     - list
     - patch

@@ -131,6 +131,7 @@ rules:
       - brokerbackups
       - topics
       - consumergroups
+      - users
       - brokerclusters/scale
       - brokerpools/scale
     verbs: ["create","delete","deletecollection","patch","update"]
@@ -158,6 +159,7 @@ rules:
       - brokerbackups
       - topics
       - consumergroups
+      - users
     verbs: ["get","list","watch"]
 ---
 # Source: caudal/templates/rbac.yaml
@@ -254,11 +256,20 @@ rules:
   - apiGroups:
     - caudal.dev
     resources:
+    - users
+    verbs:
+    - list
+    - watch
+    - patch
+  - apiGroups:
+    - caudal.dev
+    resources:
     - brokerclusters/status
     - brokerpools/status
     - brokerbackups/status
     - topics/status
     - consumergroups/status
+    - users/status
     verbs:
     - patch
   - apiGroups:
@@ -406,11 +417,20 @@ rules:
   - apiGroups:
     - caudal.dev
     resources:
+    - users
+    verbs:
+    - list
+    - watch
+    - patch
+  - apiGroups:
+    - caudal.dev
+    resources:
     - brokerclusters/status
     - brokerpools/status
     - brokerbackups/status
     - topics/status
     - consumergroups/status
+    - users/status
     verbs:
     - patch
   - apiGroups:
@@ -1357,6 +1377,7 @@ rules:
     - brokerbackups.caudal.dev
     - topics.caudal.dev
     - consumergroups.caudal.dev
+    - users.caudal.dev
     resources:
     - customresourcedefinitions
     verbs:
@@ -1503,6 +1524,7 @@ rules:
     resources:
     - topics
     - consumergroups
+    - users
     verbs:
     - list
     - patch
@@ -1533,6 +1555,7 @@ rules:
     resources:
     - topics
     - consumergroups
+    - users
     verbs:
     - list
     - patch

@@ -1,0 +1,279 @@
+/** User: an identity in a BrokerCluster, with its access rules and quotas. Also the limits that a cluster sets for the Users of a namespace. */
+import {
+  type CelRule,
+  type Field,
+  fields,
+  flag,
+  int32,
+  int64,
+  keyedList,
+  list,
+  optional,
+  type OptionalField,
+  set,
+  text,
+  word,
+} from '../schema.ts';
+import { type ClusterRef, clusterRefAllowedBy, observedGeneration } from './common.ts';
+import { type Condition, conditions } from './conditions.ts';
+import { type Authentication, authentications } from './listener.ts';
+
+export interface SecretKeyRef {
+  readonly name: string;
+  readonly key: string;
+}
+
+export interface UserAuthentication {
+  readonly type: Authentication;
+  readonly passwordSecretRef?: SecretKeyRef;
+}
+
+const operations = [
+  'All',
+  'Read',
+  'Write',
+  'Create',
+  'Delete',
+  'Alter',
+  'Describe',
+  'DescribeConfigs',
+  'AlterConfigs',
+  'IdempotentWrite',
+] as const;
+type Operation = (typeof operations)[number];
+
+/** It has exactly one of `topic`, `group`, `transactionalId` and `cluster`. */
+export interface AccessRule {
+  readonly topic?: string;
+  readonly group?: string;
+  readonly transactionalId?: string;
+  readonly cluster?: boolean;
+  readonly operations: readonly Operation[];
+  readonly effect: 'Allow' | 'Deny';
+  readonly host?: string;
+}
+
+export interface UserQuotas {
+  readonly producerByteRate?: number;
+  readonly consumerByteRate?: number;
+  readonly requestPercentage?: number;
+  readonly controllerMutationRate?: number;
+}
+
+export interface UserSpec {
+  readonly clusterRef: ClusterRef;
+  readonly authentication: UserAuthentication;
+  readonly listener?: string;
+  readonly secretName?: string;
+  readonly access?: readonly AccessRule[];
+  readonly quotas?: UserQuotas;
+}
+
+export interface UserStatus {
+  readonly observedGeneration?: number;
+  readonly principal?: string;
+  readonly secretName?: string;
+  readonly secretVersion?: string;
+  readonly conditions?: readonly Condition[];
+}
+
+export interface UserNamespace {
+  readonly namespace: string;
+  readonly userNames: readonly string[];
+  readonly resourceNames?: readonly string[];
+  readonly quotas?: UserQuotas;
+}
+
+const namePattern = (description: string): Field<string> =>
+  text({ description, minLength: 1, maxLength: 250, pattern: '^[^*]*[*]?$' });
+
+const resourceName = (what: string): OptionalField<string> =>
+  optional(namePattern(`The name of ${what}. With * at the end, all names that begin so.`));
+
+const secretName = (description: string): Field<string> =>
+  text({ description, minLength: 1, pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$' });
+
+const onlyFor = (field: string, allowed: readonly Operation[]): CelRule => ({
+  rule: `!has(self.${field}) || self.operations.all(o, o in ['${allowed.join("', '")}'])`,
+  message: `the operations for ${field} are ${allowed.join(', ')}`,
+});
+
+const accessRule = fields<AccessRule>(
+  {
+    topic: resourceName('a topic'),
+    group: resourceName('a consumer group'),
+    transactionalId: resourceName('a transactional id'),
+    cluster: optional(flag({ description: 'True for a rule about the cluster itself.' })),
+    operations: set(word(operations, { description: 'An operation, as in Kafka.' }), {
+      description: 'The operations. Read, Write, Delete and Alter also allow Describe.',
+      minItems: 1,
+      maxItems: operations.length,
+    }),
+    effect: word(['Allow', 'Deny'], { description: 'Deny wins over Allow.', default: 'Allow' }),
+    host: optional(
+      text({
+        description: 'The IP address or CIDR range of the client. If omitted, any.',
+        maxLength: 49,
+        pattern: '^[0-9a-fA-F.:]+(/[0-9]{1,3})?$',
+      }),
+    ),
+  },
+  {
+    description: 'An access rule.',
+    rules: [
+      {
+        rule: '[has(self.topic), has(self.group), has(self.transactionalId), has(self.cluster)].exists_one(x, x) && (!has(self.cluster) || self.cluster)',
+        message: 'a rule has exactly one of topic, group, transactionalId and cluster: true',
+      },
+      onlyFor(
+        'topic',
+        operations.filter((name) => name !== 'IdempotentWrite'),
+      ),
+      onlyFor('group', ['All', 'Read', 'Delete', 'Describe', 'DescribeConfigs', 'AlterConfigs']),
+      onlyFor('transactionalId', ['All', 'Write', 'Describe']),
+      // All would include ClusterAction, which is for brokers.
+      onlyFor('cluster', [
+        'Create',
+        'Alter',
+        'Describe',
+        'DescribeConfigs',
+        'AlterConfigs',
+        'IdempotentWrite',
+      ]),
+    ],
+  },
+);
+
+const quotas = (description: string): OptionalField<UserQuotas> =>
+  optional(
+    fields<UserQuotas>(
+      {
+        producerByteRate: optional(
+          int64({ description: 'Bytes per second that it may write to each broker.', minimum: 1 }),
+        ),
+        consumerByteRate: optional(
+          int64({ description: 'Bytes per second that it may read from each broker.', minimum: 1 }),
+        ),
+        requestPercentage: optional(
+          int32({
+            description: 'Its share of the time of each broker, in percent.',
+            minimum: 1,
+            maximum: 100,
+          }),
+        ),
+        controllerMutationRate: optional(
+          int32({ description: 'Partitions per second that it may create or delete.', minimum: 1 }),
+        ),
+      },
+      { description },
+    ),
+  );
+
+export const userSpec: Field<UserSpec> = fields<UserSpec>(
+  {
+    clusterRef: clusterRefAllowedBy('userNamespaces'),
+    authentication: fields<UserAuthentication>(
+      {
+        type: word(authentications, {
+          description: 'By password, or by a certificate that the operator issues and renews.',
+          default: 'scram-sha-512',
+        }),
+        passwordSecretRef: optional(
+          fields<SecretKeyRef>(
+            {
+              name: secretName('The Secret, in the same namespace.'),
+              key: text({ description: 'The key of the password in it.', minLength: 1, default: 'password' }),
+            },
+            {
+              description:
+                'Your own password. A change takes effect within a minute. If omitted, the operator generates one and never changes it.',
+              atomic: true,
+            },
+          ),
+        ),
+      },
+      {
+        description: 'How the user proves its identity.',
+        default: {},
+        rules: [
+          {
+            rule: "!has(self.passwordSecretRef) || self.type == 'scram-sha-512'",
+            message: 'passwordSecretRef is for the type scram-sha-512',
+          },
+        ],
+      },
+    ),
+    listener: optional(
+      text({
+        description:
+          'The listener whose address is in the Secret. If omitted, the first one with this authentication.',
+        minLength: 1,
+        maxLength: 15,
+      }),
+    ),
+    secretName: optional(
+      secretName('The Secret that the operator creates for clients. If omitted, metadata.name.'),
+    ),
+    access: optional(
+      list(accessRule, {
+        description: 'All access rules of the user. The operator deletes any others that name it.',
+        maxItems: 256,
+      }),
+    ),
+    quotas: quotas('The quotas of the user, shared by all its clients.'),
+  },
+  {
+    description: 'The desired user. Its name is metadata.name.',
+    rules: [
+      {
+        rule: "self.clusterRef == oldSelf.clusterRef && self.authentication.type == oldSelf.authentication.type && (has(self.secretName) ? self.secretName : '') == (has(oldSelf.secretName) ? oldSelf.secretName : '')",
+        message: 'clusterRef, authentication.type and secretName cannot change: create another User',
+      },
+    ],
+  },
+);
+
+export const userStatus: Field<UserStatus> = fields<UserStatus>(
+  {
+    observedGeneration,
+    principal: optional(
+      text({
+        description:
+          'Its name in access rules, such as User:ada. Set while this resource has that name in the cluster.',
+      }),
+    ),
+    secretName: optional(text({ description: 'The Secret with everything that a client needs.' })),
+    secretVersion: optional(
+      text({ description: 'The resourceVersion of that Secret when the brokers last got its credential.' }),
+    ),
+    conditions: optional(conditions),
+  },
+  { description: 'The observed state of the user.' },
+);
+
+export const userNamespaces: Field<readonly UserNamespace[]> = keyedList(
+  fields<UserNamespace>(
+    {
+      namespace: text({ description: 'The namespace.', minLength: 1, maxLength: 63 }),
+      userNames: set(namePattern('A name, or its beginning with *.'), {
+        description: 'The names that its Users may have. The name of a super user is never allowed.',
+        maxItems: 64,
+      }),
+      resourceNames: optional(
+        set(namePattern('A name, or its beginning with *.'), {
+          description:
+            'The topics, groups and transactional ids that they may allow themselves. If omitted, the same as userNames. They get no rights on the cluster itself.',
+          maxItems: 256,
+        }),
+      ),
+      quotas: quotas('The quotas of each of its Users. A User may lower them, and may set no others.'),
+    },
+    { description: 'The limits for the Users of a namespace.' },
+  ),
+  {
+    description:
+      'The namespaces that may have Users of this cluster, with their limits. The namespace of the cluster has no limits, unless it is in this list.',
+    maxItems: 256,
+    keys: ['namespace'],
+  },
+);

@@ -1,0 +1,130 @@
+/** Sends the requests of the User controller. Quotas and rules are read first, so an unchanged User adds nothing to the metadata log. */
+import { certificateIdsConfig } from '../../broker/base/certificate-id.ts';
+import { nodeCryptography } from '../../broker/os/cryptography.ts';
+import { type Acl, aclText } from '../../broker/protocol/acl.ts';
+import { clusterResourceName } from '../../broker/protocol/acl-codes.ts';
+import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { createAcls, deleteAcls, describeAcls } from '../../client/acls.ts';
+import type { Cluster } from '../../client/cluster.ts';
+import { alterConfigs } from '../../client/configs.ts';
+import { ApiError } from '../../client/errors.ts';
+import { alterQuotas, describeQuotas } from '../../client/quotas.ts';
+import {
+  deleteScramCredential,
+  describeScramCredentials,
+  setScramCredential,
+} from '../../client/scram-credentials.ts';
+import type { AccessRule, UserQuotas } from '../api/v1alpha1/user.ts';
+import type { ObjectKey } from '../runtime/kubernetes.ts';
+import type { UserAdmin } from '../user/admin.ts';
+import type { BrokerAccess } from './broker-access.ts';
+import { withBrokerErrors } from './failures.ts';
+
+export class KafkaUserAdmin implements UserAdmin {
+  readonly #access: Pick<BrokerAccess, 'of'>;
+
+  constructor(access: Pick<BrokerAccess, 'of'>) {
+    this.#access = access;
+  }
+
+  hasPassword(cluster: ObjectKey, user: string): Promise<boolean> {
+    return this.#ask(cluster, async (kafka) => (await describeScramCredentials(kafka, [user])).length > 0);
+  }
+
+  setPassword(cluster: ObjectKey, user: string, password: string | undefined): Promise<void> {
+    return this.#ask(cluster, async (kafka) => {
+      const mechanism = 'SCRAM-SHA-512';
+      await (password === undefined
+        ? deleteScramCredential(kafka, { user, mechanism })
+        : setScramCredential(kafka, nodeCryptography, { user, mechanism, password }));
+      // An adopted user may have a second password, which nobody manages.
+      await deleteScramCredential(kafka, { user, mechanism: 'SCRAM-SHA-256' });
+    });
+  }
+
+  setCertificateId(cluster: ObjectKey, id: string, isValid: boolean): Promise<void> {
+    const change = {
+      set: new Map(),
+      remove: [],
+      [isValid ? 'append' : 'subtract']: new Map([[certificateIdsConfig, id]]),
+    };
+    return this.#ask(cluster, (kafka) => alterConfigs(kafka, { type: 'broker', name: '' }, change));
+  }
+
+  setAccess(cluster: ObjectKey, principal: string, rules: readonly AccessRule[]): Promise<boolean> {
+    return this.#ask(cluster, async (kafka) => {
+      try {
+        const wanted = rules.flatMap((rule) => aclsOf(principal, rule));
+        await replaceAcls(kafka, await describeAcls(kafka, { principal }), wanted);
+        return true;
+      } catch (error) {
+        if (error instanceof ApiError && error.code === errorCode.SECURITY_DISABLED) return false;
+        throw error;
+      }
+    });
+  }
+
+  setQuotas(cluster: ObjectKey, user: string, quotas: UserQuotas): Promise<void> {
+    const wanted = {
+      producer_byte_rate: quotas.producerByteRate,
+      consumer_byte_rate: quotas.consumerByteRate,
+      request_percentage: quotas.requestPercentage,
+      controller_mutation_rate: quotas.controllerMutationRate,
+    };
+    return this.#ask(cluster, async (kafka) => {
+      const present = await describeQuotas(kafka, { user });
+      if (Object.entries(wanted).some(([key, value]) => present.get(key) !== value))
+        await alterQuotas(kafka, { user }, wanted);
+    });
+  }
+
+  #ask<T>(cluster: ObjectKey, work: (kafka: Cluster) => Promise<T>): Promise<T> {
+    return withBrokerErrors(() => work(this.#access.of(cluster).kafka));
+  }
+}
+
+function resourceOf({ topic, group, transactionalId }: AccessRule): readonly [Acl['resourceType'], string] {
+  if (topic !== undefined) return ['Topic', topic];
+  if (group !== undefined) return ['Group', group];
+  return transactionalId === undefined
+    ? ['Cluster', clusterResourceName]
+    : ['TransactionalId', transactionalId];
+}
+
+function aclsOf(principal: string, rule: AccessRule): Acl[] {
+  const [resourceType, name] = resourceOf(rule);
+  // For Kafka, the literal name `*` matches everything.
+  const isPrefix = name.endsWith('*') && name !== '*';
+  return rule.operations.map((operation) => ({
+    resourceType,
+    resourceName: isPrefix ? name.slice(0, -1) : name,
+    patternType: isPrefix ? 'prefixed' : 'literal',
+    principal,
+    host: rule.host ?? '*',
+    operation,
+    permission: rule.effect === 'Deny' ? 'deny' : 'allow',
+  }));
+}
+
+/** At each step, the principal keeps the rights that both sets give, and has none that neither gives. */
+async function replaceAcls(kafka: Cluster, present: readonly Acl[], wanted: readonly Acl[]): Promise<void> {
+  const step = async (
+    change: (cluster: Cluster, acls: readonly Acl[]) => Promise<unknown>,
+    permission: Acl['permission'],
+  ): Promise<void> => {
+    const [from, other] = change === createAcls ? [wanted, present] : [present, wanted];
+    const known = new Set(other.map(aclText));
+    const acls = from.filter((acl) => acl.permission === permission && !known.has(aclText(acl)));
+    if (acls.length > 0) await change(kafka, acls);
+  };
+  try {
+    await step(createAcls, 'deny');
+    await step(createAcls, 'allow');
+  } catch (error) {
+    // An invalid rule must not let a User keep rights that the cluster has withdrawn.
+    if (error instanceof ApiError && !error.retriable) await step(deleteAcls, 'allow');
+    throw error;
+  }
+  await step(deleteAcls, 'allow');
+  await step(deleteAcls, 'deny');
+}

@@ -1,0 +1,28 @@
+/**
+ * The User controller. It reconciles after changes of a User or its BrokerCluster, and at regular times: the operator may not watch
+ * Secrets, certificates need renewal, and the brokers do not report changed rules.
+ */
+import { usersOf } from '../runtime/cluster-lookup.ts';
+import { type Controller, done } from '../runtime/controller.ts';
+import { keyOf } from '../runtime/kubernetes.ts';
+import { brokerClusters, type User, users } from '../runtime/resources.ts';
+import { NameClaims } from './name-claims.ts';
+import { type UserDependencies, UserReconciliation } from './reconciliation.ts';
+
+const requeueMs = { working: 3_000, stalled: 15_000, ready: 60_000 } as const;
+
+export function createUserController(deps: UserDependencies): Controller {
+  const store = deps.stores.of<User>(users);
+  const claims = new NameClaims(store);
+  return {
+    name: 'user',
+    primary: users,
+    watches: [{ type: brokerClusters, keysOf: (cluster) => usersOf(store, keyOf(cluster)).map(keyOf) }],
+    workers: 16,
+    async reconcile(key, signal) {
+      const user = store.get(key);
+      const summary = user && (await new UserReconciliation(deps, claims, user, signal).run());
+      return summary === undefined ? done : { requeueAfterMs: requeueMs[summary.kind] };
+    },
+  };
+}

@@ -1,0 +1,219 @@
+/**
+ * One reconciliation of a User. Its order makes each interruption safe:
+ * - Finalizer and `status.principal` are written before anything in the brokers, so a deletion knows what to revoke.
+ * - Quotas and rules come before the credential, and a revocation removes the credential first.
+ * - A status is written only on the version that was read, so a stale store cannot drop the claim.
+ *
+ * A deletion has no deadline: without the finalizer, the credential would stay valid and nobody would know.
+ */
+import type { UserStatus } from '../api/v1alpha1/user.ts';
+import { availabilityOf, BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
+import { clusterKeyOf, confirmedCluster } from '../runtime/cluster-lookup.ts';
+import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
+import { type ControllerDeps, TerminalError } from '../runtime/controller.ts';
+import { protect, release } from '../runtime/finalizers.ts';
+import type { ObjectKey } from '../runtime/kubernetes.ts';
+import { type BrokerCluster, brokerClusters, type User, users } from '../runtime/resources.ts';
+import { rfc3339 } from '../runtime/rfc3339.ts';
+import { writeStatus } from '../runtime/status-writing.ts';
+import { ready, stalled, type Summary, summaryConditions, working } from '../runtime/summary.ts';
+import { withoutFinalPeriod } from '../runtime/words.ts';
+import type { UserAdmin } from './admin.ts';
+import { bringsPassword, type KeptSecret, keepSecret, type SecretDependencies } from './credentials.ts';
+import { certificateIdOf, principalOf, userNameOf } from './identity.ts';
+import type { NameClaims } from './name-claims.ts';
+import { isUnlimited, noCluster, type Permission, permissionOf } from './permission.ts';
+
+export interface UserDependencies extends SecretDependencies, Pick<ControllerDeps, 'stores' | 'events'> {
+  readonly admin: UserAdmin;
+}
+
+export class UserReconciliation {
+  readonly #deps: UserDependencies;
+  readonly #claims: NameClaims;
+  readonly #signal: AbortSignal;
+  readonly #clusterKey: ObjectKey;
+  #user: User;
+  /** The status as it will be written. */
+  #status: UserStatus;
+
+  constructor(deps: UserDependencies, claims: NameClaims, user: User, signal: AbortSignal) {
+    this.#deps = deps;
+    this.#claims = claims;
+    this.#signal = signal;
+    this.#clusterKey = clusterKeyOf(user);
+    this.#user = user;
+    this.#status = user.status ?? {};
+  }
+
+  /** Returns undefined if the User is gone. Rejects with KubeError. */
+  async run(): Promise<Summary | undefined> {
+    const isDeleted = this.#user.metadata.deletionTimestamp !== undefined;
+    let summary: Summary | undefined;
+    try {
+      summary = await (isDeleted ? this.#delete() : this.#reconcile());
+    } catch (error) {
+      summary = this.#summaryOf(error, isDeleted);
+    }
+    if (summary !== undefined) await this.#report(summary);
+    if (this.#status.principal === undefined) this.#claims.release(this.#user);
+    return summary;
+  }
+
+  #summaryOf(error: unknown, isDeleted: boolean): Summary {
+    if (!(error instanceof BrokersUnavailableError || error instanceof BrokerRefusal)) throw error;
+    const first = isDeleted ? 'The user is not revoked yet. ' : '';
+    const why = withoutFinalPeriod(error.message);
+    return error instanceof BrokerRefusal
+      ? stalled('Refused', `${first}The brokers reject a change: ${why}.`)
+      : working('ClusterNotReady', `${first}The brokers do not answer, and the operator retries: ${why}.`);
+  }
+
+  /** The brokers have no fence: an operator that has lost its lease must not ask them. */
+  get #admin(): UserAdmin {
+    this.#signal.throwIfAborted();
+    return this.#deps.admin;
+  }
+
+  async #reconcile(): Promise<Summary> {
+    const cluster = this.#deps.stores.of<BrokerCluster>(brokerClusters).get(this.#clusterKey);
+    if (cluster === undefined) return noCluster(this.#user);
+    const permission = permissionOf(this.#user, cluster);
+    if ('reason' in permission) {
+      await this.#revoke();
+      return permission;
+    }
+    if (availabilityOf(cluster) !== 'addressed')
+      return working('ClusterNotReady', `The brokers of ${cluster.metadata.name} do not serve.`);
+    return (await this.#claim(cluster)) ?? this.#apply(cluster, permission);
+  }
+
+  /** Returns the reason if the principal belongs to somebody else. */
+  async #claim(cluster: BrokerCluster): Promise<Summary | undefined> {
+    const { kubernetes } = this.#deps;
+    const user = this.#user;
+    const principal = principalOf(user);
+    if (this.#status.principal === undefined) {
+      if (!this.#claims.take(user))
+        return stalled(
+          'Conflict',
+          `A User of another namespace is ${principal} in this cluster. Choose another name.`,
+        );
+      if (await this.#isOthersPassword(cluster))
+        return stalled(
+          'Conflict',
+          `${principal} already has a password that no User manages. Choose another name, or delete that password.`,
+        );
+    }
+    this.#user = await protect(kubernetes, users, user);
+    this.#status = { ...this.#status, principal };
+    await this.#write();
+    return undefined;
+  }
+
+  /** Only the namespace of the cluster may adopt such a user, and only with a password of its own. */
+  async #isOthersPassword(cluster: BrokerCluster): Promise<boolean> {
+    const { metadata, spec } = this.#user;
+    if (spec.authentication.type === 'tls') return false;
+    if (!(await this.#admin.hasPassword(this.#clusterKey, metadata.name))) return false;
+    return !isUnlimited(this.#user, cluster) || !(await bringsPassword(this.#deps.kubernetes, this.#user));
+  }
+
+  async #apply(cluster: BrokerCluster, { access, quotas, withheld }: Permission): Promise<Summary> {
+    const user = this.#user;
+    await this.#admin.setQuotas(this.#clusterKey, userNameOf(user), quotas);
+    const isEnforced = await this.#admin.setAccess(this.#clusterKey, principalOf(user), access);
+    const secret = await keepSecret(this.#deps, user, cluster);
+    if ('reason' in secret) return secret;
+    await this.#enable(secret);
+    if (withheld.length > 0)
+      return stalled(
+        'NotAllowed',
+        `The BrokerCluster does not allow ${withheld.join(', ')} in this namespace. The rest is applied.`,
+      );
+    if (
+      !isEnforced &&
+      (cluster.spec as { security?: { authorization?: boolean } }).security?.authorization === true
+    )
+      return working('ClusterNotReady', 'The brokers do not enforce access rules yet.');
+    const connect = `Clients can connect with the Secret ${secret.metadata.name}`;
+    return isEnforced || access.length === 0
+      ? ready('Reconciled', `${connect}.`)
+      : ready(
+          'AccessNotEnforced',
+          `${connect}, and may do everything: the BrokerCluster has no security.authorization.`,
+        );
+  }
+
+  /** The brokers do not reveal a password, so the version of the Secret tells if they have the right one. */
+  async #enable({ metadata, password }: KeptSecret): Promise<void> {
+    const { name: secretName, resourceVersion: secretVersion = '' } = metadata;
+    const { name } = this.#user.metadata;
+    if (password === undefined)
+      await this.#admin.setCertificateId(this.#clusterKey, certificateIdOf(this.#user), true);
+    else if (
+      secretVersion !== this.#status.secretVersion ||
+      !(await this.#admin.hasPassword(this.#clusterKey, name))
+    )
+      await this.#admin.setPassword(this.#clusterKey, name, password);
+    this.#status = { ...this.#status, secretName, secretVersion };
+  }
+
+  /** Removes everything of this User from the brokers, and gives up its name. The Secret stays until the User is deleted. */
+  async #revoke(): Promise<void> {
+    const user = this.#user;
+    const { principal, secretVersion: _version, ...others } = this.#status;
+    if (principal === undefined) return;
+    await (user.spec.authentication.type === 'tls'
+      ? this.#admin.setCertificateId(this.#clusterKey, certificateIdOf(user), false)
+      : this.#admin.setPassword(this.#clusterKey, user.metadata.name, undefined));
+    await this.#admin.setAccess(this.#clusterKey, principal, []);
+    await this.#admin.setQuotas(this.#clusterKey, userNameOf(user), {});
+    this.#status = others;
+    this.#deps.events.normal(user, 'Revoked', `Revoked ${principal}`);
+  }
+
+  async #delete(): Promise<undefined> {
+    const { kubernetes, events } = this.#deps;
+    const { principal } = this.#status;
+    if (principal !== undefined) {
+      const availability = availabilityOf(await confirmedCluster(this.#deps, this.#user));
+      if (availability === 'missing' || availability === 'deleting')
+        events.warning(
+          this.#user,
+          'NotRevoked',
+          `${principal} stays on the volumes of the deleted BrokerCluster, if they are kept`,
+        );
+      else await this.#revoke();
+    }
+    // Other finalizers may keep the resource. It must not revoke the next holder of its name then.
+    const { principal: _principal, ...others } = this.#status;
+    this.#status = others;
+    await this.#write();
+    await release(kubernetes, users, this.#user);
+    return undefined;
+  }
+
+  async #report(summary: Summary): Promise<void> {
+    const { clock, events } = this.#deps;
+    const { generation = 0 } = this.#user.metadata;
+    const before = this.#status.conditions;
+    const conditions = mergeConditions(before, summaryConditions(summary), {
+      generation,
+      now: rfc3339(clock.wall()),
+    });
+    this.#status = { ...this.#status, observedGeneration: generation, conditions };
+    await this.#write();
+    const isWarning = summary.kind === 'stalled' || summary.reason === 'AccessNotEnforced';
+    if (isWarning && conditionOf(before, 'Ready')?.reason !== summary.reason)
+      events.warning(this.#user, summary.reason, summary.message);
+  }
+
+  async #write(): Promise<void> {
+    this.#signal.throwIfAborted();
+    const update = { object: this.#user, status: this.#status, unchangedSince: true };
+    const result = await writeStatus(this.#deps.kubernetes, users, update);
+    if (result.kind === 'gone') throw new TerminalError('the User no longer exists');
+    if (result.kind === 'written') this.#user = result.object;
+  }
+}
