@@ -26,4 +26,5 @@ VOLUME /var/lib/caudal
 EXPOSE 9092 9644
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/opt/caudal/bin/caudal"]
-CMD ["broker", "--data-dir", "/var/lib/caudal", "--listener", "0.0.0.0:9092", "--admin", "0.0.0.0:9644"]
+# No flag for the listeners and for log.dirs, so that the environment can set them. The default listener is port 9092.
+CMD ["broker", "--set", "log.dir=/var/lib/caudal", "--admin", "0.0.0.0:9644"]

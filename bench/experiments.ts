@@ -23,6 +23,7 @@ import { replicated } from './rows/replicated.ts';
 import { smallServers } from './rows/small-servers.ts';
 import { start } from './rows/start.ts';
 import { sustained } from './rows/sustained.ts';
+import { tls } from './rows/tls.ts';
 import { transactions } from './rows/transactions.ts';
 import { unbatched } from './rows/unbatched.ts';
 
@@ -48,6 +49,7 @@ export const experiments: readonly Experiment[] = [
   transactions,
   performanceLevels,
   smallServers,
+  tls,
   operator,
   kubernetes,
 ].flat();

@@ -47,6 +47,7 @@ export interface ProduceLoad {
   readonly maxBytes?: number;
   /** The server is echo-server or durable-server, not a broker. */
   readonly floor?: boolean;
+  readonly tls?: boolean;
 }
 
 export interface ProduceFigures {
@@ -70,6 +71,7 @@ export interface FetchLoad {
   readonly maxBytes?: number;
   readonly seconds?: number;
   readonly loop?: boolean;
+  readonly tls?: boolean;
 }
 
 export interface FetchFigures {
@@ -160,14 +162,15 @@ const librariesOf: Readonly<Partial<Record<LoadTool, readonly string[]>>> = {
 };
 
 /** Returns the path of a tool. Compiles it first when a source file is newer. */
-export async function loadTool(name: LoadTool): Promise<string> {
-  const binary = join(binaryFolder, name);
+export async function loadTool(name: LoadTool, tls: boolean = false): Promise<string> {
+  const binary = join(binaryFolder, tls ? `${name}-tls` : name);
   const sources = (await readdir(sourceFolder)).map((file) => join(sourceFolder, file));
   const newest = Math.max(...(await Promise.all(sources.map(async (file) => (await stat(file)).mtimeMs))));
   const built = await stat(binary).catch(() => undefined);
   if (built === undefined || built.mtimeMs < newest) {
     await mkdir(binaryFolder, { recursive: true });
-    const libraries = librariesOf[name] ?? [];
+    const libraries = tls ? ['-DWITH_TLS', '-lssl'] : (librariesOf[name] ?? []);
+    if (tls) await installPackage('libssl-dev', ['test', '-e', '/usr/include/openssl/ssl.h']);
     if (name === 'e2e') {
       await installPackage('librdkafka-dev', ['test', '-e', '/usr/include/librdkafka/rdkafka.h']);
     }
@@ -307,7 +310,8 @@ function flagsOf(flags: object): string[] {
 }
 
 async function runTool(name: LoadTool, flags: object): Promise<unknown> {
-  return figuresOf(await loadTool(name), flags);
+  const { tls, ...others } = flags as { readonly tls?: boolean };
+  return figuresOf(await loadTool(name, tls), others);
 }
 
 async function figuresOf(program: string, flags: object): Promise<unknown> {

@@ -41,6 +41,8 @@ export interface BrokerOptions {
   readonly regime?: Durability;
   /** Settings by their Kafka names. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** host:port of a further listener of a single broker. Its name is PLAINTEXT2. */
+  readonly secondListener?: string;
 }
 
 export class Side {
@@ -74,9 +76,10 @@ export class Side {
   /** Starts a new broker with an empty data folder. The caller must remove it. */
   async fresh(options: BrokerOptions = {}): Promise<Broker> {
     const settings = this.#settings(options);
+    const { secondListener } = options;
     const peer = await (this.kind === 'kafka'
-      ? startKafka({ jvmFlags: kafkaJvmFlags, settings })
-      : startCaudal({ settings }));
+      ? startKafka({ jvmFlags: kafkaJvmFlags, settings, secondListener })
+      : startCaudal({ settings, args: secondListener === undefined ? [] : ['--listener', secondListener] }));
     return new Broker(this.kind, peer);
   }
 

@@ -28,8 +28,8 @@ export class ConfigError extends Error {
 export interface ConfigInput {
   /** `key=value`; the last value of a key wins. */
   readonly flags: readonly string[];
-  /** `key=value` with the lowest precedence. */
-  readonly fallbacks?: readonly string[];
+  /** Settings with the lowest precedence. */
+  readonly fallbacks?: readonly Setting[];
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The parsed file; undefined without a file. */
   readonly file: unknown;
@@ -78,7 +78,7 @@ const keyByEnvironmentName: ReadonlyMap<string, string> = new Map(
 );
 
 /** As in Kafka's container image, `_` stands for a dot, `__` for an underscore, and `___` for a dash. */
-const keyOfVariable = (words: string): string =>
+export const keyOfVariable = (words: string): string =>
   words.toLowerCase().replaceAll(/_{1,3}/g, (run) => '._-'[run.length - 1]!);
 
 const listenerKey = (variable: string): string | undefined =>
@@ -87,7 +87,7 @@ const listenerKey = (variable: string): string | undefined =>
     : undefined;
 
 /** A key with its text, and the source that set it, for error messages. */
-interface Setting {
+export interface Setting {
   readonly key: string;
   readonly text: string;
   readonly source: string;
@@ -151,8 +151,7 @@ function collectFile(tree: unknown, path: readonly string[], into: Collected): v
 }
 
 function collect({ flags, fallbacks = [], environment, file }: ConfigInput): Collected {
-  const into: Collected = { settings: [], problems: [] };
-  collectFlags(fallbacks, into);
+  const into: Collected = { settings: [...fallbacks], problems: [] };
   if (file !== null && file !== undefined && (typeof file !== 'object' || Array.isArray(file))) {
     into.problems.push('file: it must hold settings by name, in YAML or as Java properties');
   } else {

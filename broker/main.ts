@@ -3,6 +3,7 @@
 
 import { quickstart, readyLine } from './process/ready-message.ts';
 import { BrokerProcess } from './process/broker-process.ts';
+import type { KafkaImage } from './process/kafka-image.ts';
 import { requireIdentity } from './log/log-dir.ts';
 import { nodeDisk } from './os/disk.ts';
 import { keepHeapSmall } from './os/heap.ts';
@@ -16,13 +17,21 @@ export type { BrokerArguments } from './process/settings.ts';
 
 const logLevels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
 
+/** Undefined unless the environment describes the listeners of a node, as it does for Kafka's container image. */
+async function kafkaImage(): Promise<KafkaImage | undefined> {
+  if (!process.env['KAFKA_LISTENERS'] && !process.env['KAFKA_ADVERTISED_LISTENERS']) return undefined;
+  return (await import('./process/kafka-image.ts')).readKafkaImage(process.env);
+}
+
 export async function runBroker(given: BrokerArguments): Promise<void> {
   const level = logLevels.find((name) => name === process.env['CAUDAL_LOG_LEVEL']) ?? 'info';
   const logger = createLogger({ level });
   const ending = watchSignals();
   let running: BrokerProcess;
   try {
-    const loaded = await loadSettings(given);
+    const image = await kafkaImage();
+    if (image?.ignored.length) logger.warn('variables have no effect', { names: image.ignored.join(', ') });
+    const loaded = await loadSettings(given, image?.settings);
     // On Kubernetes, a pod annotation sets this variable. It is empty until the pod has the annotation.
     const expected = process.env['CAUDAL_EXPECTED_CLUSTER_ID'] || undefined;
     const [folder] = loaded.dataDirectories;
@@ -30,7 +39,7 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
     const isAlone = (loaded.cluster?.peers.length ?? 0) === 0;
     if (expected !== undefined && folder !== undefined && isAlone)
       requireIdentity(nodeDisk, folder, expected);
-    const clusterId = expected ?? given.clusterId;
+    const clusterId = expected ?? given.clusterId ?? image?.clusterId;
     running = await BrokerProcess.start({
       loaded,
       clusterId,

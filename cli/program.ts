@@ -14,6 +14,7 @@ import { importKafkaLogsCommand, type RunKafkaImport } from './commands/import-k
 import { operatorCommand, type RunOperator } from './commands/operator.ts';
 import type { RunTasks } from './commands/operator-tasks.ts';
 import { produceCommand } from './commands/produce.ts';
+import { profileCommand } from './commands/profile.ts';
 import { quorumCommand, type RunQuorumRecovery } from './commands/quorum.ts';
 import { topicCommand } from './commands/topic.ts';
 import { transactionCommand } from './commands/transaction.ts';
@@ -41,6 +42,7 @@ export function buildProgram(runs: Runs): Command {
     .addCommand(consumeCommand())
     .addCommand(clusterCommand())
     .addCommand(featureCommand())
+    .addCommand(profileCommand())
     .addCommand(quorumCommand(runs.quorumRecovery))
     .addCommand(operatorCommand(runs.operator, runs.tasks))
     .addCommand(importKafkaLogsCommand(runs.kafkaImport));

@@ -41,7 +41,7 @@ const withoutBuiltinImports: Plugin = {
       /^import (?:(\w[\w$]*),? )?(?:\* as ([\w$]+) |\{(.*)\} )?from "(node:[\w/]+)";$/gm,
       (...found) => {
         const [, byDefault, asNamespace, names, id] = found as (string | undefined)[];
-        const loaded = `process.getBuiltinModule('${id}')`;
+        const loaded = `globalThis.process.getBuiltinModule('${id}')`;
         const whole =
           id === 'node:child_process' ? `new Proxy({}, { get: (_, name) => ${loaded}[name] })` : loaded;
         const targets = [byDefault, asNamespace, names && `{${names.replaceAll(' as ', ': ')}}`];

@@ -5,7 +5,7 @@
  * partition must have no gap. An error code, a gap or a run that reads nothing gives exit code 4.
  */
 #define _GNU_SOURCE
-#include "wire.h"
+#include "tls.h"
 
 struct options {
   int port, partitions, partitionMaxBytes, maxBytes;

@@ -9,9 +9,9 @@
  */
 #ifndef CAUDAL_BENCH_PIPELINE_H
 #define CAUDAL_BENCH_PIPELINE_H
-#include "wire.h"
 #include <poll.h>
 #include <sys/uio.h>
+#include "tls.h"
 
 struct pace {
   int depth, connections;

@@ -3,7 +3,9 @@
 import type { ListenerSecurity } from '../base/security-protocol.ts';
 import type { ClusterConfig } from '../core/metadata/controller-config.ts';
 import { connectionLimits } from '../limits.ts';
+import { SaslSettingsError } from '../peer/sasl/mechanisms.ts';
 import { secureNetwork } from '../peer/secure-network.ts';
+import { ConnectError, TlsError } from '../port/network.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { LogLimiter } from '../server/log-limiter.ts';
 
@@ -31,6 +33,12 @@ export async function peerNetworks(
         };
   return {
     toControllers: await secured('controller', cluster.controllerListener),
-    toBrokers: await secured('broker', cluster.interBrokerListener),
+    toBrokers: await secured('broker', cluster.interBrokerListener).catch((error: unknown) => {
+      // Kafka's controllers never call brokers, so their settings may lack the login. Sessions and quorum work without these connections.
+      if (cluster.isBroker || !(error instanceof TlsError || error instanceof SaslSettingsError)) throw error;
+      ports.logger.warn('this controller cannot connect to brokers', { reason: error.message });
+      const connect = (): Promise<never> => Promise.reject(new ConnectError('insecure', error.message));
+      return { ...ports, network: { listen: connect, connect } };
+    }),
   };
 }

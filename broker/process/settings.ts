@@ -4,7 +4,7 @@
 import { hostname } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 
-import { ConfigError, type ConfigInput, type LoadedConfig, loadConfig } from '../config.ts';
+import { ConfigError, type ConfigInput, type LoadedConfig, loadConfig, type Setting } from '../config.ts';
 import { storedNodeId } from '../log/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
 
@@ -26,7 +26,10 @@ export interface BrokerArguments {
 }
 
 /** Converts flags with a name of their own, such as `--data-dir`, to settings. */
-function flagsOf(given: BrokerArguments): Pick<ConfigInput, 'flags' | 'fallbacks'> {
+function flagsOf(
+  given: BrokerArguments,
+  ofImage: readonly Setting[],
+): Pick<ConfigInput, 'flags' | 'fallbacks'> {
   const flags = [...given.settings].map(([key, value]) => `${key}=${value}`);
   if (given.dataDir !== undefined) flags.push(`log.dirs=${given.dataDir}`);
   if (given.nodeId !== undefined) flags.push(`node.id=${given.nodeId}`);
@@ -42,8 +45,9 @@ function flagsOf(given: BrokerArguments): Pick<ConfigInput, 'flags' | 'fallbacks
   if (listeners.size > 0)
     flags.push(`listeners=${[...listeners].map(([name, address]) => `${name}://${address}`).join(',')}`);
   // These listeners are plaintext only if no source has a map of protocols.
-  const plaintext = `listener.security.protocol.map=${[...listeners.keys()].map((name) => `${name}:PLAINTEXT`).join(',')}`;
-  return { flags, fallbacks: listeners.size > 1 ? [plaintext] : [] };
+  const text = [...listeners.keys()].map((name) => `${name}:PLAINTEXT`).join(',');
+  const plaintext = { key: 'listener.security.protocol.map', text, source: 'flag' };
+  return { flags, fallbacks: [...(listeners.size > 1 ? [plaintext] : []), ...ofImage] };
 }
 
 async function readFile(path: string): Promise<unknown> {
@@ -79,7 +83,7 @@ async function withJaasFile(input: ConfigInput): Promise<LoadedConfig> {
   const { javaSecurityAuthLoginConfig: path, listenerSecurityProtocolMap } = loaded.config;
   if (!path) return loaded;
   const { settingsOfJaasFile } = await import('./sasl-arguments.ts');
-  const listeners = listenerSecurityProtocolMap.match(/\w+(?=\s*:\s*SASL)/gi) ?? [];
+  const listeners = listenerSecurityProtocolMap.match(/[\w-]+(?=\s*:\s*SASL)/gi) ?? [];
   return { ...loaded, static: new Map([...(await settingsOfJaasFile(path, listeners)), ...loaded.static]) };
 }
 
@@ -93,11 +97,14 @@ async function firstCredentialsOf({
 }
 
 /** Rejects with ConfigError, ConfigFileError and SaslSettingsError. */
-export async function loadSettings(given: BrokerArguments): Promise<LoadedConfig> {
+export async function loadSettings(
+  given: BrokerArguments,
+  ofImage: readonly Setting[] = [],
+): Promise<LoadedConfig> {
   const path = given.configFile ?? process.env['CAUDAL_CONFIG'];
   const file = path === undefined ? undefined : await readFile(path);
   const loaded = await withJaasFile({
-    ...flagsOf(given),
+    ...flagsOf(given, ofImage),
     environment: process.env,
     file,
     hostName: hostname(),

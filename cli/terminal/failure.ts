@@ -10,6 +10,7 @@ import {
   KafkaClientError,
   PartitionError,
   RequestTimeoutError,
+  SettingsError,
   UnsupportedApiError,
 } from '../../client/errors.ts';
 
@@ -69,9 +70,14 @@ function explainApi(error: ApiError): string {
 
 /** Returns the message for an operating error. Undefined for a programmer error. */
 export function explain(error: unknown): string | undefined {
-  if (error instanceof UsageError || error instanceof CommandError) return error.message;
+  if (error instanceof UsageError || error instanceof CommandError || error instanceof SettingsError)
+    return error.message;
   if (error instanceof ApiError) return explainApi(error);
   if (error instanceof ConnectionError) {
+    if (error.reason === 'insecure')
+      return `${error.message}; check the settings of --command-config or of the profile`;
+    if (error.reason === 'closed')
+      return `${error.message}; if the listener uses TLS or SASL, check --command-config or the profile`;
     return `${error.message}; start a broker with \`caudal broker\` or ${otherAddress}`;
   }
   if (error instanceof RequestTimeoutError)

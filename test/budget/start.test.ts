@@ -15,7 +15,7 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 683,
+  modules: 686,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
   broker: 23_000,
@@ -36,8 +36,8 @@ const limits: Budget = {
   // With quotas: they must apply from the first request after a start.
   'broker/server': 187_500,
   'broker/telemetry': 8_500,
-  cli: 42_000,
-  client: 2_000,
+  cli: 45_000,
+  client: 2_500,
   commander: 66_000,
   '\0rolldown': 2_200,
   '@node-rs/crc32': 30_000,

@@ -33,6 +33,8 @@ export interface KafkaOptions {
   readonly settings?: Readonly<Record<string, string>>;
   /** An existing data folder. If undefined, a temporary one is created, and `remove` deletes it. */
   readonly dataFolder?: string;
+  /** host:port of a further listener. It has the name that Caudal gives to a second `--listener`: PLAINTEXT2. */
+  readonly secondListener?: string | undefined;
   /** Heap of the JVM in megabytes. */
   readonly heapMb?: number;
   /** All flags of the JVM, instead of those for a quick start. Benchmarks need fully compiled code. */
@@ -46,7 +48,12 @@ export async function startKafka(options: KafkaOptions = {}): Promise<KafkaPeer>
   const ports = await reserveKafkaPorts();
   await mkdir(dataFolder, { recursive: true });
   await cp(await formattedFolder(), dataFolder, { recursive: true, force: false });
-  const properties = ownClusterProperties({ ports, dataFolder, settings: options.settings ?? {} });
+  const properties = ownClusterProperties({
+    ...options,
+    ports,
+    dataFolder,
+    settings: options.settings ?? {},
+  });
   await writeFile(join(workFolder, 'server.properties'), properties);
   const jvmFlags = options.jvmFlags ?? smallJvm(options.heapMb ?? 512);
   const node = new KafkaPeer({ workFolder, dataFolder, ports, jvmFlags });
@@ -176,12 +183,13 @@ const ownClusterProperties = ({ settings, ...node }: Omit<NodeProperties, 'roles
 
 interface NodeProperties {
   readonly roles: string;
+  readonly secondListener?: string | undefined;
   readonly ports: KafkaPorts;
   readonly dataFolder: string;
   readonly settings: Readonly<Record<string, string>>;
 }
 
-function propertiesOf({ roles, ports, dataFolder, settings }: NodeProperties): string {
+function propertiesOf({ roles, ports, dataFolder, settings, secondListener }: NodeProperties): string {
   const addresses = {
     broker: `PLAINTEXT://127.0.0.1:${ports.broker}`,
     controller: `CONTROLLER://127.0.0.1:${ports.controller}`,
@@ -189,6 +197,7 @@ function propertiesOf({ roles, ports, dataFolder, settings }: NodeProperties): s
   const listeners = roles
     .split(',')
     .map((role) => addresses[role as keyof typeof addresses])
+    .concat(secondListener === undefined ? [] : `PLAINTEXT2://${secondListener}`)
     .join();
   const properties = {
     'process.roles': roles,

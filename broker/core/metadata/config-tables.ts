@@ -84,7 +84,7 @@ const perMechanism =
 /** Also knows the configurations of one listener, such as `listener.name.internal.ssl.client.auth`. */
 export function brokerConfigDefinition(name: string): BrokerConfigDefinition | undefined {
   if (!name.startsWith('listener.name.')) return brokerConfigs.get(name);
-  const ofListener = /^listener\.name\.\w+\.(.+)$/.exec(name)?.[1] ?? '';
+  const ofListener = /^listener\.name\.[\w-]+\.(.+)$/.exec(name)?.[1] ?? '';
   const general = brokerConfigs.get(perMechanism.exec(ofListener)?.[1] ?? ofListener);
   return general !== undefined && perListener.test(general.name) ? { ...general, name } : undefined;
 }

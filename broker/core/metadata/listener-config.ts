@@ -21,7 +21,7 @@ export interface AddressProblem {
 
 const hostPort =
   /^(?:\[([0-9a-fA-F:.%]+)\]|((?:[0-9a-fA-F]{0,4}:){2,7}[0-9a-fA-F.%]+|[^[\]:/\s]*)):(\d{1,5})$/;
-const listenerName = /^([A-Za-z][A-Za-z0-9_]*):\/\/(.*)$/;
+const listenerName = /^([A-Za-z][A-Za-z0-9_-]*):\/\/(.*)$/;
 
 /** Accepts `127.0.0.1:9092`, `[::1]:9092`, `fd00::1:9092` and `:9092`. */
 export function parseHostPort(text: string): HostPort | undefined {

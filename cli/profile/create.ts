@@ -1,0 +1,34 @@
+/** `caudal profile create`. A profile has the paths of its keystores, not their content. So it uses a renewed certificate at once. */
+import { resolve } from 'node:path';
+
+import { systemClientPorts } from '../../broker/os/client-ports.ts';
+import { addressOf } from '../../broker/port/network.ts';
+import { securePorts } from '../../client/secure-ports.ts';
+import type { ClusterAccess } from '../commands/cluster-choice.ts';
+import { CommandError, UsageError } from '../terminal/failure.ts';
+import { readProfiles, writeProfiles } from './profiles.ts';
+
+export async function createCommand(
+  name: string,
+  { bootstrap, settings: given }: ClusterAccess,
+): Promise<void> {
+  if (!/^[\w.-]+$/.test(name))
+    throw new UsageError('the name of a profile has letters, digits, dot, _ and -');
+  const settings = new Map(given);
+  if (bootstrap === undefined)
+    throw new UsageError('a profile needs --bootstrap-server, or bootstrap.servers in --command-config');
+  settings.set('bootstrap.servers', bootstrap.map(addressOf).join());
+  for (const [key, path] of settings)
+    if (key.endsWith('.location') && path.trim() !== '') settings.set(key, resolve(path.trim()));
+  // Loads the stores and the login, so that a mistake is reported now.
+  await securePorts(systemClientPorts(), settings);
+  const profiles = await readProfiles();
+  if (profiles.byName.has(name))
+    throw new CommandError(`profile ${name} exists already; see \`caudal profile delete\``);
+  if (profiles.byName.size === 0) profiles.current = name;
+  profiles.byName.set(name, settings);
+  await writeProfiles(profiles);
+  process.stdout.write(
+    `Created profile ${name}.${profiles.current === name ? ' It is the current profile.' : ''}\n`,
+  );
+}
