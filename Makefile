@@ -84,10 +84,11 @@ generate: $(INSTALLED)
 	node scripts/chart-files.ts
 	node scripts/reference-docs.ts
 
-## golden: generates the test vectors in test/golden with Kafka's Java classes, and records its answers to transactional requests
+## golden: generates the test vectors in test/golden with Kafka's Java classes, and records its answers on transactions and access rules
 golden: $(INSTALLED)
 	node test/golden/vectors.ts
 	node test/transactions/comparison/answers.ts
+	node test/access/comparison/answers.ts
 
 ## helm-golden: renders the chart to test/helm/golden, after a change of a template
 helm-golden: $(INSTALLED)

@@ -2,6 +2,7 @@
  * All experiments in the order of their run: first those on the shared, warmed-up brokers, then those with brokers of their own.
  */
 import type { Experiment } from './experiment.ts';
+import { accessRules } from './rows/access-rules.ts';
 import { batched } from './rows/batched.ts';
 import { catchUp } from './rows/catch-up.ts';
 import { clusterFailures } from './rows/cluster-failures.ts';
@@ -48,6 +49,7 @@ export const experiments: readonly Experiment[] = [
   manyPartitions,
   transactions,
   performanceLevels,
+  accessRules,
   smallServers,
   tls,
   operator,

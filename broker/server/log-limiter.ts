@@ -10,6 +10,9 @@ export interface LogLimiterOptions {
   readonly periodMs: number;
 }
 
+/** A function is called only if the line is written. */
+type LazyFields = LogFields | (() => LogFields);
+
 export class LogLimiter {
   readonly #options: LogLimiterOptions;
   #periodStart = Number.NEGATIVE_INFINITY;
@@ -20,12 +23,12 @@ export class LogLimiter {
     this.#options = options;
   }
 
-  info(message: string, fields: LogFields): void {
+  info(message: string, fields: LazyFields): void {
     const allowed = this.#admit(fields);
     if (allowed !== undefined) this.#options.logger.info(message, allowed);
   }
 
-  warn(message: string, fields: LogFields): void {
+  warn(message: string, fields: LazyFields): void {
     const allowed = this.#admit(fields);
     if (allowed !== undefined) this.#options.logger.warn(message, allowed);
   }
@@ -36,7 +39,7 @@ export class LogLimiter {
   }
 
   /** Returns the fields to log, or undefined if the line is suppressed. */
-  #admit(fields: LogFields): LogFields | undefined {
+  #admit(given: LazyFields): LogFields | undefined {
     const now = this.#options.clock.monotonic();
     if (now - this.#periodStart >= this.#options.periodMs) {
       this.#periodStart = now;
@@ -47,6 +50,7 @@ export class LogLimiter {
       return undefined;
     }
     this.#lines++;
+    const fields = typeof given === 'function' ? given() : given;
     if (this.#suppressed === 0) return fields;
     const suppressedLines = this.#suppressed;
     this.#suppressed = 0;

@@ -41,7 +41,11 @@ export const suites: readonly Suite[] = [
   },
   { name: 'budget', files: ['test/budget/**/*.test.ts'], quick: 'all' },
   { name: 'golden', files: ['test/golden/**/*.test.ts', 'test/metadata/**/*.test.ts'], quick: 'all' },
-  { name: 'access', files: ['test/access/**/*.test.ts'], quick: ['test/access/{attacks,coverage}.test.ts'] },
+  {
+    name: 'access',
+    files: ['test/access/**/*.test.ts'],
+    quick: ['test/access/{attacks,cluster,coverage}.test.ts'],
+  },
   { name: 'server', files: ['test/server/**/*.test.ts'], quick: 'all' },
   { name: 'sasl', files: ['test/sasl/**/*.test.ts'], quick: ['test/sasl/{login,before-login}.test.ts'] },
   {
@@ -101,7 +105,7 @@ export const suites: readonly Suite[] = [
 const simulated = [
   'test/crash/store-crash.test.ts',
   'test/sim/**/!(mutants).test.ts',
-  'test/access/{attacks,coverage}.test.ts',
+  'test/access/{attacks,cluster,coverage}.test.ts',
   'test/log/{wal-power-cuts,compaction-histories}.test.ts',
   'test/metadata/{log-crash,replay}.test.ts',
   'test/{server/sim-endpoint,metrics/cluster,metrics/transactions,process/cluster-health,cli/cluster-status}.test.ts',

@@ -135,7 +135,7 @@ test('a forged replica id gets no records and no session, even with all rights o
     assert.equal(scene.broker.sessions.size, sessions);
   }));
 
-test('a hand-made batch cannot enter the open transaction of another producer', () =>
+test('a hand-made transactional batch needs the right on a transactional id, also in an open transaction', () =>
   play([forEve('Topic', 'orders', 'Write')], async (scene) => {
     const ask = <Request, Response>(
       api: Api<Request, Response>,

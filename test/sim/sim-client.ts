@@ -3,6 +3,7 @@ import { openBatch } from '../../client/batch-decoder.ts';
 import { Cluster } from '../../client/cluster.ts';
 import { Consumer } from '../../client/consumer.ts';
 import { latestTimestamp, listOffsets } from '../../client/offsets.ts';
+import type { ClientPorts } from '../../client/ports.ts';
 import { Producer } from '../../client/producer.ts';
 import { brokerPort } from './sim-broker.ts';
 import type { SimMachine } from './sim-machine.ts';
@@ -14,9 +15,14 @@ export class SimClient {
   readonly cluster: Cluster;
   readonly #machine: SimMachine;
 
-  constructor(machine: SimMachine, brokers: SimMachine | readonly SimMachine[]) {
+  /** `ports` may add a login to those of the machine. */
+  constructor(
+    machine: SimMachine,
+    brokers: SimMachine | readonly SimMachine[],
+    ports: ClientPorts = machine.ports,
+  ) {
     this.#machine = machine;
-    this.cluster = new Cluster(machine.ports, {
+    this.cluster = new Cluster(ports, {
       bootstrap: [brokers].flat().map(({ address }) => ({ host: address, port: brokerPort })),
       clientId: machine.address,
       connectTimeoutMs: 1_000,

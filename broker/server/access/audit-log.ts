@@ -18,11 +18,11 @@ export class AuditLog implements Audit {
   }
 
   denied(event: AuditEvent): void {
-    this.#denials.warn('access denied', { audit: 'denied', ...shortened(event) });
+    this.#denials.warn('access denied', () => ({ audit: 'denied', ...shortened(event) }));
   }
 
   changed(event: AuditEvent): void {
-    this.#changes.info('administrative change', { audit: 'changed', ...shortened(event) });
+    this.#changes.info('administrative change', () => ({ audit: 'changed', ...shortened(event) }));
   }
 }
 

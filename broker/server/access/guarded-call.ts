@@ -61,8 +61,10 @@ export class GuardedCall<Request, Response> implements Access {
 
   check(operation: AclOperation, type: AclResourceType, name: string = clusterResourceName): boolean {
     if (this.allows(operation, type, name)) return true;
-    const event = { ...this.#event(`${type}:${name}`), operation };
-    this.#parts.audit.denied(this.rules === undefined ? { ...event, reason: notLoaded } : event);
+    const event = this.#event(`${type}:${name}`);
+    event.operation = operation;
+    if (this.rules === undefined) event.reason = notLoaded;
+    this.#parts.audit.denied(event);
     return false;
   }
 
@@ -73,7 +75,7 @@ export class GuardedCall<Request, Response> implements Access {
     });
   }
 
-  #event(resource: string): AuditEvent {
+  #event(resource: string): { -readonly [Field in keyof AuditEvent]: AuditEvent[Field] } {
     const { route, context } = this.#parts;
     const { remoteAddress, listenerName: listener } = context.connection;
     const { principal } = this;

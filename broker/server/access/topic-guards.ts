@@ -15,6 +15,11 @@ import type {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
 } from '../../protocol/generated/describe-configs.ts';
+import type { DescribeFoldsRequest, DescribeFoldsResponse } from '../../protocol/generated/describe-folds.ts';
+import type {
+  FoldPartitionsRequest,
+  FoldPartitionsResponse,
+} from '../../protocol/generated/fold-partitions.ts';
 import { deletionByIdVersion } from '../api/delete-topics.ts';
 import { after, type Checker, type Denial, denial, each, type Guard, succeeded, whole } from './guard.ts';
 
@@ -44,10 +49,7 @@ export const createPartitions: Guard<CreatePartitionsRequest, CreatePartitionsRe
   },
 );
 
-export const foldPartitions: Guard<
-  { name: string; count: number; validateOnly: boolean },
-  { errorCode: number }
-> = after(
+export const foldPartitions: Guard<FoldPartitionsRequest, FoldPartitionsResponse> = after(
   whole(({ name }, call) => denial(call, 'Alter', 'Topic', name)),
   (response, call, { name, count, validateOnly }) => {
     if (response.errorCode === errorCode.NONE && !validateOnly)
@@ -55,7 +57,7 @@ export const foldPartitions: Guard<
   },
 );
 
-export const describeFolds: Guard<{ topics: string[] }, { topics: unknown[] }> = each(
+export const describeFolds: Guard<DescribeFoldsRequest, DescribeFoldsResponse> = each(
   ['topics', 'topics'],
   (name, call) => denial(call, 'Describe', 'Topic', name),
 );

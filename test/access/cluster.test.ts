@@ -1,0 +1,191 @@
+/** Access rules in a cluster of three simulated nodes. Nodes and clients log in by SASL. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
+import type { LogFields } from '../../broker/port/logger.ts';
+import { userPrincipal } from '../../broker/base/principal.ts';
+import { errorCode } from '../../broker/protocol/error-codes.ts';
+import {
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
+} from '../../broker/protocol/generated/create-topics.ts';
+import { envelopeApi } from '../../broker/protocol/generated/envelope.ts';
+import {
+  fetchApi,
+  fetchRequest,
+  fetchRequestPartition,
+  fetchRequestTopic,
+} from '../../broker/protocol/generated/fetch.ts';
+import { principalBytes } from '../../broker/server/principal-bytes.ts';
+import { createAcls, deleteAcls, describeAcls } from '../../client/acls.ts';
+import type { ClientPorts } from '../../client/ports.ts';
+import { securePorts } from '../../client/secure-ports.ts';
+import { passwordLogin } from '../env/sasl.ts';
+import { ClusterOfThree, memberSettings } from '../sim/cluster-of-three.ts';
+import { startBroker } from '../sim/sim-broker.ts';
+import { SimClient } from '../sim/sim-client.ts';
+import { askBroker } from '../sim/sim-request.ts';
+import { requestBody, requestFrame } from '../wire/request-frame.ts';
+import { readAnswer } from '../wire/connection.ts';
+import { withLog } from './logged-machine.ts';
+import { errorsIn, flagsOf, rule, withAuthorizer } from './rules.ts';
+
+const password = 'secret';
+const users = Object.fromEntries(['node', 'admin', 'ada', 'eve'].map((name) => [`user_${name}`, password]));
+
+const settingsWith = (superUsers: string): string[] =>
+  flagsOf({
+    ...withAuthorizer,
+    'super.users': superUsers,
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+    'sasl.mechanism.controller.protocol': 'PLAIN',
+    'sasl.jaas.config': jaasLine('PLAIN', { username: 'node', password, ...users }),
+    'default.replication.factor': '3',
+  });
+
+interface User {
+  readonly ports: ClientPorts;
+  readonly client: SimClient;
+}
+
+/** Runs a story on a running cluster. `leader` is the id of the active controller. */
+function play(
+  story: (
+    three: ClusterOfThree,
+    as: Record<'node' | 'admin' | 'ada' | 'eve', User>,
+    leader: number,
+  ) => Promise<void>,
+): Promise<void> {
+  const three = new ClusterOfThree(1, settingsWith('User:node; User:admin'));
+  const machine = three.world.machine('10.7.0.1');
+  const user = async (name: string): Promise<User> => {
+    const login = { 'security.protocol': 'SASL_PLAINTEXT', ...passwordLogin('PLAIN', name, password) };
+    const ports = await securePorts(machine.ports, new Map(Object.entries(login)));
+    return { ports, client: new SimClient(machine, three.machines, ports) };
+  };
+  return three.world.run(async () => {
+    await three.startAll();
+    const as = {
+      node: await user('node'),
+      admin: await user('admin'),
+      ada: await user('ada'),
+      eve: await user('eve'),
+    };
+    await story(three, as, three.broker(1).quorum!.leaderId!);
+  });
+}
+
+const untilRules = (three: ClusterOfThree, count: number): Promise<void> =>
+  three.until(() =>
+    three.brokers.values().every(({ metadata }) => metadata.image().acls.byId.size === count),
+  );
+
+const creation = (name: string) =>
+  createTopicsRequest({
+    topics: [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 3 })],
+  });
+
+test('the active controller checks a forwarded request with the principal and the address of the client', () =>
+  play(async (three, { admin, ada, eve, node }, leader) => {
+    await createAcls(admin.client.cluster, [
+      rule('Topic', { principal: 'User:ada', host: '10.7.0.0/24', operation: 'Create' }),
+    ]);
+    await untilRules(three, 1);
+    const create = { api: createTopicsApi, version: 4, request: creation('orders') };
+    assert.deepEqual(errorsIn(await askBroker(ada.ports, `10.0.0.${(leader % 3) + 1}`, create)), []);
+
+    const requestData = requestFrame(
+      createTopicsApi,
+      4,
+      requestBody(createTopicsApi, 4, creation('forged')),
+    ).subarray(4);
+    const forward = async (sender: User, name: string, address: readonly number[]): Promise<string[]> => {
+      const request = {
+        requestData,
+        requestPrincipal: principalBytes(userPrincipal(name)),
+        clientHostAddress: Uint8Array.from(address),
+      };
+      const response = await askBroker(sender.ports, `10.0.0.${leader}`, {
+        api: envelopeApi,
+        version: 0,
+        request,
+        port: 9093,
+      });
+      const frame = response.responseData;
+      return errorsIn(
+        frame === null ? response : readAnswer(createTopicsApi, 4, { frame, correlationId: 0 }),
+      );
+    };
+    assert.deepEqual(await forward(eve, 'admin', [10, 7, 0, 1]), ['CLUSTER_AUTHORIZATION_FAILED']);
+    assert.deepEqual(await forward(node, 'eve', [10, 7, 0, 1]), ['TOPIC_AUTHORIZATION_FAILED']);
+    assert.deepEqual(await forward(node, 'ada', [10, 8, 0, 1]), ['TOPIC_AUTHORIZATION_FAILED']);
+    assert.deepEqual(await forward(node, 'ada', [10, 7, 0, 1]), []);
+  }));
+
+test('rules outlive the active controller, and their deletion stops a producer on its open connection', () =>
+  play(async (three, { admin, ada }, leader) => {
+    const rules = [
+      rule('Topic', { principal: 'User:ada', resourceName: 'orders', operation: 'Write' }),
+      rule('Cluster', { principal: 'User:ada', operation: 'Create' }),
+    ];
+    await createAcls(admin.client.cluster, rules);
+    await untilRules(three, 2);
+    await ada.client.produce('orders', ['first']);
+    await three.until(() => three.isInSync('orders'));
+    three.kill(leader);
+    await ada.client.produce('orders', ['second']);
+    await three.start([leader]);
+    const { cluster } = admin.client;
+    assert.deepEqual(await cluster.retry(() => describeAcls(cluster)), rules);
+    const producer = await ada.client.producer('orders');
+    await cluster.retry(() => deleteAcls(cluster, [{ resourceType: 'Topic' }]));
+    await untilRules(three, 1);
+    const third = { key: null, value: Buffer.from('third'), headers: [], timestamp: -1 };
+    await producer.send(0, third);
+    await assert.rejects(producer.flush(), { code: errorCode.TOPIC_AUTHORIZATION_FAILED });
+    assert.deepEqual(await admin.client.read('orders'), ['first', 'second']);
+  }));
+
+test('another principal can neither use nor end a fetch session', () =>
+  play(async (three, { admin, eve }) => {
+    await admin.client.produce('salaries', ['first']);
+    await three.until(() => three.isInSync('salaries'));
+    const fetch = ({ ports }: User, fields: Parameters<typeof fetchRequest>[0]) =>
+      askBroker(ports, `10.0.0.${three.partition('salaries').leader}`, {
+        api: fetchApi,
+        version: 12,
+        request: fetchRequest(fields),
+      });
+    const topics = [fetchRequestTopic({ topic: 'salaries', partitions: [fetchRequestPartition()] })];
+    const { sessionId } = await fetch(admin, { sessionEpoch: 0, topics });
+    assert.deepEqual(errorsIn(await fetch(eve, { sessionId, sessionEpoch: 1 })), [
+      'FETCH_SESSION_ID_NOT_FOUND',
+    ]);
+    await fetch(eve, { sessionId, sessionEpoch: -1 });
+    assert.deepEqual(errorsIn(await fetch(admin, { sessionId, sessionEpoch: 1 })), []);
+  }));
+
+test('nodes that are no super users form no cluster, even if missing rules allow everything, and the log tells why', async () => {
+  const { world, machines } = new ClusterOfThree(1);
+  const settings = [...settingsWith('User:admin'), 'allow.everyone.if.no.acl.found=true'];
+  const lines: LogFields[] = [];
+  let started = 0;
+  await world.run(async () => {
+    for (const [at, machine] of machines.entries())
+      world.watch(
+        startBroker(withLog(machine, lines), { settings: [...memberSettings(at + 1), ...settings] }).then(
+          () => started++,
+        ),
+      );
+    await world.sleep(20_000);
+  });
+  assert.equal(started, 0);
+  const denial = lines.find(({ audit }) => audit === 'denied');
+  assert.match(
+    `${String(denial?.['principal'])}: ${String(denial?.['reason'])}`,
+    /^User:node: .* must be in super\.users$/,
+  );
+});
