@@ -9,6 +9,7 @@ import { compileJava, smallJvm } from '../env/java.ts';
 import { installKcat } from '../env/kcat.ts';
 import { pythonDrivers, pythonInterpreter } from '../env/python.ts';
 import type { Tool } from '../env/toolchain.ts';
+import { type ClientSecurity, javaProperties, librdkafkaProperties, noSecurity } from './client-security.ts';
 import { type Acks, type Codec, type Command, codecs } from './commands.ts';
 import { DriverClient } from './driver-client.ts';
 import type { GroupClient } from './group/member.ts';
@@ -28,7 +29,7 @@ export interface ClientKind {
   readonly cannotWrite: ReadonlySet<Feature>;
   /** True if the client supports the max-timestamp offset (KIP-734). */
   readonly maxTimestamp: boolean;
-  start(bootstrap: string): Promise<GroupClient>;
+  start(bootstrap: string, security?: ClientSecurity): Promise<GroupClient>;
 }
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -47,8 +48,10 @@ const common: readonly Command[] = [
   'deleteRecords',
 ];
 
-async function pythonClient(name: string, program: string, bootstrap: string): Promise<GroupClient> {
-  return new DriverClient(name, await pythonInterpreter(), ['-u', join(pythonDrivers, program), bootstrap]);
+const argumentsOf = (bootstrap: string, security: object = noSecurity): string[] => [bootstrap, JSON.stringify(security)];
+
+async function pythonClient(name: string, program: string, args: readonly string[]): Promise<GroupClient> {
+  return new DriverClient(name, await pythonInterpreter(), ['-u', join(pythonDrivers, program), ...args]);
 }
 
 export const java: ClientKind = {
@@ -61,10 +64,12 @@ export const java: ClientKind = {
   idempotent: true,
   cannotWrite: new Set(),
   maxTimestamp: true,
-  async start(bootstrap) {
+  async start(bootstrap, security = noSecurity) {
     const sources = ['JavaClientDriver.java', 'GroupMember.java'].map((file) => join(drivers, 'java', file));
     const classPath = await compileJava('client', sources);
-    return new DriverClient('java', 'java', [...smallJvm(), '-cp', classPath, 'JavaClientDriver', bootstrap]);
+    const allowed = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${security.tokenUrl ?? ''}`;
+    const args = ['-cp', classPath, 'JavaClientDriver', ...argumentsOf(bootstrap, javaProperties(security))];
+    return new DriverClient('java', 'java', [...smallJvm(), allowed, ...args]);
   },
 };
 
@@ -77,7 +82,7 @@ export const franz: ClientKind = {
   idempotent: true,
   cannotWrite: new Set(),
   maxTimestamp: true,
-  start: async (bootstrap) => new DriverClient('franz-go', await goDriver('franz-go'), [bootstrap]),
+  start: async (bootstrap, security) => new DriverClient('franz-go', await goDriver('franz-go'), argumentsOf(bootstrap, security)),
 };
 
 export const sarama: ClientKind = {
@@ -89,7 +94,7 @@ export const sarama: ClientKind = {
   idempotent: true,
   cannotWrite: new Set(),
   maxTimestamp: false,
-  start: async (bootstrap) => new DriverClient('sarama', await goDriver('sarama'), [bootstrap]),
+  start: async (bootstrap, security) => new DriverClient('sarama', await goDriver('sarama'), argumentsOf(bootstrap, security)),
 };
 
 export const kafkajs: ClientKind = {
@@ -103,8 +108,8 @@ export const kafkajs: ClientKind = {
   // Its encoder fails on a header value of null.
   cannotWrite: new Set(['null-header']),
   maxTimestamp: false,
-  start: async (bootstrap) =>
-    new DriverClient('kafkajs', process.execPath, [join(drivers, 'node/kafkajs.ts'), bootstrap]),
+  start: async (bootstrap, security) =>
+    new DriverClient('kafkajs', process.execPath, [join(drivers, 'node/kafkajs.ts'), ...argumentsOf(bootstrap, security)]),
 };
 
 export const platformatic: ClientKind = {
@@ -117,10 +122,10 @@ export const platformatic: ClientKind = {
   // Within a batch, it writes timestamp deltas with the wrong sign if they are negative or exceed 32 bits.
   cannotWrite: new Set(['far-timestamp']),
   maxTimestamp: true,
-  start: async (bootstrap) =>
+  start: async (bootstrap, security) =>
     new DriverClient('@platformatic/kafka', process.execPath, [
       join(drivers, 'node/platformatic.ts'),
-      bootstrap,
+      ...argumentsOf(bootstrap, security),
     ]),
 };
 
@@ -133,7 +138,7 @@ export const confluent: ClientKind = {
   idempotent: true,
   cannotWrite: new Set(),
   maxTimestamp: true,
-  start: (bootstrap) => pythonClient('confluent-kafka-python', 'confluent.py', bootstrap),
+  start: (bootstrap, security = noSecurity) => pythonClient('confluent-kafka-python', 'confluent.py', argumentsOf(bootstrap, librdkafkaProperties(security))),
 };
 
 export const aiokafka: ClientKind = {
@@ -147,7 +152,7 @@ export const aiokafka: ClientKind = {
   // Requires a key or a value.
   cannotWrite: new Set(['nothing']),
   maxTimestamp: false,
-  start: (bootstrap) => pythonClient('aiokafka', 'aiokafka_driver.py', bootstrap),
+  start: (bootstrap, security) => pythonClient('aiokafka', 'aiokafka_driver.py', argumentsOf(bootstrap, security)),
 };
 
 export const kafkaPython: ClientKind = {
@@ -162,7 +167,7 @@ export const kafkaPython: ClientKind = {
   // Requires a key or a value, and a value for each header.
   cannotWrite: new Set(['nothing', 'null-header']),
   maxTimestamp: false,
-  start: (bootstrap) => pythonClient('kafka-python', 'kafka_python_driver.py', bootstrap),
+  start: (bootstrap, security) => pythonClient('kafka-python', 'kafka_python_driver.py', argumentsOf(bootstrap, security)),
 };
 
 export const kcat: ClientKind = {
@@ -175,9 +180,10 @@ export const kcat: ClientKind = {
   // Headers are text from the command line, the timestamp is always the current time, and an empty line is not a record.
   cannotWrite: new Set(['timestamp', 'binary-header', 'nothing']),
   maxTimestamp: false,
-  async start(bootstrap) {
+  async start(bootstrap, security = noSecurity) {
     await installKcat();
-    return new KcatClient(bootstrap);
+    const properties = Object.entries(librdkafkaProperties(security)).flatMap((pair) => ['-X', pair.join('=')]);
+    return new KcatClient(bootstrap, properties);
   },
 };
 

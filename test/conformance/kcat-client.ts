@@ -23,11 +23,12 @@ const keyEnd = '\u001f~k~\u001f';
 export class KcatClient implements GroupClient {
   readonly name = 'kcat';
   readonly membersApart = true;
-  readonly #bootstrap: string;
+  /** The arguments that each run needs to connect. */
+  readonly #connection: readonly string[];
   readonly #members: KcatMember[] = [];
 
-  constructor(bootstrap: string) {
-    this.#bootstrap = bootstrap;
+  constructor(bootstrap: string, properties: readonly string[] = []) {
+    this.#connection = ['-b', bootstrap, ...properties];
   }
 
   /** -L prints metadata as JSON. A topic that does not exist has an error and no partitions. */
@@ -83,7 +84,7 @@ export class KcatClient implements GroupClient {
     const { topic, partition = 0, offset, count, timeoutMs = 15_000 } = options;
     const where = ['-C', '-q', '-t', topic, '-p', String(partition), '-o', String(offset)];
     const args = [...where, '-c', String(count), '-f', recordFormat, '-X', 'topic.auto.offset.reset=error'];
-    const output = await kcat(['-b', this.#bootstrap, ...args], { timeoutMs });
+    const output = await kcat([...this.#connection, ...args], { timeoutMs });
     // A timeout is not an error here: the records so far are the result.
     if (output.code !== 0 && output.code !== null) {
       throw new ClientError('kcat', { name: 'read', message: output.stderr });
@@ -127,7 +128,7 @@ export class KcatClient implements GroupClient {
   }
 
   join(options: JoinOptions): Promise<Member> {
-    const member = new KcatMember(`kcat m${this.#members.length + 1}`, this.#bootstrap, options);
+    const member = new KcatMember(`kcat m${this.#members.length + 1}`, this.#connection, options);
     this.#members.push(member);
     return Promise.resolve(member);
   }
@@ -155,7 +156,7 @@ export class KcatClient implements GroupClient {
   }
 
   async #run(args: readonly string[], input?: Buffer): Promise<Output> {
-    const output = await kcat(['-b', this.#bootstrap, ...args], input === undefined ? {} : { input });
+    const output = await kcat([...this.#connection, ...args], input === undefined ? {} : { input });
     if (output.code !== 0) {
       throw new ClientError('kcat', { name: args[0] ?? '', message: output.stderr });
     }

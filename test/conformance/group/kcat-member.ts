@@ -34,7 +34,7 @@ function argumentsOf(options: JoinOptions): string[] {
 export class KcatMember extends Member {
   readonly #child: ChildProcess;
 
-  constructor(name: string, bootstrap: string, options: JoinOptions) {
+  constructor(name: string, connection: readonly string[], options: JoinOptions) {
     super(name, {
       commit: () => Promise.reject(new ClientError('kcat', { message: 'commits only automatically' })),
       seekToTime: () => Promise.reject(new ClientError('kcat', { message: 'kcat cannot seek in a group' })),
@@ -42,7 +42,7 @@ export class KcatMember extends Member {
         await stopChild(this.#child, 'SIGINT', leaveLimitMs);
       },
     });
-    this.#child = adopt(spawn('kcat', ['-b', bootstrap, ...argumentsOf(options)], { stdio: 'pipe' }));
+    this.#child = adopt(spawn('kcat', [...connection, ...argumentsOf(options)], { stdio: 'pipe' }));
     const records = new KcatRecords();
     this.#child.stdout?.on('data', (chunk: Buffer) => {
       const read = records.take(chunk);

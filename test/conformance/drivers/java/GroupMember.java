@@ -38,19 +38,18 @@ final class GroupMember implements ConsumerRebalanceListener, Runnable {
     private final Thread thread = new Thread(this);
     private volatile boolean leaving;
 
-    GroupMember(String bootstrap, JsonNode command, Consumer<ObjectNode> tell) {
+    GroupMember(Map<String, Object> connection, JsonNode command, Consumer<ObjectNode> tell) {
         this.name = command.get("member").asText();
         this.tell = tell;
-        this.consumer = new KafkaConsumer<>(configuration(bootstrap, command), new ByteArrayDeserializer(),
+        this.consumer = new KafkaConsumer<>(configuration(connection, command), new ByteArrayDeserializer(),
             new ByteArrayDeserializer());
         subscribe(command);
         thread.setDaemon(true);
         thread.start();
     }
 
-    private static Map<String, Object> configuration(String bootstrap, JsonNode c) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", bootstrap);
+    private static Map<String, Object> configuration(Map<String, Object> connection, JsonNode c) {
+        Map<String, Object> config = new HashMap<>(connection);
         config.put("group.id", c.get("groupId").asText());
         config.put("auto.offset.reset", c.get("reset").asText());
         config.put("enable.auto.commit", c.path("autoCommitMs").isNumber());

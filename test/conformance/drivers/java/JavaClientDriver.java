@@ -42,23 +42,30 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Runs the driver commands of ../README.md with the Java client. The only argument is the bootstrap address. */
+/** Runs the driver commands of ../README.md with the Java client. The arguments are the bootstrap address, and properties as JSON. */
 public final class JavaClientDriver {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final PrintStream ANSWERS = System.out;
-    private final String bootstrap;
+    private final Map<String, Object> connection = new HashMap<>();
     private final Admin admin;
     private final Map<String, GroupMember> members = new ConcurrentHashMap<>();
 
-    private JavaClientDriver(String bootstrap) {
-        this.bootstrap = bootstrap;
-        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap, "default.api.timeout.ms", 20000,
-            "request.timeout.ms", 10000));
+    private JavaClientDriver(String bootstrap, JsonNode properties) {
+        connection.put("bootstrap.servers", bootstrap);
+        properties.properties().forEach(entry -> connection.put(entry.getKey(), entry.getValue().asText()));
+        this.admin = Admin.create(with(Map.of("default.api.timeout.ms", 20000, "request.timeout.ms", 10000)));
+    }
+
+    /** Returns the properties of the connection together with others. */
+    private Map<String, Object> with(Map<String, Object> others) {
+        Map<String, Object> config = new HashMap<>(connection);
+        config.putAll(others);
+        return config;
     }
 
     public static void main(String[] args) throws Exception {
         System.setOut(System.err);
-        JavaClientDriver driver = new JavaClientDriver(args[0]);
+        JavaClientDriver driver = new JavaClientDriver(args[0], JSON.readTree(args[1]));
         answer(JSON.createObjectNode().put("event", "ready"));
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -131,7 +138,7 @@ public final class JavaClientDriver {
     }
 
     private JsonNode join(JsonNode c) {
-        members.put(c.get("member").asText(), new GroupMember(bootstrap, c, JavaClientDriver::answer));
+        members.put(c.get("member").asText(), new GroupMember(connection, c, JavaClientDriver::answer));
         return JSON.createObjectNode();
     }
 
@@ -224,8 +231,7 @@ public final class JavaClientDriver {
     }
 
     private JsonNode produce(JsonNode c) throws Exception {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", bootstrap);
+        Map<String, Object> config = new HashMap<>(connection);
         config.put("compression.type", c.path("codec").asText("none"));
         config.put("acks", c.path("acks").asText("all"));
         config.put("enable.idempotence", c.path("idempotent").asBoolean(false));
@@ -249,8 +255,8 @@ public final class JavaClientDriver {
     }
 
     private JsonNode transact(JsonNode c) throws Exception {
-        Map<String, Object> config = Map.of("bootstrap.servers", bootstrap, "max.block.ms", 20000,
-            "transactional.id", c.get("transactionalId").asText());
+        Map<String, Object> config = with(Map.of("max.block.ms", 20000,
+            "transactional.id", c.get("transactionalId").asText()));
         try (var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
@@ -264,8 +270,7 @@ public final class JavaClientDriver {
     }
 
     private JsonNode read(JsonNode c) throws Exception {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", bootstrap);
+        Map<String, Object> config = new HashMap<>(connection);
         config.put("auto.offset.reset", "none");
         config.put("enable.auto.commit", false);
         // Closing waits for the fetch request in flight.

@@ -51,7 +51,7 @@ export interface Command {
   readonly time: number;
 }
 
-/** The bootstrap addresses, from the only argument. */
+/** The bootstrap addresses, from the first argument. */
 export const bootstrap: string[] = (process.argv[2] ?? '').split(',');
 
 export type Handler = (command: Command) => Promise<object | void>;

@@ -9,6 +9,7 @@ import snappy from 'snappy';
 import { bootstrap, type Command, type Handler, type Problem, serve, toBytes } from './json-lines.ts';
 import { KafkajsMember } from './kafkajs-member.ts';
 import { memberHandlers } from './ownership.ts';
+import { kafkajsSecurity } from './security.ts';
 
 const { CompressionCodecs, CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 
@@ -56,6 +57,7 @@ const codecs = {
 const kafka = new Kafka({
   clientId: 'kafkajs-driver',
   brokers: bootstrap,
+  ...kafkajsSecurity,
   logLevel: logLevel.NOTHING,
   retry: { retries: 3 },
 });

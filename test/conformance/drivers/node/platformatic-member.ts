@@ -8,6 +8,7 @@ import {
 } from '@platformatic/kafka';
 import { type Command, tell, toText } from './json-lines.ts';
 import { type DriverMember, Ownership } from './ownership.ts';
+import { platformaticSecurity } from './security.ts';
 
 type Bytes = Buffer;
 type Options = ConsumerOptions<Bytes, Bytes, Bytes, Bytes>;
@@ -45,6 +46,7 @@ export class PlatformaticMember implements DriverMember {
       clientId: 'platformatic-member',
       groupId: command.groupId,
       bootstrapBrokers: bootstrap,
+      ...platformaticSecurity,
       retries: 20,
       retryDelay: 200,
       metadataMaxAge: 1_000,

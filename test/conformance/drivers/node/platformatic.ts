@@ -13,10 +13,12 @@ import {
 import { bootstrap, type Command, type Handler, type Problem, serve, toBytes, toText } from './json-lines.ts';
 import { memberHandlers } from './ownership.ts';
 import { PlatformaticMember } from './platformatic-member.ts';
+import { platformaticSecurity } from './security.ts';
 
 const base = {
   clientId: 'platformatic-driver',
   bootstrapBrokers: bootstrap,
+  ...platformaticSecurity,
   retries: 5,
   retryDelay: 200,
 };

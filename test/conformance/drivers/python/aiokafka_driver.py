@@ -10,7 +10,7 @@ from aiokafka.admin import AIOKafkaAdminClient, NewPartitions, NewTopic, Records
 from aiokafka.admin.config_resource import ConfigResource, ConfigResourceType
 from aiokafka.errors import KafkaError, for_code
 
-from aiokafka_member import AiokafkaMember, told
+from aiokafka_member import SECURITY, AiokafkaMember, told
 from json_lines import serve, to_bytes
 
 TIMEOUT = 40
@@ -48,7 +48,7 @@ class Driver:
         self.admin = asyncio.run_coroutine_threadsafe(self.start_admin(), loop).result(TIMEOUT)
 
     async def start_admin(self):
-        admin = AIOKafkaAdminClient(bootstrap_servers=self.bootstrap)
+        admin = AIOKafkaAdminClient(bootstrap_servers=self.bootstrap, **SECURITY)
         await admin.start()
         return admin
 
@@ -95,7 +95,7 @@ class Driver:
 
     @on_loop
     async def list_offsets(self, c):
-        consumer = AIOKafkaConsumer(bootstrap_servers=self.bootstrap)
+        consumer = AIOKafkaConsumer(bootstrap_servers=self.bootstrap, **SECURITY)
         await consumer.start()
         partition = TopicPartition(c["topic"], c["partition"])
         try:
@@ -117,7 +117,7 @@ class Driver:
     @on_loop
     async def produce(self, c):
         producer = AIOKafkaProducer(
-            bootstrap_servers=self.bootstrap,
+            bootstrap_servers=self.bootstrap, **SECURITY,
             acks=ACKS[c["acks"]],
             compression_type=None if c["codec"] == "none" else c["codec"],
             enable_idempotence=c["idempotent"],
@@ -133,7 +133,7 @@ class Driver:
 
     @on_loop
     async def transact(self, c):
-        producer = AIOKafkaProducer(bootstrap_servers=self.bootstrap, transactional_id=c["transactionalId"])
+        producer = AIOKafkaProducer(bootstrap_servers=self.bootstrap, **SECURITY, transactional_id=c["transactionalId"])
         try:
             await producer.start()
             await producer.begin_transaction()
@@ -157,7 +157,7 @@ class Driver:
     @on_loop
     async def read(self, c):
         consumer = AIOKafkaConsumer(
-            bootstrap_servers=self.bootstrap, auto_offset_reset="none", fetch_max_wait_ms=200
+            bootstrap_servers=self.bootstrap, **SECURITY, auto_offset_reset="none", fetch_max_wait_ms=200
         )
         await consumer.start()
         partition = TopicPartition(c["topic"], c["partition"])

@@ -4,16 +4,26 @@ import asyncio
 import re
 
 from aiokafka import AIOKafkaConsumer, ConsumerRebalanceListener
+from aiokafka.abc import AbstractTokenProvider
 from aiokafka.coordinator.assignors.range import RangePartitionAssignor
 from aiokafka.coordinator.assignors.roundrobin import RoundRobinPartitionAssignor
 
 from members import arguments, record, tell_failure, tell_ownership, tell_records
+from security import GIVEN, security_arguments
 
 ASSIGNORS = {"range": RangePartitionAssignor, "roundrobin": RoundRobinPartitionAssignor}
 
 
+class GivenToken(AbstractTokenProvider):
+    async def token(self):
+        return GIVEN["token"]
+
+
+SECURITY = security_arguments(GivenToken())
+
+
 def configuration(bootstrap, c):
-    return arguments(bootstrap, c, ASSIGNORS)
+    return {**arguments(bootstrap, c, ASSIGNORS), **SECURITY}
 
 
 def told(message):

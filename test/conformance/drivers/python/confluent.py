@@ -17,6 +17,7 @@ from confluent_kafka.admin import (
 from confluent_member import ConfluentMember
 from json_lines import serve, to_bytes, to_text
 from members import Members
+from security import GIVEN
 
 TIMEOUT = 20
 
@@ -42,7 +43,7 @@ class Driver(Members):
     def __init__(self, bootstrap):
         super().__init__()
         self.bootstrap = bootstrap
-        self.admin = AdminClient({"bootstrap.servers": bootstrap})
+        self.admin = AdminClient({"bootstrap.servers": bootstrap, **GIVEN})
 
     def create_topic(self, c):
         topic = NewTopic(c["topic"], num_partitions=c["partitions"], replication_factor=1, config=c["configs"])
@@ -95,6 +96,7 @@ class Driver(Members):
         producer = Producer(
             {
                 "bootstrap.servers": self.bootstrap,
+                **GIVEN,
                 "compression.type": c["codec"],
                 "acks": c["acks"],
                 "enable.idempotence": c["idempotent"],
@@ -127,7 +129,7 @@ class Driver(Members):
         return {"offsets": offsets}
 
     def transact(self, c):
-        producer = Producer({"bootstrap.servers": self.bootstrap, "transactional.id": c["transactionalId"]})
+        producer = Producer({"bootstrap.servers": self.bootstrap, **GIVEN, "transactional.id": c["transactionalId"]})
         producer.init_transactions(TIMEOUT)
         producer.begin_transaction()
         producer.produce(c["topic"], to_bytes(c["aborted"]), partition=0)
@@ -141,6 +143,7 @@ class Driver(Members):
         consumer = Consumer(
             {
                 "bootstrap.servers": self.bootstrap,
+                **GIVEN,
                 "group.id": "not-used",
                 "enable.auto.commit": False,
                 "auto.offset.reset": "error",

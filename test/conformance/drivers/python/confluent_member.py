@@ -3,6 +3,7 @@
 from confluent_kafka import Consumer, TopicPartition
 
 from members import PolledMember, record, tell_failure, tell_ownership, tell_records
+from security import GIVEN
 
 LIMIT = 20
 
@@ -10,6 +11,7 @@ LIMIT = 20
 def configuration(bootstrap, c):
     config = {
         "bootstrap.servers": bootstrap,
+        **GIVEN,
         "group.id": c["groupId"],
         "auto.offset.reset": c["reset"],
         "enable.auto.commit": c["autoCommitMs"] is not None,

@@ -9,7 +9,7 @@ from kafka.admin import ConfigResource, ConfigResourceType, NewPartitions, NewTo
 from kafka.errors import KafkaError, for_code
 
 from json_lines import serve, to_bytes
-from kafka_python_member import PATIENCE, KafkaPythonMember, told
+from kafka_python_member import PATIENCE, SECURITY, KafkaPythonMember, told
 from members import Members
 
 TIMEOUT = 20
@@ -40,7 +40,7 @@ class Driver(Members):
     @cached_property
     def admin(self):
         """Members do not need it, and its creation fails while the controller is away."""
-        return KafkaAdminClient(bootstrap_servers=self.bootstrap, **PATIENCE)
+        return KafkaAdminClient(bootstrap_servers=self.bootstrap, **PATIENCE, **SECURITY)
 
     def new_member(self, c):
         return KafkaPythonMember(self.bootstrap, c)
@@ -75,7 +75,7 @@ class Driver(Members):
 
     def list_offsets(self, c):
         partition = TopicPartition(c["topic"], c["partition"])
-        consumer = KafkaConsumer(bootstrap_servers=self.bootstrap, **PATIENCE)
+        consumer = KafkaConsumer(bootstrap_servers=self.bootstrap, **PATIENCE, **SECURITY)
         try:
             if c["at"] == "earliest":
                 return {"offset": consumer.beginning_offsets([partition])[partition]}
@@ -93,7 +93,7 @@ class Driver(Members):
 
     def produce(self, c):
         producer = KafkaProducer(
-            bootstrap_servers=self.bootstrap, **PATIENCE,
+            bootstrap_servers=self.bootstrap, **PATIENCE, **SECURITY,
             acks=ACKS[c["acks"]],
             compression_type=None if c["codec"] == "none" else c["codec"],
             enable_idempotence=c["idempotent"],
@@ -116,7 +116,7 @@ class Driver(Members):
             producer.close(TIMEOUT)
 
     def transact(self, c):
-        producer = KafkaProducer(bootstrap_servers=self.bootstrap, **PATIENCE, transactional_id=c["transactionalId"])
+        producer = KafkaProducer(bootstrap_servers=self.bootstrap, **PATIENCE, **SECURITY, transactional_id=c["transactionalId"])
         try:
             producer.init_transactions()
             producer.begin_transaction()
@@ -130,7 +130,7 @@ class Driver(Members):
 
     def read(self, c):
         consumer = KafkaConsumer(
-            bootstrap_servers=self.bootstrap, **PATIENCE, auto_offset_reset="none", fetch_max_wait_ms=200
+            bootstrap_servers=self.bootstrap, **PATIENCE, **SECURITY, auto_offset_reset="none", fetch_max_wait_ms=200
         )
         partition = TopicPartition(c["topic"], c["partition"])
         records = []

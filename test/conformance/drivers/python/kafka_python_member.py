@@ -3,17 +3,27 @@
 from kafka import ConsumerRebalanceListener, KafkaConsumer
 from kafka.coordinator.assignors.range import RangePartitionAssignor
 from kafka.coordinator.assignors.roundrobin import RoundRobinPartitionAssignor
+from kafka.sasl.oauth import AbstractTokenProvider
 
 from members import PolledMember, arguments, record, tell_ownership, tell_records
+from security import GIVEN, security_arguments
 
 ASSIGNORS = {"range": RangePartitionAssignor, "roundrobin": RoundRobinPartitionAssignor}
 # By default, a client gives up if its first connection takes longer than two seconds. A busy machine is slower.
 PATIENCE = {"api_version_auto_timeout_ms": 30_000}
 
 
+class GivenToken(AbstractTokenProvider):
+    def token(self):
+        return GIVEN["token"]
+
+
+SECURITY = security_arguments(GivenToken())
+
+
 def configuration(bootstrap, c):
     own = {"allow_auto_create_topics": False, "metrics_enabled": False}
-    return {**arguments(bootstrap, c, ASSIGNORS), **own, **PATIENCE}
+    return {**arguments(bootstrap, c, ASSIGNORS), **own, **PATIENCE, **SECURITY}
 
 
 def told(message):

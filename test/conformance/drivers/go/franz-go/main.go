@@ -1,4 +1,4 @@
-// Runs the driver commands of ../../README.md with the franz-go client. The only argument has the bootstrap addresses,
+// Runs the driver commands of ../../README.md with the franz-go client. The first argument has the bootstrap addresses,
 // with commas.
 package main
 
@@ -27,7 +27,7 @@ type client struct {
 
 func main() {
 	bootstrap := strings.Split(os.Args[1], ",")
-	base, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...))
+	base, err := newClient(kgo.SeedBrokers(bootstrap...))
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -227,7 +227,7 @@ func (c *client) produce(command *driver.Command) (driver.Result, error) {
 	if !command.Idempotent {
 		options = append(options, kgo.DisableIdempotentWrite())
 	}
-	producer, err := kgo.NewClient(options...)
+	producer, err := newClient(options...)
 	if err != nil {
 		return nil, err
 	}
@@ -256,7 +256,7 @@ func (c *client) produce(command *driver.Command) (driver.Result, error) {
 func (c *client) transact(command *driver.Command) (driver.Result, error) {
 	ctx, cancel := within()
 	defer cancel()
-	producer, err := kgo.NewClient(kgo.SeedBrokers(c.bootstrap...), kgo.TransactionalID(command.TransactionalID))
+	producer, err := newClient(kgo.SeedBrokers(c.bootstrap...), kgo.TransactionalID(command.TransactionalID))
 	if err != nil {
 		return nil, err
 	}
@@ -281,7 +281,7 @@ func (c *client) read(command *driver.Command) (driver.Result, error) {
 	start := map[string]map[int32]kgo.Offset{
 		command.Topic: {command.Partition: kgo.NewOffset().At(command.Offset)},
 	}
-	consumer, err := kgo.NewClient(
+	consumer, err := newClient(
 		kgo.SeedBrokers(c.bootstrap...),
 		kgo.ConsumePartitions(start),
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),

@@ -90,7 +90,7 @@ func (c *client) join(command *driver.Command) (driver.Member, error) {
 	if _, err := regexp.Compile(command.Pattern); err != nil {
 		return nil, err
 	}
-	consumer, err := kgo.NewClient(append(groupOptions(command), kgo.SeedBrokers(c.bootstrap...))...)
+	consumer, err := newClient(append(groupOptions(command), kgo.SeedBrokers(c.bootstrap...))...)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-// Runs the driver commands of ../../README.md with the sarama client. The only argument has the bootstrap addresses,
+// Runs the driver commands of ../../README.md with the sarama client. The first argument has the bootstrap addresses,
 // with commas.
 package main
 
@@ -28,6 +28,7 @@ func configuration() *sarama.Config {
 	config.ClientID = "sarama-driver"
 	config.Admin.Timeout = limit
 	config.Metadata.AllowAutoTopicCreation = false
+	secure(config)
 	return config
 }
 
