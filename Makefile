@@ -6,7 +6,7 @@ DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 
-.PHONY: flink faults worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster golden helm-golden image example-image test-image deploy undeploy clean
+.PHONY: flink faults worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
 $(INSTALLED): package-lock.json package.json
@@ -101,6 +101,15 @@ conformance: build
 ## conformance-cluster: runs them on three brokers, while one at a time is killed
 conformance-cluster: build
 	CAUDAL_SCENARIO=. node --test test/conformance/cluster-matrix.test.ts
+
+## conformance-security: connects each client by TLS, mutual TLS and each SASL mechanism
+conformance-security: build
+	CAUDAL_SECURITY=. node --test test/conformance/security.test.ts
+
+## logins: sends 300,000 damaged logins, and measures the latency of a client beside 10,000 failing logins a minute
+logins: build
+	CAUDAL_LOGINS=300000 node --test test/sasl/before-login.test.ts
+	node --test test/sasl/failing-logins.ts
 
 ## flink: tests the exactly-once sink of Apache Flink
 flink: build

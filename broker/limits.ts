@@ -74,7 +74,7 @@ export const connectionLimits: ConnectionLimits = {
 export const loginLimits: {
   readonly loginMsMax: number;
   readonly versionRequestsMax: number;
-  readonly receiveBudgetBytes: number;
+  readonly loginBudgetBytes: number;
   readonly revocationGraceMs: number;
 } = {
   /** A connection is closed if its login takes longer. */
@@ -85,7 +85,7 @@ export const loginLimits: {
    * Memory for the incomplete frames of all clients of a listener that have not authenticated. It is separate, so that they cannot make
    * other clients wait.
    */
-  receiveBudgetBytes: 8 * mib,
+  loginBudgetBytes: 8 * mib,
   /** When a credential is revoked, the running requests of its connections have this long to get their responses. */
   revocationGraceMs: 1_000,
 };

@@ -1,5 +1,8 @@
 /** SASL for tests: an identity provider with one key, the settings of a listener, and our own client with a login. */
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type CryptoKey, exportJWK, generateKeyPair, type JWK, type JWTPayload, SignJWT } from 'jose';
@@ -11,6 +14,13 @@ import type { Cluster } from '../../client/cluster.ts';
 import { ownClient } from './own-client.ts';
 
 export type Settings = Readonly<Record<string, string>>;
+
+export interface ServedProvider {
+  readonly url: string;
+  /** The path of each request. */
+  readonly requests: readonly string[];
+  close(): void;
+}
 
 export class IdentityProvider {
   static readonly issuer = 'https://login.example';
@@ -35,6 +45,23 @@ export class IdentityProvider {
     return new SignJWT({ ...usual, ...claims })
       .setProtectedHeader({ alg: 'RS256', kid: this.publicKey.kid! })
       .sign(this.#privateKey);
+  }
+
+  /** Serves `/keys`, and `/token` for clients whose secret is their id with `-secret`. The caller closes it. */
+  async serve(): Promise<ServedProvider> {
+    const requests: string[] = [];
+    const server = createServer((request, response) => {
+      requests.push(request.url ?? '');
+      const send = (body: object): void => void response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
+      const [sub, secret] = atob(request.headers.authorization?.slice('Basic '.length) ?? '').split(':');
+      if (request.url === '/keys') send({ keys: [this.publicKey] });
+      else if (request.url === '/moved') response.writeHead(302, { location: '/keys' }).end();
+      else if (sub === undefined || secret !== `${sub}-secret`) response.writeHead(401).end('{}');
+      else void this.token({ sub }).then((token) => send({ access_token: token, expires_in: 3600 }));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    return { url, requests, close: () => server.close().closeAllConnections() };
   }
 
   /** Writes the public key into `folder`, and returns the settings of a broker that trusts it. */
@@ -65,4 +92,17 @@ export async function saslClient(bootstrap: string, login: Settings): Promise<Cl
     role: 'client',
   });
   return ownClient(bootstrap, { ports: { ...ports, network } });
+}
+
+/** Arguments of a broker that give a new cluster this user, for both mechanisms. */
+export const scramArguments = (name: string, password: string): string[] =>
+  [256, 512].flatMap((bits) => ['--add-scram', `SCRAM-SHA-${bits}=[name=${name},password=${password}]`]);
+
+/** The sum of the series of `caudal_logins_total` with these labels, at the admin endpoint `admin`. */
+export async function loginCount(admin: string, labels: Settings): Promise<number> {
+  const lines = (await (await fetch(`http://${admin}/metrics`)).text()).split('\n');
+  const parts = ['caudal_logins_total{', ...Object.entries(labels).map(([name, value]) => `${name}="${value}"`)];
+  return lines
+    .filter((line) => parts.every((part) => line.includes(part)))
+    .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
 }

@@ -59,6 +59,18 @@ test('a connection gets one guess, even if it sends several at once', async () =
   assert.deepEqual([stream.state, splitFrames(stream.bytes()).length], ['ended', 2]);
 });
 
+test('failed logins that wait for their delay do not hold up others', async () => {
+  const endpoint = await SaslEndpoint.open({ 'connection.failed.authentication.delay.ms': '5000' });
+  const failing = Array.from({ length: 200 }, () => endpoint.client().stream);
+  for (const stream of failing) stream.deliver(Buffer.concat([handshake('PLAIN'), step('\0bob\0wrong')]));
+  const honest = endpoint.client();
+  await honest.plain('bob');
+  assert.deepEqual([await honest.user(), endpoint.timers.nowMs], ['bob', 0]);
+  assert.ok(failing.every(({ state }) => state === 'open'));
+  await endpoint.pass(5000);
+  assert.ok(failing.every(({ state }) => state === 'ended'));
+});
+
 test('a frame uses at most 512 KiB before a login, and may be larger after it', async () => {
   const endpoint = await SaslEndpoint.open();
   const [tooLarge, largest, known] = [endpoint.client(), endpoint.client(), endpoint.client()];
@@ -76,7 +88,7 @@ test('incomplete frames of many strangers use a small budget of their own, and o
   const incomplete = withLength(new Uint8Array(400 * kib), 500 * kib);
   for (let count = 0; count < 100; count++) endpoint.client().stream.deliver(incomplete, [64 * kib]);
   const { budget } = endpoint.listener.bounds;
-  assert.ok(budget.usedBytes > 0 && budget.usedBytes <= 2 * loginLimits.receiveBudgetBytes + 512 * kib);
+  assert.ok(budget.usedBytes > 0 && budget.usedBytes <= 2 * loginLimits.loginBudgetBytes + 512 * kib);
   assert.equal(endpoint.budget.usedBytes, 0);
   assert.equal((await endpoint.client().plain('bob')).error, 'NONE');
   await endpoint.pass(10_000);

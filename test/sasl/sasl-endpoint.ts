@@ -1,5 +1,6 @@
 /** A SASL listener with in-memory connections and simulated time, and a client that can send any message. */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   KeyedRecordsDelta,
   type KeyedRecords,
@@ -22,6 +23,7 @@ import { route } from '../../broker/server/api/route.ts';
 import { saslAuthenticateRoute } from '../../broker/server/api/sasl-authenticate.ts';
 import { saslHandshakeRoute } from '../../broker/server/api/sasl-handshake.ts';
 import { Connection } from '../../broker/server/connection.ts';
+import { noObserver } from '../../broker/server/request-observer.ts';
 import { saslListener } from '../../broker/server/sasl/listener.ts';
 import type { SaslListener } from '../../broker/server/sasl-session.ts';
 import type { Settings } from '../env/sasl.ts';
@@ -43,10 +45,13 @@ const routes = [
 export class SaslEndpoint extends Endpoint {
   records: KeyedRecords = noKeyedRecords;
   listener!: SaslListener;
+  refusals = 0;
 
   /** PLAIN has the users alice and bob, and SCRAM-SHA-256 has alice. Each password is the name with `-secret`. */
   static async open(given: Settings = {}): Promise<SaslEndpoint> {
-    const endpoint = new SaslEndpoint({ routes });
+    const endpoint: SaslEndpoint = new SaslEndpoint({ routes, observer: { ...noObserver, onLogin: (_listener, _mechanism, result) => {
+ if (result === 'refused') endpoint.refusals++;
+ } } });
     const settings = {
       'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
       'plain.sasl.jaas.config': jaasLine('PLAIN', { user_alice: 'alice-secret', user_bob: 'bob-secret' }),
@@ -115,10 +120,13 @@ export class RawClient {
 
   /** Returns the next frame, as soon as it is there in simulated time. Undefined if the connection closes instead. */
   async exchange(bytes: Uint8Array): Promise<Uint8Array | undefined> {
+    const { refusals } = this.#endpoint;
     this.stream.sent.length = 0;
     this.stream.deliver(bytes);
     await this.#endpoint.turn();
-    while (this.isOpen && this.stream.sent.length === 0) await this.#endpoint.pass(1);
+    // A token is verified in real time. Only the delay of a refusal needs simulated time.
+    while (this.isOpen && this.stream.sent.length === 0)
+      await (this.#endpoint.refusals > refusals ? this.#endpoint.pass(1) : nextTurn().then(() => this.#endpoint.turn()));
     await this.#endpoint.turn();
     return splitFrames(this.stream.bytes())[0];
   }

@@ -1,0 +1,86 @@
+/**
+ * `make logins`: 10,000 failing logins a minute at most double the round trip of another client. It measures times, so it is not a part
+ * of the suites. Quiet periods and attacks alternate, so that other load on the machine affects both.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isMainThread } from 'node:worker_threads';
+import { startCaudal } from '../env/caudal.ts';
+import { mapInOwnThread } from '../env/own-thread.ts';
+import { reservePort } from '../env/reserved-port.ts';
+import { loginCount, scramArguments } from '../env/sasl.ts';
+import { saslAuthenticateApi } from '../../broker/protocol/generated/sasl-authenticate.ts';
+import { saslHandshakeApi } from '../../broker/protocol/generated/sasl-handshake.ts';
+import { batchOf, record } from '../wire/batch.ts';
+import { WireClient } from '../wire/client.ts';
+import { WireConnection } from '../wire/connection.ts';
+
+const periods = 10;
+const periodMs = 6_000;
+const loginsPerPeriod = 1_000;
+
+/** SCRAM costs the broker most. The proof is wrong, so the attacker computes nothing. */
+async function failOnce(address: string, user: string): Promise<void> {
+  const connection = await WireConnection.connect(address);
+  const step = async (text: string): Promise<string> =>
+    Buffer.from((await connection.request(saslAuthenticateApi, 2, { authBytes: Buffer.from(text) })).authBytes).toString();
+  await connection.request(saslHandshakeApi, 1, { mechanism: 'SCRAM-SHA-512' });
+  const [nonce] = (await step(`n,,n=${user},r=abc`)).split(',');
+  await step(`c=biws,${nonce},p=${Buffer.alloc(64).toString('base64')}`);
+  await connection.closed;
+}
+
+export async function attack(address: string): Promise<void> {
+  const began = performance.now();
+  const logins: Promise<void>[] = [];
+  for (let at = 0; at < loginsPerPeriod; at++) {
+    await sleep(Math.max(0, began + (at * periodMs) / loginsPerPeriod - performance.now()));
+    logins.push(failOnce(address, at % 2 === 0 ? 'admin' : `user-${at}`));
+  }
+  await Promise.all(logins);
+}
+
+async function roundTrips(client: WireClient, period: Promise<unknown>): Promise<number[]> {
+  const state = { isOver: false };
+  const timesMs: number[] = [];
+  const ending = period.finally(() => (state.isOver = true));
+  while (!state.isOver) {
+    const began = performance.now();
+    await client.append('witness', batchOf([record('value')]));
+    timesMs.push(performance.now() - began);
+    await sleep(2);
+  }
+  await ending;
+  return timesMs;
+}
+
+const percentile = (timesMs: readonly number[], part: number): number =>
+  timesMs.toSorted((a, b) => a - b)[Math.floor(part * timesMs.length)]!;
+
+if (isMainThread)
+  test('10,000 failing logins a minute at most double the latency of another client', async (context) => {
+    const address = `127.0.0.1:${await reservePort()}`;
+    const broker = await startCaudal({
+      args: ['--listener', address, ...scramArguments('admin', 'admin-secret')],
+      settings: {
+        'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,PLAINTEXT2:SASL_PLAINTEXT',
+        'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+      },
+    });
+    context.after(() => broker.remove());
+    const client = await WireClient.connect(broker.bootstrap);
+    await client.createTopic('witness');
+    const [quiet, attacked]: [number[], number[]] = [[], []];
+    for (let period = 0; period < periods; period++) {
+      quiet.push(...(await roundTrips(client, sleep(periodMs))));
+      attacked.push(...(await roundTrips(client, mapInOwnThread(import.meta.url, attack, [address]))));
+    }
+    await client.close();
+    assert.equal(await loginCount(broker.admin, { result: 'refused' }), periods * loginsPerPeriod);
+    for (const part of [0.5, 0.99]) {
+      const [usualMs, attackedMs] = [percentile(quiet, part), percentile(attacked, part)];
+      context.diagnostic(`p${part * 100}: ${usualMs.toFixed(2)} ms, ${attackedMs.toFixed(2)} ms under attack`);
+      assert.ok(attackedMs <= 2 * usualMs);
+    }
+  });
