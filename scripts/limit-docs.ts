@@ -51,6 +51,7 @@ function body(): string {
   };
   return [
     section('Limits of connections', { ...limits.connectionLimits }),
+    section('Limits of logins', { ...limits.loginLimits }),
     section('Limits of storage', { ...limits.storageLimits }),
     section('Other limits', { ...limits }),
   ].join('\n');

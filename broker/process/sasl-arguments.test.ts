@@ -13,7 +13,12 @@ test('a password and its salted form give the keys of the example in RFC 7677', 
     const { name, iterations, storedKey, serverKey } = await firstCredential(`${start},${secret}]`);
     assert.deepEqual(
       [name, iterations, ...[storedKey, serverKey].map((key) => Buffer.from(key).toString('base64'))],
-      ['user', 4096, 'WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=', 'wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU='],
+      [
+        'user',
+        4096,
+        'WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=',
+        'wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=',
+      ],
     );
   }
 });
@@ -29,16 +34,27 @@ test('an invalid value of --add-scram is refused without the password in the mes
     'SCRAM-SHA-256=[name=a,saltedpassword=hunter2]',
   ];
   for (const value of values)
-    await assert.rejects(firstCredential(value), { name: 'SaslSettingsError', message: /^--add-scram: (?!.*hunter2)/ }, value);
+    await assert.rejects(
+      firstCredential(value),
+      { name: 'SaslSettingsError', message: /^--add-scram: (?!.*hunter2)/ },
+      value,
+    );
 });
 
 test('the section of a listener in a JAAS file replaces KafkaServer', async (context) => {
   const folder = await temporaryFolder('jaas');
   context.after(() => removeFolder(folder));
-  const entry = (user: string): string => `org.apache.kafka.common.security.plain.PlainLoginModule required user_${user}="x";`;
-  await writeFile(join(folder, 'jaas'), `KafkaServer { ${entry('a')} };\ninternal.KafkaServer { ${entry('b')} };`);
-  assert.deepEqual(Object.fromEntries(await settingsOfJaasFile(join(folder, 'jaas'), ['CLIENTS', 'INTERNAL'])), {
-    'listener.name.clients.plain.sasl.jaas.config': entry('a'),
-    'listener.name.internal.plain.sasl.jaas.config': entry('b'),
-  });
+  const entry = (user: string): string =>
+    `org.apache.kafka.common.security.plain.PlainLoginModule required user_${user}="x";`;
+  await writeFile(
+    join(folder, 'jaas'),
+    `KafkaServer { ${entry('a')} };\ninternal.KafkaServer { ${entry('b')} };`,
+  );
+  assert.deepEqual(
+    Object.fromEntries(await settingsOfJaasFile(join(folder, 'jaas'), ['CLIENTS', 'INTERNAL'])),
+    {
+      'listener.name.clients.plain.sasl.jaas.config': entry('a'),
+      'listener.name.internal.plain.sasl.jaas.config': entry('b'),
+    },
+  );
 });

@@ -23,16 +23,28 @@ export interface ClientSecurity {
 export const noSecurity: ClientSecurity = { protocol: 'PLAINTEXT' };
 
 export function javaProperties(security: ClientSecurity): Record<string, string> {
-  const { protocol, authorityFile, pemFile, mechanism, username = '', password = '', tokenUrl = '' } = security;
+  const {
+    protocol,
+    authorityFile,
+    pemFile,
+    mechanism,
+    username = '',
+    password = '',
+    tokenUrl = '',
+  } = security;
   return {
     'security.protocol': protocol,
     ...(authorityFile && { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': authorityFile }),
     ...(pemFile && { 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': pemFile }),
-    ...(mechanism && { 'sasl.mechanism': mechanism, 'sasl.jaas.config': jaasLine(mechanism, { username, password }) }),
+    ...(mechanism && {
+      'sasl.mechanism': mechanism,
+      'sasl.jaas.config': jaasLine(mechanism, { username, password }),
+    }),
     ...(mechanism === 'OAUTHBEARER' && {
       'sasl.jaas.config': jaasLine(mechanism, { clientId: username, clientSecret: password }),
       'sasl.oauthbearer.token.endpoint.url': tokenUrl,
-      'sasl.login.callback.handler.class': 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler',
+      'sasl.login.callback.handler.class':
+        'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler',
     }),
   };
 }

@@ -48,7 +48,10 @@ const common: readonly Command[] = [
   'deleteRecords',
 ];
 
-const argumentsOf = (bootstrap: string, security: object = noSecurity): string[] => [bootstrap, JSON.stringify(security)];
+const argumentsOf = (bootstrap: string, security: object = noSecurity): string[] => [
+  bootstrap,
+  JSON.stringify(security),
+];
 
 async function pythonClient(name: string, program: string, args: readonly string[]): Promise<GroupClient> {
   return new DriverClient(name, await pythonInterpreter(), ['-u', join(pythonDrivers, program), ...args]);
@@ -82,7 +85,8 @@ export const franz: ClientKind = {
   idempotent: true,
   cannotWrite: new Set(),
   maxTimestamp: true,
-  start: async (bootstrap, security) => new DriverClient('franz-go', await goDriver('franz-go'), argumentsOf(bootstrap, security)),
+  start: async (bootstrap, security) =>
+    new DriverClient('franz-go', await goDriver('franz-go'), argumentsOf(bootstrap, security)),
 };
 
 export const sarama: ClientKind = {
@@ -94,7 +98,8 @@ export const sarama: ClientKind = {
   idempotent: true,
   cannotWrite: new Set(),
   maxTimestamp: false,
-  start: async (bootstrap, security) => new DriverClient('sarama', await goDriver('sarama'), argumentsOf(bootstrap, security)),
+  start: async (bootstrap, security) =>
+    new DriverClient('sarama', await goDriver('sarama'), argumentsOf(bootstrap, security)),
 };
 
 export const kafkajs: ClientKind = {
@@ -109,7 +114,10 @@ export const kafkajs: ClientKind = {
   cannotWrite: new Set(['null-header']),
   maxTimestamp: false,
   start: async (bootstrap, security) =>
-    new DriverClient('kafkajs', process.execPath, [join(drivers, 'node/kafkajs.ts'), ...argumentsOf(bootstrap, security)]),
+    new DriverClient('kafkajs', process.execPath, [
+      join(drivers, 'node/kafkajs.ts'),
+      ...argumentsOf(bootstrap, security),
+    ]),
 };
 
 export const platformatic: ClientKind = {
@@ -138,7 +146,12 @@ export const confluent: ClientKind = {
   idempotent: true,
   cannotWrite: new Set(),
   maxTimestamp: true,
-  start: (bootstrap, security = noSecurity) => pythonClient('confluent-kafka-python', 'confluent.py', argumentsOf(bootstrap, librdkafkaProperties(security))),
+  start: (bootstrap, security = noSecurity) =>
+    pythonClient(
+      'confluent-kafka-python',
+      'confluent.py',
+      argumentsOf(bootstrap, librdkafkaProperties(security)),
+    ),
 };
 
 export const aiokafka: ClientKind = {
@@ -152,7 +165,8 @@ export const aiokafka: ClientKind = {
   // Requires a key or a value.
   cannotWrite: new Set(['nothing']),
   maxTimestamp: false,
-  start: (bootstrap, security) => pythonClient('aiokafka', 'aiokafka_driver.py', argumentsOf(bootstrap, security)),
+  start: (bootstrap, security) =>
+    pythonClient('aiokafka', 'aiokafka_driver.py', argumentsOf(bootstrap, security)),
 };
 
 export const kafkaPython: ClientKind = {
@@ -167,7 +181,8 @@ export const kafkaPython: ClientKind = {
   // Requires a key or a value, and a value for each header.
   cannotWrite: new Set(['nothing', 'null-header']),
   maxTimestamp: false,
-  start: (bootstrap, security) => pythonClient('kafka-python', 'kafka_python_driver.py', argumentsOf(bootstrap, security)),
+  start: (bootstrap, security) =>
+    pythonClient('kafka-python', 'kafka_python_driver.py', argumentsOf(bootstrap, security)),
 };
 
 export const kcat: ClientKind = {
@@ -182,7 +197,10 @@ export const kcat: ClientKind = {
   maxTimestamp: false,
   async start(bootstrap, security = noSecurity) {
     await installKcat();
-    const properties = Object.entries(librdkafkaProperties(security)).flatMap((pair) => ['-X', pair.join('=')]);
+    const properties = Object.entries(librdkafkaProperties(security)).flatMap((pair) => [
+      '-X',
+      pair.join('='),
+    ]);
     return new KcatClient(bootstrap, properties);
   },
 };

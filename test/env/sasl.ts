@@ -52,7 +52,8 @@ export class IdentityProvider {
     const requests: string[] = [];
     const server = createServer((request, response) => {
       requests.push(request.url ?? '');
-      const send = (body: object): void => void response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
+      const send = (body: object): void =>
+        void response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
       const [sub, secret] = atob(request.headers.authorization?.slice('Basic '.length) ?? '').split(':');
       if (request.url === '/keys') send({ keys: [this.publicKey] });
       else if (request.url === '/moved') response.writeHead(302, { location: '/keys' }).end();
@@ -101,7 +102,10 @@ export const scramArguments = (name: string, password: string): string[] =>
 /** The sum of the series of `caudal_logins_total` with these labels, at the admin endpoint `admin`. */
 export async function loginCount(admin: string, labels: Settings): Promise<number> {
   const lines = (await (await fetch(`http://${admin}/metrics`)).text()).split('\n');
-  const parts = ['caudal_logins_total{', ...Object.entries(labels).map(([name, value]) => `${name}="${value}"`)];
+  const parts = [
+    'caudal_logins_total{',
+    ...Object.entries(labels).map(([name, value]) => `${name}="${value}"`),
+  ];
   return lines
     .filter((line) => parts.every((part) => line.includes(part)))
     .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);

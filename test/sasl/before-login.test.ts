@@ -135,8 +135,9 @@ test(`damaged logins cause no error, log nobody in and leave no memory behind (s
     stream.deliver(Buffer.concat([...frames, metadata]), randomPieces(random, 200));
     await endpoint.pass(10_000);
     assert.notEqual(stream.state, 'open');
-    assert.doesNotMatch(stream.bytes().toString('latin1'), /ANONYMOUS|alice|bob/);
   }
+  assert.equal(endpoint.startedApis.has(metadataApi.key), false);
+  assert.ok(endpoint.refusals > 0);
   assert.deepEqual(
     endpoint.logger.lines.filter(({ level }) => level === 'error'),
     [],

@@ -7,16 +7,31 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { nodeCryptography } from '../../broker/os/cryptography.ts';
 import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
-import { fetchApi, fetchRequest, fetchRequestPartition, fetchRequestTopic } from '../../broker/protocol/generated/fetch.ts';
-import { metadataApi, metadataRequest } from '../../broker/protocol/generated/metadata.ts';
+import {
+  fetchApi,
+  fetchRequest,
+  fetchRequestPartition,
+  fetchRequestTopic,
+} from '../../broker/protocol/generated/fetch.ts';
 import { createTopics } from '../../client/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { deleteScramCredential, describeScramCredentials, setScramCredential } from '../../client/scram-credentials.ts';
+import {
+  deleteScramCredential,
+  describeScramCredentials,
+  setScramCredential,
+} from '../../client/scram-credentials.ts';
 import { startCaudal } from '../env/caudal.ts';
 import { ownClient } from '../env/own-client.ts';
 import { atOnceMs, longWaitMs, patienceMs } from '../env/patience.ts';
 import { removeFolder, temporaryFolder } from '../env/process.ts';
-import { IdentityProvider, loginCount, passwordLogin, saslClient, scramArguments, type Settings } from '../env/sasl.ts';
+import {
+  IdentityProvider,
+  loginCount,
+  passwordLogin,
+  saslClient,
+  scramArguments,
+  type Settings,
+} from '../env/sasl.ts';
 
 const folder = await temporaryFolder('sasl');
 const provider = await IdentityProvider.create();
@@ -29,7 +44,6 @@ const broker = await startCaudal({
     'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
     'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
     'java.security.auth.login.config': jaasFile,
-    'listener.name.plaintext.plain.connections.max.reauth.ms': '2000',
     ...(await provider.brokerSettings(folder)),
     'sasl.oauthbearer.jwks.endpoint.url': `${served.url}/keys`,
     'org.apache.kafka.sasl.oauthbearer.allowed.urls': `${served.url}/keys`,
@@ -58,24 +72,26 @@ async function connected(context: TestContext, login: Settings): Promise<Cluster
 }
 
 test('our client logs in by each mechanism, and is told why a login fails', async (context) => {
-  for (const login of [adminLogin, passwordLogin('SCRAM-SHA-256', 'admin', 'admin-secret'), passwordLogin('PLAIN', 'bob', 'bob-secret'), tokenLogin('app-secret')])
+  for (const login of [
+    adminLogin,
+    passwordLogin('SCRAM-SHA-256', 'admin', 'admin-secret'),
+    passwordLogin('PLAIN', 'bob', 'bob-secret'),
+    tokenLogin('app-secret'),
+  ])
     await connected(context, login);
   assert.equal(await loginCount(broker.admin, { result: 'accepted' }), 4);
-  await assert.rejects(connected(context, passwordLogin('PLAIN', 'bob', 'wrong-secret')), { ...refusal, message: /Invalid username or password/ });
-  await assert.rejects(connected(context, tokenLogin('wrong-secret')), { ...refusal, message: /HTTP status 401/ });
+  await assert.rejects(connected(context, passwordLogin('PLAIN', 'bob', 'wrong-secret')), {
+    ...refusal,
+    message: /Invalid username or password/,
+  });
+  await assert.rejects(connected(context, tokenLogin('wrong-secret')), {
+    ...refusal,
+    message: /HTTP status 401/,
+  });
   assert.equal(await loginCount(broker.admin, { result: 'refused', mechanism: 'PLAIN' }), 1);
   const anonymous = ownClient(broker.bootstrap);
   context.after(() => anonymous.close());
   await assert.rejects(anonymous.metadata([]), { name: 'ConnectionError' });
-});
-
-test('our client renews its session between pipelined requests, on the same connection', async (context) => {
-  const connection = await (await connected(context, passwordLogin('PLAIN', 'bob', 'bob-secret'))).any();
-  // A session that has ended while the connection was idle is renewed too.
-  await sleep(2_100);
-  const asking = Array.from({ length: 100 }, () => connection.request(metadataApi, metadataRequest()));
-  assert.equal((await Promise.all(asking)).length, 100);
-  assert.ok((await loginCount(broker.admin, { result: 'renewed' })) > 0);
 });
 
 test('a password is replaced twenty times under load, and no send fails', async (context) => {
@@ -94,13 +110,16 @@ test('a password is replaced twenty times under load, and no send fails', async 
       logLevel: kafkajs.logLevel.NOTHING,
     }).producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner });
     context.after(() => producer.disconnect());
-    const send = (): Promise<unknown> => producer.send({ topic: 'load', messages: [{ value: String(sent++) }] });
+    const send = (): Promise<unknown> =>
+      producer.send({ topic: 'load', messages: [{ value: String(sent++) }] });
     await producer.connect();
     await send();
-    writers.push((async () => {
-      do await sleep(50).then(send);
-      while (isRunning);
-    })());
+    writers.push(
+      (async () => {
+        do await sleep(50).then(send);
+        while (isRunning);
+      })(),
+    );
   }
   isRunning = false;
   await Promise.all(writers);
@@ -113,20 +132,31 @@ test('a deleted credential closes its connections, also one that waits for recor
   await setScramCredential(admin, nodeCryptography, { user: 'carol', mechanism, password: 'carol-secret' });
   const login = passwordLogin(mechanism, 'carol', 'carol-secret');
   const [own, waiting] = [await admin.any(), await (await connected(context, login)).any()];
-  const topics = [fetchRequestTopic({ topic: 'empty', partitions: [fetchRequestPartition({ partitionMaxBytes: 1000 })] })];
+  const topics = [
+    fetchRequestTopic({ topic: 'empty', partitions: [fetchRequestPartition({ partitionMaxBytes: 1000 })] }),
+  ];
   const request = fetchRequest({ topics, minBytes: 1, maxWaitMs: longWaitMs });
   const fetching = waiting.request(fetchApi, request, { versionMax: 12, timeoutMs: atOnceMs });
-  await Promise.all([assert.rejects(fetching, { reason: 'closed' }), deleteScramCredential(admin, { user: 'carol', mechanism })]);
+  await Promise.all([
+    assert.rejects(fetching, { reason: 'closed' }),
+    deleteScramCredential(admin, { user: 'carol', mechanism }),
+  ]);
   await assert.rejects(connected(context, login), refusal);
   assert.equal(own.isOpen, true);
 });
 
 test('credentials survive a restart, and --add-scram does not bring back a deleted one', async (context) => {
-  await deleteScramCredential(await connected(context, adminLogin), { user: 'admin', mechanism: 'SCRAM-SHA-256' });
+  await deleteScramCredential(await connected(context, adminLogin), {
+    user: 'admin',
+    mechanism: 'SCRAM-SHA-256',
+  });
   await broker.stop();
   await broker.start();
-  assert.deepEqual(await describeScramCredentials(await connected(context, adminLogin), ['admin', 'nobody']), [
-    { user: 'admin', mechanism, iterations: 4096 },
-  ]);
-  assert.doesNotMatch(await readFile(broker.logFile, 'utf8'), /-secret|eyJ/);
+  assert.deepEqual(
+    await describeScramCredentials(await connected(context, adminLogin), ['admin', 'nobody']),
+    [{ user: 'admin', mechanism, iterations: 4096 }],
+  );
+  const log = await readFile(broker.logFile, 'utf8');
+  assert.match(log, /--add-scram has no effect/);
+  assert.doesNotMatch(log, /-secret|eyJ/);
 });

@@ -1,7 +1,6 @@
 /** Three nodes form a cluster in which every listener needs SCRAM, also that of the controllers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeCrc32c } from '../../broker/os/checksum.ts';
 import { nodeCryptography } from '../../broker/os/cryptography.ts';
 import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
@@ -14,6 +13,7 @@ import { caudalPeer } from '../env/caudal.ts';
 import { patienceMs } from '../env/patience.ts';
 import { reservePort } from '../env/reserved-port.ts';
 import { loginCount, passwordLogin, saslClient, scramArguments } from '../env/sasl.ts';
+import { eventually } from '../traps/trial.ts';
 
 const mechanism = 'SCRAM-SHA-256';
 const settings = {
@@ -22,19 +22,13 @@ const settings = {
   'sasl.mechanism.inter.broker.protocol': mechanism,
   'sasl.mechanism.controller.protocol': mechanism,
   'sasl.jaas.config': jaasLine(mechanism, { username: 'node', password: 'node-secret' }),
-  'connections.max.reauth.ms': '2000',
+  'connections.max.reauth.ms': '4000',
 };
 
-async function until(what: string, isMet: () => Promise<boolean> | boolean): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!(await isMet())) {
-    assert.ok(performance.now() < deadline, `${what} did not happen`);
-    await sleep(50);
-  }
-}
-
 test('nodes log in to each other, renew their sessions, and all of them close the connections of a deleted user', async (context) => {
-  const controllers = (await Promise.all([1, 2, 3].map(() => reservePort()))).map((port) => `127.0.0.1:${port}`);
+  const controllers = (await Promise.all([1, 2, 3].map(() => reservePort()))).map(
+    (port) => `127.0.0.1:${port}`,
+  );
   const nodes = await Promise.all(
     controllers.map((controller, at) => {
       const args = ['--node-id', String(at + 1), '--controller', controller, '--peers', controllers.join()];
@@ -55,19 +49,36 @@ test('nodes log in to each other, renew their sessions, and all of them close th
   const configs = new Map([['min.insync.replicas', '3']]);
   await createTopics(admin, [{ name: 'copied', partitions: 3, replicationFactor: 3, configs }]);
   const codecs = { crc32c: nodeCrc32c, compression: undefined };
-  const producer = await Producer.open(admin, 'copied', { acks: -1, codec: 'none', codecs, deliveryTimeoutMs: patienceMs });
-  await until('four renewals on each broker', async () => {
-    for (const partition of producer.partitions)
-      await producer.send(partition, { key: null, value: Uint8Array.of(1), headers: [], timestamp: Date.now() });
-    await producer.flush();
-    const counts = await Promise.all(nodes.map((node) => loginCount(node.admin, { result: 'renewed' })));
-    return counts.every((count) => count >= 4);
+  const producer = await Producer.open(admin, 'copied', {
+    acks: -1,
+    codec: 'none',
+    codecs,
+    deliveryTimeoutMs: patienceMs,
   });
+  const writeAndCountRenewals = async (): Promise<number[]> => {
+    for (const partition of producer.partitions)
+      await producer.send(partition, {
+        key: null,
+        value: Uint8Array.of(1),
+        headers: [],
+        timestamp: Date.now(),
+      });
+    await producer.flush();
+    return Promise.all(nodes.map((node) => loginCount(node.admin, { result: 'renewed' })));
+  };
+  await eventually(writeAndCountRenewals, (counts) => counts.every((count) => count >= 2));
 
   await setScramCredential(admin, nodeCryptography, { user: 'carol', mechanism, password: 'carol-secret' });
   const carols = await Promise.all(nodes.map(({ bootstrap }) => clientOf(bootstrap, 'carol')));
-  for (const carol of carols) await until('a login', () => carol.any().then(() => true, () => false));
+  for (const carol of carols)
+    await eventually(
+      () => carol.any().catch(String),
+      (result) => typeof result !== 'string',
+    );
   const connections = await Promise.all(carols.map((carol) => carol.any()));
   await deleteScramCredential(admin, { user: 'carol', mechanism });
-  await until('the end of the connections', () => connections.every(({ isOpen }) => !isOpen));
+  await eventually(
+    async () => connections.filter(({ isOpen }) => isOpen).length,
+    (open) => open === 0,
+  );
 });

@@ -24,7 +24,9 @@ const loginsPerPeriod = 1_000;
 async function failOnce(address: string, user: string): Promise<void> {
   const connection = await WireConnection.connect(address);
   const step = async (text: string): Promise<string> =>
-    Buffer.from((await connection.request(saslAuthenticateApi, 2, { authBytes: Buffer.from(text) })).authBytes).toString();
+    Buffer.from(
+      (await connection.request(saslAuthenticateApi, 2, { authBytes: Buffer.from(text) })).authBytes,
+    ).toString();
   await connection.request(saslHandshakeApi, 1, { mechanism: 'SCRAM-SHA-512' });
   const [nonce] = (await step(`n,,n=${user},r=abc`)).split(',');
   await step(`c=biws,${nonce},p=${Buffer.alloc(64).toString('base64')}`);
@@ -80,7 +82,9 @@ if (isMainThread)
     assert.equal(await loginCount(broker.admin, { result: 'refused' }), periods * loginsPerPeriod);
     for (const part of [0.5, 0.99]) {
       const [usualMs, attackedMs] = [percentile(quiet, part), percentile(attacked, part)];
-      context.diagnostic(`p${part * 100}: ${usualMs.toFixed(2)} ms, ${attackedMs.toFixed(2)} ms under attack`);
+      context.diagnostic(
+        `p${part * 100}: ${usualMs.toFixed(2)} ms, ${attackedMs.toFixed(2)} ms under attack`,
+      );
       assert.ok(attackedMs <= 2 * usualMs);
     }
   });

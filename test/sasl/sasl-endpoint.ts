@@ -46,12 +46,20 @@ export class SaslEndpoint extends Endpoint {
   records: KeyedRecords = noKeyedRecords;
   listener!: SaslListener;
   refusals = 0;
+  readonly startedApis: Set<number> = new Set();
 
   /** PLAIN has the users alice and bob, and SCRAM-SHA-256 has alice. Each password is the name with `-secret`. */
   static async open(given: Settings = {}): Promise<SaslEndpoint> {
-    const endpoint: SaslEndpoint = new SaslEndpoint({ routes, observer: { ...noObserver, onLogin: (_listener, _mechanism, result) => {
- if (result === 'refused') endpoint.refusals++;
- } } });
+    const endpoint: SaslEndpoint = new SaslEndpoint({
+      routes,
+      observer: {
+        ...noObserver,
+ onRequest: (key) => endpoint.startedApis.add(key),
+        onLogin: (_listener, _mechanism, result) => {
+          if (result === 'refused') endpoint.refusals++;
+        },
+      },
+    });
     const settings = {
       'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
       'plain.sasl.jaas.config': jaasLine('PLAIN', { user_alice: 'alice-secret', user_bob: 'bob-secret' }),
@@ -126,7 +134,9 @@ export class RawClient {
     await this.#endpoint.turn();
     // A token is verified in real time. Only the delay of a refusal needs simulated time.
     while (this.isOpen && this.stream.sent.length === 0)
-      await (this.#endpoint.refusals > refusals ? this.#endpoint.pass(1) : nextTurn().then(() => this.#endpoint.turn()));
+      await (this.#endpoint.refusals > refusals
+        ? this.#endpoint.pass(1)
+        : nextTurn().then(() => this.#endpoint.turn()));
     await this.#endpoint.turn();
     return splitFrames(this.stream.bytes())[0];
   }

@@ -31,20 +31,31 @@ test('the subject of a token is the user, and the session ends with the token', 
 });
 
 test('sasl.oauthbearer.sub.claim.name chooses the claim with the user', async () => {
-  const client = (await SaslEndpoint.open({ ...settings, 'sasl.oauthbearer.sub.claim.name': 'azp' })).client();
+  const client = (
+    await SaslEndpoint.open({ ...settings, 'sasl.oauthbearer.sub.claim.name': 'azp' })
+  ).client();
   await logIn(client, await provider.token({ sub: 'f81d', azp: 'billing' }));
   assert.equal(await client.user(), 'billing');
 });
 
 test('a token that is forged, unsigned, expired or meant for others is refused, and is not logged', async () => {
   const endpoint = await SaslEndpoint.open(settings);
-  const claims = { sub: 'alice', iss: IdentityProvider.issuer, aud: IdentityProvider.audience, exp: now + 3600 };
+  const claims = {
+    sub: 'alice',
+    iss: IdentityProvider.issuer,
+    aud: IdentityProvider.audience,
+    exp: now + 3600,
+  };
   const [head, , signature] = (await provider.token({ sub: 'bob' })).split('.');
   const tokens = {
     'of another key': await other.token(claims),
-    'with changed claims': [head, Buffer.from(JSON.stringify(claims)).toString('base64url'), signature].join('.'),
+    'with changed claims': [head, Buffer.from(JSON.stringify(claims)).toString('base64url'), signature].join(
+      '.',
+    ),
     unsigned: new UnsecuredJWT(claims).encode(),
-    'with the public key as secret': await new SignJWT(claims).setProtectedHeader({ alg: 'HS256', kid: 'first' }).sign(Buffer.from(provider.publicKey.n!)),
+    'with the public key as secret': await new SignJWT(claims)
+      .setProtectedHeader({ alg: 'HS256', kid: 'first' })
+      .sign(Buffer.from(provider.publicKey.n!)),
     expired: await provider.token({ ...claims, exp: now - 60 }),
     'without an end': await provider.token({ ...claims, exp: undefined as never }),
     early: await provider.token({ ...claims, nbf: now + 3000 }),
@@ -64,7 +75,11 @@ test('a token that is forged, unsigned, expired or meant for others is refused, 
   assert.doesNotMatch(JSON.stringify(endpoint.logger.lines), /eyJ|hunter2/);
 });
 
-const verifierOf = (keysUrl: string, errors: string[] = [], keysRefreshMs = 3_600_000): Promise<TokenVerifier> =>
+const verifierOf = (
+  keysUrl: string,
+  errors: string[] = [],
+  keysRefreshMs = 3_600_000,
+): Promise<TokenVerifier> =>
   nodeTokens.verifier({
     keysUrl,
     keysRefreshMs,

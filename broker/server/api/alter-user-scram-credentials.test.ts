@@ -4,7 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { adminFixture, ask } from '../../../test/metadata/admin-fixture.ts';
 import { errorName } from '../../protocol/error-codes.ts';
-import { alterUserScramCredentialsApi, type AlterUserScramCredentialsRequest } from '../../protocol/generated/alter-user-scram-credentials.ts';
+import {
+  alterUserScramCredentialsApi,
+  type AlterUserScramCredentialsRequest,
+} from '../../protocol/generated/alter-user-scram-credentials.ts';
 import { describeUserScramCredentialsApi } from '../../protocol/generated/describe-user-scram-credentials.ts';
 import { alterUserScramCredentialsRoute } from './alter-user-scram-credentials.ts';
 import { describeUserScramCredentialsRoute } from './describe-user-scram-credentials.ts';
@@ -14,13 +17,25 @@ const valid = { mechanism: 1, iterations: 4096, salt: Uint8Array.of(1), saltedPa
 test('each user of a request gets its own result, and only valid changes are stored', async () => {
   const fixture = await adminFixture();
   const alter = async (request: AlterUserScramCredentialsRequest): Promise<unknown> => {
-    const { results } = await ask(alterUserScramCredentialsRoute(fixture), alterUserScramCredentialsApi, request);
+    const { results } = await ask(
+      alterUserScramCredentialsRoute(fixture),
+      alterUserScramCredentialsApi,
+      request,
+    );
     return Object.fromEntries(results.map(({ user, errorCode }) => [user, errorName(errorCode)]));
   };
   const describe = async (names: string[] | null): Promise<unknown> => {
     const request = { users: names && names.map((name) => ({ name })) };
-    const { results } = await ask(describeUserScramCredentialsRoute(fixture), describeUserScramCredentialsApi, request);
-    return results.map(({ user, errorCode, credentialInfos }) => [user, errorName(errorCode), ...credentialInfos]);
+    const { results } = await ask(
+      describeUserScramCredentialsRoute(fixture),
+      describeUserScramCredentialsApi,
+      request,
+    );
+    return results.map(({ user, errorCode, credentialInfos }) => [
+      user,
+      errorName(errorCode),
+      ...credentialInfos,
+    ]);
   };
   const upsertions = [
     { ...valid, name: 'ada' },
@@ -40,7 +55,12 @@ test('each user of a request gets its own result, and only valid changes are sto
     missing: 'RESOURCE_NOT_FOUND',
   });
   assert.deepEqual(await describe(null), [['ada', 'NONE', { mechanism: 1, iterations: 4096 }]]);
-  assert.deepEqual(await describe(['ada', 'few', 'ada']), [['ada', 'DUPLICATE_RESOURCE'], ['few', 'RESOURCE_NOT_FOUND']]);
-  assert.deepEqual(await alter({ deletions: [{ name: 'ada', mechanism: 1 }], upsertions: [] }), { ada: 'NONE' });
+  assert.deepEqual(await describe(['ada', 'few', 'ada']), [
+    ['ada', 'DUPLICATE_RESOURCE'],
+    ['few', 'RESOURCE_NOT_FOUND'],
+  ]);
+  assert.deepEqual(await alter({ deletions: [{ name: 'ada', mechanism: 1 }], upsertions: [] }), {
+    ada: 'NONE',
+  });
   assert.deepEqual(await describe([]), []);
 });

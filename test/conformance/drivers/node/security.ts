@@ -5,19 +5,30 @@ import type { ClientSecurity } from '../../client-security.ts';
 
 const security: Partial<ClientSecurity> = JSON.parse(process.argv[3] ?? '{}') as Partial<ClientSecurity>;
 
-const { authorityFile, certificateFile, keyFile, mechanism, username = '', password = '', token = '' } = security;
+const {
+  authorityFile,
+  certificateFile,
+  keyFile,
+  mechanism,
+  username = '',
+  password = '',
+  token = '',
+} = security;
 
 const tls: ConnectionOptions | undefined =
   authorityFile === undefined
     ? undefined
     : {
         ca: readFileSync(authorityFile),
-        ...(keyFile && certificateFile && { key: readFileSync(keyFile), cert: readFileSync(certificateFile) }),
+        ...(keyFile &&
+          certificateFile && { key: readFileSync(keyFile), cert: readFileSync(certificateFile) }),
       };
 
 export const platformaticSecurity: object = {
   ...(tls && { tls }),
-  ...(mechanism && { sasl: mechanism === 'OAUTHBEARER' ? { mechanism, token } : { mechanism, username, password } }),
+  ...(mechanism && {
+    sasl: mechanism === 'OAUTHBEARER' ? { mechanism, token } : { mechanism, username, password },
+  }),
 };
 
 export const kafkajsSecurity: object = {
