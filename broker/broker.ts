@@ -12,7 +12,6 @@ import type { ClusterNode } from './cluster/cluster-node.ts';
 import { configResourceType } from './core/metadata/configs.ts';
 import type { MetadataImage } from './core/metadata/image.ts';
 import type { MetadataDelta } from './core/metadata/delta.ts';
-import { scramCredentialIn } from './core/metadata/keyed-records.ts';
 import type { ListenerAddress } from './core/metadata/listener-config.ts';
 import { listenerSecurity } from './core/metadata/listener-settings.ts';
 import type { LoadedConfig } from './config.ts';
@@ -431,7 +430,6 @@ export class Broker {
     this.listeners = await this.endpoint.listen(loaded.listeners);
     this.#backgroundWork.start();
     await this.#membership.begin(this.listeners, this.storage.wasClean);
-    this.#warnOfMissingUsers();
     const { strays, replayedBatches, wasClean } = this.storage;
     const partitions = this.metadata.image().topics.partitionCount;
     ports.logger.info('broker serves', { partitions, wasClean, replayedBatches, strays: strays.length });
@@ -439,16 +437,6 @@ export class Broker {
 
   #topicNames(): string[] {
     return Array.from(this.replicas.topics(), ({ name }) => name);
-  }
-
-  #warnOfMissingUsers(): void {
-    const { loaded, ports } = this.#options;
-    const { keyed, brokers } = this.metadata.image();
-    // A controller alone may be ready before the first broker, whose registration creates the users.
-    if (brokers.size === 0) return;
-    for (const { name, mechanism } of loaded.firstCredentials ?? [])
-      if (scramCredentialIn(keyed, name, mechanism) === undefined)
-        ports.logger.warn('--add-scram has no effect, because the cluster existed already', { user: name });
   }
 
   #onMetadata(delta: MetadataDelta): void {

@@ -71,22 +71,27 @@ export const connectionLimits: ConnectionLimits = {
 };
 
 /** Limits of SASL logins. `sasl.server.max.receive.size` limits their frames. */
-export const loginLimits: {
-  readonly loginMsMax: number;
-  readonly versionRequestsMax: number;
-  readonly loginBudgetBytes: number;
-  readonly revocationGraceMs: number;
-} = {
+export interface LoginLimits {
   /** A connection is closed if its login takes longer. */
-  loginMsMax: 10_000,
+  readonly loginMsMax: number;
   /** ApiVersions requests before a login. After more, the connection is closed. */
-  versionRequestsMax: 8,
+  readonly versionRequestsMax: number;
   /**
    * Memory for the incomplete frames of all clients of a listener that have not authenticated. It is separate, so that they cannot make
    * other clients wait.
    */
-  loginBudgetBytes: 8 * mib,
+  readonly loginBudgetBytes: number;
+  /** A frame of a login up to this size gets memory even if that budget is used up. */
+  readonly loginGrantedBytes: number;
   /** When a credential is revoked, the running requests of its connections have this long to get their responses. */
+  readonly revocationGraceMs: number;
+}
+
+export const loginLimits: LoginLimits = {
+  loginMsMax: 10_000,
+  versionRequestsMax: 8,
+  loginBudgetBytes: 8 * mib,
+  loginGrantedBytes: 16 * kib,
   revocationGraceMs: 1_000,
 };
 

@@ -11,13 +11,16 @@ export interface BudgetHolder {
 
 export class ReceiveBudget {
   readonly #bytesMax: number;
+  readonly #grantedBytes: number;
   /** In the order in which the holders took their first bytes. */
   readonly #holders = new Map<BudgetHolder, number>();
   readonly #waiting = new Set<BudgetHolder>();
   #usedBytes = 0;
   #waking = false;
 
-  constructor(bytesMax: number) {
+  /** Arrived bytes up to `grantedBytes` always get memory, so large frames of others cannot close a connection with small ones. */
+  constructor(bytesMax: number, grantedBytes = 0) {
+    this.#grantedBytes = grantedBytes;
     this.#bytesMax = bytesMax;
   }
 
@@ -44,7 +47,7 @@ export class ReceiveBudget {
 
   /** Reserves memory for bytes that have already arrived. False: even twice the budget is used up. */
   takeArrived(holder: BudgetHolder, bytes: number): boolean {
-    if (this.#usedBytes + bytes > 2 * this.#bytesMax) return false;
+    if (bytes > this.#grantedBytes && this.#usedBytes + bytes > 2 * this.#bytesMax) return false;
     this.#add(holder, bytes);
     return true;
   }

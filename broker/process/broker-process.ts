@@ -7,6 +7,8 @@ import { MetricRegistry } from '../base/metrics.ts';
 import { version } from '../base/version.ts';
 import { Broker } from '../broker.ts';
 import type { LoadedConfig } from '../config.ts';
+import type { MetadataImage } from '../core/metadata/image.ts';
+import { scramCredentialIn } from '../core/metadata/keyed-records.ts';
 import { ReadPath } from '../host/replication/read-path.ts';
 import { metricSeriesMax, storageLimits } from '../limits.ts';
 import { observeBroker } from '../observe/broker-gauges.ts';
@@ -97,6 +99,7 @@ export class BrokerProcess {
       },
     });
     this.#broker = broker;
+    warnOfMissingUsers(broker.metadata.image(), this.#options);
     this.#groups = groupStatuses(broker, ports);
     observeBroker(broker, { registry: this.#metrics, traffic, disk: ports.disk, clock: ports.clock });
     this.#health.serves(broker.storage, await this.#clusterChecks(broker, ports.clock));
@@ -195,6 +198,14 @@ export class BrokerProcess {
     await Promise.all([this.#telemetry?.then((telemetry) => telemetry?.stop()), this.#admin?.close()]);
     this.#stopWatching();
   }
+}
+
+function warnOfMissingUsers({ keyed, brokers }: MetadataImage, { loaded, logger }: ProcessOptions): void {
+  // A controller alone may be ready before the first broker, whose registration creates the users.
+  if (brokers.size === 0) return;
+  for (const { name, mechanism } of loaded.firstCredentials ?? [])
+    if (scramCredentialIn(keyed, name, mechanism) === undefined)
+      logger.warn('--add-scram has no effect, because the cluster existed already', { user: name });
 }
 
 function groupStatuses(

@@ -47,7 +47,11 @@ export const suites: readonly Suite[] = [
     quick: ['test/access/{attacks,cluster,coverage}.test.ts'],
   },
   { name: 'server', files: ['test/server/**/*.test.ts'], quick: 'all' },
-  { name: 'sasl', files: ['test/sasl/**/*.test.ts'], quick: ['test/sasl/{login,before-login,own-client}.test.ts'] },
+  {
+    name: 'sasl',
+    files: ['test/sasl/**/*.test.ts'],
+    quick: ['test/sasl/{login,before-login,own-client}.test.ts'],
+  },
   {
     name: 'crash',
     files: ['test/crash/**/*.test.ts', 'test/log/**/*.test.ts'],

@@ -30,7 +30,7 @@ const limits: Budget = {
   'broker/os': 27_500,
   'broker/peer': 15_000,
   'broker/port': 20_000,
-  'broker/process': 10_500,
+  'broker/process': 11_000,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 579_000,
   // With quotas: they must apply from the first request after a start.

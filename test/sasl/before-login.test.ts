@@ -90,7 +90,11 @@ test('incomplete frames of many strangers use a small budget of their own, and o
   const { budget } = endpoint.listener.bounds;
   assert.ok(budget.usedBytes > 0 && budget.usedBytes <= 2 * loginLimits.loginBudgetBytes + 512 * kib);
   assert.equal(endpoint.budget.usedBytes, 0);
-  assert.equal((await endpoint.client().plain('bob')).error, 'NONE');
+  // These fill the rest of the budget. The frames of the honest client arrive in pieces, so they need memory too.
+  for (let count = 0; count < 100; count++) endpoint.client().stream.deliver(incomplete.subarray(0, 100));
+  const honest = endpoint.client();
+  honest.stream.deliver(Buffer.concat([handshake('PLAIN'), step('\0bob\0bob-secret')]), [7]);
+  assert.equal(await honest.user(), 'bob');
   await endpoint.pass(10_000);
   assert.equal(budget.usedBytes, 0);
 });

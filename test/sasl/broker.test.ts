@@ -13,6 +13,7 @@ import {
   fetchRequestPartition,
   fetchRequestTopic,
 } from '../../broker/protocol/generated/fetch.ts';
+import { incrementalAlterConfigsApi } from '../../broker/protocol/generated/incremental-alter-configs.ts';
 import { createTopics } from '../../client/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import {
@@ -20,6 +21,7 @@ import {
   describeScramCredentials,
   setScramCredential,
 } from '../../client/scram-credentials.ts';
+import { caudalFor, succeeds } from '../cli/caudal-command.ts';
 import { startCaudal } from '../env/caudal.ts';
 import { ownClient } from '../env/own-client.ts';
 import { atOnceMs, longWaitMs, patienceMs } from '../env/patience.ts';
@@ -92,6 +94,39 @@ test('our client logs in by each mechanism, and is told why a login fails', asyn
   const anonymous = ownClient(broker.bootstrap);
   context.after(() => anonymous.close());
   await assert.rejects(anonymous.metadata([]), { name: 'ConnectionError' });
+});
+
+test('caudal logs in with --command-config, and prints a refusal without the password', async () => {
+  const caudal = caudalFor(broker.bootstrap);
+  const listWith = async (login: Settings): Promise<string[]> => {
+    const file = join(folder, 'client.properties');
+    const lines = Object.entries({ 'security.protocol': 'SASL_PLAINTEXT', ...login }).map((pair) =>
+      pair.join('='),
+    );
+    await writeFile(file, lines.join('\n'));
+    return ['topic', 'list', '--command-config', file];
+  };
+  await succeeds(caudal, await listWith(adminLogin));
+  const wrong = await caudal(await listWith(passwordLogin(mechanism, 'admin', 'wrong-secret')));
+  assert.match(wrong.stderr, /^caudal: cannot log in (?!.*-secret).*invalid credentials/);
+  assert.match((await caudal(await listWith({}))).stderr, /^caudal: .*Kerberos \(GSSAPI\) is not supported/);
+});
+
+test('no request can give a broker another JAAS line or URL', async (context) => {
+  const admin = await connected(context, adminLogin);
+  for (const name of [
+    'listener.name.plaintext.plain.sasl.jaas.config',
+    'sasl.oauthbearer.jwks.endpoint.url',
+    'java.security.auth.login.config',
+  ]) {
+    const configs = [{ name, configOperation: 0, value: 'file:///etc/passwd' }];
+    const resources = [{ resourceType: 4, resourceName: String(admin.controllerId), configs }];
+    const { responses } = await admin.askAdmin(incrementalAlterConfigsApi, {
+      resources,
+      validateOnly: false,
+    });
+    assert.match(responses[0]?.errorMessage ?? '', /^Cannot update these configs dynamically/);
+  }
 });
 
 test('a password is replaced twenty times under load, and no send fails', async (context) => {

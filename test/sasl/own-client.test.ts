@@ -31,11 +31,15 @@ function pipe(endpoint: SaslEndpoint, from: MemoryStream, to: MemoryStream): voi
 async function finished<T>(endpoint: SaslEndpoint, work: Promise<T>): Promise<T> {
   const state = { isOver: false };
   void Promise.allSettled([work]).then(() => (state.isOver = true));
-  while (!state.isOver) await Promise.all([endpoint.pass(1), new Promise((resolve) => setImmediate(resolve))]);
+  while (!state.isOver)
+    await Promise.all([endpoint.pass(1), new Promise((resolve) => setImmediate(resolve))]);
   return work;
 }
 
-async function connect(endpoint: SaslEndpoint, mechanism: 'PLAIN' | 'SCRAM-SHA-256'): Promise<PeerConnection> {
+async function connect(
+  endpoint: SaslEndpoint,
+  mechanism: 'PLAIN' | 'SCRAM-SHA-256',
+): Promise<PeerConnection> {
   const inMemory: Network = {
     listen: () => Promise.reject(new Error('this network only connects')),
     connect: async (_target, open) => {
@@ -50,7 +54,10 @@ async function connect(endpoint: SaslEndpoint, mechanism: 'PLAIN' | 'SCRAM-SHA-2
   const cryptography = { ...nodeCryptography, pbkdf2: instantPbkdf2 };
   const settings = new Map(Object.entries(passwordLogin(mechanism, 'alice', 'alice-secret')));
   const network = await saslNetwork({ network: inMemory, timers, clock, cryptography }, settings, 'client');
-  return finished(endpoint, PeerConnection.open({ network, timers }, { host: 'broker', port: 1, timeoutMs: patienceMs }, 'test'));
+  return finished(
+    endpoint,
+    PeerConnection.open({ network, timers }, { host: 'broker', port: 1, timeoutMs: patienceMs }, 'test'),
+  );
 }
 
 const instantPbkdf2: typeof nodeCryptography.pbkdf2 = async (name, password, salt, iterations) =>
@@ -83,8 +90,19 @@ test('SCRAM refuses a server with another nonce, few iterations or a wrong signa
   const settings = new Map(Object.entries(passwordLogin('SCRAM-SHA-256', 'alice', 'alice-secret')));
   const login = await loginOf(nodeCryptography, settings, 'sasl.mechanism');
   const against = (challenge: (nonce: string) => string): Promise<void> =>
-    login.run(async (message) => (message.startsWith('n,,') ? challenge(message.split(',r=')[1]!) : 'v=AAAA'));
-  await assert.rejects(against(() => 'r=other,s=AAAA,i=4096'), /first SCRAM message of the server is invalid/);
-  await assert.rejects(against((nonce) => `r=${nonce}x,s=AAAA,i=1`), /asks for 1 iterations/);
-  await assert.rejects(against((nonce) => `r=${nonce}x,s=AAAA,i=4096`), /does not know the password/);
+    login.run(async (message) =>
+      message.startsWith('n,,') ? challenge(message.split(',r=')[1]!) : 'v=AAAA',
+    );
+  await assert.rejects(
+    against(() => 'r=other,s=AAAA,i=4096'),
+    /first SCRAM message of the server is invalid/,
+  );
+  await assert.rejects(
+    against((nonce) => `r=${nonce}x,s=AAAA,i=1`),
+    /asks for 1 iterations/,
+  );
+  await assert.rejects(
+    against((nonce) => `r=${nonce}x,s=AAAA,i=4096`),
+    /does not know the password/,
+  );
 });

@@ -54,7 +54,7 @@ export class SaslEndpoint extends Endpoint {
       routes,
       observer: {
         ...noObserver,
- onRequest: (key) => endpoint.startedApis.add(key),
+        onRequest: (key) => endpoint.startedApis.add(key),
         onLogin: (_listener, _mechanism, result) => {
           if (result === 'refused') endpoint.refusals++;
         },
