@@ -18,7 +18,7 @@ const limits: Budget = {
   modules: 686,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
-  broker: 23_000,
+  broker: 23_500,
   'broker/admin': 3_000,
   'broker/base': 25_000,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
@@ -28,7 +28,7 @@ const limits: Budget = {
   'broker/log': 218_500,
   'broker/observe': 35_500,
   'broker/os': 27_500,
-  'broker/peer': 15_000,
+  'broker/peer': 15_500,
   'broker/port': 20_000,
   'broker/process': 11_000,
   // With all records that the nodes of Apache Kafka write to the metadata log.

@@ -86,7 +86,7 @@ test('a frame uses at most 512 KiB before a login, and may be larger after it', 
 test('incomplete frames of many strangers use a small budget of their own, and others still log in', async () => {
   const endpoint = await SaslEndpoint.open();
   const incomplete = withLength(new Uint8Array(400 * kib), 500 * kib);
-  for (let count = 0; count < 100; count++) endpoint.client().stream.deliver(incomplete, [64 * kib]);
+  for (let count = 0; count < 200; count++) endpoint.client().stream.deliver(incomplete, [64 * kib]);
   const { budget } = endpoint.listener.bounds;
   assert.ok(budget.usedBytes > 0 && budget.usedBytes <= 2 * loginLimits.loginBudgetBytes + 512 * kib);
   assert.equal(endpoint.budget.usedBytes, 0);

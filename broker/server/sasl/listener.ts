@@ -64,7 +64,11 @@ export async function saslListener(options: SaslListenerOptions): Promise<SaslLi
     failureDelayMs: config.connectionFailedAuthenticationDelayMs,
   };
   return {
-    bounds: { frameBytesMin: 0, frameBytesMax, budget: new ReceiveBudget(loginLimits.loginBudgetBytes, loginLimits.loginGrantedBytes) },
+    bounds: {
+      frameBytesMin: 0,
+      frameBytesMax,
+      budget: new ReceiveBudget(loginLimits.loginBudgetBytes, loginLimits.loginGrantedBytes),
+    },
     open: (connection, services) => new ConnectionSession(rules, connection, services),
   };
 }
