@@ -386,8 +386,8 @@ test(
       return label === undefined ? [] : [[label.split('/')[1], rule?.resources.length, rule?.verbs]];
     });
     assert.deepEqual(roles, [
-      ['aggregate-to-edit', 7, ['create', 'delete', 'deletecollection', 'patch', 'update']],
-      ['aggregate-to-view', 5, ['get', 'list', 'watch']],
+      ['aggregate-to-edit', 8, ['create', 'delete', 'deletecollection', 'patch', 'update']],
+      ['aggregate-to-view', 6, ['get', 'list', 'watch']],
     ]);
   },
 );
