@@ -166,7 +166,8 @@ export class AppendPath {
     const { producerId, producerEpoch, transactional } = batch;
     if (producers.isInTransaction(producerId, producerEpoch) === transactional) return undefined;
     const fault = transactional ? partition.verifications.check(batch, verification) : 'unverified';
-    if (fault === 'out-of-order') return outOfOrder(batch, -1);
+    // The state of a known producer has decided already. The lowest verified batch may be a retry that another log of a fold has.
+    if (fault === 'out-of-order') return partition.producer(producerId) ? undefined : outOfOrder(batch, -1);
     return fault && { fault: 'transactional', message: 'the batch is not part of an open transaction' };
   }
 }

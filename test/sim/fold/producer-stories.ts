@@ -162,6 +162,10 @@ async function transactionsAcrossBoundaries(actors: Actors, age: ClientAge): Pro
     const sent = { partition: 1, value, sender: control.sender, sequence: sequence++ };
     assert.equal(typeof (await topic.send(sent)), 'number', value);
   };
+  const repeat = async (): Promise<void> => {
+    sequence--;
+    await write('repeated');
+  };
   const end = async (committed: boolean): Promise<void> => {
     await control.end(committed);
     await cluster.world.sleep(500);
@@ -169,6 +173,7 @@ async function transactionsAcrossBoundaries(actors: Actors, age: ClientAge): Pro
   };
   await write('aborted before');
   await topic.change(1, 'drain');
+  await repeat();
   await write('aborted after');
   const late = { partition: 1, value: 'late', sender: control.sender, sequence };
   await end(false);
@@ -178,6 +183,7 @@ async function transactionsAcrossBoundaries(actors: Actors, age: ClientAge): Pro
   await write('folded');
   await topic.failOver(0);
   await topic.change(2, 'undo');
+  await repeat();
   await write('reopened');
   assert.deepEqual([await topic.values(0), await topic.values(1)], [['plain'], []]);
   await end(true);
