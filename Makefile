@@ -6,7 +6,7 @@ DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 
-.PHONY: flink faults worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
+.PHONY: flink faults folds worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
 $(INSTALLED): package-lock.json package.json
@@ -151,6 +151,12 @@ cuts: $(INSTALLED)
 ## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, with random faults
 worlds: $(INSTALLED)
 	CAUDAL_SEEDS=1000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{brokers/brokers,cluster/cluster,quorum/quorum,raft/raft,broker-life/broker-life,formation/formation}.test.ts
+
+## folds: simulates 300 topics that lose partitions under random faults, and plants all bugs of folds; the first seed is SEED
+folds: $(INSTALLED)
+	CAUDAL_SEEDS=300 CAUDAL_SEED=$${SEED:-1} node --test test/sim/fold/fold.test.ts
+	CAUDAL_SEEDS=20 CAUDAL_SEED=$${SEED:-1} node --test test/sim/fold/stories.test.ts
+	CAUDAL_MUTANTS=1000 node --test test/sim/fold/mutants.test.ts
 
 ## hours: simulates 100 hours of clusters with random faults, HOURS=n for others; the first seed is SEED
 hours: $(INSTALLED)

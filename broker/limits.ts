@@ -218,12 +218,15 @@ export const storageLimits: StorageLimits = {
  */
 export const batchBytesMax: number = 100 * mib;
 /** Limits of topics that fold. */
-export const foldLimits: Readonly<Record<'forwardedBytesMax' | 'keyMapBytesMax', number>> = {
-  /** Batches for closed partitions that wait for the leaders of their targets. Above it, Produce requests for closed partitions wait. */
-  forwardedBytesMax: 64 * mib,
-  /** Each of the three key maps of the copy of a compacted partition. With more keys, the partition is read several times. */
-  keyMapBytesMax: 32 * mib,
-};
+export const foldLimits: Readonly<Record<'forwardedBytesMax' | 'keyMapBytesMax' | 'copiedBytesMax', number>> =
+  {
+    /** Batches for closed partitions that wait for the leaders of their targets. Above it, Produce requests for closed partitions wait. */
+    forwardedBytesMax: 64 * mib,
+    /** Each of the three key maps of the copy of a compacted partition. With more keys, the partition is read several times. */
+    keyMapBytesMax: 32 * mib,
+    /** Decompressed records that such a copy collects before it appends them. One batch may exceed it. */
+    copiedBytesMax: 8 * mib,
+  };
 
 /** Limits of the change feed of the admin endpoint. */
 export const changeFeedLimits = {

@@ -9,6 +9,7 @@ import {
   topicMetrics,
 } from '../broker/port/broker-metrics.ts';
 import { quorumMetrics, replicationMetrics } from '../broker/port/cluster-metrics.ts';
+import { foldMetrics } from '../broker/port/fold-metrics.ts';
 import { groupMetrics } from '../broker/port/group-metrics.ts';
 import { quotaMetrics } from '../broker/port/quota-metrics.ts';
 import { transactionMetrics } from '../broker/port/transaction-metrics.ts';
@@ -32,6 +33,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['Compaction', cleanerMetrics],
   ['Consumer groups', groupMetrics],
   ['Transactions', transactionMetrics],
+  ['Fewer partitions', foldMetrics],
   ['Quotas', quotaMetrics],
   ['Process', processMetrics],
   ['Operator: reconciliations', reconcileMetrics],

@@ -9,6 +9,7 @@ import type { CertificateInUse } from '../port/network.ts';
 import type { KafkaEndpoint } from '../server/kafka-endpoint.ts';
 import type { FetchSessionCache } from '../server/fetch-session-cache.ts';
 import { type CleanerSources, observeCleaner } from './cleaner-gauges.ts';
+import { type FoldSources, observeFolds } from './fold-gauges.ts';
 import { GroupGauges, type GroupSources } from './group-gauges.ts';
 import { observePartitions, type PartitionSources } from './partition-gauges.ts';
 import { observeQuotas, type QuotaSources } from './quota-gauges.ts';
@@ -19,6 +20,7 @@ import type { TrafficMetrics } from './traffic-metrics.ts';
 export interface BrokerSources
   extends PartitionSources,
     CleanerSources,
+    FoldSources,
     GroupSources,
     TransactionSources,
     QuotaSources {
@@ -128,6 +130,7 @@ export function observeBroker(
   observeSpace(sources.storage, registry, disk);
   new GroupGauges(sources, clock).observe(registry);
   observeTransactions(sources, registry, clock);
+  observeFolds(sources, registry, clock);
   sources.metadata.subscribe((_, delta) => {
     for (const topic of delta.topics.deleted.values()) traffic.forget(topic.name);
   });

@@ -55,7 +55,9 @@ export class PeerPool {
     opened.catch(() => {
       if (this.#connections.get(address) === opened) this.#connections.delete(address);
     });
-    return opened;
+    // Without this `await`, a later request of the same turn would get the connection first.
+    const connection = await opened;
+    return connection;
   }
 
   /** Closes all connections. Later requests reject with PeerError. */

@@ -5,6 +5,7 @@
 // `caudal_*` and `process_*` names are our own. Durations are in seconds, sizes in bytes.
 
 import type { MetricDefinition } from '../base/metrics.ts';
+import { foldMetrics } from './fold-metrics.ts';
 import { groupMetrics } from './group-metrics.ts';
 import { quotaMetrics } from './quota-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
@@ -432,6 +433,7 @@ export const allMetrics: readonly MetricDefinition[] = [
   cleanerMetrics,
   groupMetrics,
   transactionMetrics,
+  foldMetrics,
   quotaMetrics,
   processMetrics,
 ].flatMap((table) => Object.values(table));

@@ -36,7 +36,7 @@ export const suites: readonly Suite[] = [
       'test/env/planted-bug.test.ts',
       'test/sim/{groups/groups,brokers/brokers,controller/controller,raft/raft,quorum/quorum,broker-life/broker-life}.test.ts',
       'test/sim/{cluster/cluster,formation/formation}.test.ts',
-      'test/sim/{balance/random-clusters,rules/*,readers/*,interleavings/*}.test.ts',
+      'test/sim/{balance/random-clusters,rules/*,readers/*,fold/stories,interleavings/*}.test.ts',
     ],
   },
   { name: 'budget', files: ['test/budget/**/*.test.ts'], quick: 'all' },

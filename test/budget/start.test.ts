@@ -15,7 +15,7 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 686,
+  modules: 688,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
   broker: 23_500,
@@ -26,7 +26,7 @@ const limits: Budget = {
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 198_500,
   'broker/log': 218_500,
-  'broker/observe': 35_500,
+  'broker/observe': 36_000,
   'broker/os': 27_500,
   'broker/peer': 15_500,
   'broker/port': 20_000,

@@ -129,7 +129,8 @@ export class FoldDriver {
   ): SurveyFoldRequestPartition {
     const target = fold.phase === 'drain' ? watch.reports.get(index % fold.to) : undefined;
     const isOverdue = fold.drainUntilMs >= 0 && this.#context.ports.clock.wall() >= fold.drainUntilMs;
-    const hasLimit = target !== undefined && config.retentionBytes >= 0;
+    const hasLimit =
+      target !== undefined && config.retentionBytes >= 0 && config.cleanupPolicy.includes('delete');
     const bytesMax = isOverdue ? 0 : hasLimit ? Math.max(0, config.retentionBytes - target.bytes) : -1;
     return { index, bytesMax, isCopied: target?.isDone === true };
   }

@@ -99,7 +99,8 @@ export class FoldSurvey {
     if (fold.copies) return;
     const limited = { ...topic.config, cleanupPolicy: ['delete'] as const, retentionBytes: bytesMax };
     store.configure(stored, bytesMax < 0 ? topic.config : limited);
-    if (bytesMax !== 0 || stored.log.active.baseOffset >= end) return;
+    // New markers would keep the active segment from expiring.
+    if (stored.log.active.baseOffset >= end) return;
     store.endOfTurn();
     try {
       stored.checkpointDue = stored.log.roll() || stored.checkpointDue;

@@ -7,9 +7,9 @@
 // If the keys do not fit into memory, they are copied in slices, by their hash.
 
 import type { Offset } from '../../base/brand.ts';
-import { murmur2 } from '../../base/murmur2.ts';
+import { SipHash128 } from '../../base/sip-hash.ts';
 import { foldLimits } from '../../limits.ts';
-import { OffsetMap, slotsFor } from '../../log/cleaner/offset-map.ts';
+import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
 import { decompressedPayload } from '../../log/decompressed-payload.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import { batchCodec, batchHeader, crcStart, setBatchCrc, withCodec } from '../../protocol/record-batch.ts';
@@ -65,12 +65,23 @@ export class KeyCopy {
   readonly #context: FoldContext;
   readonly #target: FoldingLeader;
   readonly #source: CopySource;
+  readonly #secret: OffsetMapOptions['key'];
+  readonly #hash: SipHash128;
   #isAppending = false;
 
   constructor(context: FoldContext, target: FoldingLeader, source: CopySource) {
     this.#context = context;
     this.#target = target;
     this.#source = source;
+    const { random } = context.ports;
+    this.#secret = [random.uint32(), random.uint32(), random.uint32(), random.uint32()];
+    this.#hash = new SipHash128(this.#secret);
+  }
+
+  /** The maps place keys by the first word, so slices use another one. */
+  #hashOf(key: Uint8Array): number {
+    this.#hash.update(key, 0, key.length);
+    return this.#hash.words[1]! >>> 0;
   }
 
   /** Producers wait meanwhile. Otherwise the copy might never see the end of the target. */
@@ -90,10 +101,8 @@ export class KeyCopy {
   }
 
   #newScan(end: number): KeyScan {
-    const { random } = this.#context.ports;
     const slots = slotsFor(Infinity, foldLimits.keyMapBytesMax, loadFactor);
-    const key = [random.uint32(), random.uint32(), random.uint32(), random.uint32()] as const;
-    return { offsets: new OffsetMap({ slots, loadFactor, key }), end };
+    return { offsets: new OffsetMap({ slots, loadFactor, key: this.#secret }), end };
   }
 
   async #copySlice(divisor: number, remainder: number): Promise<void> {
@@ -105,11 +114,17 @@ export class KeyCopy {
     for (let offset = 0; offset < this.#source.end && newest.offsets.size > 0; ) {
       const run = this.#advanced(offset, await this.#source.read(offset));
       const batches: SourceBatch[] = [];
+      let heldBytes = 0;
       for (const batch of run.batches) {
         const records = (await this.#recordsOf(slice, batch)).filter(
           (one) => offsetIn(newest, one) === one.offset,
         );
         if (records.length > 0) batches.push({ codec: batchCodec(batch, 0), records });
+        // The records are views of their decompressed batch.
+        heldBytes += records[0]?.key.buffer.byteLength ?? 0;
+        if (heldBytes < foldLimits.copiedBytesMax) continue;
+        await this.#copy(slice, batches.splice(0));
+        heldBytes = 0;
       }
       await this.#copy(slice, batches);
       offset = run.nextOffset;
@@ -139,7 +154,7 @@ export class KeyCopy {
     );
     return [...decodeRecords(batchHeader(bytes, 0), payload)].filter(
       (record): record is KeyedRecord =>
-        record.key !== null && (divisor === 1 || (murmur2(record.key) >>> 0) % divisor === remainder),
+        record.key !== null && (divisor === 1 || this.#hashOf(record.key) % divisor === remainder),
     );
   }
 

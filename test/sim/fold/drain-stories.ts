@@ -1,5 +1,6 @@
 /** The end of closed partitions, and their return. Partition 1 closes, and partition 0 is its target. */
 import assert from 'node:assert/strict';
+import { foldLimits } from '../../../broker/limits.ts';
 import { commitOffsets, committedOffsets } from '../../../client/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
@@ -106,24 +107,56 @@ export async function sharedSizeLimit(actors: Actors): Promise<void> {
 }
 
 export async function openTransactionInTheDrain(actors: Actors): Promise<void> {
-  const topic = await FoldingTopic.create(actors, apart, { 'retention.ms': 2_000 });
-  const control = await TransactionControl.init(actors.admin.client, 'payments', 'old');
-  let sequence = 0;
-  const write = async (): Promise<void> => {
-    await control.add(1);
-    await topic.send({ partition: 1, value: 'open', sender: control.sender, sequence: sequence++ });
-  };
-  await write();
-  await topic.change(1, 'drain');
+  const topic = await FoldingTopic.create(actors, apart);
+  const control = await TransactionControl.init(actors.admin.client, 'payments', 'new');
+  await topic.send({ partition: 1, value: 'open', sender: control.sender });
+  await topic.change(1, 'drain', 0);
   await actors.cluster.world.sleep(10_000);
   assert.equal(topic.fold!.phase, 'drain');
-  // The markers of an old client keep arriving in the closed partition.
-  for (let left = 20; topic.fold!.phase === 'drain'; left--) {
-    assert.ok(left > 0);
+  await control.end(true);
+  await topic.until('gone');
+}
+
+/** An old client adds the closed partition to each transaction, so markers keep arriving there. */
+export async function markersInTheDrain(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const topic = await FoldingTopic.create(actors, apart, { 'retention.ms': 5_000 });
+  const control = await TransactionControl.init(actors.admin.client, 'payments', 'old');
+  let sequence = 0;
+  const transact = async (): Promise<void> => {
+    await control.add(1);
+    assert.equal(
+      typeof (await topic.send({ partition: 1, value: 'a', sender: control.sender, sequence: sequence++ })),
+      'number',
+    );
     await control.end(true);
-    await write();
-    await actors.cluster.world.sleep(500);
+    await cluster.world.sleep(500);
+  };
+  await transact();
+  await topic.change(1, 'drain');
+  for (let left = 30; topic.fold!.phase === 'drain'; left--) {
+    assert.ok(left > 0, 'the drain does not end');
+    await transact();
   }
+  const { logEndOffset } = cluster.log(2, orders, 1);
+  await transact();
+  assert.equal(cluster.log(2, orders, 1).logEndOffset, logEndOffset);
+  await actors.admin.deleteTopic();
+}
+
+export async function moreKeysThanMemory(actors: Actors): Promise<void> {
+  const topic = await FoldingTopic.create(actors, apart, { 'cleanup.policy': 'compact' });
+  const keys = Array.from({ length: 40 }, (_, at) => `key ${at}`);
+  for (const value of ['old', 'new'])
+    await Promise.all(keys.map((key) => topic.send({ partition: 1, key, value })));
+  const control = await TransactionControl.init(actors.admin.client, 'payments', 'new');
+  await topic.send({ partition: 1, key: keys[0]!, value: 'aborted', sender: control.sender });
+  await control.end(false);
+  const limits = { ...foldLimits };
+  Object.assign(foldLimits, { keyMapBytesMax: 500, copiedBytesMax: 200 });
+  await topic.change(1, 'gone').finally(() => Object.assign(foldLimits, limits));
+  const copied = (await topic.records(0)).map(({ key, value }) => `${key}: ${value}`);
+  assert.deepEqual(copied.toSorted(), keys.map((key) => `${key}: new`).sort());
 }
 
 export async function compactedKeys(actors: Actors): Promise<void> {

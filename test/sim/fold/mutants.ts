@@ -126,6 +126,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/server/api/produce-append.ts',
     find: 'isBehind ? repeated : response',
     replace: 'response',
+    words: ['batchesBehindARefusedOne'],
   },
   {
     name: 'a retry that the other log has blocks the transaction',
@@ -181,13 +182,14 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/key-copy.ts',
     find: 'offsetIn(slice.stable, one) < 0 &&',
     replace: '',
+    words: ['compactedKeys'],
   },
   {
     name: 'the copy includes aborted records',
     file: 'broker/host/fold/key-copies.ts',
     find: 'isCommitted: true',
     replace: 'isCommitted: false',
-    words: ['compactedKeys'],
+    words: ['moreKeysThanMemory'],
   },
   {
     name: 'a value from before the cut counts as newer',
@@ -195,5 +197,26 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     find: 'fold.cuts[leader.partition]!',
     replace: '0',
     words: ['compactedKeys'],
+  },
+  {
+    name: 'a later batch gets a new connection first',
+    file: 'broker/peer/peer-pool.ts',
+    find: 'const connection = await opened;',
+    replace: 'const connection = opened;',
+    words: ['orderWithoutIdempotence'],
+  },
+  {
+    name: 'markers keep the records of a source from expiring',
+    file: 'broker/host/fold/fold-survey.ts',
+    find: 'if (stored.log.active.baseOffset >= end) return;',
+    replace: 'if (bytesMax !== 0) return;',
+    words: ['markersInTheDrain'],
+  },
+  {
+    name: 'the copy leaves out a slice of the keys',
+    file: 'broker/host/fold/key-copy.ts',
+    find: 'remainder + divisor',
+    replace: 'remainder',
+    words: ['moreKeysThanMemory'],
   },
 ];

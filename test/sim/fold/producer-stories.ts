@@ -1,11 +1,13 @@
 /** Producers at the boundaries of a fold. Partition 1 closes, and partition 0 is its target. */
 import assert from 'node:assert/strict';
+import { PeerConnection } from '../../../broker/peer/peer-connection.ts';
 import { errorName } from '../../../broker/protocol/error-codes.ts';
 import { appendFoldedApi, appendFoldedRequest } from '../../../broker/protocol/generated/append-folded.ts';
 import { produceApi } from '../../../broker/protocol/generated/produce.ts';
 import { batchOf, record, withFlippedBit } from '../../wire/batch.ts';
 import { type Actors, assertPending } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { brokerPort } from '../sim-broker.ts';
 import { FoldingTopic, requestOf, type Sent } from './folding-topic.ts';
 import { type ClientAge, TransactionControl } from './transaction-control.ts';
 
@@ -56,7 +58,8 @@ export async function sourceWithUnknownReplica(actors: Actors): Promise<void> {
   cluster.machine(3).pause();
   await actors.admin.beginMove([1, 3], orders, 1);
   assert.equal(await topic.askFold(1), 'NONE');
-  await topic.until('fold', [1, 2]);
+  await cluster.world.sleep(500);
+  assert.equal(topic.fold!.phase, 'fold');
   assert.equal(topic.leaderOf(1), 1);
   const sent = topic.send(numbered(1));
   await assertPending(cluster, sent);
@@ -139,6 +142,43 @@ export async function batchesBehindARefusedOne(actors: Actors): Promise<void> {
   }
   assert.deepEqual(await topic.values(0), ['7.1', '7.2', '8.0', '8.1']);
   await admin.deleteTopic();
+}
+
+export async function orderWithoutIdempotence(actors: Actors): Promise<void> {
+  const { cluster, client } = actors;
+  const topic = await FoldingTopic.create(actors, apart);
+  await topic.change(1, 'drain');
+  await client.keepConnection(2);
+  const values = ['a', 'b', 'c', 'd', 'e'];
+  // The source reads all requests at once, and has no connection to the target yet.
+  cluster.machine(2).pause();
+  const sent = Promise.all(values.map((value) => topic.send({ partition: 1, value })));
+  await cluster.world.sleep(100);
+  cluster.machine(2).resume();
+  await sent;
+  assert.deepEqual(await topic.values(0), values);
+}
+
+export async function writesWithoutAcknowledgement(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const topic = await FoldingTopic.create(actors, [[3], [2]]);
+  await topic.change(1, 'drain');
+  const target = { host: cluster.machine(2).address, port: brokerPort, timeoutMs: 1_000 };
+  const connection = await PeerConnection.open(cluster.world.machine('10.0.0.7').ports, target, 'client');
+  const request = { ...requestOf({ partition: 1, value: 'a' }, cluster.nowMs), acks: 0, timeoutMs: 0 };
+  const send = async (): Promise<void> => {
+    connection.send({
+      api: produceApi,
+      version: 12,
+      write: (writer) => produceApi.writeRequest(writer, request, 12),
+    });
+    await cluster.world.sleep(500);
+  };
+  await send();
+  assert.deepEqual([await topic.values(0), connection.isOpen], [['a'], true]);
+  cluster.kill(3);
+  await send();
+  assert.equal(connection.isOpen, false);
 }
 
 export async function damagedBatch(actors: Actors): Promise<void> {
