@@ -21,6 +21,9 @@ export function createUserController(deps: UserDependencies): Controller {
     workers: 16,
     async reconcile(key, signal) {
       const user = store.get(key);
+      const holder = claims.holderAt(key);
+      if (holder !== undefined && holder.metadata.uid !== user?.metadata.uid)
+        await new UserReconciliation(deps, claims, holder, signal).cleanUp();
       const summary = user && (await new UserReconciliation(deps, claims, user, signal).run());
       return summary === undefined ? done : { requeueAfterMs: requeueMs[summary.kind] };
     },

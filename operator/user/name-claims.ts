@@ -1,9 +1,11 @@
 /**
  * Users of different namespaces may want the same principal in a cluster. The first one gets it, and keeps it until it is revoked. The claim
- * is `status.principal`. It is also kept in memory, because the store shows a new status only after a while.
+ * is `status.principal`. It is also kept in memory, for two reasons:
+ * - The store shows a new status only after a while.
+ * - The owner of a User can remove its finalizer. The User then disappears without having been revoked.
  */
-import { clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
-import { keyText } from '../runtime/kubernetes.ts';
+import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
+import { keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import type { User } from '../runtime/resources.ts';
 import type { Store } from '../runtime/store.ts';
 import { principalOf } from './identity.ts';
@@ -12,27 +14,34 @@ const claimOf = (user: User): string => `${keyText(clusterKeyOf(user))} ${princi
 
 export class NameClaims {
   readonly #store: Store<User>;
-  /** The uid of the last User that has made each claim. */
-  readonly #holders = new Map<string, string | undefined>();
+  /** By the key of the resource. */
+  readonly #holders = new Map<string, User>();
 
   constructor(store: Store<User>) {
     this.#store = store;
   }
 
+  holderAt(key: ObjectKey): User | undefined {
+    return this.#holders.get(keyText(key));
+  }
+
   /** Returns false if another User has the principal. */
   take(user: User): boolean {
-    const claim = claimOf(user);
-    const isTaken = usersOf(this.#store, clusterKeyOf(user)).some(
+    const { name, uid } = user.metadata;
+    const stored = this.#store.list().filter(({ status }) => status?.principal !== undefined);
+    const isTaken = [...stored, ...this.#holders.values()].some(
       (other) =>
-        other.metadata.uid !== user.metadata.uid &&
-        claimOf(other) === claim &&
-        (other.status?.principal !== undefined || other.metadata.uid === this.#holders.get(claim)),
+        other.metadata.name === name && other.metadata.uid !== uid && claimOf(other) === claimOf(user),
     );
-    if (!isTaken) this.#holders.set(claim, user.metadata.uid);
+    if (!isTaken) this.keep(user);
     return !isTaken;
   }
 
+  keep(user: User): void {
+    this.#holders.set(keyText(keyOf(user)), user);
+  }
+
   release(user: User): void {
-    if (this.#holders.get(claimOf(user)) === user.metadata.uid) this.#holders.delete(claimOf(user));
+    this.#holders.delete(keyText(keyOf(user)));
   }
 }

@@ -12,7 +12,7 @@ import { clusterKeyOf, confirmedCluster } from '../runtime/cluster-lookup.ts';
 import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
 import { type ControllerDeps, TerminalError } from '../runtime/controller.ts';
 import { protect, release } from '../runtime/finalizers.ts';
-import type { ObjectKey } from '../runtime/kubernetes.ts';
+import { keyOf, type ObjectKey } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, brokerClusters, type User, users } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { writeStatus } from '../runtime/status-writing.ts';
@@ -49,6 +49,7 @@ export class UserReconciliation {
   /** Returns undefined if the User is gone. Rejects with KubeError. */
   async run(): Promise<Summary | undefined> {
     const isDeleted = this.#user.metadata.deletionTimestamp !== undefined;
+    if (this.#status.principal !== undefined) this.#claims.keep(this.#user);
     let summary: Summary | undefined;
     try {
       summary = await (isDeleted ? this.#delete() : this.#reconcile());
@@ -108,6 +109,7 @@ export class UserReconciliation {
     this.#user = await protect(kubernetes, users, user);
     this.#status = { ...this.#status, principal };
     await this.#write();
+    this.#claims.keep(this.#user);
     return undefined;
   }
 
@@ -173,24 +175,30 @@ export class UserReconciliation {
     this.#deps.events.normal(user, 'Revoked', `Revoked ${principal}`);
   }
 
-  async #delete(): Promise<undefined> {
-    const { kubernetes, events } = this.#deps;
+  /** Revokes a User that the store no longer has. Rejects if that must be tried again. */
+  async cleanUp(): Promise<void> {
+    // The store also hides the objects of a namespace that another installation takes over.
+    const found = await this.#deps.kubernetes.get<User>(users, keyOf(this.#user));
+    if (found?.metadata.uid !== this.#user.metadata.uid) await this.#revokeIfPossible();
+    this.#claims.release(this.#user);
+  }
+
+  async #revokeIfPossible(): Promise<void> {
     const { principal } = this.#status;
-    if (principal !== undefined) {
-      const availability = availabilityOf(await confirmedCluster(this.#deps, this.#user));
-      if (availability === 'missing' || availability === 'deleting')
-        events.warning(
-          this.#user,
-          'NotRevoked',
-          `${principal} stays on the volumes of the deleted BrokerCluster, if they are kept`,
-        );
-      else await this.#revoke();
-    }
+    if (principal === undefined) return;
+    const availability = availabilityOf(await confirmedCluster(this.#deps, this.#user));
+    if (availability !== 'missing' && availability !== 'deleting') return this.#revoke();
+    const message = `${principal} stays on the volumes of the deleted BrokerCluster, if they are kept`;
+    this.#deps.events.warning(this.#user, 'NotRevoked', message);
+  }
+
+  async #delete(): Promise<undefined> {
+    await this.#revokeIfPossible();
     // Other finalizers may keep the resource. It must not revoke the next holder of its name then.
     const { principal: _principal, ...others } = this.#status;
     this.#status = others;
     await this.#write();
-    await release(kubernetes, users, this.#user);
+    await release(this.#deps.kubernetes, users, this.#user);
     return undefined;
   }
 

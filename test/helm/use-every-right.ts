@@ -206,6 +206,17 @@ class Scenario {
     await this.asked(['get', 'brokerclusters', 'nowhere']);
   }
 
+  /** A User with a principal disappears without a finalizer. The operator makes sure that it is gone before it revokes it. */
+  async vanishingUser(installation: Installation): Promise<void> {
+    await installation.apply({ ...user('lost'), spec: { clusterRef: { name: 'nowhere' } } });
+    const claim = JSON.stringify({ status: { principal: 'User:lost' } });
+    await installation.ask('patch', 'user/lost', '--subresource=status', '--type=merge', '--patch', claim);
+    await installation.patch('user/lost', { spec: { listener: 'other' } });
+    await installation.ask('wait', '--for=jsonpath={.status.observedGeneration}=2', 'user/lost', waitFlag);
+    await installation.ask('delete', 'user/lost', waitFlag);
+    await this.asked(['get', 'users', 'lost']);
+  }
+
   /** Groups that scale their workloads, and a group with repeated rebalance requests, whose Events become a series. */
   async groupLife(installation: Installation): Promise<void> {
     await installation.apply(
@@ -352,6 +363,7 @@ async function runScenario(
         await timed('volume', scenario.misplacedVolume(installation));
         await timed('pool', scenario.poolWithoutCluster(installation));
         await timed('topics', scenario.topicLife(installation));
+        await timed('user', scenario.vanishingUser(installation));
         await timed('groups', scenario.groupLife(installation));
         await timed('change', scenario.changeOfOperators(installation));
       }

@@ -386,6 +386,18 @@ test('a User takes neither the principal of another User, nor an unmanaged passw
   assert.equal(world.ready('thief'), 'False PasswordMissing');
 });
 
+test('a User whose finalizer is removed by hand is still revoked', async (context) => {
+  const world = new World(context);
+  await world.apply('hal', { access: [reading('orders')] });
+  const secret = world.secret('hal');
+  world.kubernetes.edit<User>(users, keyFor('hal'), (user) => ({
+    ...user,
+    metadata: { ...user.metadata, finalizers: [] },
+  }));
+  await world.delete('hal');
+  assert.deepEqual([await world.seenWith(secret), await rulesOf('User:hal')], ['refused', []]);
+});
+
 test('a deletion waits for a cluster that is off, however long, but not for one that is deleted', async (context) => {
   const world = new World(context);
   for (const name of ['fay', 'gus']) await world.apply(name);

@@ -172,6 +172,20 @@ onBroker('a consumer gets at most its saved quota in one response, and is then p
   assert.equal(await seconds(() => times(21, () => till.read())), 20);
 });
 
+onBroker(
+  'a write on a new connection does not free its reads from the debt',
+  async ({ from, limit, seconds }) => {
+    await limit({ user: null }, { producer_byte_rate: 1e9, consumer_byte_rate: 10_200 });
+    const once = async (): Promise<void> => {
+      const caller = await Caller.open(from);
+      await caller.write();
+      await caller.read();
+      caller.connection.close();
+    };
+    assert.equal(await seconds(() => times(12, once)), 10);
+  },
+);
+
 onBroker('a long pause ends when its quota is removed', async ({ from, limit, seconds, admin }) => {
   await limit({ 'client-id': 'till' }, { producer_byte_rate: 100, consumer_byte_rate: 5 });
   const till = await Caller.open(from);

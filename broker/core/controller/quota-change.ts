@@ -41,7 +41,7 @@ export function decideQuotaChange(
   { image }: ControllerView,
   { entries, validateOnly }: AlterClientQuotasRequest,
 ): Decision<MetadataRecord, readonly ApiError[]> {
-  if (entries.reduce((sum, { ops }) => sum + ops.length, 0) > changesMax) {
+  if (entries.reduce((sum, { ops }) => sum + Math.max(1, ops.length), 0) > changesMax) {
     const error = apiError('POLICY_VIOLATION', `A request may change at most ${changesMax} quotas.`);
     return { records: [], response: entries.map(() => error) };
   }

@@ -43,7 +43,8 @@ export class ConnectionThrottle {
   #timer: TimerHandle | undefined;
   /** Start of the current request. Undefined while there are no quotas. */
   #beganAt: MonotonicMs | undefined;
-  #hasMovedRecords = false;
+  /** The accounts that this connection has used. */
+  #known: WeakSet<QuotaAccount> | undefined;
 
   constructor(throttling: Throttling, onResume: () => void) {
     this.#throttling = throttling;
@@ -73,8 +74,8 @@ export class ConnectionThrottle {
     const account = this.#bytesAccountOf(request);
     if (account === undefined) return true;
     const { allowance } = account;
-    const debtMs = this.#hasMovedRecords ? 0 : allowance.debtMs(this.#beganAt);
-    this.#hasMovedRecords = true;
+    const debtMs = this.#known?.has(account) === true ? 0 : allowance.debtMs(this.#beganAt);
+    (this.#known ??= new WeakSet()).add(account);
     if (debtMs > 0) {
       this.#pauseFor(debtMs, account, false);
       return false;

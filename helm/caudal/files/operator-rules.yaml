@@ -11,11 +11,8 @@ watched:
     verbs: [list, watch]
   # The operator adds and removes its finalizer with patch.
   - apiGroups: [caudal.dev]
-    resources: [topics, consumergroups]
+    resources: [topics, consumergroups, users]
     verbs: [get, list, watch, patch]
-  - apiGroups: [caudal.dev]
-    resources: [users]
-    verbs: [list, watch, patch]
   - apiGroups: [caudal.dev]
     resources: [brokerclusters/status, brokerpools/status, brokerbackups/status, topics/status, consumergroups/status, users/status]
     verbs: [patch]

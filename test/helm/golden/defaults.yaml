@@ -103,16 +103,9 @@ rules:
     resources:
     - topics
     - consumergroups
-    verbs:
-    - get
-    - list
-    - watch
-    - patch
-  - apiGroups:
-    - caudal.dev
-    resources:
     - users
     verbs:
+    - get
     - list
     - watch
     - patch

@@ -248,16 +248,9 @@ rules:
     resources:
     - topics
     - consumergroups
-    verbs:
-    - get
-    - list
-    - watch
-    - patch
-  - apiGroups:
-    - caudal.dev
-    resources:
     - users
     verbs:
+    - get
     - list
     - watch
     - patch
@@ -409,16 +402,9 @@ rules:
     resources:
     - topics
     - consumergroups
-    verbs:
-    - get
-    - list
-    - watch
-    - patch
-  - apiGroups:
-    - caudal.dev
-    resources:
     - users
     verbs:
+    - get
     - list
     - watch
     - patch
