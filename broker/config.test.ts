@@ -131,6 +131,7 @@ const wrongAddresses: readonly [string, RegExp][] = [
     'listener.security.protocol.map=PLAINTEXT:TLS',
     /the protocol TLS of listener PLAINTEXT must be one of PLAINTEXT, SSL/,
   ],
+  ['listener.name.sls.ssl.client.auth=required', /has no listener SLS/],
   ['listener.name.plaintext.log.dirs=/data', /Unknown broker config name/],
   [
     'listener.name.plaintext.ssl.client.auth=always',

@@ -11,7 +11,7 @@ import type { BrokerConfigLayers } from './core/metadata/effective-config.ts';
 import { type ClusterConfig, clusterConfig, controllerNames } from './core/metadata/controller-config.ts';
 import type { HostPort, ListenerAddress } from './core/metadata/listener-config.ts';
 import { advertisedProblem, parseHostPort, parseListeners } from './core/metadata/listener-config.ts';
-import { protocolProblem } from './core/metadata/listener-protocols.ts';
+import { clientAuthProblem, protocolProblem } from './core/metadata/listener-protocols.ts';
 import { nearestName } from './core/metadata/nearest-name.ts';
 import type { UserScramCredentialRecord } from './protocol/generated/record/user-scram-credential-record.ts';
 
@@ -196,7 +196,8 @@ function readAddresses(input: AddressInput, problems: string[]): Addresses {
     const problem =
       ('problem' in found ? found.problem : undefined) ??
       advertisedProblem(advertisedListeners, listeners) ??
-      protocolProblem(config, used, optional);
+      protocolProblem(config, used, optional) ??
+      clientAuthProblem(config, given);
     if (problem !== undefined) problems.push(problem);
   }
   const admin = config.adminListener === '' ? undefined : parseHostPort(config.adminListener);

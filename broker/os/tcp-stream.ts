@@ -64,6 +64,10 @@ export class TcpStream implements Stream {
     });
   }
 
+  get isPaused(): boolean {
+    return this.#paused;
+  }
+
   setHandler(handler: StreamHandler): void {
     this.#handler = handler;
   }

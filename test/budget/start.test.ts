@@ -34,7 +34,7 @@ const limits: Budget = {
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 579_000,
   // With quotas: they must apply from the first request after a start.
-  'broker/server': 187_500,
+  'broker/server': 188_000,
   'broker/telemetry': 8_500,
   cli: 45_000,
   client: 2_500,

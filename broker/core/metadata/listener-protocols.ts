@@ -35,3 +35,16 @@ export function protocolProblem(
   }
   return undefined;
 }
+
+/** With a misspelled listener in `listener.name.NAME.ssl.client.auth`, the intended one would look protected and accept every client. */
+export function clientAuthProblem(
+  config: ProtocolConfig,
+  given: ReadonlyMap<string, string>,
+): string | undefined {
+  for (const key of given.keys()) {
+    const name = /^listener\.name\.([\w-]+)\.ssl\.client\.auth$/.exec(key)?.[1]?.toUpperCase();
+    if (name !== undefined && name !== 'ADMIN' && protocolText(config, name) === undefined)
+      return `${key}: listener.security.protocol.map has no listener ${name}`;
+  }
+  return undefined;
+}

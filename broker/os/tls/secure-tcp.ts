@@ -18,6 +18,7 @@ import {
 import { type SocketHandle, TcpStream } from '../tcp-stream.ts';
 import { TlsContexts } from './contexts.ts';
 import { acceptTls, connectTls, isLost, reasonOf } from './handshake.ts';
+import { SlicedStream } from './sliced-stream.ts';
 
 /** Creates the sockets below TLS. */
 export interface SocketSource {
@@ -35,7 +36,7 @@ const recordBytesMax = 16 * 1024;
  * Does what the option `onread` does, which Node ignores for TLS over an existing socket. Without Node's private fields, `data` events
  * deliver the bytes.
  */
-function receiveInto(socket: TLSSocket, buffer: Uint8Array, onRead: (count: number) => void): void {
+function receiveInto(socket: TLSSocket, buffer: Uint8Array, onRead: (count: number) => boolean): void {
   const fields = socket as unknown as Record<symbol, unknown> & { _handle?: SocketHandle | null };
   const [bufferField, callbackField] = ['kBuffer', 'kBufferCb'].map((name) =>
     Object.getOwnPropertySymbols(socket).find(({ description }) => description === name),
@@ -93,7 +94,7 @@ export class SecureTcpNetwork implements TlsNetwork {
           remoteAddress: stream.remoteAddress,
         });
     });
-    const handler = accept(stream);
+    const handler = accept(new SlicedStream(stream));
     if (handler === undefined) stream.destroy();
     else stream.setHandler(handler);
   }
@@ -113,7 +114,7 @@ export class SecureTcpNetwork implements TlsNetwork {
       },
     );
     const stream = this.#streamOf(socket, () => true);
-    const handler = open(stream);
+    const handler = open(new SlicedStream(stream));
     stream.setHandler(handler);
     return handler;
   }
@@ -127,9 +128,11 @@ export class SecureTcpNetwork implements TlsNetwork {
     // The event also delivers the bytes that have arrived together with the end of the handshake.
     socket.on('data', deliver);
     if (this.#sockets.directReads && socket.readableLength === 0)
-      receiveInto(socket, record, (count) =>
-        deliver(count === record.length ? record : record.subarray(0, count)),
-      );
+      receiveInto(socket, record, (count) => {
+        deliver(count === record.length ? record : record.subarray(0, count));
+        // Node starts to read for the handshake even if the stream is paused.
+        return !stream.isPaused;
+      });
     return stream;
   }
 }
