@@ -8,6 +8,8 @@ import { produceLoad } from '../load-tools.ts';
 import { OwnBrokers } from '../own-brokers.ts';
 
 const ruleCount = 10_000;
+/** A new Kafka broker may need more than the request timeout for all rules at once. */
+const rulesPerRequest = 500;
 
 /** The load tool is anonymous. Its topics have a rule. The cluster has none, so it stays open for the benchmark and for Kafka's own nodes. */
 async function addRules(broker: Broker): Promise<void> {
@@ -25,7 +27,12 @@ async function addRules(broker: Broker): Promise<void> {
     host: '127.0.0.0/8',
   });
   const client = ownClient(broker.peer.bootstrap);
-  await createAcls(client, [own, ...rules]).finally(() => client.close());
+  rules.unshift(own);
+  try {
+    while (rules.length > 0) await createAcls(client, rules.splice(0, rulesPerRequest));
+  } finally {
+    client.close();
+  }
 }
 
 async function requestsPerSecond(broker: Broker, { seconds, bytesMax }: Size): Promise<number> {
