@@ -7,7 +7,6 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
 import { startCaudal } from '../env/caudal.ts';
-import { mapInOwnThread } from '../env/own-thread.ts';
 import { reservePort } from '../env/reserved-port.ts';
 import { loginCount, scramArguments } from '../env/sasl.ts';
 import { saslAuthenticateApi } from '../../broker/protocol/generated/sasl-authenticate.ts';
@@ -33,27 +32,37 @@ async function failOnce(address: string, user: string): Promise<void> {
   await connection.closed;
 }
 
-export async function attack(address: string): Promise<void> {
-  const began = performance.now();
+/** Times are those of `Date.now()`, which all threads share. */
+interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Waits for a quiet period, then attacks. Returns the time of the attack. */
+export async function attack(address: string): Promise<Period> {
+  await sleep(periodMs);
+  const from = Date.now();
   const logins: Promise<void>[] = [];
   for (let at = 0; at < loginsPerPeriod; at++) {
-    await sleep(Math.max(0, began + (at * periodMs) / loginsPerPeriod - performance.now()));
+    const waitMs = from + (at * periodMs) / loginsPerPeriod - Date.now();
+    if (waitMs > 0) await sleep(waitMs);
     logins.push(failOnce(address, at % 2 === 0 ? 'admin' : `user-${at}`));
   }
   await Promise.all(logins);
+  return { from, to: Date.now() };
 }
 
-async function roundTrips(client: WireClient, period: Promise<unknown>): Promise<number[]> {
+/** Returns the round trips until `work` has ended, by the time of their end. */
+async function roundTrips(client: WireClient, work: Promise<unknown>): Promise<Map<number, number>> {
   const state = { isOver: false };
-  const timesMs: number[] = [];
-  const ending = period.finally(() => (state.isOver = true));
+  const timesMs = new Map<number, number>();
+  void Promise.allSettled([work]).then(() => (state.isOver = true));
   while (!state.isOver) {
     const began = performance.now();
     await client.append('witness', batchOf([record('value')]));
-    timesMs.push(performance.now() - began);
+    timesMs.set(Date.now(), performance.now() - began);
     await sleep(2);
   }
-  await ending;
   return timesMs;
 }
 
@@ -62,6 +71,8 @@ const percentile = (timesMs: readonly number[], part: number): number =>
 
 if (isMainThread)
   test('10,000 failing logins a minute at most double the latency of another client', async (context) => {
+    // The thread imports this file while that module runs, so a static import would be a cycle.
+    const { mapInOwnThread } = await import('../env/own-thread.ts');
     const address = `127.0.0.1:${await reservePort()}`;
     const broker = await startCaudal({
       args: ['--listener', address, ...scramArguments('admin', 'admin-secret')],
@@ -74,9 +85,16 @@ if (isMainThread)
     const client = await WireClient.connect(broker.bootstrap);
     await client.createTopic('witness');
     const [quiet, attacked]: [number[], number[]] = [[], []];
-    for (let period = 0; period < periods; period++) {
-      quiet.push(...(await roundTrips(client, sleep(periodMs))));
-      attacked.push(...(await roundTrips(client, mapInOwnThread(import.meta.url, attack, [address]))));
+    const attacking = mapInOwnThread(
+      import.meta.url,
+      attack,
+      Array.from({ length: periods }, () => address),
+    );
+    const [attacks, timesMs] = await Promise.all([attacking, roundTrips(client, attacking)]);
+    for (const [at, tookMs] of timesMs) {
+      if (attacks.some(({ from, to }) => from <= at && at <= to)) attacked.push(tookMs);
+      // The start of the thread comes before the first quiet period.
+      else if (at >= attacks[0]!.from - periodMs) quiet.push(tookMs);
     }
     await client.close();
     assert.equal(await loginCount(broker.admin, { result: 'refused' }), periods * loginsPerPeriod);
