@@ -6,11 +6,18 @@ import { createServer } from 'node:net';
 
 import type { Logger } from '../port/logger.ts';
 import { addressOf, listenError } from '../port/network.ts';
+import type { AdminSecurity } from './callers.ts';
 import type { AdminServer } from './server.ts';
 import type { BrokerView } from '../port/broker-view.ts';
 
 /** Maximum number of connections that wait while the server loads. */
 const waitingMax = 64;
+
+interface AdminParts {
+  readonly view: BrokerView;
+  readonly logger: Logger;
+  readonly security: (() => Promise<AdminSecurity>) | undefined;
+}
 
 export class AdminListener {
   readonly host: string;
@@ -18,27 +25,30 @@ export class AdminListener {
   readonly #server: Server;
   readonly #view: BrokerView;
   readonly #logger: Logger;
+  readonly #security: AdminParts['security'];
   readonly #waiting = new Set<Socket>();
   #loading: Promise<AdminServer | undefined> | undefined;
   #closed = false;
 
-  private constructor(server: Server, host: string, parts: { view: BrokerView; logger: Logger }) {
+  private constructor(server: Server, host: string, parts: AdminParts) {
     this.host = host;
     this.port = (server.address() as AddressInfo).port;
     this.#server = server;
     this.#view = parts.view;
     this.#logger = parts.logger;
+    this.#security = parts.security;
     server.on('connection', (socket) => this.#onConnection(socket));
     server.on('error', (error) =>
       parts.logger.warn('admin endpoint failed to accept a connection', { reason: error.message }),
     );
   }
 
-  /** Port 0 binds any free port. Rejects with ListenError. */
+  /** Port 0 binds any free port. `security` is called when the server is loaded. Rejects with ListenError. */
   static async open(
     view: BrokerView,
     address: { readonly host: string; readonly port: number },
     logger: Logger,
+    security?: () => Promise<AdminSecurity>,
   ): Promise<AdminListener> {
     const host = address.host === '' ? '::' : address.host;
     const server = createServer({ pauseOnConnect: true });
@@ -49,7 +59,7 @@ export class AdminListener {
       server.listen({ host, port: address.port }, resolve);
     });
     server.removeAllListeners('error');
-    return new AdminListener(server, host, { view, logger });
+    return new AdminListener(server, host, { view, logger, security });
   }
 
   #onConnection(socket: Socket): void {
@@ -69,7 +79,7 @@ export class AdminListener {
 
   async #load(): Promise<AdminServer | undefined> {
     const { takeOver } = await import('./server.ts');
-    const admin = await takeOver(this.#view, this.#server, this.#logger);
+    const admin = await takeOver(this.#view, this.#server, this.#logger, await this.#security?.());
     if (this.#closed) {
       await admin.close();
       return undefined;

@@ -11,9 +11,11 @@ import { fastify } from 'fastify';
 import type { Logger } from '../port/logger.ts';
 import { problem, problemContentType, problemSchema } from './problem.ts';
 import { registerAbsenceRoutes } from './absence-routes.ts';
+import { type AdminSecurity, type Handshake, loopbackOnly } from './callers.ts';
 import { changesTimeoutMsMax, registerChangesRoutes } from './changes-routes.ts';
 import { registerGroupControlRoutes } from './group-control-routes.ts';
 import { registerGroupRoutes } from './group-routes.ts';
+import { guard, type SecureConnections } from './guard.ts';
 import { registerOverviewRoute } from './overview-route.ts';
 import { registerRoutes } from './routes.ts';
 import { registerSafetyRoutes } from './safety-routes.ts';
@@ -56,7 +58,12 @@ function setErrorHandlers(app: FastifyInstance, logger: Logger): void {
 }
 
 /** Builds the server without a socket. */
-export async function buildAdmin(view: BrokerView, logger: Logger): Promise<FastifyInstance> {
+export async function buildAdmin(
+  view: BrokerView,
+  logger: Logger,
+  security: AdminSecurity = loopbackOnly,
+  connections: SecureConnections = new WeakMap(),
+): Promise<FastifyInstance> {
   const app = fastify({
     logger: false,
     bodyLimit: bodyBytesMax,
@@ -74,6 +81,7 @@ export async function buildAdmin(view: BrokerView, logger: Logger): Promise<Fast
   });
   app.server.maxConnections = connectionsMax;
   setErrorHandlers(app, logger);
+  guard(app, security, connections);
   await app.register(swagger, {
     openapi: {
       openapi: '3.1.0',
@@ -82,6 +90,9 @@ export async function buildAdmin(view: BrokerView, logger: Logger): Promise<Fast
         version: view.version,
         description: 'Health, metrics, changes and groups of one broker, and the safety of its cluster.',
       },
+      // Health and metrics need no token, nor do loopback addresses without authentication.
+      components: { securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },
+      security: [{ token: [] }, {}],
       tags: [
         { name: 'health' },
         { name: 'metrics' },
@@ -113,9 +124,35 @@ export async function buildAdmin(view: BrokerView, logger: Logger): Promise<Fast
   return app;
 }
 
+/** Puts the handshake in front of the HTTP server. Returns the open connections, also those that the server has not got yet. */
+function withHandshake(
+  { server }: FastifyInstance,
+  handshake: Handshake,
+  connections: SecureConnections,
+): ReadonlySet<Socket> {
+  const open = new Set<Socket>();
+  const listeners = server.listeners('connection') as ((socket: Socket) => void)[];
+  server.removeAllListeners('connection');
+  server.on('connection', (accepted: Socket) => {
+    open.add(accepted.once('close', () => open.delete(accepted)));
+    handshake(accepted, (socket, secure) => {
+      if (secure !== undefined) connections.set(socket, secure);
+      for (const listener of listeners) listener.call(server, socket);
+    });
+  });
+  return open;
+}
+
 /** Starts to serve on the port that `bound` already has. Connections that were accepted earlier must be passed to `adopt`. */
-export async function takeOver(view: BrokerView, bound: Server, logger: Logger): Promise<AdminServer> {
-  const app = await buildAdmin(view, logger);
+export async function takeOver(
+  view: BrokerView,
+  bound: Server,
+  logger: Logger,
+  security?: AdminSecurity,
+): Promise<AdminServer> {
+  const connections: SecureConnections = new WeakMap();
+  const app = await buildAdmin(view, logger, security, connections);
+  const open = security?.handshake === undefined ? [] : withHandshake(app, security.handshake, connections);
   await new Promise<void>((resolve) => app.server.listen(bound, resolve));
   return {
     adopt: (socket) => {
@@ -123,6 +160,7 @@ export async function takeOver(view: BrokerView, bound: Server, logger: Logger):
       socket.resume();
     },
     close: async () => {
+      for (const socket of open) socket.destroy();
       await app.close();
       app.server.close();
       app.server.closeAllConnections();

@@ -21,3 +21,7 @@ export interface ListenerSecurity {
   /** The current settings. It returns the same object until a dynamic configuration changes. */
   readonly settings: () => SecuritySettings;
 }
+
+/** `ssl.transition`: with `accept` and `connect`, a TLS listener also takes plaintext. With `accept`, nodes still connect without TLS. */
+export const transitionOf = (settings: SecuritySettings): string =>
+  settings.get('ssl.transition')?.trim() ?? 'off';

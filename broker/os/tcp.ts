@@ -122,6 +122,7 @@ export class TcpNetwork implements Network {
           const socket = this.#tuned(new net.Socket({ allowHalfOpen: true }));
           return dial(socket, target, () => socket);
         },
+        adopt: (socket, accept) => this.#adopt(socket, accept),
         directReads,
         handshakeMs,
       },

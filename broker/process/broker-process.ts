@@ -2,6 +2,7 @@
 // "starting" while logs are recovered. The admin server and OpenTelemetry are loaded when they are first needed.
 
 import { AdminListener } from '../admin/admin-listener.ts';
+import type { AdminSecurity } from '../admin/callers.ts';
 import { brokerId } from '../base/brand.ts';
 import { MetricRegistry } from '../base/metrics.ts';
 import { version } from '../base/version.ts';
@@ -119,7 +120,7 @@ export class BrokerProcess {
     ];
   }
 
-  #openAdmin({ host, port }: { readonly host: string; readonly port: number }): Promise<AdminListener> {
+  async #openAdmin({ host, port }: { readonly host: string; readonly port: number }): Promise<AdminListener> {
     const { loaded, logger } = this.#options;
     const health = this.#health;
     const clusterId = (): string => this.#broker?.storage.identity.clusterId ?? '';
@@ -152,7 +153,12 @@ export class BrokerProcess {
       readiness: () => health.readiness(),
       settingsProblems,
     };
-    return AdminListener.open(view, { host, port }, logger);
+    const load = async (): Promise<AdminSecurity> =>
+      (await import('./admin-security.ts')).adminSecurity(loaded, logger);
+    // Mistakes in these settings must fail the start. Without them, the code is loaded with the server.
+    const isConfigured = [...loaded.static.keys()].some((name) => /^admin\.(?!listener$)/.test(name));
+    const security = isConfigured ? await load() : undefined;
+    return AdminListener.open(view, { host, port }, logger, async () => security ?? load());
   }
 
   async #overview(): Promise<ClusterOverview | undefined> {

@@ -105,7 +105,8 @@ export async function loadSettings(
   const file = path === undefined ? undefined : await readFile(path);
   const loaded = await withJaasFile({
     ...flagsOf(given, ofImage),
-    environment: process.env,
+    // The operator uses this second name, since it also runs older images. These refuse unknown variables that begin with CAUDAL_.
+    environment: { CAUDAL_ADMIN_TOKEN_FILE: process.env['BROKER_ADMIN_TOKEN_FILE'], ...process.env },
     file,
     hostName: hostname(),
   });

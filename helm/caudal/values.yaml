@@ -104,8 +104,8 @@ podDisruptionBudget:
 
 networkPolicy:
   # -- Create a NetworkPolicy for the operator and one for each BrokerCluster. The admin port of the brokers (9644) is then open only
-  # to the operator and Prometheus, and the port of the operator only to Prometheus. Listeners are open to all, or to the
-  # networkPolicyPeers of the listener.
+  # to the operator and Prometheus, and the port of the operator only to Prometheus. The ports between brokers are closed to clients.
+  # Listeners are open to all, or to the networkPolicyPeers of the listener.
   enabled: true
   # -- The pods of Prometheus, as a peer of a NetworkPolicy: {namespaceSelector: ..., podSelector: ...}
   prometheus: {}

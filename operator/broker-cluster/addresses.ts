@@ -16,12 +16,13 @@ import * as names from './names.ts';
 import { nodeAddressOf, nodeAddressReference } from './node-addresses.ts';
 import type { Service, ServicePort } from './objects.ts';
 import { externalListeners } from './services.ts';
-import { controllerListener, listenerName } from './settings.ts';
+import { protocolOf } from './security-settings.ts';
+import { listenerName } from './settings.ts';
 
 /** Maximum number of nodes in a bootstrap address. */
 const bootstrapNodesMax = 3;
 
-const serviceOf = (
+export const serviceOf = (
   cluster: BrokerCluster,
   listener: ListenerSpec,
   services: readonly Service[],
@@ -58,7 +59,7 @@ function externalAddress(
 /** Returns `advertised.listeners` for the environment of a pod. It refers to other variables of the pod. */
 export function advertisedListeners(
   cluster: BrokerCluster,
-  services: readonly Service[],
+  { services, nodeTls }: Pick<ClusterFacts, 'services' | 'nodeTls'>,
   { id }: Pick<Member, 'id'>,
 ): string {
   const { name, namespace = '' } = cluster.metadata;
@@ -74,9 +75,12 @@ export function advertisedListeners(
           });
     return address === undefined ? [] : [`${listenerName(listener)}://${address}`];
   });
-  return [...advertised, `${controllerListener}://${addressOf({ host, port: names.controllerPort })}`].join(
-    ',',
-  );
+  const own = (listener: string, port: number): string => `${listener}://${addressOf({ host, port })}`;
+  return [
+    ...advertised,
+    ...(nodeTls === undefined ? [] : [own(names.interBrokerListener, names.interBrokerPort)]),
+    own(names.controllerListener, names.controllerPort),
+  ].join(',');
 }
 
 /** Returns the addresses of all controllers. A single broker needs none, and founds its cluster at once. */
@@ -127,4 +131,6 @@ export const listenerStatuses = (cluster: BrokerCluster, facts: ClusterFacts): L
     name: listener.name,
     type: listener.type,
     bootstrapServers: bootstrapServers(cluster, listener, facts),
+    ...(protocolOf(listener) === 'PLAINTEXT' ? {} : { securityProtocol: protocolOf(listener) }),
+    ...(listener.authentication === undefined ? {} : { authentication: listener.authentication }),
   }));

@@ -27,6 +27,13 @@ export interface Refusal {
 /** Causes of a rejection, by HTTP status. An error with another status fails the reconciliation. */
 const causes: Readonly<Record<number, Refusal['by']>> = { 400: 'spec', 403: 'policy', 422: 'spec' };
 
+/** Throws `error` again if it is no rejection. */
+export function asRefusal(object: string, error: unknown): Refusal {
+  const by = error instanceof KubeError ? causes[error.status] : undefined;
+  if (by === undefined) throw error;
+  return { object, by, message: (error as KubeError).message };
+}
+
 interface Admitted {
   /** Fingerprint of the applied object. */
   readonly applied: string;
@@ -72,10 +79,9 @@ export class Applier {
       this.#refused.delete(objectId(wanted));
       return undefined;
     } catch (error) {
-      const by = error instanceof KubeError ? causes[error.status] : undefined;
-      if (by === undefined) throw error;
+      const refusal = asRefusal(kindAndName(wanted), error);
       this.#refused.set(objectId(wanted), appliedFingerprint(wanted));
-      return { object: kindAndName(wanted), by, message: (error as KubeError).message };
+      return refusal;
     }
   }
 
@@ -88,12 +94,9 @@ export class Applier {
       await this.#kubernetes.dryRun(type, object);
       return undefined;
     } catch (error) {
-      const by = error instanceof KubeError ? causes[error.status] : undefined;
-      if (by === undefined) throw error;
+      const refusal = asRefusal(kindAndName(object), error);
       // The object already exists, and the changed fields are immutable.
-      return by === 'spec'
-        ? undefined
-        : { object: kindAndName(object), by, message: (error as KubeError).message };
+      return refusal.by === 'spec' ? undefined : refusal;
     }
   }
 

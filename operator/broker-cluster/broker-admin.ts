@@ -3,13 +3,24 @@
  * BrokersUnavailableError if the broker does not respond, or with BrokerRefusal if it rejects the request.
  */
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
+import type { KeyPair } from '../runtime/cryptography.ts';
+import type { ObjectKey } from '../runtime/kubernetes.ts';
 
 /** Address of the broker in one pod. It uses the IP address of the pod, so it never reaches a later pod with the same name. */
 export interface BrokerAddress {
+  /** The operator has another identity in each cluster. */
+  readonly cluster: ObjectKey;
   readonly host: string;
-  /** Port of the first internal listener. */
+  /** True if both ports have TLS. */
+  readonly usesTls: boolean;
+  /** Port of the listener for other brokers. */
   readonly kafkaPort: number;
   readonly adminPort: number;
+}
+
+export interface TlsIdentity extends KeyPair {
+  /** The certificates of the authorities. */
+  readonly trusted: string;
 }
 
 export interface BrokerIdentity {
@@ -77,6 +88,8 @@ export interface BrokerAdmin {
   avoidableLosses(address: BrokerAddress, brokerIds: readonly number[]): Promise<string>;
   /** Sets the level of a feature for the whole cluster. Returns false if it has this level already. */
   setFeatureLevel(address: BrokerAddress, name: string, level: number): Promise<boolean>;
+  /** Resolves with true if the broker and a client with this identity trust each other. Never rejects. */
+  accepts(address: BrokerAddress, identity: TlsIdentity): Promise<boolean>;
   /** Removes a broker that does not return from the cluster. */
   unregister(address: BrokerAddress, brokerId: number): Promise<void>;
 }

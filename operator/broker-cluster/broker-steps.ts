@@ -8,11 +8,13 @@ import type { Desired } from './desired.ts';
 import { annotationOf, type BrokerFacts, type ClusterFacts, serves } from './facts.ts';
 import * as names from './names.ts';
 import type { RestartPlan } from './restart-plan.ts';
+import { isSecuritySetting } from './security-settings.ts';
 import { type SettingsPlan, settingsPlan } from './settings-plan.ts';
 import type { Step } from './steps.ts';
 
 /** Settings from the environment of the pod, which change only with the template, and marks that the cluster keeps for itself. */
 const otherSettings: ReadonlySet<string> = new Set([
+  'admin.token.file',
   'advertised.listeners',
   'broker.rack',
   'controller.quorum.bootstrap.servers',
@@ -26,7 +28,7 @@ export function settingsOfBroker({ settings }: BrokerFacts, desired: Desired): S
     ? undefined
     : settingsPlan(
         desired.settings,
-        settings.filter(({ name }) => !otherSettings.has(name)),
+        settings.filter(({ name }) => !otherSettings.has(name) && !isSecuritySetting(name)),
       );
 }
 

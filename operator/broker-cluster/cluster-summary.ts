@@ -117,8 +117,10 @@ function failureSummary(pod: string, failure: Failure): Summary {
 }
 
 /** Existing objects whose names conflict with the objects of this cluster. */
-function namesSummary({ plan: { taken } }: SummaryInput): Summary | undefined {
-  if (taken.length === 0) return undefined;
+const namesSummary = ({ plan: { taken } }: SummaryInput): Summary | undefined =>
+  taken.length === 0 ? undefined : nameTaken(taken);
+
+export function nameTaken(taken: readonly string[]): Summary {
   const words = taken.join(', ');
   return stalled(
     'NameTaken',
@@ -127,12 +129,13 @@ function namesSummary({ plan: { taken } }: SummaryInput): Summary | undefined {
 }
 
 /** Objects of the cluster that the API server rejected. */
-function refusalSummary({ outcome: { refused } }: SummaryInput): Summary | undefined {
-  const [first] = refused;
-  if (first === undefined) return undefined;
+const refusalSummary = ({ outcome: { refused } }: SummaryInput): Summary | undefined =>
+  refused.length === 0 ? undefined : objectsRefused(refused);
+
+export function objectsRefused(refused: readonly Refusal[]): Summary {
   const words = refused.map(({ object, message }) => `${object}: ${withoutFinalPeriod(message)}`).join('; ');
   const next =
-    first.by === 'spec'
+    refused[0]?.by === 'spec'
       ? 'Correct this part of the spec.'
       : 'Request less, or change this quota, policy or permission. The operator retries.';
   return stalled('ObjectRefused', `Kubernetes rejects ${words}. ${next}`);
@@ -304,6 +307,14 @@ function workSummary({ cluster, facts, plan, outcome }: SummaryInput): Summary |
     : working('Applying', 'Objects of the cluster must be updated.');
 }
 
+/** Other updates may wait for a window or an approval while the cluster is ready. But it must not look protected before it is. */
+function securitySummary({ plan: { isSecured, restarts } }: SummaryInput): Summary | undefined {
+  const wait = restarts.updatesWaitFor === '' ? '' : ` Their restart waits for ${restarts.updatesWaitFor}.`;
+  return isSecured
+    ? undefined
+    : working('Securing', `The brokers do not have the security of the spec yet.${wait}`);
+}
+
 /** The state of a cluster with `spec.replicas: 0`. */
 function offSummary(left: number): Summary {
   if (left > 0) return working('TurningOff', `${left} pods must terminate because spec.replicas is 0.`);
@@ -326,6 +337,8 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     preflightSummary(input) ??
     workSummary(input) ??
     scalingSummary(input) ??
+    securitySummary(input) ??
+    facts.secrets.problem ??
     healthSummary(input) ??
     replicationSummary(input)
   );

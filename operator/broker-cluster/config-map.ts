@@ -1,6 +1,6 @@
 /**
- * Builds the ConfigMap with the settings file of the brokers. It is immutable, and its name contains the fingerprint of its
- * content. So the template of a pod defines its settings, regardless of when a node mounts the file.
+ * Builds the ConfigMaps of a cluster. The one with the settings file of the brokers is immutable, and its name contains the fingerprint
+ * of its content. So the template of a pod defines its settings, regardless of when a node mounts the file.
  */
 import type { BrokerCluster } from '../runtime/resources.ts';
 import * as names from './names.ts';
@@ -17,3 +17,11 @@ export function settingsConfigMap(cluster: BrokerCluster, settings: BrokerSettin
     immutable: true,
   };
 }
+
+/** Clients mount this one to verify the brokers. */
+export const trustConfigMap = (cluster: BrokerCluster, trusted: string): ConfigMap => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: names.metadataFor(cluster, names.trustName(cluster.metadata.name)),
+  data: { 'ca.crt': trusted },
+});

@@ -171,15 +171,16 @@ test('with keepSettings, the template refers to the old ConfigMap and no new one
     defaultImage: 'x',
     advertisedOf: () => '',
     members: [member],
-    keepSettings: '0123456789',
+    keepSettings: { [settingsAnnotation]: '0123456789' },
   });
   assert.equal(
     around.some(({ object }) => object.kind === 'ConfigMap'),
     false,
   );
-  assert.deepEqual(statefulSets.get(1)?.spec.template.spec['volumes'], [
-    { name: 'settings', configMap: { name: 'orders-settings-0123456789' } },
-  ]);
+  assert.deepEqual((statefulSets.get(1)!.spec.template.spec['volumes'] as unknown[])[0], {
+    name: 'settings',
+    configMap: { name: 'orders-settings-0123456789' },
+  });
 });
 
 test('the headless Service publishes pods that are not ready; bootstrap and each external listener have a Service', () => {

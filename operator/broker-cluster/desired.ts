@@ -1,4 +1,6 @@
 /** Builds all objects of a cluster, in the order in which they are applied. Each has an annotation with its fingerprint. */
+import type { StringMap } from '../api/schema.ts';
+import type { NodeTls } from '../api/v1alpha1/security.ts';
 import type { KubeObject, ResourceType } from '../runtime/kubernetes.ts';
 import {
   type BrokerCluster,
@@ -9,13 +11,15 @@ import {
   services,
 } from '../runtime/resources.ts';
 import { peersOf } from './addresses.ts';
-import { settingsConfigMap } from './config-map.ts';
+import { settingsConfigMap, trustConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { withFingerprint } from './drift.ts';
 import { lastingCount, type Member } from './facts.ts';
+import { settingsAnnotation } from './names.ts';
 import { type AdminClients, networkPolicy } from './network-policy.ts';
 import type { StatefulSet } from './objects.ts';
 import type { TemplateOptions } from './pod-template.ts';
+import { securityMarks, securityMarksIn } from './security-settings.ts';
 import { serviceAccount } from './service-account.ts';
 import { bootstrapService, headlessService, listenerServices } from './services.ts';
 import { clusterFor } from './pools.ts';
@@ -50,31 +54,37 @@ export interface ClusterDefaults extends Pick<TemplateOptions, 'defaultImage'> {
 
 export interface DesiredOptions extends ClusterDefaults, Pick<TemplateOptions, 'advertisedOf' | 'clusterId'> {
   readonly members: readonly Member[];
-  /** Fingerprint of the old settings, if they stay in use instead of those of the spec. */
-  readonly keepSettings?: string;
+  /** The annotations of a pod with the old settings, if these stay in use instead of those of the spec. */
+  readonly keepSettings?: StringMap | undefined;
+  readonly nodeTls?: NodeTls | undefined;
+  /** The authorities that clients must trust. */
+  readonly trusted?: string | undefined;
 }
 
 export function desiredFor(
   cluster: BrokerCluster,
-  { members, keepSettings, adminClients, ...options }: DesiredOptions,
+  { members, keepSettings, adminClients, nodeTls, trusted = '', ...options }: DesiredOptions,
 ): Desired {
-  const settings = settingsOf(cluster, lastingCount(members));
+  const settings = settingsOf(cluster, lastingCount(members), nodeTls);
   const fingerprint = settingsFingerprint(settings);
-  const settingsMark = keepSettings ?? fingerprint;
+  const settingsMark = keepSettings?.[settingsAnnotation] ?? fingerprint;
+  const security =
+    keepSettings === undefined ? securityMarks(settings, nodeTls) : securityMarksIn(keepSettings);
   const peers = peersOf(cluster, members);
-  const template = { ...options, settings: settingsMark, peers };
+  const template = { ...options, settings: settingsMark, peers, security };
   const around: Wanted[] = [
     { type: serviceAccounts, object: serviceAccount(cluster) },
     ...(keepSettings === undefined
       ? [{ type: configMaps, object: settingsConfigMap(cluster, settings) }]
       : []),
+    ...(trusted === '' ? [] : [{ type: configMaps, object: trustConfigMap(cluster, trusted) }]),
     { type: services, object: headlessService(cluster) },
     { type: services, object: bootstrapService(cluster) },
     ...listenerServices(cluster, members).map((object) => ({ type: services, object })),
     { type: disruptionBudgets, object: disruptionBudget(cluster) },
     ...(adminClients === undefined
       ? []
-      : [{ type: networkPolicies, object: networkPolicy(cluster, adminClients) }]),
+      : [{ type: networkPolicies, object: networkPolicy(cluster, adminClients, nodeTls !== undefined) }]),
   ];
   return {
     settings,

@@ -4,7 +4,7 @@
  * validated by a broker until the StatefulSet uses them.
  */
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
-import type { KubeObject, ResourceType } from '../runtime/kubernetes.ts';
+import { keyOf, type KubeObject, type ResourceType } from '../runtime/kubernetes.ts';
 import {
   type BrokerBackup,
   brokerBackups,
@@ -25,9 +25,17 @@ import type { Stores } from '../runtime/store.ts';
 import type { Clock } from '../../broker/port/clock.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type { BrokerAddress, BrokerAdmin } from './broker-admin.ts';
-import { type BrokerFacts, type ClusterFacts, lastingCount, serves, type SettingsVerdict } from './facts.ts';
+import {
+  type BrokerFacts,
+  type ClusterFacts,
+  type GatheredFacts,
+  lastingCount,
+  serves,
+  type SettingsVerdict,
+} from './facts.ts';
 import { membersOf } from './members.ts';
 import * as names from './names.ts';
+import { nodeTlsIn, openListenerOf, wantedNodeTls, withOpenListener } from './node-tls.ts';
 import { brokerIdIn, hasLabels, isForeign, isOfOtherCluster, isOwned, kindAndName } from './ownership.ts';
 import type {
   ConfigMap,
@@ -44,10 +52,15 @@ import type {
 import { type BrokerSettings, settingsFingerprint, settingsOf } from './settings.ts';
 
 /** Returns the address of a pod's broker, or undefined while the pod has no IP address. */
-export function addressOf({ spec }: BrokerCluster, { status }: Pod): BrokerAddress | undefined {
-  const listener = spec.listeners.find(({ type }) => type === 'Internal');
-  if (status?.podIP === undefined || status.podIP === '' || listener === undefined) return undefined;
-  return { host: status.podIP, kafkaPort: listener.port, adminPort: names.adminPort };
+export function addressOf(
+  cluster: BrokerCluster,
+  { metadata, spec, status }: Pod,
+): BrokerAddress | undefined {
+  const usesTls = nodeTlsIn(metadata.annotations) !== undefined;
+  const open = openListenerOf(spec) ?? cluster.spec.listeners.find(({ type }) => type === 'Internal');
+  const kafkaPort = usesTls ? names.interBrokerPort : open?.port;
+  if (status?.podIP === undefined || status.podIP === '' || kafkaPort === undefined) return undefined;
+  return { cluster: keyOf(cluster), host: status.podIP, usesTls, kafkaPort, adminPort: names.adminPort };
 }
 
 /** Returns the addresses of the brokers that can answer questions about the whole cluster. */
@@ -84,7 +97,7 @@ export class FactGatherer {
   }
 
   /** `cluster` has the number of all brokers, also those in `pools`. */
-  async gather(cluster: BrokerCluster, pools: readonly BrokerPool[]): Promise<ClusterFacts> {
+  async gather(cluster: BrokerCluster, pools: readonly BrokerPool[]): Promise<GatheredFacts> {
     const { name, namespace = '' } = cluster.metadata;
     const key = { namespace, name };
     const named = <T extends KubeObject>(type: ResourceType): T | undefined => {
@@ -96,8 +109,15 @@ export class FactGatherer {
     const overview = await this.#overview(cluster, brokers, objects);
     const present = { brokers, ...objects, overview, pools, nodes: this.#byName<Node>(nodes) };
     const members = membersOf(cluster, present);
+    const nodeTls = wantedNodeTls(cluster, { ...present, members });
+    const settings = settingsOf(
+      withOpenListener(cluster, { ...present, nodeTls }),
+      lastingCount(members),
+      nodeTls,
+    );
     return {
       ...present,
+      nodeTls,
       brokers: members.some(({ isLeaving }) => isLeaving) ? await this.#withDisks(cluster, brokers) : brokers,
       members,
       volumes: this.#byName<PersistentVolume>(persistentVolumes),
@@ -115,7 +135,7 @@ export class FactGatherer {
         .of<Pod>(pods)
         .list(namespace)
         .filter((pod) => isOwned(pod, cluster)),
-      verdict: await this.#verdict(settingsOf(cluster, lastingCount(members)), cluster, present),
+      verdict: await this.#verdict(settings, cluster, present),
     };
   }
 

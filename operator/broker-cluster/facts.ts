@@ -3,9 +3,11 @@
  * them. Nothing is kept between reconciliations.
  */
 import type { WallMs } from '../../broker/base/brand.ts';
+import type { NodeTls, SecurityStatus } from '../api/v1alpha1/security.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
+import type { Summary } from '../runtime/summary.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type { BrokerDisk, BrokerIdentity, Setting } from './broker-admin.ts';
 import * as names from './names.ts';
@@ -16,6 +18,7 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
+  PodSpec,
   NetworkPolicy,
   PodDisruptionBudget,
   Service,
@@ -49,7 +52,21 @@ export interface Member {
   readonly pool?: BrokerPool | undefined;
 }
 
-export interface ClusterFacts {
+/** The result of secret-keeper.ts. */
+export interface KeptSecrets {
+  /** Undefined for a cluster without security, and if its Secrets were not checked. */
+  readonly trust?: Pick<SecurityStatus, 'trustedCertificates' | 'authority' | 'replacement'>;
+  /** The reason why a Secret cannot be written. No pod may be created. */
+  readonly obstacle?: Summary;
+  /** The reason why the listeners lack their certificate from cert-manager. */
+  readonly problem?: Summary | undefined;
+}
+
+export interface ClusterFacts extends GatheredFacts {
+  readonly secrets: KeptSecrets;
+}
+
+export interface GatheredFacts {
   readonly now: WallMs;
   readonly serviceAccount: ServiceAccount | undefined;
   /** By the id of the broker. */
@@ -80,6 +97,8 @@ export interface ClusterFacts {
   /** The brokers as the cluster knows them. Undefined if none was asked, or none responds. */
   readonly overview: ClusterOverview | undefined;
   readonly verdict: SettingsVerdict;
+  /** The step for new pods (node-tls.ts). */
+  readonly nodeTls: NodeTls | undefined;
 }
 
 /**
@@ -107,6 +126,12 @@ export const isTerminating = ({ metadata }: Pod): boolean => metadata.deletionTi
 export const serves = ({ pod }: BrokerFacts): boolean => isReady(pod) && !isTerminating(pod);
 
 export const annotationOf = ({ metadata }: Pod, name: string): string => metadata.annotations?.[name] ?? '';
+
+/** Returns `advertised.listeners` in the environment of a broker. */
+export function advertisedIn(pod: PodSpec | undefined): string | undefined {
+  const broker = pod?.containers.find(({ name }) => name === names.brokerContainer);
+  return broker?.env?.find(({ name }) => name === names.advertisedVariable)?.value;
+}
 
 export const hasAnnotation = (object: KubeObject | undefined, name: string): boolean =>
   object?.metadata.annotations?.[name] !== undefined;

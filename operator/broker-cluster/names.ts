@@ -8,13 +8,15 @@
  */
 import { clusterLabel } from '../api/v1alpha1/group.ts';
 import { fingerprintOf } from './fingerprint.ts';
-import type { KubeObject, ObjectMeta, OwnerReference } from '../runtime/kubernetes.ts';
+import type { KubeObject, ObjectKey, ObjectMeta, OwnerReference } from '../runtime/kubernetes.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 
 /** Names of the broker's container and volumes. A template override refers to them. */
 export const brokerContainer = 'broker';
 export const dataVolume = 'data';
 export const settingsVolume = 'settings';
+export const tokensVolume = 'caudal-admin-tokens';
+export const certificatesVolume = 'caudal-certificates';
 
 /** Environment variable of a broker with `advertised.listeners`. */
 export const advertisedVariable = 'CAUDAL_ADVERTISED_LISTENERS';
@@ -24,6 +26,8 @@ export const rackVariable = 'CAUDAL_BROKER_RACK';
 export const peersVariable = 'CAUDAL_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS';
 /** Environment variable of a broker with the cluster id that its volume must have; empty for a first start. */
 export const clusterIdVariable = 'CAUDAL_EXPECTED_CLUSTER_ID';
+/** Sets `admin.token.file`. An older image ignores this variable, but would not start with an unknown one that begins with CAUDAL_. */
+export const tokensVariable = 'BROKER_ADMIN_TOKEN_FILE';
 
 /** Labels of a Kubernetes node. */
 export const zoneLabel = 'topology.kubernetes.io/zone';
@@ -32,9 +36,23 @@ export const hostLabel = 'kubernetes.io/hostname';
 export const dataFolder = '/var/lib/caudal';
 export const settingsFolder = '/etc/caudal';
 export const settingsFile = 'broker.yaml';
+export const tokensFolder = '/etc/caudal-admin';
+export const tokensFile = 'tokens';
+export const certificatesFolder = '/etc/caudal-certificates';
 export const adminPort = 9644;
 /** Port of the metadata quorum. */
 export const controllerPort = 9643;
+/** Port for other brokers and the operator, in a cluster with security. */
+export const interBrokerPort = 9642;
+
+/** The listeners on these two ports. No listener of the spec has an underscore in its name. */
+export const controllerListener = 'METADATA_QUORUM';
+export const interBrokerListener = 'INTER_BROKER';
+
+/** Subjects of certificates. Those of Users have no organization, so their principals always differ. */
+export const organization = 'caudal.dev';
+export const brokerSubject = 'broker';
+export const operatorSubject = 'operator';
 
 /** Annotation of pods: fingerprint of their template, without settings. */
 export const templateAnnotation = 'caudal.dev/template';
@@ -46,6 +64,14 @@ export const clusterIdAnnotation = 'caudal.dev/cluster-id';
 export const peersAnnotation = 'caudal.dev/peers';
 /** Annotation of pods: the zone that the broker belongs to, with its volume. */
 export const zoneAnnotation = 'caudal.dev/zone';
+/** Annotation of pods: how far the broker uses TLS with the others (node-tls.ts). */
+export const nodeTlsAnnotation = 'caudal.dev/node-tls';
+/** Annotation of pods: fingerprint of the settings for TLS, authentication and authorization. */
+export const securityAnnotation = 'caudal.dev/security';
+/** Annotation of pods whose broker enforces access rules. */
+export const authorizationAnnotation = 'caudal.dev/authorization';
+/** Annotation of pods: the time of the last change of their Secrets. */
+export const secretsAnnotation = 'caudal.dev/secrets-changed';
 /** Annotation of the StatefulSet of a broker that is drained because the cluster shrinks. */
 export const leavingAnnotation = 'caudal.dev/leaving';
 /** Annotation of the volume claim of a removed broker. Its data is on other brokers. */
@@ -97,6 +123,19 @@ export const bootstrapName = (cluster: string): string => `${cluster}-bootstrap`
 export const listenerServiceName = (cluster: string, listener: string): string => `${cluster}-${listener}`;
 export const settingsName = (cluster: string, fingerprint: string): string =>
   `${cluster}-settings-${fingerprint}`;
+/** The ConfigMap with the authorities that clients must trust. */
+export const trustName = (cluster: string): string => `${cluster}-ca`;
+
+const suffixed =
+  (suffix: string) =>
+  ({ namespace, name }: ObjectKey): ObjectKey => ({ namespace, name: `${name}-${suffix}` });
+
+/** The Secrets that brokers mount. */
+export const tokensKey: (cluster: ObjectKey) => ObjectKey = suffixed('admin-tokens');
+export const certificatesKey: (cluster: ObjectKey) => ObjectKey = suffixed('broker-certificates');
+/** The Certificate of cert-manager, and the Secret into which it is issued. */
+export const issuedKey: (cluster: ObjectKey) => ObjectKey = suffixed('listeners');
+
 export const podName = (statefulSet: string): string => `${statefulSet}-0`;
 export const claimName = (pod: string): string => `${dataVolume}-${pod}`;
 

@@ -1,6 +1,6 @@
 /**
  * Builds the NetworkPolicy of a cluster. Listeners are open to everyone, or to the peers that the spec names. The brokers reach each other
- * on all ports. Only the operator and Prometheus reach the admin port, because it can change the cluster.
+ * on all ports. Only the operator and Prometheus reach the admin port. With TLS between the brokers, the operator uses their listener.
  *
  * The policy needs to know the pods of the operator, so there is none if the operator does not run in Kubernetes.
  */
@@ -17,7 +17,11 @@ export interface AdminClients {
 
 const tcp = (port: number): { port: number; protocol: 'TCP' } => ({ port, protocol: 'TCP' });
 
-export function networkPolicy(cluster: BrokerCluster, clients: AdminClients): NetworkPolicy {
+export function networkPolicy(
+  cluster: BrokerCluster,
+  clients: AdminClients,
+  hasNodeTls: boolean,
+): NetworkPolicy {
   const { metadata, spec } = cluster;
   const podSelector = { matchLabels: names.selectorLabels(metadata.name) };
   const { operator, prometheus } = clients;
@@ -27,6 +31,11 @@ export function networkPolicy(cluster: BrokerCluster, clients: AdminClients): Ne
       ...(networkPolicyPeers === undefined ? {} : { from: networkPolicyPeers }),
     }),
   );
+  const forOperator = [
+    names.adminPort,
+    ...spec.listeners.map(({ port }) => port),
+    ...(hasNodeTls ? [names.interBrokerPort] : []),
+  ];
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -37,7 +46,7 @@ export function networkPolicy(cluster: BrokerCluster, clients: AdminClients): Ne
       ingress: [
         ...listenerRules,
         { from: [{ podSelector }] },
-        { ports: [tcp(names.adminPort), ...spec.listeners.map(({ port }) => tcp(port))], from: [operator] },
+        { ports: forOperator.map(tcp), from: [operator] },
         ...(prometheus === undefined ? [] : [{ ports: [tcp(names.adminPort)], from: [prometheus] }]),
       ],
     },

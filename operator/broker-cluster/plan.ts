@@ -28,13 +28,21 @@ import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from './br
 import { clusterIdOf } from './cluster-identity.ts';
 import { type Desired, desiredFor, type ClusterDefaults } from './desired.ts';
 import { differs } from './drift.ts';
-import { type BrokerFacts, type ClusterFacts, type Member, serves, type SettingsVerdict } from './facts.ts';
+import {
+  annotationOf,
+  type BrokerFacts,
+  type ClusterFacts,
+  type Member,
+  serves,
+  type SettingsVerdict,
+} from './facts.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { formerClusterPlan } from './former-cluster.ts';
 import { advertisedInUse, keptSettings } from './kept-settings.ts';
 import { type LostVolume, lostVolume } from './lost-volumes.ts';
 import * as names from './names.ts';
 import { nodeAddressSteps } from './node-addresses.ts';
+import { nodeTlsIn } from './node-tls.ts';
 import type { Pod, PodSpec, StatefulSet } from './objects.ts';
 import { isOwned, kindAndName } from './ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
@@ -43,6 +51,7 @@ import { brokerPod } from './preflight-pod.ts';
 import { type PodMarks, type RestartPlan, restartPlan } from './restart-plan.ts';
 import { restorePlan } from './restore-plan.ts';
 import { type ScalePlan, scalePlan } from './scale-plan.ts';
+import { securityMarks } from './security-settings.ts';
 import type { SettingsPlan } from './settings-plan.ts';
 import type { Step } from './steps.ts';
 import { claimMarks } from './storage-plan.ts';
@@ -63,6 +72,8 @@ export interface ClusterPlan {
   readonly altering: readonly string[];
   /** Reasons why the settings of the spec are invalid. The brokers then keep the old ones. */
   readonly settingsProblems: readonly string[];
+  /** All brokers have the settings of the spec for TLS, authentication and authorization. */
+  readonly isSecured: boolean;
 }
 
 const immutableFields = ['serviceName', 'podManagementPolicy', 'selector', 'volumeClaimTemplates'] as const;
@@ -266,6 +277,7 @@ function desiredObjects(
   { defaultImage, adminClients }: ClusterDefaults,
 ): Desired {
   const keepSettings = keptSettings(cluster, facts);
+  const inUse = keepSettings === undefined ? facts.nodeTls : nodeTlsIn(keepSettings);
   return desiredFor(cluster, {
     defaultImage,
     adminClients,
@@ -273,9 +285,16 @@ function desiredObjects(
     clusterId: clusterIdOf(cluster, facts),
     advertisedOf: (member) =>
       (keepSettings === undefined ? undefined : advertisedInUse(facts, member)) ??
-      advertisedListeners(cluster, facts.services, member),
-    ...(keepSettings === undefined ? {} : { keepSettings }),
+      advertisedListeners(cluster, { services: facts.services, nodeTls: inUse }, member),
+    keepSettings,
+    nodeTls: facts.nodeTls,
+    trusted: facts.secrets.trust?.trustedCertificates,
   });
+}
+
+function isSecured({ settings }: Desired, { brokers, nodeTls }: ClusterFacts): boolean {
+  const wanted = securityMarks(settings, nodeTls)[names.securityAnnotation] ?? '';
+  return brokers.every(({ pod }) => annotationOf(pod, names.securityAnnotation) === wanted);
 }
 
 function brokersPlan(
@@ -337,9 +356,6 @@ function brokersPlan(
     ...scaling.steps,
     ...leftovers(cluster, desired, facts),
   ];
-  const altering = alterations.flatMap((step) =>
-    step.do === 'alter' ? [step.broker.pod.metadata.name] : [],
-  );
   return {
     steps,
     restarts,
@@ -347,8 +363,9 @@ function brokersPlan(
     scaling,
     lost,
     taken,
-    altering,
+    altering: alterations.flatMap((step) => (step.do === 'alter' ? [step.broker.pod.metadata.name] : [])),
     settingsProblems: problemsOf(facts.verdict),
+    isSecured: isSecured(desired, facts),
   };
 }
 
@@ -360,6 +377,10 @@ export function planFor(
   needsApply: Differs = differs,
 ): ClusterPlan {
   const plan = brokersPlan(cluster, facts, defaults, needsApply);
-  const first = formerClusterPlan(cluster, facts) ?? restorePlan(cluster, facts);
+  const { obstacle } = facts.secrets;
+  const first =
+    formerClusterPlan(cluster, facts) ??
+    (obstacle && { steps: [], summary: obstacle }) ??
+    restorePlan(cluster, facts);
   return { ...plan, prerequisite: first?.summary, steps: cluster.spec.paused ? [] : (first ?? plan).steps };
 }

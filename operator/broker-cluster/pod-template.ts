@@ -5,14 +5,16 @@
  * Probes: the admin port is opened before the logs are recovered. The startup and liveness probes only check that the process
  * responds, so they never interrupt a long recovery. Readiness is reported by the broker.
  */
-import type { JsonObject } from '../api/schema.ts';
+import type { JsonObject, StringMap } from '../api/schema.ts';
 import { restartAnnotation } from '../api/v1alpha1/group.ts';
+import { keyOf } from '../runtime/kubernetes.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { mergeOver } from './merge.ts';
 import type { Member } from './facts.ts';
 import * as names from './names.ts';
 import { nodeAddressVariables, withNodeAddressWait } from './node-addresses.ts';
+import { nodeTlsIn } from './node-tls.ts';
 import type { PodContainer, PodTemplate } from './objects.ts';
 
 /** User id of the image. */
@@ -33,6 +35,27 @@ export interface TemplateOptions {
   readonly clusterId?: string | undefined;
   /** The addresses of all controllers; empty for a single broker. */
   readonly peers: string;
+  /** The annotations that describe the security of these settings. */
+  readonly security: StringMap;
+}
+
+interface SecretMount {
+  readonly name: string;
+  readonly mountPath: string;
+  readonly secret: JsonObject;
+}
+
+function secretMounts(cluster: BrokerCluster, { security }: TemplateOptions): readonly SecretMount[] {
+  const key = keyOf(cluster);
+  const items = [{ key: names.tokensFile, path: names.tokensFile }];
+  const tokens = { secretName: names.tokensKey(key).name, items };
+  const certificates = { secretName: names.certificatesKey(key).name };
+  return [
+    { name: names.tokensVolume, mountPath: names.tokensFolder, secret: tokens },
+    ...(nodeTlsIn(security) === undefined
+      ? []
+      : [{ name: names.certificatesVolume, mountPath: names.certificatesFolder, secret: certificates }]),
+  ];
 }
 
 const probe = (path: string, seconds: JsonObject): JsonObject => ({
@@ -46,11 +69,8 @@ const fromAnnotation = (name: string, annotation: string): JsonObject => ({
   valueFrom: { fieldRef: { fieldPath: `metadata.annotations['${annotation}']` } },
 });
 
-function brokerContainer(
-  cluster: BrokerCluster,
-  member: Member,
-  { defaultImage, advertisedOf }: TemplateOptions,
-): JsonObject {
+function brokerContainer(cluster: BrokerCluster, member: Member, options: TemplateOptions): JsonObject {
+  const { defaultImage, advertisedOf } = options;
   const { image = defaultImage, imagePullPolicy, resources, listeners } = cluster.spec;
   return {
     name: names.brokerContainer,
@@ -66,6 +86,7 @@ function brokerContainer(
       { name: names.advertisedVariable, value: advertisedOf(member) },
       fromAnnotation(names.peersVariable, names.peersAnnotation),
       fromAnnotation(names.clusterIdVariable, names.clusterIdAnnotation),
+      { name: names.tokensVariable, value: `${names.tokensFolder}/${names.tokensFile}` },
     ],
     ports: [
       ...listeners.map((listener) => ({
@@ -93,6 +114,7 @@ function brokerContainer(
     volumeMounts: [
       { name: names.dataVolume, mountPath: names.dataFolder },
       { name: names.settingsVolume, mountPath: names.settingsFolder, readOnly: true },
+      ...secretMounts(cluster, options).map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
     ],
   };
 }
@@ -162,6 +184,7 @@ function podSpec(cluster: BrokerCluster, member: Member, options: TemplateOption
         name: names.settingsVolume,
         configMap: { name: names.settingsName(metadata.name, options.settings) },
       },
+      ...secretMounts(cluster, options).map(({ name, secret }) => ({ name, secret })),
     ],
   };
 }
@@ -182,6 +205,7 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
         ...annotations,
         ...(restart === undefined ? {} : { [restartAnnotation]: restart }),
         ...(member.zone === undefined ? {} : { [names.zoneAnnotation]: member.zone }),
+        ...options.security,
         [names.settingsAnnotation]: settings,
       },
     },

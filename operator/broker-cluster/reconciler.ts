@@ -10,14 +10,7 @@ import type { BrokerClusterStatus } from '../api/v1alpha1/broker-cluster.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { done, type Result } from '../runtime/controller.ts';
-import {
-  type EventRecorder,
-  KubeError,
-  type Kubernetes,
-  keyOf,
-  keyText,
-  type ObjectKey,
-} from '../runtime/kubernetes.ts';
+import { type EventRecorder, KubeError, keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import { ConflictBackoff } from '../runtime/conflict-backoff.ts';
 import {
   type BrokerCluster,
@@ -26,15 +19,15 @@ import {
   statefulSets,
   volumeClaims,
 } from '../runtime/resources.ts';
-import type { Clock } from '../../broker/port/clock.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { writeStatus } from '../runtime/status-writing.ts';
 import type { Stores } from '../runtime/store.ts';
 import { Applier, type Refusal } from './applying.ts';
-import type { BrokerAddress, BrokerAdmin } from './broker-admin.ts';
+import type { BrokerAddress } from './broker-admin.ts';
 import type { ClusterDefaults } from './desired.ts';
 import { addressOf, FactGatherer, servingAddresses } from './fact-gathering.ts';
 import { type BrokerFacts, type ClusterFacts, serves } from './facts.ts';
+import { withOpenListener } from './node-tls.ts';
 import { type ClusterPlan, planFor } from './plan.ts';
 import { kindAndName } from './ownership.ts';
 import { writePoolStatuses } from './pool-status.ts';
@@ -42,17 +35,15 @@ import { poolsOf, withAllBrokers } from './pools.ts';
 import { withPullSecrets } from './pull-secrets.ts';
 import type { RestartWish } from './restart-plan.ts';
 import { RestartLimiter } from './restart-limiter.ts';
-import type { StepProblems } from './cluster-summary.ts';
+import { forgetSecrets, type KeeperDependencies, keepSecrets } from './secret-keeper.ts';
+import type { StepProblems, SummaryInput } from './cluster-summary.ts';
 import type { Step } from './steps.ts';
 import { statusOf } from './status.ts';
 import type { RefusedVolumeChange } from './storage-plan.ts';
 
-export interface ReconcilerDependencies extends ClusterDefaults {
-  readonly kubernetes: Kubernetes;
+export interface ReconcilerDependencies extends ClusterDefaults, KeeperDependencies {
   readonly stores: Stores;
   readonly events: EventRecorder;
-  readonly admin: BrokerAdmin;
-  readonly clock: Clock;
   /** Names of the image pull secrets for all brokers. */
   readonly pullSecrets?: readonly string[];
   readonly operatorVersion: string;
@@ -106,9 +97,8 @@ const stepsText = (steps: readonly Contestable[]): string =>
 
 /** Returns the delay until the next reconciliation. */
 function requeueMs(
-  { conditions, replicas = 0 }: BrokerClusterStatus,
-  plan: ClusterPlan,
-  outcome: StepProblems,
+  { conditions, replicas = 0, security }: BrokerClusterStatus,
+  { plan, outcome, facts: { secrets } }: Omit<SummaryInput, 'cluster'>,
 ): number {
   if (outcome.refused.length > 0) return refusedMs;
   // A watch reports changes in Kubernetes, but not changed settings of a broker.
@@ -117,7 +107,9 @@ function requeueMs(
   const isIdle = conditionOf(conditions, 'Reconciling')?.status === 'False';
   // No watch reports the deletion of a foreign object whose name the cluster needs.
   if (!isIdle || plan.taken.length > 0) return workingMs;
-  return replicas > 1 ? clusterResyncMs : resyncMs;
+  // Nor does it report Secrets, or what the brokers have loaded from them.
+  if (secrets.obstacle !== undefined || secrets.problem !== undefined) return refusedMs;
+  return replicas > 1 || security?.replacement !== undefined ? clusterResyncMs : resyncMs;
 }
 
 export class BrokerClusterReconciler {
@@ -144,10 +136,14 @@ export class BrokerClusterReconciler {
       await writePoolStatuses(kubernetes, pools, { cluster, now: rfc3339(clock.wall()) });
       this.#conflicts.forget(keyText(key));
       this.#applier.forget(key.namespace, key.name);
+      forgetSecrets(this.#deps.cache, key);
       return done;
     }
-    const cluster = withAllBrokers(withPullSecrets(found, this.#deps.pullSecrets ?? []), pools);
-    const facts = await this.#facts.gather(cluster, pools);
+    const specified = withAllBrokers(withPullSecrets(found, this.#deps.pullSecrets ?? []), pools);
+    const gathered = await this.#facts.gather(specified, pools);
+    signal.throwIfAborted();
+    const facts = { ...gathered, secrets: await keepSecrets(this.#deps, specified, gathered) };
+    const cluster = withOpenListener(specified, facts);
     const wanted = planFor(cluster, facts, this.#deps, this.#applier.differs);
     const plan = this.#turns.spread(cluster, facts, wanted);
     const outcome = await this.#executeSteps(cluster, { plan, facts }, signal);
@@ -155,7 +151,7 @@ export class BrokerClusterReconciler {
     const status = await this.#updateStatus(cluster, { facts, plan, outcome });
     await writePoolStatuses(kubernetes, pools, { cluster: status, now: rfc3339(clock.wall()) });
     const backoffMs = this.#backoffMs(keyText(key), this.#contestable(plan));
-    return { requeueAfterMs: Math.max(requeueMs(status, plan, outcome), backoffMs) };
+    return { requeueAfterMs: Math.max(requeueMs(status, { facts, plan, outcome }), backoffMs) };
   }
 
   /** Returns the steps that another program may revert. Rejected objects are excluded: they are retried at a fixed interval. */

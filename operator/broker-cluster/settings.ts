@@ -3,9 +3,18 @@
  * addresses and zones come from the environment of their pods.
  */
 import type { ListenerSpec } from '../api/v1alpha1/listener.ts';
+import type { NodeTls } from '../api/v1alpha1/security.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 import { fingerprintOf } from './fingerprint.ts';
-import { adminPort, controllerPort, dataFolder } from './names.ts';
+import {
+  adminPort,
+  controllerListener,
+  controllerPort,
+  dataFolder,
+  interBrokerListener,
+  interBrokerPort,
+} from './names.ts';
+import { protocolOf, securitySettings } from './security-settings.ts';
 
 /** Values as strings, by their Kafka names. */
 export type BrokerSettings = ReadonlyMap<string, string>;
@@ -13,17 +22,29 @@ export type BrokerSettings = ReadonlyMap<string, string>;
 /** Returns the name of a listener in the broker configuration. */
 export const listenerName = ({ name }: ListenerSpec): string => name.toUpperCase();
 
-/** The listener of the metadata quorum. No listener of the spec has an underscore in its name. */
-export const controllerListener = 'METADATA_QUORUM';
-
 /** Three replicas, of which two must be in sync, survive the loss of one broker. */
 const replicasMax = 3;
 
 /** `brokers`: the number of brokers, with those that still leave. */
-export function settingsOf({ spec }: BrokerCluster, brokers: number): BrokerSettings {
-  const listeners = spec.listeners.map((listener) => `${listenerName(listener)}://:${listener.port}`);
-  const protocols = spec.listeners.map((listener) => `${listenerName(listener)}:PLAINTEXT`);
+export function settingsOf(
+  cluster: BrokerCluster,
+  brokers: number,
+  nodeTls: NodeTls | undefined,
+): BrokerSettings {
+  const { spec } = cluster;
+  const isOpen = nodeTls === undefined;
+  const listeners = [
+    ...spec.listeners.map((each) => ({
+      name: listenerName(each),
+      port: each.port,
+      protocol: protocolOf(each),
+    })),
+    ...(isOpen ? [] : [{ name: interBrokerListener, port: interBrokerPort, protocol: 'SSL' }]),
+    { name: controllerListener, port: controllerPort, protocol: isOpen ? 'PLAINTEXT' : 'SSL' },
+  ];
   const internal = spec.listeners.find(({ type }) => type === 'Internal');
+  const forBrokers =
+    isOpen || nodeTls === 'Offered' ? internal && listenerName(internal) : interBrokerListener;
   const given = Object.entries(spec.config ?? {}).map(([name, value]): [string, string] => [
     name,
     String(value),
@@ -37,11 +58,15 @@ export function settingsOf({ spec }: BrokerCluster, brokers: number): BrokerSett
     ...given,
     ['admin.listener', `:${adminPort}`],
     ['controller.listener.names', controllerListener],
-    ...(internal === undefined
+    ...(forBrokers === undefined
       ? []
-      : [['inter.broker.listener.name', listenerName(internal)] satisfies [string, string]]),
-    ['listener.security.protocol.map', [...protocols, `${controllerListener}:PLAINTEXT`].join(',')],
-    ['listeners', [...listeners, `${controllerListener}://:${controllerPort}`].join(',')],
+      : [['inter.broker.listener.name', forBrokers] satisfies [string, string]]),
+    [
+      'listener.security.protocol.map',
+      listeners.map(({ name, protocol }) => `${name}:${protocol}`).join(','),
+    ],
+    ['listeners', listeners.map(({ name, port }) => `${name}://:${port}`).join(',')],
+    ...(isOpen ? [] : securitySettings(cluster, nodeTls)),
     ['log.dirs', dataFolder],
   ]);
 }

@@ -16,6 +16,7 @@ import { listenerStatuses } from './addresses.ts';
 import { clusterIdOf } from './cluster-identity.ts';
 import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from './facts.ts';
 import * as names from './names.ts';
+import { nodeTlsIn, reachedNodeTls, runningAnnotations } from './node-tls.ts';
 import type { ClusterPlan } from './plan.ts';
 import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from './pool-volumes.ts';
@@ -70,7 +71,7 @@ function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStat
           replicas: seen.replicas,
           notInSync: seen.notInSync,
         }),
-    adminUrl: `http://${host}:${names.adminPort}`,
+    adminUrl: `${nodeTlsIn(pod.metadata.annotations) === undefined ? 'http' : 'https'}://${host}:${names.adminPort}`,
   };
 }
 
@@ -100,6 +101,20 @@ function totalsOf({ overview }: ClusterFacts): Pick<BrokerClusterStatus, 'voters
     voters: overview.brokers.filter(({ voter }) => voter).length,
     notInSync: overview.brokers.reduce((sum, { notInSync }) => sum + notInSync, 0),
   };
+}
+
+function securityOf({ cluster, facts }: ClusterStatusInput): Pick<BrokerClusterStatus, 'security'> {
+  const trust = facts.secrets.trust ?? cluster.status?.security;
+  if (trust === undefined || facts.nodeTls === undefined) return {};
+  const { trustedCertificates, authority, replacement } = trust;
+  const nodeTls = reachedNodeTls(facts);
+  const running = runningAnnotations(facts);
+  const authorization =
+    running.length === 0
+      ? cluster.spec.security?.authorization === true
+      : running.every((annotations) => names.authorizationAnnotation in annotations);
+  const optional = { ...(nodeTls && { nodeTls }), ...(replacement && { replacement }) };
+  return { security: { authorization, trustedCertificates, authority, ...optional } };
 }
 
 function commonVersion(brokers: readonly BrokerStatus[]): string {
@@ -133,6 +148,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     ...(work === undefined ? {} : { work }),
     brokers,
     listeners: listenerStatuses(cluster, facts),
+    ...securityOf(input),
     conditions,
   };
 }

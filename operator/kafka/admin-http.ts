@@ -2,16 +2,30 @@
  * JSON requests to the admin endpoints of the brokers. Responses are not validated; the caller must do that.
  *
  * Two errors are possible:
- * - BrokersUnavailableError: no connection, a timeout, a response that is too large or not JSON, and the statuses 5xx and 429.
+ * - BrokersUnavailableError: no connection, a timeout, a response that is too large or not JSON, and the statuses 5xx, 429, 401 and 403.
+ *   A broker may get a new token of the operator later than the operator itself.
  * - BrokerRefusal: any other 4xx, with the message from its problem details (RFC 9457).
  */
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 
 const timeoutMsDefault = 10_000;
 /** Maximum size of a response. The response with all groups, members and lags of a large cluster is much smaller. */
 export const bodyBytesMax: number = 32 * 1024 * 1024;
 
-export interface AskOptions {
+const temporaryStatuses: ReadonlySet<number> = new Set([401, 403, 429]);
+
+export interface AdminCredentials {
+  readonly token?: string | undefined;
+  /** The certificates of the authorities, for https. */
+  readonly trusted?: string | undefined;
+}
+
+type CredentialSource = (url: string) => Promise<AdminCredentials>;
+
+export interface AskOptions extends AdminCredentials {
   readonly method?: 'GET' | 'POST';
   readonly body?: object;
   readonly timeoutMs?: number;
@@ -20,9 +34,11 @@ export interface AskOptions {
 
 export class AdminHttp {
   readonly #urls: readonly string[];
+  readonly #credentialsFor: CredentialSource;
 
   /** `urls`: base URLs of the brokers of one cluster, in the order in which they are tried. */
-  constructor(urls: readonly string[]) {
+  constructor(urls: readonly string[], credentialsFor: CredentialSource = async () => ({})) {
+    this.#credentialsFor = credentialsFor;
     this.#urls = urls;
   }
 
@@ -35,7 +51,7 @@ export class AdminHttp {
     let failure: unknown = new BrokersUnavailableError('no address of an admin endpoint is known');
     for (const url of this.#urls) {
       try {
-        return await askAt(url, path, options);
+        return await this.askAt(url, path, options);
       } catch (error) {
         if (!(error instanceof BrokersUnavailableError)) throw error;
         failure = error;
@@ -43,13 +59,15 @@ export class AdminHttp {
     }
     throw failure;
   }
+
+  readonly askAt: typeof askAt = async (url, path, options) =>
+    askAt(url, path, { ...options, ...(await this.#credentialsFor(url)) });
 }
 
 /** Returns the responses of all available brokers. Rejects like `ask` if there is none. */
 export async function askAll(
-  { urls }: Pick<AdminHttp, 'urls'>,
+  { urls, askAt: ask }: Pick<AdminHttp, 'urls' | 'askAt'>,
   path: string,
-  ask: typeof askAt = askAt,
 ): Promise<readonly unknown[]> {
   const results = await Promise.allSettled(urls.map((url) => ask(url, path)));
   const answers = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
@@ -63,18 +81,8 @@ export async function askAll(
  * reason of an aborted `signal`.
  */
 export async function askAt(url: string, path: string, options: AskOptions = {}): Promise<unknown> {
-  const { method = 'GET', body, timeoutMs = timeoutMsDefault, signal } = options;
-  const limit = AbortSignal.timeout(timeoutMs);
-  const init: RequestInit = {
-    method,
-    signal: signal === undefined ? limit : AbortSignal.any([signal, limit]),
-  };
-  if (body !== undefined) {
-    init.body = JSON.stringify(body);
-    init.headers = { 'content-type': 'application/json' };
-  }
-  const answer = await fetchText(url + path, init, signal);
-  if (answer.status >= 500 || answer.status === 429) {
+  const answer = await fetchText(url + path, options);
+  if (answer.status >= 500 || temporaryStatuses.has(answer.status)) {
     throw new BrokersUnavailableError(`${url} answered ${answer.status}: ${detailOf(answer.text)}`);
   }
   const value = parsed(answer.text);
@@ -94,10 +102,7 @@ export interface Health {
 
 /** Reads a health endpoint. Status 503 is a valid result: the broker is not healthy. Rejects with BrokersUnavailableError. */
 export async function healthAt(url: string, path: string, options: AskOptions = {}): Promise<Health> {
-  const { timeoutMs = timeoutMsDefault, signal } = options;
-  const limit = AbortSignal.timeout(timeoutMs);
-  const init = { signal: signal === undefined ? limit : AbortSignal.any([signal, limit]) };
-  const { status, text } = await fetchText(url + path, init, signal);
+  const { status, text } = await fetchText(url + path, options);
   const { checks } = (parsed(text) ?? {}) as { readonly checks?: unknown };
   if (!Array.isArray(checks)) throw new BrokersUnavailableError(`${url} answered ${status} to ${path}`);
   const parts = checks as readonly Readonly<Record<string, unknown>>[];
@@ -111,31 +116,47 @@ export async function healthAt(url: string, path: string, options: AskOptions = 
 
 async function fetchText(
   address: string,
-  init: RequestInit,
-  signal: AbortSignal | undefined,
+  { method = 'GET', body, timeoutMs = timeoutMsDefault, signal, token, trusted }: AskOptions,
 ): Promise<{ readonly status: number; readonly text: string }> {
+  const limit = AbortSignal.timeout(timeoutMs);
+  const options = {
+    method,
+    signal: signal === undefined ? limit : AbortSignal.any([signal, limit]),
+    headers: {
+      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+      ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+    },
+  };
   try {
-    const response = await fetch(address, init);
-    return { status: response.status, text: await textOf(response) };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const request =
+        trusted === undefined
+          ? httpRequest(address, options, resolve)
+          : httpsRequest(address, { ...options, ca: trusted, checkServerIdentity: anyHost }, resolve);
+      request.on('error', reject).end(body && JSON.stringify(body));
+    });
+    return { status: response.statusCode ?? 0, text: await textOf(response) };
   } catch (error) {
     signal?.throwIfAborted();
-    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+    const { message, code } = error as NodeJS.ErrnoException;
     throw new BrokersUnavailableError(
-      `${address}: ${cause instanceof Error ? cause.message : 'no response'}`,
+      `${address}: ${limit.aborted ? 'no response in time' : message || code}`,
     );
   }
 }
 
-async function textOf({ body }: Response): Promise<string> {
-  const decoder = new TextDecoder();
-  let text = '';
+/** The authority is still verified: see operator-identity.ts. */
+const anyHost = (): undefined => undefined;
+
+async function textOf(response: IncomingMessage): Promise<string> {
+  const pieces: Buffer[] = [];
   let bytes = 0;
-  for await (const piece of (body ?? []) as AsyncIterable<Uint8Array>) {
+  for await (const piece of response as AsyncIterable<Buffer>) {
     bytes += piece.length;
     if (bytes > bodyBytesMax) throw new Error(`the response has more than ${bodyBytesMax} bytes`);
-    text += decoder.decode(piece, { stream: true });
+    pieces.push(piece);
   }
-  return text + decoder.decode();
+  return Buffer.concat(pieces).toString();
 }
 
 function parsed(text: string): unknown {

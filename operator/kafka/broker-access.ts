@@ -10,6 +10,7 @@
 import { systemClientPorts } from '../../broker/os/client-ports.ts';
 import type { Endpoint } from '../../broker/port/network.ts';
 import { Cluster, type ClusterOptions } from '../../client/cluster.ts';
+import { interBrokerPort } from '../broker-cluster/names.ts';
 import {
   adminUrlsOf,
   bootstrapOf,
@@ -18,9 +19,11 @@ import {
   availabilityOf,
 } from '../runtime/brokers.ts';
 import { keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
+import type { ObjectCache } from '../runtime/object-cache.ts';
 import { type BrokerCluster, brokerClusters } from '../runtime/resources.ts';
 import type { Stores } from '../runtime/store.ts';
 import { AdminHttp } from './admin-http.ts';
+import { OperatorIdentity } from './operator-identity.ts';
 
 const options: Omit<ClusterOptions, 'bootstrap'> = {
   clientId: 'caudal-operator',
@@ -52,11 +55,14 @@ const unavailableReasons: Readonly<Record<Exclude<ClusterAvailability, 'addresse
 
 export class BrokerAccess {
   readonly #stores: Stores;
+  readonly #cache: ObjectCache | undefined;
   readonly #ports = systemClientPorts();
   readonly #entries = new Map<string, Entry>();
   #closed = false;
 
-  constructor({ stores }: { readonly stores: Stores }) {
+  /** `cache` has the Secrets with the identity of the operator. */
+  constructor({ stores, cache }: { readonly stores: Stores; readonly cache?: ObjectCache }) {
+    this.#cache = cache;
     this.#stores = stores;
   }
 
@@ -96,14 +102,30 @@ export class BrokerAccess {
       this.#close(name);
       return availability;
     }
-    const bootstrap = bootstrapOf(cluster) ?? '';
     const urls = adminUrlsOf(cluster);
+    const usesTls = cluster.status?.security?.nodeTls !== undefined;
+    const bootstrap = usesTls
+      ? urls.map((url) => `${URL.parse(url)?.hostname}:${interBrokerPort}`).join()
+      : (bootstrapOf(cluster) ?? '');
+    if (bootstrap === '') {
+      this.#close(name);
+      return 'starting';
+    }
     const fingerprint = JSON.stringify([cluster.metadata.uid, bootstrap, urls]);
     const known = this.#entries.get(name);
     if (known?.fingerprint === fingerprint) return known;
     this.#close(name);
-    const kafka = new Cluster(this.#ports, { ...options, bootstrap: endpointsOf(bootstrap) });
-    const entry: Entry = { key, fingerprint, kafka, admin: new AdminHttp(urls) };
+    const identity = new OperatorIdentity(this.#cache, key);
+    const kafka = new Cluster(usesTls ? identity.secure(this.#ports) : this.#ports, {
+      ...options,
+      bootstrap: endpointsOf(bootstrap),
+    });
+    const entry: Entry = {
+      key,
+      fingerprint,
+      kafka,
+      admin: new AdminHttp(urls, (url) => identity.credentialsFor(url)),
+    };
     this.#entries.set(name, entry);
     return entry;
   }

@@ -34,11 +34,14 @@ import type {
   Setting,
   SettingsChange,
   SettingType,
+  TlsIdentity,
 } from '../broker-cluster/broker-admin.ts';
 import { settingLayers } from '../broker-cluster/setting-layers.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
-import { askAt, healthAt } from './admin-http.ts';
+import type { ObjectCache } from '../runtime/object-cache.ts';
+import { askAt, type AskOptions, healthAt } from './admin-http.ts';
 import { withBrokerErrors } from './failures.ts';
+import { OperatorIdentity, portsWith } from './operator-identity.ts';
 
 const connectionOptions: ConnectionOptions = {
   clientId: 'caudal-operator',
@@ -74,14 +77,21 @@ const settingOf = ({
   ...settingLayers(name, synonyms),
 });
 
-const urlOf = ({ host, adminPort: port }: BrokerAddress): string => `http://${addressOf({ host, port })}`;
+const urlOf = ({ host, adminPort: port, usesTls }: BrokerAddress): string =>
+  `${usesTls ? 'https' : 'http'}://${addressOf({ host, port })}`;
 
 export class KafkaBrokerAdmin implements BrokerAdmin {
   readonly #ports = systemClientPorts();
+  readonly #cache: ObjectCache | undefined;
+
+  /** `cache` has the Secrets with the identity of the operator. */
+  constructor(cache?: ObjectCache) {
+    this.#cache = cache;
+  }
 
   async identity(address: BrokerAddress): Promise<BrokerIdentity> {
     const url = urlOf(address);
-    const options = { timeoutMs: httpTimeoutMs };
+    const options = await this.#optionsFor(address);
     const [answer, health] = await Promise.all([
       askAt(url, '/v1/broker', options),
       healthAt(url, '/readyz', options),
@@ -107,7 +117,7 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     const answer = await askAt(urlOf(address), '/v1/settings/check', {
       method: 'POST',
       body: { settings: Object.fromEntries(settings) },
-      timeoutMs: httpTimeoutMs,
+      ...(await this.#optionsFor(address)),
     });
     const { problems } = answer as { readonly problems?: unknown };
     return Array.isArray(problems) ? problems.filter((problem) => typeof problem === 'string') : [];
@@ -161,7 +171,7 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
   }
 
   async overview(address: BrokerAddress): Promise<ClusterOverview> {
-    const answer = await askAt(urlOf(address), '/v1/brokers', { timeoutMs: httpTimeoutMs });
+    const answer = await askAt(urlOf(address), '/v1/brokers', await this.#optionsFor(address));
     if (!Array.isArray((answer as Partial<ClusterOverview>).brokers))
       throw new BrokersUnavailableError(`${urlOf(address)} sent no list of brokers`);
     return answer as ClusterOverview;
@@ -169,7 +179,7 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
 
   async avoidableLosses(address: BrokerAddress, brokerIds: readonly number[]): Promise<string> {
     const path = `/v1/safety/stop?broker=${brokerIds.join()}`;
-    const answer = (await askAt(urlOf(address), path, { timeoutMs: httpTimeoutMs })) as StopSafety;
+    const answer = (await askAt(urlOf(address), path, await this.#optionsFor(address))) as StopSafety;
     if (answer.safe === true || (answer.waitHelps === false && brokerIds.length === 1)) return '';
     const words = (answer.problems ?? []).map(({ kind, names }) => `${kind} (${names.join(', ')})`);
     return words.length === 0 ? 'an answer of another broker' : words.join(' and ');
@@ -193,12 +203,30 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     });
   }
 
+  async accepts({ host, kafkaPort: port }: BrokerAddress, identity: TlsIdentity): Promise<boolean> {
+    try {
+      // With TLS 1.3, a client learns of a refusal only by its first request, which `open` sends.
+      (
+        await Connection.open(await portsWith(this.#ports, identity), { host, port }, connectionOptions)
+      ).close();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  async #optionsFor(address: BrokerAddress): Promise<AskOptions> {
+    const identity = new OperatorIdentity(this.#cache, address.cluster);
+    return { timeoutMs: httpTimeoutMs, ...(await identity.credentialsFor(urlOf(address))) };
+  }
+
   #connected<T>(
-    { host, kafkaPort: port }: BrokerAddress,
+    { cluster, host, kafkaPort: port, usesTls }: BrokerAddress,
     work: (connection: Connection) => Promise<T>,
   ): Promise<T> {
     return withBrokerErrors(async () => {
-      const connection = await Connection.open(this.#ports, { host, port }, connectionOptions);
+      const ports = usesTls ? new OperatorIdentity(this.#cache, cluster).secure(this.#ports) : this.#ports;
+      const connection = await Connection.open(ports, { host, port }, connectionOptions);
       try {
         return await work(connection);
       } finally {

@@ -22,7 +22,7 @@ import {
 } from '../runtime/brokers.ts';
 import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import { sleep } from '../runtime/waiting.ts';
-import { askAt } from './admin-http.ts';
+import type { askAt } from './admin-http.ts';
 import type { BrokerAccess } from './broker-access.ts';
 
 /** Maximum duration of a long poll at the broker. */
@@ -57,6 +57,7 @@ interface Changes {
 interface Poller {
   readonly key: ObjectKey;
   readonly url: string;
+  readonly ask: typeof askAt;
   readonly abort: AbortController;
 }
 
@@ -113,7 +114,7 @@ export class ChangeFeed implements BrokerChanges {
         const name = `${keyText(key)} ${url}`;
         wanted.add(name);
         if (this.#pollers.has(name)) continue;
-        const poller = { key, url, abort: new AbortController() };
+        const poller = { key, url, ask: this.#dependencies.ask ?? admin.askAt, abort: new AbortController() };
         this.#pollers.set(name, poller);
         void this.#pollRepeatedly(poller);
       }
@@ -131,14 +132,16 @@ export class ChangeFeed implements BrokerChanges {
     }
   }
 
-  async #pollRepeatedly({ key, url, abort: { signal } }: Poller): Promise<void> {
+  async #pollRepeatedly(poller: Poller): Promise<void> {
+    const { key } = poller;
+    const { signal } = poller.abort;
     const { clock } = this.#dependencies;
     let cursor: string | undefined;
     let failures = 0;
     let resets = 0;
     while (!signal.aborted) {
       const askedAt = clock.monotonic();
-      const changes = await this.#pollOnce(url, cursor, signal);
+      const changes = await this.#pollOnce(poller, cursor);
       if (signal.aborted) return;
       if (changes === undefined) {
         failures++;
@@ -161,12 +164,10 @@ export class ChangeFeed implements BrokerChanges {
 
   /** Returns undefined if there was no valid response. */
   async #pollOnce(
-    url: string,
+    { url, ask, abort: { signal } }: Poller,
     cursor: string | undefined,
-    signal: AbortSignal,
   ): Promise<Changes | undefined> {
     try {
-      const { ask = askAt } = this.#dependencies;
       return changesOf(url, await ask(url, pathAfter(cursor), { timeoutMs: pollMs + graceMs, signal }));
     } catch (error) {
       if (signal.aborted) return undefined;

@@ -12,6 +12,7 @@ import { KafkaTopicAdmin } from '../kafka/topic-admin.ts';
 import { KafkaUserAdmin } from '../kafka/user-admin.ts';
 import { operatorCryptography } from '../os/cryptography.ts';
 import type { Controller, ControllerDeps } from '../runtime/controller.ts';
+import { ObjectCache } from '../runtime/object-cache.ts';
 import { createTopicController } from '../topic/controller.ts';
 import { createUserController } from '../user/controller.ts';
 
@@ -39,13 +40,16 @@ export function createControllers(
   deps: ControllerDeps,
   options: ControllerOptions = {},
 ): readonly Controller[] {
-  const access = new BrokerAccess({ stores: deps.stores });
+  const cache = new ObjectCache(deps);
+  const access = new BrokerAccess({ stores: deps.stores, cache });
   const changes = new ChangeFeed({ ...deps, access });
   return [
     createBrokerClusterController({
       ...deps,
       ...options,
-      admin: new KafkaBrokerAdmin(),
+      cache,
+      cryptography: operatorCryptography,
+      admin: new KafkaBrokerAdmin(cache),
       defaultImage: brokerImage(),
       pullSecrets: pullSecrets(),
       adminClients: adminClients(),

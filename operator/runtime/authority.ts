@@ -40,12 +40,13 @@ export const authorityKey = ({ namespace, name }: ObjectKey): ObjectKey => ({
 
 const generations = ['current', 'next', 'previous'] as const;
 
-function pairIn(texts: StringMap, name: string): KeyPair | undefined {
+/** Returns the texts `NAME.crt` and `NAME.key`. */
+export function pairIn(texts: StringMap, name: string): KeyPair | undefined {
   const [certificate, key] = [texts[`${name}.crt`], texts[`${name}.key`]];
   return certificate === undefined || key === undefined ? undefined : { certificate, key };
 }
 
-const pairTexts = (name: string, pair: KeyPair | undefined): StringMap =>
+export const pairTexts = (name: string, pair: KeyPair | undefined): StringMap =>
   pair === undefined ? {} : { [`${name}.crt`]: pair.certificate, [`${name}.key`]: pair.key };
 
 /** Returns undefined if the Secret is missing or incomplete. */

@@ -75,6 +75,7 @@ export const volumeSnapshots: ResourceType = namespaced(
   'VolumeSnapshot',
   'volumesnapshots',
 );
+export const certificates: ResourceType = namespaced('cert-manager.io/v1', 'Certificate', 'certificates');
 export const statefulSets: ResourceType = namespaced('apps/v1', 'StatefulSet', 'statefulsets');
 export const deployments: ResourceType = namespaced('apps/v1', 'Deployment', 'deployments');
 export const disruptionBudgets: ResourceType = namespaced(

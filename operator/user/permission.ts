@@ -38,7 +38,7 @@ export function permissionOf(user: User, cluster: BrokerCluster): Permission | S
   const limits = limitsOf(user, cluster);
   if (limits === undefined)
     return isUnlimited(user, cluster) ? { access, quotas, withheld: [] } : noCluster(user);
-  const superUsers = (cluster.spec as { security?: { superUsers?: string[] } }).security?.superUsers ?? [];
+  const superUsers = cluster.spec.security?.superUsers ?? [];
   if (!covers(limits.userNames, name) || superUsers.includes(userNameOf(user))) {
     const allowed = limits.userNames.join(', ') || 'none';
     return stalled(

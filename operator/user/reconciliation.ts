@@ -133,10 +133,7 @@ export class UserReconciliation {
         'NotAllowed',
         `The BrokerCluster does not allow ${withheld.join(', ')} in this namespace. The rest is applied.`,
       );
-    if (
-      !isEnforced &&
-      (cluster.spec as { security?: { authorization?: boolean } }).security?.authorization === true
-    )
+    if (!isEnforced && cluster.spec.security?.authorization === true)
       return working('ClusterNotReady', 'The brokers do not enforce access rules yet.');
     const connect = `Clients can connect with the Secret ${secret.metadata.name}`;
     return isEnforced || access.length === 0

@@ -20,17 +20,17 @@ const limits: Budget = {
   files: 9,
   broker: 23_500,
   'broker/admin': 3_000,
-  'broker/base': 25_000,
+  'broker/base': 25_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 397_000,
+  'broker/core': 398_500,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 198_500,
   'broker/log': 218_500,
   'broker/observe': 36_000,
-  'broker/os': 27_500,
+  'broker/os': 28_000,
   'broker/peer': 15_500,
   'broker/port': 20_000,
-  'broker/process': 11_000,
+  'broker/process': 11_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 579_000,
   // With quotas: they must apply from the first request after a start.

@@ -25,6 +25,14 @@ export const volumeSnapshotDefinition = (): Promise<string> =>
     'config/crd/snapshot.storage.k8s.io_volumesnapshots.yaml',
   );
 
+/** Returns the path of cert-manager's definition of Certificate. */
+export const certificateDefinition = (): Promise<string> =>
+  fileOfModule(
+    'github.com/cert-manager/cert-manager@v1.19.1',
+    'h1:Txh8L/nLWTDcb7ZnXuXbTe15BxQnLbLirXmbNk0fGgY=',
+    'deploy/crds/cert-manager.io_certificates.yaml',
+  );
+
 async function fileOfModule(module: string, sum: string, file: string): Promise<string> {
   const workFolder = await temporaryFolder('module');
   try {

@@ -116,8 +116,8 @@ export class Kube {
     }
   }
 
-  /** Runs a shell script in a pod of the image, with `caudal` in PATH. Returns its output. */
-  async runPod(bootstrap: string, script: string): Promise<string> {
+  /** Runs a shell script in a pod of the image, with `caudal` in PATH. Returns its output. The Secret of a User is mounted at /secret. */
+  async runPod(bootstrap: ClientPod['bootstrap'], script: string): Promise<string> {
     const name = `client-${++this.#pods}`;
     await this.apply(clientPod({ name, image: this.#options.image, bootstrap, script }));
     try {
@@ -191,11 +191,16 @@ export class Kube {
 interface ClientPod {
   readonly name: string;
   readonly image: string;
-  readonly bootstrap: string;
+  readonly bootstrap: string | { readonly secret: string };
   readonly script: string;
 }
 
 function clientPod({ name, image, bootstrap, script }: ClientPod): object {
+  const secrets = typeof bootstrap === 'string' ? [] : [bootstrap.secret];
+  const address =
+    typeof bootstrap === 'string'
+      ? { value: bootstrap }
+      : { valueFrom: { secretKeyRef: { name: bootstrap.secret, key: 'bootstrap.servers' } } };
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -205,12 +210,14 @@ function clientPod({ name, image, bootstrap, script }: ClientPod): object {
       terminationGracePeriodSeconds: 1,
       automountServiceAccountToken: false,
       securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: 'RuntimeDefault' } },
+      volumes: secrets.map((secretName) => ({ name: 'secret', secret: { secretName } })),
       containers: [
         {
           name: 'client',
           image,
           command: ['sh', '-ec', `PATH="$PATH:/opt/caudal/bin"\n${script}`],
-          env: [{ name: 'CAUDAL_BOOTSTRAP_SERVERS', value: bootstrap }],
+          env: [{ name: 'CAUDAL_BOOTSTRAP_SERVERS', ...address }],
+          volumeMounts: secrets.map(() => ({ name: 'secret', mountPath: '/secret' })),
           securityContext: {
             allowPrivilegeEscalation: false,
             readOnlyRootFilesystem: true,

@@ -19,6 +19,7 @@ import { blockOf, commandOf, UserShell } from './shell.ts';
 import { describeExamples, page, readme, shopNamespace } from './stories/examples.ts';
 import { describeFirstSteps, testWithoutOperator } from './stories/first-steps.ts';
 import { describeMistakes } from './stories/mistakes.ts';
+import { describeSecurity } from './stories/security.ts';
 import { describeThreeBrokers } from './stories/three-brokers.ts';
 
 const skip = await skipWithoutPlatform();
@@ -61,6 +62,7 @@ describe('from installation to removal', { skip }, () => {
     describeExamples(shared);
     describeFirstSteps(shared);
     describeMistakes(shared);
+    describeSecurity(shared);
   });
 
   test('every file of the examples has a test', { skip: skipWithoutClients }, () => {

@@ -1,5 +1,6 @@
 /** Several brokers that form a cluster, each as a process of its own. */
 import assert from 'node:assert/strict';
+import { fileURLToPath } from 'node:url';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { untilVoters } from '../../client/quorum-description.ts';
 import { removeFolder } from './process.ts';
@@ -9,6 +10,9 @@ import { patienceMs } from './patience.ts';
 import { reservePort } from './reserved-port.ts';
 
 const pollMs = 100;
+/** Brokers on other hosts answer only health and metrics without a token. */
+const tokenSettings = { 'admin.token.file': fileURLToPath(new URL('admin-tokens.txt', import.meta.url)) };
+const adminToken = 'the-token-of-the-tests';
 
 export class CaudalCluster {
   /** By node id, from 1 on. */
@@ -37,7 +41,11 @@ export class CaudalCluster {
     for (const [index, controller] of controllers.entries()) {
       const id = index + 1;
       const args = ['--node-id', String(id), '--controller', controller, '--peers', controllers.join(',')];
-      const own = { ...settings, 'broker.rack': `zone-${id}` };
+      const own = {
+        ...(hostOf(id) === thisMachine ? {} : tokenSettings),
+        ...settings,
+        'broker.rack': `zone-${id}`,
+      };
       brokers.set(id, await caudalPeer({ args, settings: own, host: hostOf(id) }));
     }
     const cluster = new CaudalCluster(brokers, controllers);
@@ -67,7 +75,9 @@ export class CaudalCluster {
     const deadline = performance.now() + patienceMs;
     for (const { admin } of this.brokers.values()) {
       for (;;) {
-        const response = await fetch(`http://${admin}/v1/safety/recovered`);
+        const response = await fetch(`http://${admin}/v1/safety/recovered`, {
+          headers: { authorization: `Bearer ${adminToken}` },
+        });
         const answer = await response.text();
         if (response.ok && (JSON.parse(answer) as { recovered: boolean }).recovered) break;
         assert.ok(performance.now() < deadline, `not everything is replicated: ${answer.slice(0, 2_000)}`);

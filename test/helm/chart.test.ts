@@ -303,7 +303,8 @@ test(
     const rules = Object.values(file).flat();
     for (const { apiGroups, resources, verbs } of rules) {
       assert.ok(![...apiGroups, ...resources, ...verbs].includes('*'));
-      assert.ok(!resources.includes('secrets'));
+      if (resources.includes('secrets'))
+        assert.deepEqual(verbs, ['get', 'create', 'patch'], 'Secrets are never listed');
     }
   },
 );

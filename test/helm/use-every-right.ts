@@ -10,7 +10,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { volumeSnapshotDefinition } from '../e2e/foreign-definitions.ts';
+import { certificateDefinition, volumeSnapshotDefinition } from '../e2e/foreign-definitions.ts';
 import { type AuditedRequest, readAuditLog } from '../env/kubernetes/audit-log.ts';
 import { type ApiServer, apiServer } from '../env/kubernetes/api-server.ts';
 import { kubectl } from '../env/kubernetes/tools.ts';
@@ -150,6 +150,23 @@ class Scenario {
     await this.asked(['delete', 'persistentvolumeclaims']);
     await this.#backupAndRestore(installation);
     await installation.ask('delete', 'brokercluster/misplaced', waitFlag);
+  }
+
+  /** A cluster asks cert-manager for a certificate, and withdraws the request. It needs no broker for that. */
+  async certificateLife(installation: Installation): Promise<void> {
+    const definition = await certificateDefinition();
+    await installation.ask('create', '-f', definition);
+    await installation.ask('wait', '--for=condition=Established', '-f', definition, waitFlag);
+    const spec = {
+      replicas: 0,
+      listeners: [{ ...inside, tls: true }],
+      security: { issuerRef: { name: 'company' } },
+    };
+    await installation.apply({ apiVersion, kind: 'BrokerCluster', metadata: { name: 'issued' }, spec });
+    await this.asked(['create', 'secrets', 'issued-broker-certificates']);
+    await installation.patch('brokercluster/issued', { spec: { security: null } });
+    await this.asked(['delete', 'certificates']);
+    await installation.ask('delete', 'brokercluster/issued', waitFlag);
   }
 
   /** A pool shows in its status that its cluster does not exist. */
@@ -361,6 +378,7 @@ async function runScenario(
       if (namespace === 'everywhere') {
         await timed('cluster', scenario.clusterLife(installation));
         await timed('volume', scenario.misplacedVolume(installation));
+        await timed('certificate', scenario.certificateLife(installation));
         await timed('pool', scenario.poolWithoutCluster(installation));
         await timed('topics', scenario.topicLife(installation));
         await timed('user', scenario.vanishingUser(installation));

@@ -17,7 +17,13 @@ let address: BrokerAddress;
 before(async () => {
   broker = await startCaudal({ settings: { 'log.retention.ms': '3600000', 'num.partitions': '3' } });
   const portOf = (text: string): number => Number(text.split(':').at(-1));
-  address = { host: '127.0.0.1', kafkaPort: portOf(broker.bootstrap), adminPort: portOf(broker.admin) };
+  address = {
+    cluster: { namespace: 'a', name: 'main' },
+    usesTls: false,
+    host: '127.0.0.1',
+    kafkaPort: portOf(broker.bootstrap),
+    adminPort: portOf(broker.admin),
+  };
 });
 after(() => broker.remove());
 
@@ -130,5 +136,5 @@ test('requests to a stopped broker fail with BrokersUnavailableError, not with B
     admin.alter(address, 1, { set: new Map(), remove: ['log.retention.ms'] }),
     admin.problemsOf(address, new Map()),
   ];
-  for (const call of calls) await assert.rejects(call, BrokersUnavailableError);
+  await Promise.all(calls.map((call) => assert.rejects(call, BrokersUnavailableError)));
 });

@@ -41,6 +41,7 @@ import { patienceMs } from '../env/patience.ts';
 import { removeFolder, temporaryFolder } from '../env/process.ts';
 import { operatorRules } from '../helm/rights.ts';
 import { Administrator } from './administrator.ts';
+import { withSecrets } from './cluster-world.ts';
 import { MemoryBrokers } from './memory-brokers.ts';
 import { NodeStandIn } from './node-stand-in.ts';
 import { RecordedKubernetes } from './recorded-kubernetes.ts';
@@ -79,10 +80,9 @@ function startOperator(kubeconfig: string): void {
       identity: 'the-operator',
       createControllers: (deps) => {
         recorded = new RecordedKubernetes(deps.kubernetes);
-        const parts = { ...deps, kubernetes: recorded, admin: brokers };
         return [
           createBrokerClusterController({
-            ...parts,
+            ...withSecrets({ ...deps, kubernetes: recorded, admin: brokers }),
             defaultImage: 'caudal:1',
             operatorVersion: '1.2.3',
             adminClients: { operator: { podSelector: {} } },
@@ -267,6 +267,7 @@ test('a cluster starts under the restricted profile, and the controller sends no
       'CAUDAL_ADVERTISED_LISTENERS',
       'CAUDAL_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS',
       'CAUDAL_EXPECTED_CLUSTER_ID',
+      'BROKER_ADMIN_TOKEN_FILE',
       'NODE_OPTIONS',
     ],
   );

@@ -16,6 +16,7 @@ import {
   networkPolicies,
   pods,
 } from '../../operator/runtime/resources.ts';
+import { withSecrets } from './cluster-world.ts';
 import { ControllerDriver } from './controller-driver.ts';
 import { MemoryBrokers } from './memory-brokers.ts';
 import { MemoryEvents } from './memory-events.ts';
@@ -57,11 +58,10 @@ class World {
     const driver = new ControllerDriver({ kubernetes });
     driver.add(
       createBrokerClusterController({
-        kubernetes,
         stores: kubernetes,
         events: new MemoryEvents(),
         admin: this.#brokers,
-        clock: driver.clock,
+        ...withSecrets({ kubernetes, clock: driver.clock }),
         defaultImage: image,
         operatorVersion: image,
         clustersAtOnce,

@@ -4,9 +4,18 @@ import assert from 'node:assert/strict';
 import type { Prng } from '../../broker/base/prng.ts';
 import { createBrokerClusterController } from '../../operator/broker-cluster/controller.ts';
 import type { Pod } from '../../operator/broker-cluster/objects.ts';
+import type { KeeperDependencies } from '../../operator/broker-cluster/secret-keeper.ts';
+import { operatorCryptography } from '../../operator/os/cryptography.ts';
+import { ObjectCache } from '../../operator/runtime/object-cache.ts';
 import { conditionOf } from '../../operator/runtime/conditions.ts';
 import type { ObjectKey } from '../../operator/runtime/kubernetes.ts';
-import { type BrokerCluster, brokerClusters, pods } from '../../operator/runtime/resources.ts';
+import {
+  type BrokerCluster,
+  brokerClusters,
+  certificates,
+  pods,
+  secrets,
+} from '../../operator/runtime/resources.ts';
 import { ControllerDriver } from './controller-driver.ts';
 import { MemoryBrokers } from './memory-brokers.ts';
 import { MemoryEvents } from './memory-events.ts';
@@ -15,6 +24,17 @@ import { MemoryWorkloads } from './memory-workloads.ts';
 
 export const key: ObjectKey = { namespace: 'a', name: 'orders' };
 export type Spec = BrokerCluster['spec'];
+
+type CacheParts = ConstructorParameters<typeof ObjectCache>[0];
+
+/** Adds the dependencies with which the controller keeps Secrets. */
+export const withSecrets = <T extends CacheParts>(
+  parts: T,
+): T & Pick<KeeperDependencies, 'cache' | 'cryptography'> => ({
+  ...parts,
+  cache: new ObjectCache(parts),
+  cryptography: operatorCryptography,
+});
 
 export class ClusterWorld {
   readonly kubernetes: MemoryKubernetes = new MemoryKubernetes();
@@ -32,11 +52,10 @@ export class ClusterWorld {
     const { kubernetes, brokers, events, driver } = this;
     driver.add(
       createBrokerClusterController({
-        kubernetes,
         stores: kubernetes,
         events,
         admin: brokers,
-        clock: driver.clock,
+        ...withSecrets({ kubernetes, clock: driver.clock }),
         defaultImage: 'caudal:1',
         operatorVersion: '9.9.9',
         adminClients: { operator: { podSelector: {} } },
@@ -95,15 +114,22 @@ export class ClusterWorld {
     return this.brokers.valueOf(this.pod.status?.podIP ?? '', name);
   }
 
+  /** All calls but the periodic reads of kinds that are not watched. */
+  get #calls(): MemoryKubernetes['calls'] {
+    return this.kubernetes.calls.filter(
+      ({ verb, type }) => verb !== 'get' || (type !== secrets && type !== certificates),
+    );
+  }
+
   /** Asserts that the controller changes and writes nothing during its next ten passes. */
   async assertSteady(): Promise<void> {
-    const calls = this.kubernetes.calls.length;
+    const calls = this.#calls.length;
     const { length } = this.brokers.alterations;
     const passes = this.driver.passes.length;
     for (let minute = 0; minute < 60 && this.driver.passes.length < passes + 10; minute++)
       await this.driver.elapse(60_000);
     assert.ok(this.driver.passes.length >= passes + 10, 'the controller keeps reconciling');
-    assert.deepEqual(this.kubernetes.calls.slice(calls), []);
+    assert.deepEqual(this.#calls.slice(calls), []);
     assert.equal(this.brokers.alterations.length, length);
   }
 }

@@ -91,6 +91,12 @@ export class ControllerDriver {
     this.#moveTo(untilMs);
   }
 
+  /** Advances the clock without any pass, as if the operator had been away. */
+  skip(ms: number): void {
+    for (const [name, due] of this.#due) this.#due.set(name, { ...due, atMs: due.atMs + ms });
+    this.#moveTo(this.nowMs + ms);
+  }
+
   /** Aborts the signal of the controllers and clears the queue. */
   stop(): void {
     this.#stop.abort();

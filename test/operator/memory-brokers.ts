@@ -2,6 +2,8 @@
  * Brokers in memory, as the BrokerCluster controller sees them. They start with a settings file or reject it, and show and alter
  * settings by the tables and rules of the real broker. Their volumes keep broker id, cluster id and dynamic settings.
  */
+import assert from 'node:assert/strict';
+
 import { loadConfig } from '../../broker/config.ts';
 import { parseConfigFile } from '../../broker/os/config-file.ts';
 import { settingsProblems } from '../../broker/process/settings.ts';
@@ -16,6 +18,7 @@ import type {
   BrokerIdentity,
   Setting,
   SettingsChange,
+  TlsIdentity,
 } from '../../operator/broker-cluster/broker-admin.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../../operator/runtime/brokers.ts';
 import type { BrokerModel, StartedPod } from './memory-workloads.ts';
@@ -76,6 +79,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   readonly registered: Set<number> = new Set();
   /** Called before each request. It may throw to simulate a broker that does not answer. */
   intercept: (() => void) | undefined;
+  /** Decides whether brokers and a client trust each other. */
+  handshake: (identity: TlsIdentity) => boolean = () => true;
   readonly #brokers = new Map<string, Broker>();
 
   start({ ip, volume, settings, brokerId, advertised, ...expected }: StartedPod): string | undefined {
@@ -110,6 +115,15 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
     this.#brokers.delete(ip);
   }
 
+  /** The settings with which the running brokers have started. */
+  get startSettings(): readonly ReadonlyMap<string, string>[] {
+    return Array.from(this.#brokers.values(), ({ started }) => started);
+  }
+
+  async accepts({ host }: BrokerAddress, identity: TlsIdentity): Promise<boolean> {
+    return this.#brokers.has(host) && this.handshake(identity);
+  }
+
   /** Effective value of a setting of the broker at `ip`. */
   valueOf(ip: string, name: string): string | null | undefined {
     const broker = this.#brokers.get(ip);
@@ -137,8 +151,15 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
     return settingsProblems(Object.fromEntries(settings));
   }
 
-  async settings({ host }: BrokerAddress): Promise<readonly Setting[]> {
+  async settings({ host, usesTls, kafkaPort }: BrokerAddress): Promise<readonly Setting[]> {
     const layers = this.#layers(this.#at(host));
+    const [, listener] =
+      new RegExp(`(\\w+)://:${kafkaPort}`).exec(layers.static.get('listeners') ?? '') ?? [];
+    const protocols = layers.static.get('listener.security.protocol.map')?.split(',');
+    assert.ok(
+      protocols?.includes(`${listener}:${usesTls ? 'SSL' : 'PLAINTEXT'}`),
+      'the operator uses the protocol of the port',
+    );
     return brokerConfigEntries(layers).map(({ name, value, readOnly, definition, synonyms }) => ({
       name,
       type: types[definition.type as keyof typeof types] ?? 'text',

@@ -7,7 +7,14 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { KubeObject, ObjectKey, ObjectMeta } from '../../operator/runtime/kubernetes.ts';
 import { keyOf } from '../../operator/runtime/kubernetes.ts';
-import { configMaps, nodes, pods, statefulSets, volumeClaims } from '../../operator/runtime/resources.ts';
+import {
+  configMaps,
+  nodes,
+  pods,
+  secrets,
+  statefulSets,
+  volumeClaims,
+} from '../../operator/runtime/resources.ts';
 import type {
   ConfigMap,
   PersistentVolumeClaim,
@@ -265,8 +272,15 @@ export class MemoryWorkloads {
       return;
     }
     const settings = this.#kubernetes.find<ConfigMap>(configMaps, settingsKeyOf(pod));
-    // The kubelet waits for a missing ConfigMap.
-    if (settings === undefined) return;
+    const { namespace = '' } = pod.metadata;
+    const volumes = (pod.spec?.volumes ?? []) as readonly {
+      readonly secret?: { readonly secretName: string };
+    }[];
+    const lacksSecret = volumes.some(
+      ({ secret }) => secret && !this.#kubernetes.find(secrets, { namespace, name: secret.secretName }),
+    );
+    // The kubelet waits for a missing ConfigMap or Secret.
+    if (settings === undefined || lacksSecret) return;
     if (isPreflight(pod)) return this.#runToEnd(pod);
     const ip = `10.1.0.${++this.#addresses}`;
     const problem = this.#model.start(startedPod(pod, { ip, hostIp: hostIpOf(pod), settings }));

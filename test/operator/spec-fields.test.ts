@@ -70,6 +70,8 @@ const full: BrokerClusterSpec = {
     { name: 'internal', type: 'Internal', port: 9092, networkPolicyPeers: [{ podSelector: {} }] },
     {
       name: 'nodes',
+      tls: true,
+      authentication: 'tls',
       type: 'NodePort',
       port: 9095,
       nodePort: 30_095,
@@ -93,6 +95,12 @@ const full: BrokerClusterSpec = {
       loadBalancerSourceRanges: ['10.0.0.0/8'],
     },
   ],
+  security: {
+    authorization: true,
+    superUsers: ['ada'],
+    issuerRef: { name: 'company', kind: 'Issuer', group: 'cert-manager.io' },
+    authorityOverlapSeconds: 60,
+  },
   template: {
     metadata: { labels: { a: 'b' }, annotations: { c: 'd' } },
     spec: { nodeSelector: { disk: 'ssd' } },
@@ -113,6 +121,11 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
   const left = await unread(brokerClusterKind, world.kubernetes, async () => {
     world.create(full);
     await world.settle();
+    const annotations = { 'caudal.dev/replace-authority': 'now' };
+    world.kubernetes.edit(brokerClusters, key, (old) => ({
+      ...old,
+      metadata: { ...old.metadata, annotations },
+    }));
     world.edit(() => ({ restoreFrom: 'monday' }));
     await world.settle();
     world.kubernetes.remove(brokerClusters, key);

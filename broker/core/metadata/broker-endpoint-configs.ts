@@ -12,6 +12,42 @@ export const brokerEndpointConfigDefinitions = [
       'Address of the HTTP endpoint for health checks and metrics, as host:port. Empty disables it.',
   },
   {
+    name: 'admin.token.file',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'File with the tokens of the admin port. Each line is `reader NAME TOKEN` or `administrator NAME TOKEN`. Changes of the file apply at once.',
+  },
+  {
+    name: 'admin.ssl.enable',
+    type: 'boolean',
+    default: 'false',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'The admin port serves HTTPS, with the ssl settings of the listener name ADMIN. Plain HTTP then only gets health and metrics.',
+  },
+  {
+    name: 'admin.administrators',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'Client certificates that may do everything on the admin port, as principals separated by semicolons, such as User:CN=ops.',
+  },
+  {
+    name: 'admin.readers',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'Client certificates that may only read on the admin port, in the form of admin.administrators.',
+  },
+  {
     name: 'node.id',
     type: 'int',
     default: '1',

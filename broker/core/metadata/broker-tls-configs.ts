@@ -123,6 +123,16 @@ export const brokerTlsConfigDefinitions = [
       'Asks clients for a certificate. With requested, a client without one is anonymous. A SASL_SSL listener uses only its own value.',
   },
   {
+    name: 'ssl.transition',
+    type: 'string',
+    default: 'off',
+    valid: { oneOf: ['off', 'accept', 'connect'] },
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Adds TLS to a listener that is in use, on the same port. accept: it also takes plaintext, and this node connects to others without TLS. connect: it also takes plaintext, and this node connects with TLS. Kafka does not have this setting.',
+  },
+  {
     name: 'ssl.principal.mapping.rules',
     type: 'string',
     default: 'DEFAULT',

@@ -89,10 +89,15 @@ const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sas
 const ownBrokerConfigs = [
   'log.flush.mode',
   'admin.listener',
+  'admin.token.file',
+  'admin.ssl.enable',
+  'admin.administrators',
+  'admin.readers',
   'max.broker.partitions',
   'super.users',
   'allow.everyone.if.no.acl.found',
   'ssl.keystore.key.location',
+  'ssl.transition',
 ];
 
 function validText({ valid }: ConfigDefinition): string | null {

@@ -33,6 +33,28 @@ function userOf(socket: TLSSocket, { clientAuth, principalRules }: TlsContext): 
   return user;
 }
 
+/** Each TLS connection starts with this byte. A Kafka request that did would have more than 350 MB, and no HTTP method does. */
+const handshakeRecord = 0x16;
+
+/**
+ * For a port that also takes plaintext: tells by the first byte if a client uses TLS. One that stays silent for `timeoutMs` does not. The
+ * socket is then paused, with all its bytes unread. If it closes before, `then` is not called.
+ */
+export function detectTls(raw: Socket, timeoutMs: number, then: (isTls: boolean) => void): void {
+  const close = (): void => {
+    clearTimeout(timer);
+    raw.destroy();
+  };
+  const decide = (bytes?: Buffer): void => {
+    clearTimeout(timer);
+    raw.off('data', decide).off('end', close).pause();
+    if (bytes !== undefined) raw.unshift(bytes);
+    then(bytes?.[0] === handshakeRecord);
+  };
+  const timer = setTimeout(decide, timeoutMs);
+  raw.on('data', decide).on('end', close).on('error', close).on('close', close).resume();
+}
+
 export interface ServerHandshake {
   readonly context: TlsContext;
   readonly timeoutMs: number;

@@ -5,6 +5,7 @@
 
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { transitionOf } from '../../base/security-protocol.ts';
 import {
   type CertificateInUse,
   ConnectError,
@@ -17,13 +18,15 @@ import {
 } from '../../port/network.ts';
 import { type SocketHandle, TcpStream } from '../tcp-stream.ts';
 import { TlsContexts } from './contexts.ts';
-import { acceptTls, connectTls, isLost, reasonOf } from './handshake.ts';
+import { acceptTls, connectTls, detectTls, isLost, reasonOf } from './handshake.ts';
 import { SlicedStream } from './sliced-stream.ts';
 
 /** Creates the sockets below TLS. */
 export interface SocketSource {
   listen(host: string, port: number, onSocket: (socket: Socket) => void): Promise<Listener>;
   connect(target: ConnectTarget): Promise<Socket>;
+  /** Serves an accepted socket without TLS. */
+  adopt(socket: Socket, accept: (stream: Stream) => StreamHandler | undefined): void;
   /** False: receive by `data` events, as if the private fields of Node were missing. */
   readonly directReads: boolean;
   /** Time that a client has for its handshake. */
@@ -31,6 +34,7 @@ export interface SocketSource {
 }
 
 const recordBytesMax = 16 * 1024;
+const silentSocketsMax = 1024;
 
 /**
  * Does what the option `onread` does, which Node ignores for TLS over an existing socket. Without Node's private fields, `data` events
@@ -71,7 +75,33 @@ export class SecureTcpNetwork implements TlsNetwork {
     port: number,
     accept: (stream: Stream) => StreamHandler | undefined,
   ): Promise<Listener> {
+    if (transitionOf(this.#options.settings()) !== 'off') return this.#listenForBoth(host, port, accept);
     return this.#sockets.listen(host, port, (raw) => this.#accept(raw, accept));
+  }
+
+  async #listenForBoth(
+    host: string,
+    port: number,
+    accept: (stream: Stream) => StreamHandler | undefined,
+  ): Promise<Listener> {
+    const { listener: name, logger } = this.#options;
+    logger?.warn('the listener also accepts plaintext, because ssl.transition is set', { listener: name });
+    const silent = new Set<Socket>();
+    const listener = await this.#sockets.listen(host, port, (raw) => {
+      // The limits of the listener count a connection only after its first byte.
+      if (silent.size >= silentSocketsMax) return void raw.destroy();
+      silent.add(raw.once('close', () => silent.delete(raw)));
+      detectTls(raw, this.#sockets.handshakeMs, (isTls) => {
+        silent.delete(raw);
+        if (isTls) this.#accept(raw, accept);
+        else this.#sockets.adopt(raw.resume(), accept);
+      });
+    });
+    const close = (): Promise<void> => {
+      for (const raw of silent) raw.destroy();
+      return listener.close();
+    };
+    return { ...listener, close };
   }
 
   #accept(raw: Socket, accept: (stream: Stream) => StreamHandler | undefined): void {

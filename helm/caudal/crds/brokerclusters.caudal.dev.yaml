@@ -315,6 +315,11 @@ spec:
                         'controller.quorum.bootstrap.servers', 'controller.quorum.voters']))
                       message: "listeners, addresses, folders, ids and racks of the brokers are set by the operator: see spec.listeners,
                         spec.storage and spec.zones"
+                    - rule: self.all(k, !(k in ['authorizer.class.name', 'super.users', 'security.inter.broker.protocol', 'ssl.transition',
+                        'ssl.client.auth', 'ssl.client.certificate.ids', 'ssl.principal.mapping.rules'] ||
+                        k.startsWith('ssl.keystore.') || k.startsWith('ssl.truststore.') || k.startsWith('admin.') && k
+                        != 'admin.listener'))
+                      message: "certificates, identities and authorization are set by the operator: see spec.listeners and spec.security"
                 listeners:
                   type: array
                   items:
@@ -341,6 +346,15 @@ spec:
                         description: The port in the pods and of the Service. From 1024 to 65535.
                         minimum: 1024
                         maximum: 65535
+                      tls:
+                        type: boolean
+                        description: Whether connections are encrypted. If omitted, they are not.
+                      authentication:
+                        type: string
+                        enum:
+                          - scram-sha-512
+                          - tls
+                        description: "How clients prove their identity: by password, or by certificate. If omitted, they are anonymous."
                       nodePort:
                         type: integer
                         format: int32
@@ -414,6 +428,8 @@ spec:
                       - port
                     description: A listener of the brokers.
                     x-kubernetes-validations:
+                      - rule: "!has(self.authentication) || self.authentication != 'tls' || has(self.tls) && self.tls"
+                        message: "authentication by certificate needs tls: true"
                       - rule: "!has(self.nodePort) || self.type != 'Internal'"
                         message: nodePort is for listeners of type NodePort or LoadBalancer
                       - rule: "!(has(self.advertisedHost) || has(self.annotations)) || self.type != 'Internal'"
@@ -432,8 +448,8 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: 'The listeners of the brokers. The operator connects to the first one of type Internal. Default:
-                    [{"name":"internal","type":"Internal","port":9092}].'
+                  description: 'The listeners for clients. In a cluster without security, brokers and the operator use the first one of
+                    type Internal. Default: [{"name":"internal","type":"Internal","port":9092}].'
                   default:
                     - name: internal
                       type: Internal
@@ -447,6 +463,61 @@ spec:
                       message: two listeners have the same port
                     - rule: self.all(l, l.port != 9644)
                       message: port 9644 is that of the admin endpoint
+                    - rule: self.all(l, l.port != 9642 && l.port != 9643)
+                      message: ports 9642 and 9643 are for the brokers themselves
+                security:
+                  type: object
+                  properties:
+                    authorization:
+                      type: boolean
+                      description: "True: clients may only do what access rules allow, such as those of their User. Default: false."
+                      default: false
+                    superUsers:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 253
+                        description: "A name without User: in front, such as alice or CN=alice. Clients of open listeners are ANONYMOUS."
+                        pattern: ^[^;]+$
+                      x-kubernetes-list-type: set
+                      description: Users who may do everything. Brokers and the operator always may.
+                      maxItems: 64
+                    issuerRef:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 253
+                          description: Its metadata.name.
+                          minLength: 1
+                        kind:
+                          type: string
+                          maxLength: 253
+                          description: "Issuer, ClusterIssuer, or the kind of an external issuer. Default: Issuer."
+                          default: Issuer
+                        group:
+                          type: string
+                          maxLength: 253
+                          description: "The API group of that kind. Default: cert-manager.io."
+                          default: cert-manager.io
+                      required:
+                        - name
+                      x-kubernetes-map-type: atomic
+                      description: The issuer of cert-manager for the certificate that clients see. If omitted, an authority that the operator
+                        keeps.
+                    authorityOverlapSeconds:
+                      type: integer
+                      format: int32
+                      description: "Duration of each of the two phases in which the operator replaces its authorities. Clients must load their
+                        new certificates in each phase. From 0 to 31536000. Default: 604800."
+                      default: 604800
+                      minimum: 0
+                      maximum: 31536000
+                  description: With this field, or with tls or authentication on a listener, brokers use mutual TLS among themselves. They
+                    keep it afterwards.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.superUsers) || self.authorization"
+                      message: "superUsers needs authorization: true"
                 template:
                   type: object
                   properties:
@@ -702,7 +773,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                   description: Where clients connect.
-                  maxItems: 8
+                  maxItems: 9
                 security:
                   type: object
                   properties:

@@ -24,6 +24,13 @@ watched:
   - apiGroups: [""]
     resources: [services, configmaps, serviceaccounts]
     verbs: [list, watch, create, patch, delete]
+  # Tokens and certificates of the clusters. The operator reads Secrets by name only.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, create, patch]
+  - apiGroups: [cert-manager.io]
+    resources: [certificates]
+    verbs: [get, create, patch, delete]
   # A claim without a volume is deleted and created again when the storage class or size in the spec changes. A restore creates claims.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]

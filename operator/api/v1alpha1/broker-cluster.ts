@@ -32,7 +32,7 @@ import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
 import { type Condition, conditions } from './conditions.ts';
 import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
-import { type SecurityStatus, securityStatus } from './security.ts';
+import { type SecuritySpec, securitySpec, type SecurityStatus, securityStatus } from './security.ts';
 
 export interface StorageSpec {
   readonly size: string | number;
@@ -64,6 +64,7 @@ export interface BrokerClusterSpec {
   readonly resources?: ResourcesSpec;
   readonly config?: Settings;
   readonly listeners: readonly ListenerSpec[];
+  readonly security?: SecuritySpec;
   readonly template?: TemplateSpec;
   readonly terminationGracePeriodSeconds: number;
   readonly paused: boolean;
@@ -115,6 +116,13 @@ const reservedSettings: CelRule = {
   rule: "self.all(k, !(k in ['listeners', 'advertised.listeners', 'listener.security.protocol.map', 'inter.broker.listener.name', 'admin.listener', 'log.dir', 'log.dirs', 'node.id', 'broker.id', 'broker.rack', 'process.roles', 'controller.listener.names', 'controller.quorum.bootstrap.servers', 'controller.quorum.voters']))",
   message:
     'listeners, addresses, folders, ids and racks of the brokers are set by the operator: see spec.listeners, spec.storage and spec.zones',
+};
+
+/** These could lock out brokers and the operator, or let a client pass as one of them. */
+const reservedSecuritySettings: CelRule = {
+  rule: "self.all(k, !(k in ['authorizer.class.name', 'super.users', 'security.inter.broker.protocol', 'ssl.transition', 'ssl.client.auth', 'ssl.client.certificate.ids', 'ssl.principal.mapping.rules'] || k.startsWith('ssl.keystore.') || k.startsWith('ssl.truststore.') || k.startsWith('admin.') && k != 'admin.listener'))",
+  message:
+    'certificates, identities and authorization are set by the operator: see spec.listeners and spec.security',
 };
 
 /** A day, a time and a duration, such as `Sat 02:00/4h`. */
@@ -259,11 +267,12 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         description:
           'Settings of the brokers by their Kafka names, such as log.retention.hours: strings or integers; true and false need quotes. Dynamic settings change without a restart; others restart the broker.',
         maxProperties: 256,
-        rules: [reservedSettings],
+        rules: [reservedSettings, reservedSecuritySettings],
       }),
     ),
     listeners: keyedList(listener, {
-      description: 'The listeners of the brokers. The operator connects to the first one of type Internal.',
+      description:
+        'The listeners for clients. In a cluster without security, brokers and the operator use the first one of type Internal.',
       default: [{ name: 'internal', type: 'Internal', port: 9092 }],
       maxItems: 8,
       minItems: 1,
@@ -275,8 +284,13 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
           message: 'two listeners have the same port',
         },
         { rule: 'self.all(l, l.port != 9644)', message: 'port 9644 is that of the admin endpoint' },
+        {
+          rule: 'self.all(l, l.port != 9642 && l.port != 9643)',
+          message: 'ports 9642 and 9643 are for the brokers themselves',
+        },
       ],
     }),
+    security: optional(securitySpec),
     template: optional(template),
     terminationGracePeriodSeconds: int32({
       description: 'Seconds that a broker may take to shut down.',
@@ -334,7 +348,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
     work: optional(workStatus),
     brokers: optional(keyedList(broker, { description: 'The brokers.', maxItems: 1000, keys: ['pod'] })),
     listeners: optional(
-      keyedList(listenerStatus, { description: 'Where clients connect.', maxItems: 8, keys: ['name'] }),
+      keyedList(listenerStatus, { description: 'Where clients connect.', maxItems: 9, keys: ['name'] }),
     ),
     security: optional(securityStatus),
     conditions: optional(conditions),

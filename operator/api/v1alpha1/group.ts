@@ -24,3 +24,5 @@ export const approveAnnotation = 'caudal.dev/approve';
 export const beginAnewAnnotation = 'caudal.dev/begin-anew';
 /** Annotation on a BrokerCluster: each new value restarts all brokers, one after the other. */
 export const restartAnnotation = 'caudal.dev/restart';
+/** Annotation on a BrokerCluster: each new value replaces its certificate authorities. */
+export const replaceAuthorityAnnotation = 'caudal.dev/replace-authority';

@@ -2,6 +2,7 @@
 import {
   type Field,
   fields,
+  flag,
   int32,
   jsonObject,
   type JsonObject,
@@ -29,6 +30,8 @@ export interface ListenerSpec {
   readonly name: string;
   readonly type: ListenerType;
   readonly port: number;
+  readonly tls?: boolean;
+  readonly authentication?: Authentication;
   readonly nodePort?: number;
   readonly advertisedHost?: string;
   readonly advertisedPort?: number;
@@ -63,6 +66,13 @@ export const listener: Field<ListenerSpec> = fields<ListenerSpec>(
       default: 'Internal',
     }),
     port: int32({ description: 'The port in the pods and of the Service.', minimum: 1024, maximum: 65_535 }),
+    tls: optional(flag({ description: 'Whether connections are encrypted. If omitted, they are not.' })),
+    authentication: optional(
+      word(authentications, {
+        description:
+          'How clients prove their identity: by password, or by certificate. If omitted, they are anonymous.',
+      }),
+    ),
     nodePort: optional(
       int32({
         description: 'The port on the nodes. If omitted, Kubernetes chooses one.',
@@ -124,6 +134,10 @@ export const listener: Field<ListenerSpec> = fields<ListenerSpec>(
   {
     description: 'A listener of the brokers.',
     rules: [
+      {
+        rule: "!has(self.authentication) || self.authentication != 'tls' || has(self.tls) && self.tls",
+        message: 'authentication by certificate needs tls: true',
+      },
       {
         rule: "!has(self.nodePort) || self.type != 'Internal'",
         message: 'nodePort is for listeners of type NodePort or LoadBalancer',

@@ -44,6 +44,45 @@ test('BrokerCluster: rejects names that are too long for Services and pods', () 
   }
 });
 
+test('BrokerCluster: rejects security that would have no effect, or that the operator sets', () => {
+  const listeners = (more: object): object => ({ listeners: [{ name: 'a', port: 9093, ...more }] });
+  takes(brokerClusterKind, listeners({ tls: true, authentication: 'tls' }));
+  takes(brokerClusterKind, listeners({ authentication: 'scram-sha-512' }));
+  for (const tls of [{}, { tls: false }])
+    refuses(
+      brokerClusterKind,
+      [listeners({ ...tls, authentication: 'tls' })],
+      '.listeners[0]',
+      'authentication by certificate needs tls: true',
+    );
+  refuses(
+    brokerClusterKind,
+    [listeners({ port: 9642 })],
+    '.listeners',
+    'ports 9642 and 9643 are for the brokers themselves',
+  );
+  takes(brokerClusterKind, { security: { authorization: true, superUsers: ['CN=ada'] } });
+  refuses(
+    brokerClusterKind,
+    [{ security: { superUsers: ['ada'] } }],
+    '.security',
+    'superUsers needs authorization: true',
+  );
+  takes(brokerClusterKind, { config: { 'ssl.enabled.protocols': 'TLSv1.3' } });
+  for (const name of [
+    'super.users',
+    'ssl.principal.mapping.rules',
+    'ssl.truststore.certificates',
+    'admin.token.file',
+  ])
+    refuses(
+      brokerClusterKind,
+      [{ config: { [name]: 'x' } }],
+      '.config',
+      'certificates, identities and authorization are set by the operator: see spec.listeners and spec.security',
+    );
+});
+
 test('BrokerPool: rejects another cluster, and a name that is too long for a label', () => {
   takes(brokerPoolKind, { ...orders, replicas: 3 }, orders);
   refuses(

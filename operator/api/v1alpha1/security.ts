@@ -1,5 +1,74 @@
 /** The security of a BrokerCluster as a whole. Each listener has its own encryption and authentication. */
-import { type Field, fields, flag, optional, text, word } from '../schema.ts';
+import { type Field, fields, flag, int32, optional, set, text, word } from '../schema.ts';
+
+export interface IssuerRef {
+  readonly name: string;
+  readonly kind: string;
+  readonly group: string;
+}
+
+export interface SecuritySpec {
+  readonly authorization: boolean;
+  readonly superUsers?: readonly string[];
+  readonly issuerRef?: IssuerRef;
+  readonly authorityOverlapSeconds: number;
+}
+
+/** One week. */
+export const overlapSecondsDefault = 604_800;
+
+const issuerRef = fields<IssuerRef>(
+  {
+    name: text({ description: 'Its metadata.name.', minLength: 1 }),
+    kind: text({
+      description: 'Issuer, ClusterIssuer, or the kind of an external issuer.',
+      default: 'Issuer',
+    }),
+    group: text({ description: 'The API group of that kind.', default: 'cert-manager.io' }),
+  },
+  {
+    description:
+      'The issuer of cert-manager for the certificate that clients see. If omitted, an authority that the operator keeps.',
+    atomic: true,
+  },
+);
+
+export const securitySpec: Field<SecuritySpec> = fields<SecuritySpec>(
+  {
+    authorization: flag({
+      description: 'True: clients may only do what access rules allow, such as those of their User.',
+      default: false,
+    }),
+    superUsers: optional(
+      set(
+        text({
+          description:
+            'A name without User: in front, such as alice or CN=alice. Clients of open listeners are ANONYMOUS.',
+          pattern: '^[^;]+$',
+        }),
+        { description: 'Users who may do everything. Brokers and the operator always may.', maxItems: 64 },
+      ),
+    ),
+    issuerRef: optional(issuerRef),
+    authorityOverlapSeconds: int32({
+      description:
+        'Duration of each of the two phases in which the operator replaces its authorities. Clients must load their new certificates in each phase.',
+      default: overlapSecondsDefault,
+      minimum: 0,
+      maximum: 31_536_000,
+    }),
+  },
+  {
+    description:
+      'With this field, or with tls or authentication on a listener, brokers use mutual TLS among themselves. They keep it afterwards.',
+    rules: [
+      {
+        rule: '!has(self.superUsers) || self.authorization',
+        message: 'superUsers needs authorization: true',
+      },
+    ],
+  },
+);
 
 /** The steps by which a running cluster gets TLS between its brokers. Brokers work together if they differ by one step at most. */
 export const nodeTlsSteps = ['Offered', 'Used', 'Required'] as const;

@@ -7,10 +7,14 @@ import { before, describe, test } from 'node:test';
 import kafkajs from 'kafkajs';
 import type { Kube } from '../kube.ts';
 import { inventory } from '../leftovers.ts';
+import { skipOnOtherClusters } from '../platform.ts';
+import { brokerPod } from '../pods.ts';
 import { bootstrapOf, brokerCluster, clusterName, consumerGroup, topic } from '../resources.ts';
+import { secretOf } from '../secure-client.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 
 const { Kafka, logLevel } = kafkajs;
+const skipElsewhere = await skipOnOtherClusters('the pods of another cluster may not be reachable');
 const namespace = 'caudal-e2e';
 const listeners = [
   { name: 'internal', type: 'Internal', port: 9092 },
@@ -63,6 +67,17 @@ export function describeFirstSteps(shared: StoryPlatform): void {
       await consume(kafka, 150, () => produce(kafka, 30));
       await kube.wait('jsonpath={.status.lag.records}=30', 'consumergroup/billing');
       await kube.wait('condition=Ready', 'consumergroup/billing');
+    });
+
+    test('the admin port needs one of the tokens in the Secret of the cluster', {
+      skip: skipElsewhere,
+    }, async () => {
+      const { status } = await brokerPod(kube);
+      const { reader = '' } = await secretOf(kube, `${clusterName}-admin-tokens`);
+      const get = (headers: Record<string, string>): Promise<Response> =>
+        fetch(`http://${status.podIP}:9644/v1/groups?group=billing`, { headers });
+      assert.equal((await get({})).status, 401);
+      assert.match(await (await get({ authorization: `Bearer ${reader}` })).text(), /billing/);
     });
 
     test('helm test succeeds', async () => {

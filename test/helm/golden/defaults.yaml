@@ -141,6 +141,23 @@ rules:
   - apiGroups:
     - ""
     resources:
+    - secrets
+    verbs:
+    - get
+    - create
+    - patch
+  - apiGroups:
+    - cert-manager.io
+    resources:
+    - certificates
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - ""
+    resources:
     - persistentvolumeclaims
     verbs:
     - list

@@ -286,6 +286,23 @@ rules:
   - apiGroups:
     - ""
     resources:
+    - secrets
+    verbs:
+    - get
+    - create
+    - patch
+  - apiGroups:
+    - cert-manager.io
+    resources:
+    - certificates
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - ""
+    resources:
     - persistentvolumeclaims
     verbs:
     - list
@@ -434,6 +451,23 @@ rules:
     verbs:
     - list
     - watch
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - ""
+    resources:
+    - secrets
+    verbs:
+    - get
+    - create
+    - patch
+  - apiGroups:
+    - cert-manager.io
+    resources:
+    - certificates
+    verbs:
+    - get
     - create
     - patch
     - delete

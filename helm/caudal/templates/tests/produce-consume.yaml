@@ -1,8 +1,9 @@
-{{- if and .Values.tests.enabled .Values.cluster.create }}
-{{- $port := 9092 }}
+{{- /* The pod has no identity, so it needs an open listener and no access rules. */}}
+{{- $port := ternary 9092 0 (empty .Values.cluster.spec.listeners) }}
 {{- range reverse (default (list) .Values.cluster.spec.listeners) }}
-{{- if eq (default "Internal" .type) "Internal" }}{{ $port = int .port }}{{ end }}
+{{- if and (eq (default "Internal" .type) "Internal") (not .tls) (not .authentication) }}{{ $port = int .port }}{{ end }}
 {{- end }}
+{{- if and .Values.tests.enabled .Values.cluster.create $port (not (.Values.cluster.spec.security).authorization) }}
 {{- $bootstrap := printf "%s-bootstrap.%s.svc:%d" .Values.cluster.name .Release.Namespace $port }}
 {{- /* The record contains the uid of the pod, so that the consumer cannot accept a record of an earlier run. */}}
 apiVersion: v1

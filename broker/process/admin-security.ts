@@ -1,0 +1,74 @@
+// Composes the authentication and the TLS of the admin port from the settings of the start. A dynamic configuration cannot change them.
+
+import type { Socket } from 'node:net';
+
+import type { AdminCaller, AdminRole, AdminSecurity, Handshake } from '../admin/callers.ts';
+import { TokenFile } from '../admin/token-file.ts';
+import { principalText, userPrincipal } from '../base/principal.ts';
+import { ConfigError, type LoadedConfig } from '../config.ts';
+import { noConfigLayers } from '../core/metadata/effective-config.ts';
+import { listenerSettings } from '../core/metadata/listener-settings.ts';
+import { systemClock } from '../os/clock.ts';
+import type { Logger } from '../port/logger.ts';
+import { AuditLog } from '../server/access/audit-log.ts';
+
+const listener = 'ADMIN';
+const handshakeMs = 10_000;
+
+function rolesOf({ config }: LoadedConfig): ReadonlyMap<string, AdminRole> {
+  const entries = (principals: string, role: AdminRole): (readonly [string, AdminRole])[] =>
+    principals.split(';').flatMap((text) => (text.trim() === '' ? [] : [[text.trim(), role] as const]));
+  return new Map([
+    ...entries(config.adminReaders, 'reader'),
+    ...entries(config.adminAdministrators, 'administrator'),
+  ]);
+}
+
+/** Rejects with TlsError. */
+async function handshakeOf(
+  loaded: LoadedConfig,
+  roles: ReadonlyMap<string, AdminRole>,
+  logger: Logger,
+): Promise<Handshake> {
+  const { TlsContexts } = await import('../os/tls/contexts.ts');
+  const { acceptTls, detectTls, reasonOf } = await import('../os/tls/handshake.ts');
+  // Probes have no certificate. So one is never required, and it is only requested if it can have a role.
+  const settings = new Map(listenerSettings({ ...noConfigLayers, static: loaded.static }, listener));
+  settings.set('ssl.client.auth', roles.size === 0 ? 'none' : 'requested');
+  const contexts = new TlsContexts({ side: 'server', listener, settings: () => settings, logger });
+  const callerOf = (user: string): AdminCaller => {
+    const principal = userPrincipal(user);
+    return { principal, role: roles.get(principalText(principal)) };
+  };
+  return (raw: Socket, serve) =>
+    detectTls(raw, handshakeMs, (isTls) => {
+      if (!isTls) return serve(raw.resume(), undefined);
+      const { remoteAddress } = raw;
+      acceptTls(raw, {
+        context: contexts.current(),
+        timeoutMs: handshakeMs,
+        onSecure: (socket, user) =>
+          serve(socket, { caller: user === undefined ? undefined : callerOf(user) }),
+      }).on('error', (error) =>
+        logger.debug('admin connection failed', { remoteAddress, reason: reasonOf(error) }),
+      );
+    });
+}
+
+/** Rejects with ConfigError and TlsError. */
+export async function adminSecurity(loaded: LoadedConfig, logger: Logger): Promise<AdminSecurity> {
+  const { adminTokenFile, adminSslEnable } = loaded.config;
+  const tokens = adminTokenFile === '' ? undefined : new TokenFile(adminTokenFile, logger);
+  if (tokens?.problem !== undefined) throw new ConfigError([`admin.token.file: ${tokens.problem}`]);
+  const roles = rolesOf(loaded);
+  if (roles.size > 0 && !adminSslEnable)
+    throw new ConfigError([
+      'admin.administrators and admin.readers name certificates, so they need admin.ssl.enable=true',
+    ]);
+  return {
+    authenticates: tokens !== undefined || roles.size > 0,
+    callerOf: (token) => tokens?.callerOf(token),
+    handshake: adminSslEnable ? await handshakeOf(loaded, roles, logger) : undefined,
+    audit: new AuditLog({ logger, clock: systemClock }),
+  };
+}
