@@ -109,6 +109,9 @@ export const peerLimits: {
   answerElementsMax: 4_000_000,
 };
 
+/** Time that a client has for its TLS handshake. Then its connection is closed. */
+export const tlsHandshakeMs = 10_000;
+
 /** The receive buffer that all connections of the process share. */
 export const receiveBufferBytes: number = 256 * kib;
 

@@ -15,7 +15,7 @@ import type { Side } from '../side.ts';
 const partitions = 16;
 const filledBytes = 400e6;
 /** The pair that is not counted is too short for the compiler of a JVM. */
-const warmUpRuns = 3;
+const warmUpRuns = 10;
 const batches = { ...batchOf16Kilobytes, partitions, depth: 8, connections: 4, tls: true };
 
 interface TlsBroker {
@@ -81,7 +81,9 @@ function tlsExperiment({ name, how, key, row, prepare, transfer }: TlsExperiment
         started = await startTlsBroker(side);
         brokers.set(side, started);
         for (let run = 0; run < Math.round(warmUpRuns * size.share); run++)
-          await (await once(started, size)).cleanUp?.();
+          await (
+            await once(started, { ...size, bytesMax: Math.min(filledBytes, size.bytesMax) })
+          ).cleanUp?.();
       }
       return once(started, size);
     },

@@ -1,6 +1,6 @@
 // The ports of a broker process, implemented by the adaptors of broker/os.
 
-import { receiveBufferBytes } from '../limits.ts';
+import { receiveBufferBytes, tlsHandshakeMs } from '../limits.ts';
 import { nodeCrc32c } from '../os/checksum.ts';
 import { systemClock } from '../os/clock.ts';
 import { nodeCryptography } from '../os/cryptography.ts';
@@ -28,6 +28,7 @@ export function portsFor(logger: Logger): BrokerPorts {
     disk: nodeDisk,
     network: new TcpNetwork({
       receiveBufferBytes,
+      handshakeMs: tlsHandshakeMs,
       onAcceptError: (error) => logger.warn('accept failed', { reason: error.message }),
     }),
     crc32c: nodeCrc32c,

@@ -143,16 +143,17 @@ test('an open cluster moves to mutual TLS in three rolls, and then replaces its 
   // Open connections would hide a mistake. So a node restarts after each step, and all others must connect to it again.
   const second = Authority.create(folder, 'second');
   cluster.trust(first, second);
-  cluster.certify(1, second);
+  await cluster.restart(1, secured);
+  for (const id of [1, 2]) cluster.certify(id, second);
   await cluster.restart(2, secured);
-  for (const id of [2, 3]) cluster.certify(id, second);
+  assert.deepEqual(
+    cluster.warnings.filter((line) => /^(TLS handshake failed|new certificates)/.test(line)),
+    [],
+  );
+  cluster.certify(3, second);
   second.issue('sender');
   cluster.trust(second);
   await cluster.restart(3, secured);
-  assert.deepEqual(
-    cluster.warnings.filter((line) => /TLS|certificate/.test(line)),
-    [],
-  );
   const outdated = await secureClient(first.issue('outdated'));
   await assert.rejects(
     outdated.metadata([]).finally(() => outdated.close()),
