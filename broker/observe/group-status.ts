@@ -5,6 +5,7 @@ import type { BrokerId } from '../base/brand.ts';
 import type { GroupMachine } from '../core/group/group-machine.ts';
 import { type AnyGroup, groupOverview, isConsumerGroup } from '../core/group/group-overview.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
+import { isRetired } from '../core/metadata/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
 import type { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
@@ -115,7 +116,11 @@ export class GroupStatuses implements GroupStatusView {
     { topic, committed }: CommittedTopic,
     owners: ReadonlyMap<number, string>,
   ): GroupPartition[] {
-    return Array.from({ length: topic.replicas.length }, (_, partition) => {
+    // A partition that is gone keeps the offset of a group only if the group has lost records there.
+    const shown = [...topic.replicas.keys()].filter(
+      (one) => !isRetired(topic.image, one) || committed(one) >= 0,
+    );
+    return shown.map((partition) => {
       const offset = committed(partition);
       const place = { topic: topic.name, partition, memberId: owners.get(partition) };
       const found = this.#dependencies.watch.retentionOf(groupId, topic, partition);

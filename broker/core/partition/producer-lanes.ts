@@ -51,11 +51,12 @@ export function foldedState(
   partition: number,
   { own, inherited }: FoldedProducer,
 ): ProducerEntry | undefined {
-  const resumeOffset = fold.history[partition]?.resumeOffset ?? -1;
+  const end = fold.phase === 'undo' ? fold.ends[partition - fold.to] : undefined;
+  // After a long fold, the lane may have expired. The older state here must not replace it.
+  const resumeOffset = (fold.inherits ? undefined : end) ?? fold.history[partition]?.resumeOffset ?? -1;
   const valid = resumeOffset < 0 ? own : partOf(own, ({ baseOffset }) => baseOffset >= resumeOffset);
   if (inherited === undefined) return valid;
-  if (fold.phase !== 'undo' || partition < fold.to) return joined([inherited, valid]);
-  const end = fold.ends[partition - fold.to]!;
+  if (end === undefined) return joined([inherited, valid]);
   return joined([
     partOf(valid, ({ baseOffset }) => baseOffset < end),
     inherited,

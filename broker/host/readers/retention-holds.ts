@@ -3,6 +3,7 @@
 
 import type { BrokerId } from '../../base/brand.ts';
 import type { TopicConfig } from '../../core/metadata/config-tables.ts';
+import { isRetired } from '../../core/metadata/fold.ts';
 import type { RetentionLimits } from '../../core/partition/expiry-forecast.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import { DiskError } from '../../port/disk.ts';
@@ -61,6 +62,7 @@ export class RetentionHolds {
   /** Returns the first offset that a named group still needs, or Infinity. */
   async heldFrom(topic: HostedTopic, partition: number): Promise<number> {
     let from = Infinity;
+    if (isRetired(topic.image, partition)) return from;
     for (const group of topic.config.caudalRetentionKeepFor) {
       const held = await this.#holdOf(group, topic, partition);
       if (typeof held === 'string')

@@ -327,7 +327,7 @@ export class ReplicaManager {
   /** An index that a fold has removed continues at its old end. The replica has no role until then. */
   #skipToStart(topic: HostedTopic, replica: Replica): void {
     replica.resign();
-    if (replica.isRewriting || replica.offline) return;
+    if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;
     const start = startOffsetOf(topic.image, replica.partition) as Offset;
     void replica.rewrite(async () => {
       try {

@@ -141,7 +141,7 @@ export async function markersInTheDrain(actors: Actors): Promise<void> {
   const { logEndOffset } = cluster.log(2, orders, 1);
   await transact();
   assert.equal(cluster.log(2, orders, 1).logEndOffset, logEndOffset);
-  await actors.admin.deleteTopic();
+  await topic.delete();
 }
 
 export async function moreKeysThanMemory(actors: Actors): Promise<void> {
@@ -205,6 +205,5 @@ export async function compactedKeys(actors: Actors): Promise<void> {
     'replaced: new',
   ]);
   assert.deepEqual(await topic.values(1), []);
-  // Replicas are compacted independently, so their bytes cannot be compared.
-  await admin.deleteTopic();
+  await topic.delete();
 }

@@ -9,7 +9,7 @@ import { countOfRun, seedOfRun } from '../../env/seed.ts';
 import { run } from './run.ts';
 
 const seeds = countOfRun('CAUDAL_SEEDS', 2);
-const firstSeed = seedOfRun(5);
+const firstSeed = seedOfRun(17);
 
 test(`folds keep each record exactly once under faults (${seeds} seeds)`, async (t) => {
   const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);

@@ -26,6 +26,7 @@ import {
 } from '../../../broker/protocol/generated/produce.ts';
 import { attribute } from '../../../broker/protocol/record-batch.ts';
 import { batchPayload, decodeRecords } from '../../../broker/protocol/record.ts';
+import type { Api } from '../../../broker/protocol/schema.ts';
 import { wholeRecordBytes } from '../../../broker/protocol/writer.ts';
 import { AbortedFilter } from '../../../client/aborted.ts';
 import { splitBatches } from '../../../client/batch-decoder.ts';
@@ -117,10 +118,22 @@ export class FoldingTopic {
     return this.#actors.cluster.partitions()[partition]?.leader ?? -1;
   }
 
+  /** The connection of the administrator may be to a broker that was killed. */
+  #ask<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> {
+    const { client } = this.#actors.admin;
+    return client.retry(() => client.askAdmin(api, request));
+  }
+
+  /** A scenario compares the bytes of all replicas at its end. They differ after compaction or retention, so such a topic is deleted. */
+  async delete(): Promise<void> {
+    const { admin } = this.#actors;
+    await admin.client.retry(() => admin.deleteTopic());
+  }
+
   /** Returns the name of the error code, with its message. */
   async askFold(count: number, drainUntilMs = -1, validateOnly = false): Promise<string> {
     const request = { name: orders, count, drainUntilMs, validateOnly };
-    const response = await this.#actors.admin.client.askAdmin(foldPartitionsApi, request);
+    const response = await this.#ask(foldPartitionsApi, request);
     return `${errorName(response.errorCode)} ${response.errorMessage ?? ''}`.trim();
   }
 
@@ -130,7 +143,7 @@ export class FoldingTopic {
       timeoutMs: 10_000,
       validateOnly: false,
     };
-    const { results } = await this.#actors.admin.client.askAdmin(createPartitionsApi, request);
+    const { results } = await this.#ask(createPartitionsApi, request);
     return errorName(results[0]!.errorCode);
   }
 

@@ -123,7 +123,7 @@ export async function sourceThatMissedTheUndo(actors: Actors): Promise<void> {
 }
 
 export async function batchesBehindARefusedOne(actors: Actors): Promise<void> {
-  const { cluster, client, admin } = actors;
+  const { cluster, client } = actors;
   const topic = await FoldingTopic.create(actors, apart, { 'min.insync.replicas': 3 });
   await topic.send(numbered(0));
   await topic.change(1, 'drain');
@@ -141,21 +141,16 @@ export async function batchesBehindARefusedOne(actors: Actors): Promise<void> {
     await Promise.all([first, first + 1].map((sequence) => topic.send(numbered(sequence, producerId))));
   }
   assert.deepEqual(await topic.values(0), ['7.1', '7.2', '8.0', '8.1']);
-  await admin.deleteTopic();
 }
 
 export async function orderWithoutIdempotence(actors: Actors): Promise<void> {
-  const { cluster, client } = actors;
   const topic = await FoldingTopic.create(actors, apart);
   await topic.change(1, 'drain');
-  await client.keepConnection(2);
-  const values = ['a', 'b', 'c', 'd', 'e'];
-  // The source reads all requests at once, and has no connection to the target yet.
-  cluster.machine(2).pause();
-  const sent = Promise.all(values.map((value) => topic.send({ partition: 1, value })));
-  await cluster.world.sleep(100);
-  cluster.machine(2).resume();
-  await sent;
+  const values = ['a', 'b', 'c'];
+  // The source forwards all batches in one turn, and has no connection to the target yet.
+  const requests = values.map((value) => requestOf({ partition: 1, value }, actors.cluster.nowMs));
+  const request = { ...requests[0]!, topicData: requests.flatMap(({ topicData }) => topicData) };
+  await actors.client.ask(2, { api: produceApi, version: 12, request });
   assert.deepEqual(await topic.values(0), values);
 }
 

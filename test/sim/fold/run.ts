@@ -199,8 +199,7 @@ export async function run(seed: number): Promise<FoldRun> {
     records = fold.producers.reduce((sum, { written }) => sum + written.length, 0);
     if (!isCompacted) return assertExactlyOnce(fold.producers, follower);
     await assertLastValues(fold.producers, topic);
-    // Replicas are compacted independently, so their bytes cannot be compared.
-    await actors.admin.deleteTopic();
+    await topic.delete();
   };
   await play(seed, story, quickCleanup).catch((error: unknown) => {
     const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test test/sim/fold/fold.test.ts`;
