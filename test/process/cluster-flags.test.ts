@@ -40,6 +40,7 @@ test('a member of a cluster needs its id, its addresses and the list of peers', 
     controllerListeners: [controller],
     advertisedControllerListeners: [controller],
     peers: [9093, 9193, 9293].map((port) => ({ host: '127.0.0.1', port })),
+    controllerListener: 'CONTROLLER',
     interBrokerListener: 'PLAINTEXT',
     hostName: hostname(),
   });
