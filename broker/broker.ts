@@ -180,6 +180,7 @@ export class Broker {
       config: () => this.config,
       security: (listener) => listenerSecurity(() => configs.layers(this.metadata.image()), listener),
       credentials: () => this.metadata.image().keyed,
+      clusterId: () => storage.identity.clusterId,
       routes: this.routes,
       guard: authorizer?.brokerGuard,
       admission: new PendingBytesAdmission({

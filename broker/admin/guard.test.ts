@@ -59,6 +59,10 @@ test('without authentication, loopback addresses may do everything, but web page
   for (const remoteAddress of ['127.0.0.1', '127.8.9.1', '::1', '::ffff:127.0.0.1'])
     assert.equal(await statusOf(open, { ...change, remoteAddress }), 204, remoteAddress);
   assert.equal(await statusOf(open, { ...change, headers: { origin: 'https://evil.example' } }), 403);
+  for (const host of ['evil.example:9644', 'localhost.evil.example', '127.0.0.1.evil.example'])
+    assert.equal(await statusOf(open, { ...change, headers: { host } }), 403, host);
+  for (const host of ['localhost', '127.0.0.1:9644', '[::1]:9644'])
+    assert.equal(await statusOf(open, { ...change, headers: { host } }), 204, host);
 });
 
 test('without authentication, other addresses get health, metrics and the reason of a refusal', async () => {

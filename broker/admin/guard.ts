@@ -32,6 +32,9 @@ const loopback = new BlockList();
 loopback.addSubnet('127.0.0.0', 8);
 loopback.addAddress('::1', 'ipv6');
 
+/** The values of the header Host that no name server controls. */
+const localHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/i;
+
 function localCaller({ socket: { remoteAddress = '' }, headers }: FastifyRequest): AdminCaller | Denial {
   if (!loopback.check(remoteAddress, isIPv6(remoteAddress) ? 'ipv6' : 'ipv4'))
     return {
@@ -39,10 +42,10 @@ function localCaller({ socket: { remoteAddress = '' }, headers }: FastifyRequest
       detail:
         'This broker has no authentication for its admin port, so only loopback addresses may send this request. Set admin.token.file.',
     };
-  // Any web page can make a browser on this machine send requests to it.
-  return headers.origin === undefined
+  // Any web page can make a browser on this machine send requests to it. Its GET has no origin if the page points its own name here.
+  return headers.origin === undefined && localHost.test(headers.host ?? 'localhost')
     ? { principal: anonymous, role: 'administrator' }
-    : { status: 403, detail: 'Requests from web pages need a token. Set admin.token.file.' };
+    : { status: 403, detail: 'Requests from web pages, or to another host name than localhost, need a token. Set admin.token.file.' };
 }
 
 function identify(

@@ -89,6 +89,7 @@ export class ClusterNode {
   readonly endpoint: KafkaEndpoint;
   /** Identifies this process. */
   readonly #incarnationId: Uuid;
+  #clusterId: string | undefined;
   #isListening = false;
   /** Defined when the metadata is open. */
   #controller: ClusterController | undefined;
@@ -105,6 +106,7 @@ export class ClusterNode {
       config: () => loaded.config,
       security,
       credentials: () => (this.quorum?.publisher.image() ?? emptyImage).keyed,
+      clusterId: () => this.#clusterId,
       precedesMetadata: true,
       routes: [formationRoute(formation), saslHandshakeRoute(), saslAuthenticateRoute()],
       guard: options.authorizer?.controllerGuard,
@@ -197,6 +199,7 @@ export class ClusterNode {
       votersMax: () => configs.brokerConfig(publisher.image()).quorumVotersMax,
     });
     const balancer = this.#balancerOf(quorum, publisher, configs);
+    this.#clusterId = identity.clusterId;
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
     await this.#listen();
     let isClosing = false;

@@ -140,6 +140,16 @@ test('bounds the partitions of all sessions, including partitions that are added
   assert.deepEqual([cache.size, cache.partitions], [0, 0]);
 });
 
+test('keeps no name that is too long for a topic', () => {
+  const cache = cacheOf();
+  const long = { topic: 'x'.repeat(250), partitions: [0] };
+  assert.equal(plan(cache, { epoch: 0, ...long }).sessionId, noSession);
+  const { sessionId: id } = plan(cache, { epoch: 0, topic: 'x'.repeat(249), partitions: [0] });
+  assert.notEqual(id, noSession);
+  assert.equal(cache.plan(ask({ id, epoch: 1, ...long }), byName, monotonicMs(0)), 'session-not-found');
+  assert.deepEqual([cache.size, cache.partitions], [0, 0]);
+});
+
 test('moves served partitions to the end of the next fetch', () => {
   const cache = cacheOf();
   const full = plan(cache, { epoch: 0, partitions: [0, 1, 2] });

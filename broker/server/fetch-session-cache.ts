@@ -5,6 +5,7 @@
 // that one was idle for at least `evictIdleMs`. A follower always gets a session, because it may fetch thousands of partitions.
 
 import type { MonotonicMs } from '../base/brand.ts';
+import { topicNameLengthMax } from '../core/metadata/topic-name.ts';
 import type { FetchRequest } from '../protocol/generated/fetch.ts';
 import { FetchSession, type FetchSessionOwner } from './fetch-session.ts';
 import { WatchedPartition } from './watched-partition.ts';
@@ -36,6 +37,10 @@ const withoutSession = ({ topics }: FetchRequest): FetchPlan => ({
   watched: topics.flatMap((topic) => topic.partitions.map((one) => new WatchedPartition(topic, one))),
   incremental: false,
 });
+
+/** A session keeps the names, and its limit counts only partitions. So it takes no name that is longer than that of a topic. */
+const hasLongName = ({ topics }: FetchRequest): boolean =>
+  topics.some(({ topic }) => topic.length > topicNameLengthMax);
 
 export class FetchSessionCache {
   readonly #limits: FetchSessionLimits;
@@ -85,7 +90,10 @@ export class FetchSessionCache {
     session.onRights(rightsVersion);
     const watched = this.#use(session, request, now);
     // Partitions that are added later count too. A session that exceeds the limit is dropped.
-    if (this.#partitions > this.#limits.partitionsMax && owner.follower === undefined) {
+    if (
+      (this.#partitions > this.#limits.partitionsMax && owner.follower === undefined) ||
+      hasLongName(request)
+    ) {
       this.drop(sessionId);
       return 'session-not-found';
     }
@@ -94,7 +102,8 @@ export class FetchSessionCache {
 
   #open(request: FetchRequest, owner: FetchSessionOwner, now: MonotonicMs): FetchPlan {
     const count = request.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
-    const hasRoom = count > 0 && (this.#makeRoom(count, now) || owner.follower !== undefined);
+    const hasRoom =
+      count > 0 && !hasLongName(request) && (this.#makeRoom(count, now) || owner.follower !== undefined);
     if (!hasRoom) return withoutSession(request);
     const session = new FetchSession(this.#nextId(), owner);
     // A new session has nothing to forget.

@@ -35,6 +35,8 @@ export interface EndpointOptions {
   readonly security?: (listener: string) => ListenerSecurity;
   /** The metadata with the SCRAM credentials. */
   readonly credentials?: () => KeyedRecords;
+  /** The secret behind the SCRAM challenges for unknown users. */
+  readonly clusterId?: () => string | undefined;
   /** True for the endpoint of a controller, which the nodes need before they have metadata. */
   readonly precedesMetadata?: boolean;
   readonly routes: readonly AnyRoute[];
@@ -157,8 +159,16 @@ export class KafkaEndpoint {
 
   async #sasl(name: string, { settings }: ListenerSecurity): Promise<SaslListener> {
     const { ports, credentials = () => noKeyedRecords, precedesMetadata = false } = this.#options;
+    const clusterId = (): string | undefined => this.#options.clusterId?.();
     const { saslListener } = await import('./sasl/listener.ts');
-    return saslListener({ ports, name, settings: settings(), records: credentials, precedesMetadata });
+    return saslListener({
+      ports,
+      name,
+      settings: settings(),
+      records: credentials,
+      clusterId,
+      precedesMetadata,
+    });
   }
 
   /** Closes connections whose identity is no longer valid. Running requests get a short time for their responses. */

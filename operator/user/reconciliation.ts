@@ -161,8 +161,10 @@ export class UserReconciliation {
   /** Removes everything of this User from the brokers, and gives up its name. The Secret stays until the User is deleted. */
   async #revoke(): Promise<void> {
     const user = this.#user;
-    const { principal, secretVersion: _version, ...others } = this.#status;
-    if (principal === undefined) return;
+    const { principal: claimed, secretVersion: _version, ...others } = this.#status;
+    if (claimed === undefined) return;
+    // A forged status could name `User:*`, and so remove the rules that deny something to everybody.
+    const principal = principalOf(user);
     await (user.spec.authentication.type === 'tls'
       ? this.#admin.setCertificateId(this.#clusterKey, certificateIdOf(user), false)
       : this.#admin.setPassword(this.#clusterKey, user.metadata.name, undefined));

@@ -198,6 +198,19 @@ test('a subscription by pattern gets only topics that the client may describe, a
     assert.deepEqual(await assigned(), new Set([scene.idOf('orders'), scene.idOf('salaries')]));
   }));
 
+test('a forged order barrier with a billion partitions neither ends the broker nor withholds records', () =>
+  play([], async (scene) => {
+    const set = new Map([
+      ['caudal.ordering', 'strict'],
+      ['caudal.ordering.barrier', '999999999999999:999999999:1'],
+    ]);
+    await alterTopicConfigs(scene.admin.cluster, 'orders', { set, remove: [] });
+    await scene.admin.produce('orders', ['second']);
+    await createAcls(scene.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
+    const { responses } = await scene.eve(fetchApi, 13, scene.fetchRequest('orders', 1, {}));
+    assert.ok([responses[0]?.partitions[0]?.records ?? []].flat().some(({ length }) => length > 0));
+  }));
+
 test('the first request after a restart meets the rules, although a broker without rules would be open', () =>
   play([], async (scene) => {
     const rules = await describeAcls(scene.admin.cluster);

@@ -32,6 +32,7 @@ import {
 } from '../../operator/runtime/resources.ts';
 import { type Secret, secretWith, textsOf } from '../../operator/runtime/secrets.ts';
 import { createUserController } from '../../operator/user/controller.ts';
+import { rule } from '../access/rules.ts';
 import { OfficialTools } from '../env/official-tools.ts';
 import { skipWithout } from '../env/toolchain.ts';
 import { eventually } from '../traps/trial.ts';
@@ -384,6 +385,19 @@ test('a User takes neither the principal of another User, nor an unmanaged passw
     authentication: { passwordSecretRef: { name: 'main-authorities', key: 'current-clients.key' } },
   });
   assert.equal(world.ready('thief'), 'False PasswordMissing');
+});
+
+test('a forged status does not remove the rules of another principal', async (context) => {
+  const world = new World(context);
+  await createAcls(guarded.admin, [rule('Topic', { principal: 'User:victim' })]);
+  await world.apply('stranger/forger');
+  world.kubernetes.edit<User>(users, keyFor('stranger/forger'), (user) => ({
+    ...user,
+    status: { principal: 'User:victim' },
+  }));
+  await world.editCluster({ userNamespaces: [] });
+  assert.ok(world.events.reasons.includes('Revoked'));
+  assert.equal((await rulesOf('User:victim')).length, 1);
 });
 
 test('a User whose finalizer is removed by hand is still revoked', async (context) => {

@@ -76,10 +76,23 @@ test('the SCRAM challenge for an unknown user has the form of a real one, and is
   );
   await first.setPassword({ name: 'alice', password, iterations: 8192, salt: new Uint8Array(48).fill(200) });
   second.records = first.records;
+  [first.clusterId, second.clusterId] = ['one', 'one'];
   const [salt, iterations] = await parameters(first, 'stranger');
   assert.deepEqual([salt.length, iterations], [48, 'i=8192']);
   assert.deepEqual(await parameters(second, 'stranger'), [salt, iterations]);
   assert.notDeepEqual((await parameters(first, 'other'))[0], salt);
+  second.clusterId = 'another';
+  assert.notDeepEqual((await parameters(second, 'stranger'))[0], salt);
+});
+
+test('the SCRAM challenge for an unknown user depends on no password, so it cannot confirm a guess', async () => {
+  const endpoint = await SaslEndpoint.open();
+  endpoint.clusterId = 'one';
+  const saltWith = async (guess: string): Promise<string | undefined> => {
+    await endpoint.setPassword({ name: 'alice', password: guess, salt: new Uint8Array(32).fill(200) });
+    return (await endpoint.client().challenge('stranger')).split(',')[1];
+  };
+  assert.equal(await saltWith('right'), await saltWith('wrong'));
 });
 
 test('a client cannot act as another user', async () => {

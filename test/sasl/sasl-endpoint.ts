@@ -44,6 +44,7 @@ const routes = [
 
 export class SaslEndpoint extends Endpoint {
   records: KeyedRecords = noKeyedRecords;
+  clusterId: string | undefined;
   listener!: SaslListener;
   refusals = 0;
   readonly startedApis: Set<number> = new Set();
@@ -71,6 +72,7 @@ export class SaslEndpoint extends Endpoint {
       name: 'SECURE',
       settings: new Map(Object.entries(settings)),
       records: () => endpoint.records,
+      clusterId: () => endpoint.clusterId,
       precedesMetadata: false,
     });
     await endpoint.setPassword({ name: 'alice', password: 'alice-secret' });

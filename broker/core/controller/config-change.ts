@@ -177,10 +177,7 @@ function changedValues(
         }
         const items = listOf(values.get(name) ?? defaultText(definition) ?? '');
         const named = listOf(given);
-        const changed =
-          operation === 'append'
-            ? [...items, ...named.filter((item) => !items.includes(item))]
-            : items.filter((item) => !named.includes(item));
+        const changed = operation === 'append' ? [...items, ...without(named, items)] : without(items, named);
         const text = changed.join(',');
         if (new TextEncoder().encode(text).length > stringBytesMax)
           return apiError(
@@ -202,6 +199,11 @@ function changedValues(
 function definitionOf({ type }: ConfigResource, name: string): ConfigDefinition | undefined {
   if (type === configResourceType.topic) return topicConfigs.get(name);
   return type === configResourceType.group ? groupConfigs.get(name) : brokerConfigDefinition(name);
+}
+
+function without(items: readonly string[], unwanted: readonly string[]): string[] {
+  const known = new Set(unwanted);
+  return items.filter((item) => !known.has(item));
 }
 
 const listOf = (text: string): string[] =>

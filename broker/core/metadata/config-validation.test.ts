@@ -209,3 +209,9 @@ test('broker configurations are validated in combination', () => {
   }
   assert.match(problem(['group.min.session.timeout.ms', '9000000']) ?? '', /must not be above/);
 });
+
+test('reads a long value in linear time; a pattern that backtracks would need many minutes', () => {
+  const length = 2_000_000;
+  assert.match(topicConfigProblem('min.cleanable.dirty.ratio', `${'1'.repeat(length)}x`) ?? '', /DOUBLE$/);
+  assert.match(topicConfigProblem('cleanup.policy', `a${' '.repeat(length)}b`)?.slice(-99) ?? '', /one of/);
+});

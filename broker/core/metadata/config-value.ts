@@ -1,5 +1,7 @@
 // Parses configuration values from text, with the same checks and error messages as Kafka, because clients print these messages.
 //
+// Clients choose the texts, so each pattern must take linear time.
+//
 // A parsed value keeps its canonical text, which DescribeConfigs returns. The text is exact for every Java long. The number is
 // rounded above 2^53, which is harmless: such values only mean "unlimited".
 
@@ -54,7 +56,7 @@ function doubleText(value: number): string {
 
 function parseDouble(name: string, text: string): ParsedConfig | ConfigProblem {
   const trimmed = text.trim();
-  if (!/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[dDfF]?$/.test(trimmed)) {
+  if (!/^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?[dDfF]?$/.test(trimmed)) {
     return invalid(name, text, 'Not a number of type DOUBLE');
   }
   const value = Number(trimmed.replace(/[dDfF]$/, ''));
@@ -64,7 +66,7 @@ function parseDouble(name: string, text: string): ParsedConfig | ConfigProblem {
 function parseList(name: string, text: string): ParsedConfig | ConfigProblem {
   const trimmed = text.trim();
   if (trimmed === '') return { value: [], text: '' };
-  const items = trimmed.split(/\s*,\s*/);
+  const items = trimmed.split(',').map((item) => item.trim());
   if (items.includes('')) return { problem: `Configuration '${name}' values must not be empty.` };
   const value = [...new Set(items)];
   return { value, text: value.join(',') };

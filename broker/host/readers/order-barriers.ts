@@ -1,9 +1,19 @@
 // Starts and ends the order barriers of this broker, as the configurations of the topics say.
 
-import { barrierStateOf } from '../../base/order-barrier.ts';
+import { type BarrierState, barrierStateOf } from '../../base/order-barrier.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { TopicBarrier } from './topic-barrier.ts';
+
+/**
+ * A client can write the configuration too, and the work of a barrier grows with its numbers. So one with more partitions than the topic
+ * ever had is ignored.
+ */
+function barrierOf({ config, image }: HostedTopic): BarrierState | undefined {
+  const barrier = barrierStateOf(config.caudalOrderingBarrier, config.caudalOrderingOutcome);
+  const countMax = Math.max(image.partitions.length, image.fold?.history.length ?? 0);
+  return barrier !== undefined && Math.max(barrier.from, barrier.to) <= countMax ? barrier : undefined;
+}
 
 export class OrderBarriers {
   readonly #dependencies: ReaderDependencies;
@@ -26,7 +36,7 @@ export class OrderBarriers {
   }
 
   #refreshOne(topic: HostedTopic, isNew: boolean): void {
-    const barrier = barrierStateOf(topic.config.caudalOrderingBarrier, topic.config.caudalOrderingOutcome);
+    const barrier = barrierOf(topic);
     const isSame = this.#running.get(topic)?.barrier.sinceMs === barrier?.sinceMs;
     if (isSame && (barrier === undefined || barrier.state === 'holding')) return;
     this.#end(topic);

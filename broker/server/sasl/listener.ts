@@ -32,6 +32,8 @@ export interface SaslListenerOptions {
   readonly settings: ReadonlyMap<string, string>;
   /** The metadata with the SCRAM credentials. */
   readonly records: () => KeyedRecords;
+  /** Undefined while a new node has no cluster. */
+  readonly clusterId: () => string | undefined;
   /**
    * True for the listener of a controller. The nodes need it to get the metadata, so SCRAM also accepts the login in its own JAAS
    * line.
@@ -97,7 +99,7 @@ function plain({ ports, name }: SaslListenerOptions, jaas: ReadonlyMap<string, s
 }
 
 async function scram(
-  { ports: { cryptography }, records, precedesMetadata }: SaslListenerOptions,
+  { ports: { cryptography }, records, clusterId, precedesMetadata }: SaslListenerOptions,
   mechanism: ScramMechanism,
   jaas: ReadonlyMap<string, string>,
 ): Promise<() => Exchange> {
@@ -110,7 +112,7 @@ async function scram(
           await saltPassword(cryptography, mechanism, { name, password }),
         )
       : undefined;
-  const users = new ScramUsers({ cryptography, mechanism, records, own });
+  const users = new ScramUsers({ cryptography, mechanism, records, clusterId, own });
   return () => scramExchange({ cryptography, mechanism, users });
 }
 

@@ -1,7 +1,8 @@
 // The SCRAM credentials of one mechanism, and decoys for users that do not exist.
 //
 // A client gets the salt and the iterations before it has proven anything. So a decoy must look real: it has the form of a credential
-// that exists, and is the same on each broker and after each restart. Its secret is the key of the oldest credential.
+// that exists, and is the same on each broker and after each restart. Its secret is the id of the cluster, which only clients that
+// have logged in can read. It must not depend on a key of a user: strangers could then test guesses of that password without the broker.
 
 import {
   type KeyedRecords,
@@ -18,19 +19,21 @@ export interface ScramUsersOptions {
   readonly cryptography: Cryptography;
   readonly mechanism: ScramMechanism;
   readonly records: () => KeyedRecords;
+  /** Undefined while a new node has no cluster. */
+  readonly clusterId: () => string | undefined;
   /** A credential that is valid without the metadata. */
   readonly own: UserScramCredentialRecord | undefined;
 }
 
 export class ScramUsers {
   readonly #options: ScramUsersOptions;
-  readonly #secretWithoutUsers: Uint8Array;
+  readonly #secretWithoutCluster: Uint8Array;
   #modelsOf: KeyedRecords | undefined;
   #models: readonly UserScramCredentialRecord[] = [];
 
   constructor(options: ScramUsersOptions) {
     this.#options = options;
-    this.#secretWithoutUsers = options.cryptography.randomBytes(32);
+    this.#secretWithoutCluster = options.cryptography.randomBytes(32);
   }
 
   get(name: string): UserScramCredentialRecord | undefined {
@@ -41,9 +44,10 @@ export class ScramUsers {
   decoy(name: string): Pick<UserScramCredentialRecord, 'salt' | 'iterations' | 'storedKey'> {
     const { cryptography, mechanism } = this.#options;
     const models = this.#currentModels();
-    const secret = models[0]?.serverKey ?? this.#secretWithoutUsers;
+    const clusterId = this.#options.clusterId();
+    const secret = clusterId === undefined ? this.#secretWithoutCluster : utf8Of(clusterId);
     const bytes = (purpose: string): Uint8Array =>
-      cryptography.hmac('sha512', secret, utf8Of(`${purpose}\0${name}`));
+      cryptography.hmac('sha512', secret, utf8Of(`${mechanism.name} ${purpose}\0${name}`));
     const choice = bytes('model');
     const model = models[((choice[0]! << 16) | (choice[1]! << 8) | choice[2]!) % models.length];
     const noise = bytes('salt');
