@@ -45,7 +45,11 @@ function localCaller({ socket: { remoteAddress = '' }, headers }: FastifyRequest
   // Any web page can make a browser on this machine send requests to it. Its GET has no origin if the page points its own name here.
   return headers.origin === undefined && localHost.test(headers.host ?? 'localhost')
     ? { principal: anonymous, role: 'administrator' }
-    : { status: 403, detail: 'Requests from web pages, or to another host name than localhost, need a token. Set admin.token.file.' };
+    : {
+        status: 403,
+        detail:
+          'Requests from web pages, or to another host name than localhost, need a token. Set admin.token.file.',
+      };
 }
 
 function identify(

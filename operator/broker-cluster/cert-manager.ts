@@ -1,4 +1,5 @@
 /** The Certificate by which a cluster asks cert-manager for the server certificate of its listeners, and the result. */
+import { clusterLabel } from '../api/v1alpha1/group.ts';
 import type { IssuerRef } from '../api/v1alpha1/security.ts';
 import { type Issuing, pairIn } from '../runtime/authority.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
@@ -29,6 +30,8 @@ export function certificateFor(
     metadata: names.metadataFor(cluster, name),
     spec: {
       secretName: name,
+      // Without the label, a User could copy the private key as its password.
+      secretTemplate: { labels: { [clusterLabel]: cluster.metadata.name } },
       issuerRef: { name: issuerRef.name, kind: issuerRef.kind, group: issuerRef.group },
       // Java refuses some certificates whose subject is empty.
       subject: { organizations: [names.organization] },

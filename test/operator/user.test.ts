@@ -17,6 +17,7 @@ import { deleteScramCredential, setScramCredential } from '../../client/scram-cr
 import type { StringMap } from '../../operator/api/schema.ts';
 import { userKind } from '../../operator/api/v1alpha1/kinds.ts';
 import type { AccessRule } from '../../operator/api/v1alpha1/user.ts';
+import { certificateFor } from '../../operator/broker-cluster/cert-manager.ts';
 import { BrokerAccess } from '../../operator/kafka/broker-access.ts';
 import { KafkaUserAdmin } from '../../operator/kafka/user-admin.ts';
 import { operatorCryptography } from '../../operator/os/cryptography.ts';
@@ -384,6 +385,18 @@ test('a User takes neither the principal of another User, nor an unmanaged passw
   await world.apply('thief', {
     authentication: { passwordSecretRef: { name: 'main-authorities', key: 'current-clients.key' } },
   });
+  assert.equal(world.ready('thief'), 'False PasswordMissing');
+
+  const { secretName, secretTemplate } = certificateFor(
+    guarded.cluster,
+    { name: 'company', kind: 'Issuer', group: 'cert-manager.io' },
+    [],
+  ).spec as { secretName: string; secretTemplate?: object };
+  world.kubernetes.create(
+    secrets,
+    secretWith({ ...keyFor(secretName), ...secretTemplate }, { 'tls.key': 'key' }),
+  );
+  await world.apply('thief', { authentication: { passwordSecretRef: { name: secretName, key: 'tls.key' } } });
   assert.equal(world.ready('thief'), 'False PasswordMissing');
 });
 
