@@ -6,7 +6,7 @@ DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 
-.PHONY: flink faults folds worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
+.PHONY: flink partitions faults folds worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
 $(INSTALLED): package-lock.json package.json
@@ -110,6 +110,11 @@ conformance-security: build
 logins: build
 	CAUDAL_LOGINS=300000 node --test test/sasl/before-login.test.ts
 	node --test test/sasl/failing-logins.ts
+
+## partitions: five real clients use a topic that grows and folds, while a broker is killed in each phase; then the control run without order
+partitions: build
+	CAUDAL_PARTITIONS=full node --test test/cluster/partition-count.test.ts
+	CAUDAL_PARTITIONS=bestEffort node --test test/cluster/partition-count.test.ts
 
 ## flink: tests the exactly-once sink of Apache Flink
 flink: build

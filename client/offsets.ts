@@ -5,6 +5,7 @@ import {
   listOffsetsRequest,
   listOffsetsRequestPartition,
   listOffsetsRequestTopic,
+  type ListOffsetsResponsePartition,
 } from '../broker/protocol/generated/list-offsets.ts';
 import type { Cluster } from './cluster.ts';
 import { PartitionError } from './errors.ts';
@@ -13,6 +14,7 @@ import { byLeader } from './route.ts';
 /** Special values of `timestamp`, for the end and the start of the log. */
 export const latestTimestamp = -1;
 export const earliestTimestamp = -2;
+const maxTimestamp = -3;
 
 export interface OffsetQuery {
   readonly topic: string;
@@ -31,9 +33,28 @@ export function listOffsets(cluster: Cluster, query: OffsetQuery): Promise<Map<n
       if (leaderId < 0) {
         throw new PartitionError(errorCode.LEADER_NOT_AVAILABLE, query.topic, partitions[0] ?? 0);
       }
-      for (const [partition, offset] of await askLeader(cluster, leaderId, { ...query, partitions })) {
+      for (const [partition, { offset }] of await askLeader(cluster, leaderId, { ...query, partitions })) {
         found.set(partition, offset);
       }
+    }
+    return found;
+  });
+}
+
+/** Returns the highest timestamp by partition, -1 for an empty one. Partitions without a leader are missing. */
+export function newestTimestamps(
+  cluster: Cluster,
+  topic: string,
+  all: readonly number[],
+): Promise<Map<number, number>> {
+  return cluster.retry(async () => {
+    const route = await cluster.route(topic);
+    const found = new Map<number, number>();
+    const listed = all.filter((partition) => partition < route.partitions.length);
+    for (const [leaderId, partitions] of byLeader(route, listed)) {
+      if (leaderId < 0) continue;
+      const answers = await askLeader(cluster, leaderId, { topic, partitions, timestamp: maxTimestamp });
+      for (const [partition, { timestamp }] of answers) found.set(partition, timestamp);
     }
     return found;
   });
@@ -43,7 +64,7 @@ async function askLeader(
   cluster: Cluster,
   leaderId: number,
   query: OffsetQuery,
-): Promise<Map<number, number>> {
+): Promise<Map<number, ListOffsetsResponsePartition>> {
   const { topic, timestamp } = query;
   const partitions = query.partitions.map((partitionIndex) =>
     listOffsetsRequestPartition({ partitionIndex, timestamp }),
@@ -56,12 +77,12 @@ async function askLeader(
   });
   const connection = await cluster.node(leaderId);
   const response = await connection.request(listOffsetsApi, request);
-  const offsets = new Map<number, number>();
+  const offsets = new Map<number, ListOffsetsResponsePartition>();
   for (const answer of response.topics.find(({ name }) => name === topic)?.partitions ?? []) {
     if (answer.errorCode !== errorCode.NONE) {
       throw new PartitionError(answer.errorCode, topic, answer.partitionIndex);
     }
-    offsets.set(answer.partitionIndex, answer.offset);
+    offsets.set(answer.partitionIndex, answer);
   }
   for (const partition of query.partitions) {
     if (!offsets.has(partition)) {

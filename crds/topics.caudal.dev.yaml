@@ -68,10 +68,41 @@ spec:
                 partitions:
                   type: integer
                   format: int32
-                  description: "The number of partitions. It can only grow. From 1 to 10000. Default: 1."
+                  description: "The number of partitions. It can grow, or fold to a divisor. The old number undoes a running fold. From 1
+                    to 10000. Default: 1."
                   default: 1
                   minimum: 1
                   maximum: 10000
+                fold:
+                  type: object
+                  properties:
+                    drainUntil:
+                      type: string
+                      format: date-time
+                      description: Records that are left in the closed partitions are deleted at this time. It is required if retention is
+                        unlimited.
+                    approvedGroups:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 255
+                        description: A group id.
+                      x-kubernetes-list-type: set
+                      description: A fold begins only if this names each Kafka Streams application that uses the topic.
+                      maxItems: 100
+                  description: Options for a lower number of partitions.
+                ordering:
+                  type: string
+                  enum:
+                    - bestEffort
+                    - strict
+                  description: "strict keeps the order of each key when partitions changes: new records wait until all groups have read
+                    the old ones. It replaces caudal.ordering in config."
+                barrierTimeout:
+                  type: string
+                  maxLength: 8
+                  description: Time after which strict ordering gives up, such as 90s, 10m or 2h. If omitted, 30m.
+                  pattern: ^[1-9][0-9]*[smh]$
                 replicas:
                   type: integer
                   format: int32
@@ -210,6 +241,108 @@ spec:
                   type: integer
                   format: int32
                   description: The current number of partitions.
+                askedPartitions:
+                  type: integer
+                  format: int32
+                  description: The highest spec.partitions since the last fold. Only a topic with at most this number folds.
+                foldableTo:
+                  type: array
+                  items:
+                    type: integer
+                    format: int32
+                    description: A divisor.
+                  x-kubernetes-list-type: atomic
+                  description: The possible lower numbers of partitions.
+                  maxItems: 100
+                fold:
+                  type: object
+                  properties:
+                    phase:
+                      type: string
+                      enum:
+                        - Planned
+                        - Fold
+                        - Drain
+                        - Gone
+                        - Undo
+                      description: "Fold: the partitions close. Drain: they are only read. Gone and Undo: the brokers wait for producers with
+                        old metadata."
+                    from:
+                      type: integer
+                      format: int32
+                      description: The number of partitions before.
+                    to:
+                      type: integer
+                      format: int32
+                      description: The number of partitions afterwards.
+                    goneAt:
+                      type: string
+                      maxLength: 32
+                      description: "When the closed partitions disappear: a time, soon, or never."
+                    closed:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          partition:
+                            type: integer
+                            format: int32
+                            description: The partition number.
+                            minimum: 0
+                          emptyAt:
+                            type: string
+                            maxLength: 32
+                            description: "When its last record expires: a time, soon, or never."
+                        required:
+                          - partition
+                          - emptyAt
+                        description: A partition that closes.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - partition
+                      description: The first 100 closed partitions.
+                      maxItems: 100
+                    groups:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 255
+                        description: A group id.
+                      x-kubernetes-list-type: atomic
+                      description: The first 100 groups that read the topic.
+                      maxItems: 100
+                  required:
+                    - phase
+                    - from
+                    - to
+                  description: The planned or running change to fewer partitions.
+                ordering:
+                  type: object
+                  properties:
+                    state:
+                      type: string
+                      enum:
+                        - Holding
+                        - Kept
+                        - GivenUp
+                      description: "Holding: new records wait for old ones. GivenUp: records of a key may have been reordered."
+                    from:
+                      type: integer
+                      format: int32
+                      description: The number of partitions before.
+                    to:
+                      type: integer
+                      format: int32
+                      description: The number of partitions afterwards.
+                    reason:
+                      type: string
+                      maxLength: 1024
+                      description: Why the barrier was given up.
+                  required:
+                    - state
+                    - from
+                    - to
+                  description: The order barrier of the last change of the partitions with strict ordering.
                 replicas:
                   type: integer
                   format: int32

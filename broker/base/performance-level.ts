@@ -9,5 +9,8 @@ export const atLevel = (level: number, highest: number): number =>
 
 /** A consumer that asks for a single byte waits this long for more, or until there are this many bytes. */
 export const fetchHold = { ms: 50, bytes: 1_048_576 } as const;
-/** Small writes wait this long for others to share their sync, or until there are this many bytes. */
-export const syncWindow = { ms: 4, bytes: 32_768 } as const;
+/**
+ * Small writes wait this long for others to share their sync, or until there are this many bytes. The Java client and librdkafka send a
+ * request every 5 ms. The window is longer than that, and shorter than the time in which they use up their 5 requests in flight.
+ */
+export const syncWindow = { ms: 20, bytes: 32_768 } as const;

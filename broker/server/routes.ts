@@ -28,6 +28,8 @@ import type { Housekeeping } from '../log/housekeeping.ts';
 import type { Random } from '../port/random.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { createPartitionsApi } from '../protocol/generated/create-partitions.ts';
+import { foldPartitionsApi } from '../protocol/generated/fold-partitions.ts';
+import { afterApproval } from './api/fold-partitions.ts';
 import { whenBrokersAreActive } from './api/active-brokers.ts';
 import type { AdminDependencies } from './api/admin-dependencies.ts';
 import { addOffsetsToTxnRoute } from './api/add-offsets-to-txn.ts';
@@ -203,6 +205,9 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
       .map((command) => withTlsChangeCheck(command, tls))
       .map((command) =>
         command.api === createPartitionsApi ? afterGroupsKnow(command, options.readers) : command,
+      )
+      .map((command) =>
+        command.api === foldPartitionsApi ? afterApproval(command, options.readers) : command,
       ),
     describeAclsRoute(dependencies),
     describeClientQuotasRoute(dependencies),

@@ -31,6 +31,13 @@ export function parseDurationMs(text: string): number {
   return Number(amount) * unitMs;
 }
 
+/** Converts a time such as 2030-01-31 or 2030-01-31T12:00:00Z to milliseconds since the epoch. */
+export function parseTime(text: string): number {
+  const ms = /^\d{4}-\d\d-\d\d(T|$)/.test(text) ? Date.parse(text) : NaN;
+  if (!(ms >= 0)) throw new InvalidArgumentError('It must be a time such as 2030-01-31T12:00:00Z.');
+  return ms;
+}
+
 /** Collects repeated key=value options in a map. The last value of a key is used. */
 export function collectPairs(
   text: string,

@@ -9,7 +9,7 @@ import {
   type ClusterVerbOptions as Common,
   withCluster,
 } from './client-options.ts';
-import { collect, collectPairs, parseInteger } from './parsers.ts';
+import { collect, collectPairs, parseInteger, parseTime } from './parsers.ts';
 
 const partitionsMax = 100_000;
 const replicationFactorMax = 32_767;
@@ -66,16 +66,23 @@ function describeVerb(): Command {
 }
 
 function alterVerb(): Command {
-  return verb('alter', 'add partitions to a topic, set or reset its configuration')
+  return verb('alter', 'change the number of partitions of a topic, set or reset its configuration')
     .argument('<name>', 'name of the topic')
     .option(
       '-p, --partitions <count>',
-      'new number of partitions; it can only grow',
+      'new number of partitions: more, or a divisor; the old number undoes a fold',
       parseInteger({ min: 1, max: partitionsMax }),
     )
     .option('-c, --config <key=value>', 'configuration to set, repeatable', collectPairs)
     .option('--delete-config <key>', 'configuration to reset to its default, repeatable', collect)
-    .option('--dry-run', 'let the broker validate the request, but change nothing', false)
+    .option('--drain-until <time>', 'delete the records that are left in closed partitions then', parseTime)
+    .option(
+      '--approve <group>',
+      'fold although this Kafka Streams application uses the topic, repeatable',
+      collect,
+    )
+    .option('-y, --yes', 'do not ask for confirmation of a fold', false)
+    .option('--dry-run', 'show the plan of a fold and let the broker validate, but change nothing', false)
     .action(async (name: string, options: Common & AlterOptions) => {
       const { alterCommand } = await import('../topic/alter.ts');
       await withCluster(options, (cluster) => alterCommand(cluster, name, options));

@@ -1,16 +1,14 @@
 /** `caudal topic alter` */
-import { createPartitions } from '../../client/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { alterTopicConfigs } from '../../client/configs.ts';
 import { UsageError } from '../terminal/failure.ts';
 import type { OutputForm } from '../terminal/render.ts';
 import { type Outcome, report } from '../terminal/outcome.ts';
+import { changePartitions, type PartitionOptions } from './partition-change.ts';
 
-export interface AlterOptions {
+export interface AlterOptions extends PartitionOptions {
   readonly partitions?: number;
-  readonly config?: ReadonlyMap<string, string>;
   readonly deleteConfig?: readonly string[];
-  readonly dryRun: boolean;
   readonly output: OutputForm;
 }
 
@@ -19,22 +17,21 @@ export async function alterCommand(cluster: Cluster, name: string, options: Alte
   if (partitions === undefined && config.size === 0 && deleteConfig.length === 0) {
     throw new UsageError('nothing to alter; give --partitions, --config or --delete-config');
   }
+  if (partitions === undefined && (options.drainUntil !== undefined || options.approve !== undefined))
+    throw new UsageError('--drain-until and --approve need --partitions');
   const both = deleteConfig.find((key) => config.has(key));
   if (both !== undefined)
     throw new UsageError(`${both} is in --config and in --delete-config; remove one of them`);
-  // Change the configuration first. If that fails, nothing has changed. Added partitions could not be removed.
+  // Change the configuration first. If that fails, nothing has changed. The plan of a fold depends on it.
   if (config.size > 0 || deleteConfig.length > 0) {
     await alterTopicConfigs(cluster, name, { set: config, remove: deleteConfig }, { validateOnly: dryRun });
   }
-  if (partitions !== undefined) {
-    const counts = new Map([[name, partitions]]);
-    const [result] = await createPartitions(cluster, counts, { validateOnly: dryRun });
-    if (result?.error !== undefined) throw result.error;
-  }
+  const details =
+    partitions === undefined ? undefined : await changePartitions(cluster, name, partitions, options);
   const outcome: Outcome = {
     name,
-    text: dryRun ? `Would alter topic ${name}.` : `Altered topic ${name}.`,
-    value: { altered: !dryRun },
+    text: `${details?.text ?? ''}${dryRun ? 'Would alter' : 'Altered'} topic ${name}.`,
+    value: { altered: !dryRun, ...details?.value },
   };
   await report(options.output, [outcome], []);
 }

@@ -1,10 +1,19 @@
 /**
  * `caudal topic describe`. The text output equals that of kafka-topics, byte for byte, because scripts parse it. The `wide` output
  * is a table that also has leader epochs, offline replicas, and the start and end of each log. For a topic with
- * `caudal.performance`, both add the client settings that go with it.
+ * `caudal.performance`, both add the client settings that go with it. They also show a running fold, and the last order barrier.
  */
+import {
+  barrierConfig,
+  type BarrierState,
+  barrierStateOf,
+  outcomeConfig,
+} from '../../broker/base/order-barrier.ts';
+import type { Fold } from '../../broker/protocol/fold.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type ConfigEntry, describeTopicConfigs } from '../../client/configs.ts';
+import { type DrainForecast, forecastDrain } from '../../client/fold-plan.ts';
+import { describeFolds, isDraining } from '../../client/folds.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
 import {
   describeTopics,
@@ -16,11 +25,15 @@ import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { clientSettingsText } from './client-settings.ts';
+import { barrierStateText, foldText, forecastValue } from './fold-text.ts';
 
 interface Described {
   readonly topic: TopicDescription;
   /** Settings that differ from the default, in the order of the response. */
   readonly configs: readonly ConfigEntry[];
+  readonly fold: Fold | undefined;
+  readonly forecast: DrainForecast | undefined;
+  readonly barrier: BarrierState | undefined;
 }
 
 export async function describeCommand(
@@ -53,17 +66,29 @@ async function visibleNames(cluster: Cluster): Promise<string[]> {
 
 async function withConfigs(cluster: Cluster, topics: readonly TopicDescription[]): Promise<Described[]> {
   if (topics.length === 0) return [];
-  const configs = await describeTopicConfigs(
-    cluster,
-    topics.map(({ name }) => name),
-  );
-  return topics.map((topic) => ({
-    topic,
-    configs: (configs.get(topic.name) ?? []).filter(({ source }) => source !== 'default'),
-  }));
+  const names = topics.map(({ name }) => name);
+  const [entries, folds] = await Promise.all([
+    describeTopicConfigs(cluster, names),
+    describeFolds(cluster, names),
+  ]);
+  const described: Described[] = [];
+  for (const topic of topics) {
+    const { name } = topic;
+    const configs = (entries.get(name) ?? []).filter(({ source }) => source !== 'default');
+    const fold = folds.get(name);
+    const forecast =
+      fold && isDraining(fold) ? await forecastDrain(cluster, { ...fold, name, isRunning: true }) : undefined;
+    const barrier = barrierStateOf(valueIn(configs, barrierConfig), valueIn(configs, outcomeConfig));
+    described.push({ topic, configs, fold, forecast, barrier });
+  }
+  return described;
 }
 
-function textOf({ topic, configs }: Described): string {
+const valueIn = (configs: readonly ConfigEntry[], key: string): string | undefined =>
+  configs.find(({ name }) => name === key)?.value ?? undefined;
+
+function textOf(described: Described): string {
+  const { topic, configs } = described;
   const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(',');
   const replicas = topic.partitions[0]?.replicas.length ?? 0;
   const head = [
@@ -73,12 +98,13 @@ function textOf({ topic, configs }: Described): string {
     `ReplicationFactor: ${replicas}`,
     `Configs: ${settings}`,
   ].join('\t');
-  return `${head}\n${topic.partitions.map((partition) => partitionText(topic.name, partition)).join('')}${adviceOf(configs)}`;
+  return `${head}\n${topic.partitions.map((partition) => partitionText(topic.name, partition)).join('')}${notesOf(described)}`;
 }
 
-function adviceOf(configs: readonly ConfigEntry[]): string {
-  const value = configs.find(({ name }) => name === 'caudal.performance')?.value;
-  return typeof value === 'string' ? `\n${clientSettingsText(value)}` : '';
+function notesOf({ configs, fold, forecast, barrier }: Described): string {
+  const level = valueIn(configs, 'caudal.performance');
+  const advice = level && `\n${clientSettingsText(level)}`;
+  return [fold && foldText(fold, forecast), barrier && barrierStateText(barrier), advice].join('');
 }
 
 function partitionText(name: string, partition: PartitionDescription): string {
@@ -94,13 +120,17 @@ function partitionText(name: string, partition: PartitionDescription): string {
   return `\t${fields.join('\t')}\n`;
 }
 
-function valueOf({ topic, configs }: Described): unknown {
+function valueOf({ topic, configs, fold, forecast, barrier }: Described): unknown {
   return {
     name: topic.name,
     topicId: topic.topicId,
     isInternal: topic.isInternal,
     configs: Object.fromEntries(configs.map(({ name, value }) => [name, value])),
     partitions: topic.partitions,
+    ...(fold && {
+      fold: { phase: fold.phase, from: fold.from, to: fold.to, ...(forecast && forecastValue(forecast)) },
+    }),
+    ...(barrier && { ordering: barrier }),
   };
 }
 
@@ -117,7 +147,8 @@ async function wideText(cluster: Cluster, described: readonly Described[]): Prom
     'LOG-END',
   ];
   const blocks: string[] = [];
-  for (const { topic, configs } of described) {
+  for (const one of described) {
+    const { topic, configs } = one;
     const led = topic.partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => partition);
     const query = { topic: topic.name, partitions: led };
     const starts = await listOffsets(cluster, { ...query, timestamp: earliestTimestamp });
@@ -134,7 +165,7 @@ async function wideText(cluster: Cluster, described: readonly Described[]): Prom
       ends.get(partition.partition) ?? '-',
     ]);
     const settings = configs.map(({ name, value }) => `  ${name}=${value ?? ''}\n`).join('');
-    blocks.push(`${topic.name}  ${topic.topicId}\n${settings}${table(header, rows)}${adviceOf(configs)}`);
+    blocks.push(`${topic.name}  ${topic.topicId}\n${settings}${table(header, rows)}${notesOf(one)}`);
   }
   return blocks.join('\n');
 }

@@ -15,6 +15,8 @@ import { createPartitions, createTopics } from '../../client/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { alterTopicConfigs } from '../../client/configs.ts';
 import { ApiError } from '../../client/errors.ts';
+import { affectedGroups, forecastDrain } from '../../client/fold-plan.ts';
+import { foldPartitions } from '../../client/folds.ts';
 import { describeGroup } from '../../client/group-description.ts';
 import { committedOffsets } from '../../client/group-offsets.ts';
 import { listGroups } from '../../client/groups.ts';
@@ -22,6 +24,9 @@ import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import {
   type ConfigurationChange,
+  type FoldChange,
+  type FoldForecast,
+  type FoldToForecast,
   type Observation,
   ownerConfig,
   type TopicAdmin,
@@ -92,6 +97,19 @@ export class KafkaTopicAdmin implements TopicAdmin {
     return withBrokerErrors(async () => {
       const [result] = await createPartitions(this.#kafka(cluster), new Map([[name, count]]));
       if (result?.error !== undefined) throw result.error;
+    });
+  }
+
+  fold(cluster: ObjectKey, name: string, change: FoldChange): Promise<void> {
+    const request = { ...change, name, approvedGroups: [...change.approvedGroups] };
+    return withBrokerErrors(() => foldPartitions(this.#kafka(cluster), request));
+  }
+
+  forecast(cluster: ObjectKey, name: string, fold: FoldToForecast): Promise<FoldForecast> {
+    return withBrokerErrors(async () => {
+      const kafka = this.#kafka(cluster);
+      const drain = await forecastDrain(kafka, { ...fold, name });
+      return { ...drain, groups: await affectedGroups(kafka, name), nowMs: kafka.ports.clock.wall() };
     });
   }
 

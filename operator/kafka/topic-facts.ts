@@ -1,8 +1,9 @@
 /**
- * Reads the state of many topics with few requests: Metadata, DescribeConfigs, and for each leader ListOffsets (start and end) and
+ * Reads the state of many topics with few requests: Metadata, DescribeConfigs, DescribeFolds, and for each leader ListOffsets (start and end) and
  * DescribeLogDirs. Unknown numbers are -1, never 0: the leader is unavailable, or does not support the API.
  */
 import { errorCode } from '../../broker/protocol/error-codes.ts';
+import type { Fold } from '../../broker/protocol/fold.ts';
 import {
   describeLogDirsApi,
   describeLogDirsRequest,
@@ -19,8 +20,9 @@ import type { Cluster } from '../../client/cluster.ts';
 import { type ConfigEntry, describeTopicConfigs } from '../../client/configs.ts';
 import type { Connection } from '../../client/connection.ts';
 import { KafkaClientError } from '../../client/errors.ts';
+import { describeFolds } from '../../client/folds.ts';
 import { earliestTimestamp, latestTimestamp } from '../../client/offsets.ts';
-import type { Observation, ObservedPartition, ObservedTopic } from '../topic/admin.ts';
+import type { Observation, ObservedFold, ObservedPartition, ObservedTopic } from '../topic/admin.ts';
 import { ownerConfig } from '../topic/admin.ts';
 
 /** Maximum number of partitions in one request to a leader. Limits the response to a few hundred kilobytes. */
@@ -34,15 +36,14 @@ export async function topicFacts(
   const metadata = await kafka.metadata(names);
   const brokers = metadata.brokers.length;
   const present = metadata.topics.filter((topic) => topic.errorCode === errorCode.NONE);
-  const [configs, numbers] =
+  const presentNames = present.map(({ name }) => name ?? '');
+  const [configs, numbers, folds] =
     present.length === 0
-      ? [new Map<string, readonly ConfigEntry[]>(), new Map<string, Numbers>()]
+      ? [new Map<string, readonly ConfigEntry[]>(), new Map<string, Numbers>(), new Map<string, Fold>()]
       : await Promise.all([
-          describeTopicConfigs(
-            kafka,
-            present.map(({ name }) => name ?? ''),
-          ),
+          describeTopicConfigs(kafka, presentNames),
           numbersOf(kafka, { ...metadata, topics: present }),
+          describeFolds(kafka, presentNames),
         ]);
   const found = new Map<string, Observation>();
   for (const topic of metadata.topics) {
@@ -50,10 +51,30 @@ export async function topicFacts(
     if (absentCodes.has(topic.errorCode)) found.set(name, { brokers, topic: undefined });
     const entries = configs.get(name);
     if (topic.errorCode !== errorCode.NONE || entries === undefined) continue;
-    found.set(name, { brokers, topic: observedTopic(topic, entries, numbers) });
+    const fold = folds.get(name);
+    const observed = observedTopic(topic, entries, numbers);
+    found.set(name, { brokers, topic: { ...observed, ...(fold && { fold: observedFold(fold) }) } });
   }
   return found;
 }
+
+const phases = {
+  prepare: 'Fold',
+  fold: 'Fold',
+  drain: 'Drain',
+  gone: 'Gone',
+  undo: 'Undo',
+  done: 'Gone',
+} as const;
+
+const observedFold = ({ phase, from, to, drainUntilMs, copies, wantsUndo }: Fold): ObservedFold => ({
+  phase: phases[phase],
+  from,
+  to,
+  drainUntilMs,
+  isReversible: !copies,
+  wantsUndo,
+});
 
 /** Error codes that mean that the topic does not exist, or cannot exist because its name is invalid. */
 const absentCodes: ReadonlySet<number> = new Set([

@@ -22,6 +22,38 @@ export interface ObservedPartition {
   readonly sizeBytes: number;
 }
 
+export interface ObservedFold {
+  readonly phase: 'Fold' | 'Drain' | 'Gone' | 'Undo';
+  readonly from: number;
+  readonly to: number;
+  /** -1 without a date. */
+  readonly drainUntilMs: number;
+  readonly isReversible: boolean;
+  /** The undo follows as soon as the partitions are closed. */
+  readonly wantsUndo: boolean;
+}
+
+export interface FoldToForecast extends Pick<ObservedFold, 'from' | 'to' | 'drainUntilMs'> {
+  readonly isRunning: boolean;
+  /** Configurations that will be set before. */
+  readonly configs: ReadonlyMap<string, string>;
+}
+
+/** A time is Infinity for "never". */
+export interface FoldForecast {
+  readonly nowMs: number;
+  readonly closed: readonly { readonly partition: number; readonly emptyAtMs: number }[];
+  readonly goneAtMs: number;
+  readonly effects: readonly string[];
+  readonly groups: readonly { readonly groupId: string; readonly isStreams: boolean }[];
+}
+
+export interface FoldChange {
+  readonly count: number;
+  readonly drainUntilMs: number;
+  readonly approvedGroups: readonly string[];
+}
+
 export interface ObservedTopic {
   readonly topicId: string;
   /** Owner as in `owner.ts`; empty if no resource manages the topic. */
@@ -30,6 +62,8 @@ export interface ObservedTopic {
   readonly partitions: readonly ObservedPartition[];
   /** Configurations that are set on the topic itself, as the brokers return them, without the owner. */
   readonly overrides: ReadonlyMap<string, string>;
+  /** The fold that has not ended. */
+  readonly fold?: ObservedFold;
 }
 
 export interface Observation {
@@ -63,6 +97,9 @@ export interface TopicAdmin {
   create(cluster: ObjectKey, topic: TopicToCreate): Promise<void>;
   /** Raises the number of partitions to `count`. */
   grow(cluster: ObjectKey, name: string, count: number): Promise<void>;
+  /** Begins a fold, changes its date, or undoes it. */
+  fold(cluster: ObjectKey, name: string, change: FoldChange): Promise<void>;
+  forecast(cluster: ObjectKey, name: string, fold: FoldToForecast): Promise<FoldForecast>;
   configure(cluster: ObjectKey, name: string, change: ConfigurationChange): Promise<void>;
   own(cluster: ObjectKey, name: string, owner: string): Promise<void>;
   /** Deletes the topic with this id. Resolves also if it does not exist. */

@@ -6,7 +6,17 @@
 import type { Topic } from '../runtime/resources.ts';
 import { type ConfigurationChange, type ObservedTopic, ownerConfig } from './admin.ts';
 
-const configOfFields = ({ performance, retention }: Topic['spec']): Topic['spec']['config'] => ({
+const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000 };
+const msOf = (duration: string): number => Number(duration.slice(0, -1)) * unitsMs[duration.at(-1)!]!;
+
+const configOfFields = ({
+  performance,
+  retention,
+  ordering,
+  barrierTimeout,
+}: Topic['spec']): Topic['spec']['config'] => ({
+  ...(ordering !== undefined && { 'caudal.ordering': ordering }),
+  ...(barrierTimeout !== undefined && { 'caudal.ordering.timeout.ms': msOf(barrierTimeout) }),
   ...(performance !== undefined && { 'caudal.performance': performance }),
   ...(retention && { 'caudal.retention.keep.for': retention.keepFor.join(',') }),
   ...(retention?.limitMs !== undefined && { 'caudal.retention.keep.ms': retention.limitMs }),

@@ -6,6 +6,7 @@ import type { Timers } from '../../broker/port/timers.ts';
 import type { TopicStatus } from '../api/v1alpha1/topic.ts';
 import type { BrokerChanges } from '../runtime/brokers.ts';
 import { conditionOf } from '../runtime/conditions.ts';
+import { sameJson } from '../runtime/equality.ts';
 import type { EventRecorder, Kubernetes } from '../runtime/kubernetes.ts';
 import { type Topic, topics } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
@@ -42,6 +43,7 @@ export async function writeTopicStatus(
   const written = await writeStatus(kubernetes, topics, { object: topic, status });
   if (written.kind !== 'written') return topic;
   recordProblem(events, topic, status);
+  recordLostOrder(events, topic, status);
   return written.object;
 }
 
@@ -52,4 +54,10 @@ function recordProblem(events: EventRecorder, topic: Topic, status: TopicStatus)
   if (before?.status === 'True' && before.reason === stalled.reason) return;
   if (stalled.reason === 'WaitingForApproval') events.normal(topic, stalled.reason, stalled.message);
   else events.warning(topic, stalled.reason, stalled.message);
+}
+
+function recordLostOrder(events: EventRecorder, topic: Topic, { ordering }: TopicStatus): void {
+  if (ordering?.state !== 'GivenUp' || sameJson(ordering, topic.status?.ordering)) return;
+  const message = `Records of a key may have been reordered in the change from ${ordering.from} to ${ordering.to} partitions: ${ordering.reason}.`;
+  events.warning(topic, 'OrderingGivenUp', message);
 }

@@ -160,14 +160,14 @@ test('a lower retention.bytes reports the number of bytes that will be deleted',
   );
 });
 
-test('fewer partitions are reported as a problem, and other changes are still planned', () => {
+test('a lower number that is no divisor is reported as a problem, and other changes are still planned', () => {
   const shrunk = plan(
-    exampleTopic({ spec: { partitions: 2, config: { 'retention.ms': 5 } } }),
+    exampleTopic({ spec: { partitions: 3, config: { 'retention.ms': 5 } } }),
     observedOf({ count: 4 }),
   );
   assert.deepEqual(kinds(shrunk), ['configure']);
   assert.deepEqual(reasons(shrunk), ['PartitionsCannotShrink']);
-  assert.match(shrunk.problems[0]?.message ?? '', /later version will drain partitions and retire them/);
+  assert.match(shrunk.problems[0]?.message ?? '', /Set partitions to 1, 2, or to 4 or more/);
 });
 
 test('more replicas than brokers are reported as a problem, and the topic is not created', () => {
@@ -328,6 +328,7 @@ function applied(action: Action, observed: ObservedTopic | undefined): ObservedT
     assert.equal(action.from, replicasOf(observed));
     return { ...observed, overrides: overrides.set(replicationFactorConfig, String(action.to)) };
   }
+  assert.ok(action.kind === 'configure');
   for (const [key, value] of action.set) {
     assert.ok(!sameValue(value, overrides.get(key)), `${key} already has this value`);
     overrides.set(key, value);

@@ -11,6 +11,7 @@ import { xxhash32 } from '../../broker/base/xxhash32.ts';
 import type { Topic } from '../runtime/resources.ts';
 import {
   type ConfigurationChange,
+  type FoldForecast,
   type Observation,
   type ObservedTopic,
   ownerConfig,
@@ -19,6 +20,7 @@ import {
 import { configurationChange, wantedConfig } from './configuration.ts';
 import { ownerWords } from './owner.ts';
 import { type Ownership, ownershipOf } from './ownership.ts';
+import { type PartitionAction, partitionPlanOf } from './partition-plan.ts';
 import type { Problem } from './reasons.ts';
 
 export type Action =
@@ -31,7 +33,7 @@ export type Action =
   /** Adopts the topic, or takes it over. `from` is the previous owner, or empty. */
   | { readonly kind: 'own'; readonly from: string }
   | ({ readonly kind: 'configure' } & ConfigurationChange)
-  | { readonly kind: 'grow'; readonly from: number; readonly to: number }
+  | PartitionAction
   /** The brokers then add or remove replicas. */
   | { readonly kind: 'replicate'; readonly from: number; readonly to: number };
 
@@ -49,6 +51,9 @@ export interface TopicPlan {
   /** Number of bytes that are moved or deleted; undefined if unknown. */
   readonly bytes: number | undefined;
   readonly effect: string | undefined;
+  readonly forecast: FoldForecast | undefined;
+  /** The reason why the number of partitions cannot change yet. */
+  readonly waitsFor: string | undefined;
 }
 
 export interface Situation {
@@ -56,11 +61,13 @@ export interface Situation {
   readonly observation: Observation;
   /** The resource that owns the topic no longer exists. */
   readonly ownerIsGone: boolean;
+  /** For the fold that `foldToForecast` names. */
+  readonly forecast?: FoldForecast | undefined;
 }
 
 export const topicNameOf = ({ spec, metadata }: Topic): string => spec.topicName ?? metadata.name;
 
-export function planOf({ topic, observation, ownerIsGone }: Situation): TopicPlan {
+export function planOf({ topic, observation, ownerIsGone, forecast }: Situation): TopicPlan {
   const { topic: observed } = observation;
   if (observed === undefined) return creationPlan(topic, observation.brokers);
   const ownership = ownershipOf(topic, observed, ownerIsGone);
@@ -77,14 +84,13 @@ export function planOf({ topic, observation, ownerIsGone }: Situation): TopicPla
   if (ownership.kind === 'free') actions.push({ kind: 'own', from: ownership.from });
   const change = configurationChange(topic, observed, heldBack(problems));
   if (change !== undefined) actions.push({ kind: 'configure', ...change });
-  const partitions = observed.partitions.length;
-  if (topic.spec.partitions > partitions) {
-    actions.push({ kind: 'grow', from: partitions, to: topic.spec.partitions });
-  } else if (topic.spec.partitions < partitions) problems.push(shrinkProblem(topic, partitions));
+  const { action, problem, waitsFor } = partitionPlanOf(topic, observed, forecast);
+  if (action !== undefined) actions.push(action);
+  if (problem !== undefined) problems.push(problem);
   if (replicas !== present && !isPossible) problems.push(tooFewBrokers(replicas, observation.brokers));
   if (replicas !== present && isPossible && !isReplicating(observed, replicas))
     actions.push({ kind: 'replicate', from: present, to: replicas });
-  return planned(topic, observed, { ownership, actions, problems });
+  return planned(topic, observed, { ownership, actions, problems, forecast, waitsFor });
 }
 
 function creationPlan(topic: Topic, brokers: number): TopicPlan {
@@ -132,13 +138,6 @@ const tooFewBrokers = (replicas: number, brokers: number): Problem => ({
   message: `A replication factor of ${replicas} needs ${replicas} brokers, but the number of brokers is ${brokers}. Set replicas to ${brokers} or less, or add brokers.`,
 });
 
-const shrinkProblem = ({ spec }: Topic, partitions: number): Problem => ({
-  reason: 'PartitionsCannotShrink',
-  message:
-    `The topic has ${partitions} partitions, and their number cannot be reduced to ${spec.partitions} yet. Set partitions to ${partitions} or more. ` +
-    'A later version will drain partitions and retire them once their last record has expired, without a new topic.',
-});
-
 /** Returns true if the brokers already change the number of replicas. */
 const isReplicating = ({ overrides }: ObservedTopic, replicas: number): boolean =>
   Number(overrides.get(replicationFactorConfig)) === replicas;
@@ -151,21 +150,27 @@ interface Parts {
   readonly actions?: readonly Action[];
   readonly problems?: readonly Problem[];
   readonly ownership?: Ownership;
+  readonly forecast?: FoldForecast | undefined;
+  readonly waitsFor?: string | undefined;
 }
 
 function planned(topic: Topic, observed: ObservedTopic | undefined, parts: Parts): TopicPlan {
-  const { actions = [], problems = [], ownership } = parts;
+  const { actions = [], problems = [], ownership, forecast, waitsFor } = parts;
   const steps = actions.flatMap((action) => stepsOf(action, topic, observed)).slice(0, stepsMax);
-  const grow = actions.find((action) => action.kind === 'grow');
+  const move = actions.find((action) => ['grow', 'fold', 'unfold'].includes(action.kind)) as
+    | Extract<PartitionAction, { from: number }>
+    | undefined;
   return {
     id: idOf([observed?.topicId ?? '', ...steps]),
     actions,
     steps,
     problems,
     ownership,
-    keysRemappedPercent: grow === undefined ? undefined : remappedPercent(grow.from, grow.to),
+    keysRemappedPercent: move && remappedPercent(Math.min(move.from, move.to), Math.max(move.from, move.to)),
     bytes: bytesOf(actions, observed),
-    effect: effectOf(actions),
+    effect: effectOf(topic, actions, forecast),
+    forecast,
+    waitsFor,
   };
 }
 
@@ -210,8 +215,19 @@ function stepsOf(action: Action, topic: Topic, observed: ObservedTopic | undefin
       return [`change the replicas of each partition from ${action.from} to ${action.to}`];
     case 'grow':
       return [`raise the partitions from ${action.from} to ${action.to}`];
+    case 'fold':
+      return [`fold the partitions from ${action.from} to ${action.to}${drainWords(topic)}`];
+    case 'reschedule':
+      return [`continue the fold to ${action.to} partitions${drainWords(topic)}`];
+    case 'unfold':
+      return [`undo the fold: all ${action.to} partitions take writes again`];
   }
 }
+
+const drainWords = ({ spec }: Topic): string =>
+  spec.fold?.drainUntil === undefined
+    ? ''
+    : `, and delete the rest of the closed ones at ${spec.fold.drainUntil}`;
 
 /**
  * Returns the percentage of keys that change their partition. A key stays if its hash has the same remainder modulo `from` and
@@ -232,16 +248,22 @@ function bytesOf(actions: readonly Action[], observed: ObservedTopic | undefined
   return observed.partitions.reduce((sum, { sizeBytes }) => sum + Math.max(0, sizeBytes - limit), 0);
 }
 
-function effectOf(actions: readonly Action[]): string | undefined {
+function effectOf({ spec }: Topic, actions: readonly Action[], forecast?: FoldForecast): string | undefined {
   const effects: string[] = [];
   for (const action of actions) {
     if (action.kind === 'grow') {
       const percent = remappedPercent(action.from, action.to);
+      const order =
+        spec.ordering === 'strict'
+          ? 'New records of such a key wait until all groups have read the old ones.'
+          : 'The order between old and new records of such a key is lost.';
       effects.push(
-        `For ${percent} % of keys, new records go to another partition than old ones. The order between old and new records of such a key is lost. ` +
+        `For ${percent} % of keys, new records go to another partition than old ones. ${order} ` +
           'Existing groups read the new partitions from their start. No records are moved.',
       );
     }
+    if (action.kind === 'fold')
+      effects.push(...(forecast?.effects ?? []).map((effect) => effect.slice(0, 300)));
     if (action.kind === 'configure') {
       const [ms, bytes] = [action.set.get('retention.ms'), action.set.get('retention.bytes')];
       if (ms !== undefined && Number(ms) >= 0) effects.push(`Records older than ${ms} ms are deleted.`);

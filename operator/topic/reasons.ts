@@ -5,6 +5,8 @@ export type ProblemReason =
   | 'Conflict'
   | 'TopicIdChanged'
   | 'PartitionsCannotShrink'
+  | 'FoldNeedsDate'
+  | 'FoldNeedsApproval'
   | 'TooFewBrokers'
   | 'TooFewReplicas'
   | 'InvalidConfig'

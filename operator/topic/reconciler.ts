@@ -22,6 +22,7 @@ import type { Observation } from './admin.ts';
 import { keepFinalizer, removeTopic } from './deletion.ts';
 import { NameLocks } from './name-locks.ts';
 import { confirmedOwnerIsGone } from './owner-lookup.ts';
+import { foldToForecast } from './partition-plan.ts';
 import { type TopicPlan, planOf, topicNameOf } from './plan.ts';
 import type { ClusterReason } from './reasons.ts';
 import { carryOut } from './steps.ts';
@@ -130,9 +131,13 @@ export class TopicReconciler {
   }
 
   async #observe(topic: Topic): Promise<{ readonly observation: Observation; readonly plan: TopicPlan }> {
-    const observation = await this.#dependencies.admin.observe(clusterKeyOf(topic), topicNameOf(topic));
+    const { admin } = this.#dependencies;
+    const [cluster, name] = [clusterKeyOf(topic), topicNameOf(topic)];
+    const observation = await admin.observe(cluster, name);
     const ownerIsGone = await confirmedOwnerIsGone(this.#dependencies, topic, observation);
-    return { observation, plan: planOf({ topic, observation, ownerIsGone }) };
+    const fold = observation.topic && foldToForecast(topic, observation.topic);
+    const forecast = fold && (await admin.forecast(cluster, name, fold));
+    return { observation, plan: planOf({ topic, observation, ownerIsGone, forecast }) };
   }
 
   /** Restores the finalizer that the deletion policy needs, in case it was removed. */

@@ -11,6 +11,8 @@ import { sameJson } from '../runtime/equality.ts';
 import type { Topic } from '../runtime/resources.ts';
 import type { Observation, ObservedTopic } from './admin.ts';
 import { configKeysOf } from './configuration.ts';
+import { askedPartitionsOf } from './partition-plan.ts';
+import { partitionStatusOf } from './partition-status.ts';
 import { type TopicPlan, replicasOf, topicNameOf } from './plan.ts';
 import type { ClusterReason, Problem, Reason } from './reasons.ts';
 
@@ -56,7 +58,8 @@ export function statusOf(topic: Topic, finding: Finding, now: string): TopicStat
     observedGeneration: generation,
     ...(name.length > topicNameLengthMax ? {} : { topicName: name }),
     ...(topicId === undefined ? {} : { topicId }),
-    ...(observed === undefined ? {} : facts(observed)),
+    ...(observed && { ...facts(observed), ...partitionStatusOf(topic, observed, plan.forecast) }),
+    ...(!foreign && { askedPartitions: askedPartitionsOf(topic, observation.topic?.partitions.length ?? 0) }),
     ...(keys.length === 0 ? {} : { configKeys: keys.slice(0, configKeysMax) }),
     ...(shown === undefined ? {} : { plan: shown }),
     conditions,
@@ -182,6 +185,12 @@ function seenVerdict(topic: Topic, finding: Finding & { kind: 'seen' }): Verdict
     const reason = observation.topic === undefined ? 'Creating' : 'Updating';
     return { ready: 'False', reconciling: true, stalled: false, reason, message: `In progress: ${steps}.` };
   }
+  const waitsFor =
+    plan.waitsFor ?? (observation.topic?.fold?.phase === 'Fold' ? 'the partitions to close' : undefined);
+  if (waitsFor !== undefined) {
+    const message = `The change to ${topic.spec.partitions} partitions waits for ${waitsFor}.`;
+    return { ready: 'False', reconciling: true, stalled: false, reason: 'Updating', message };
+  }
   return replicationVerdict(topic, observation.topic) ?? healthVerdict(observation.topic);
 }
 
@@ -206,7 +215,9 @@ function healthVerdict(observed: ObservedTopic | undefined): Verdict {
   }
   const behind = partitions.filter(isUnderReplicated).length;
   const health = behind === 0 ? 'all in sync' : `${behind} under-replicated`;
-  const message = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}, ${health}.`;
+  const drain =
+    observed?.fold?.phase === 'Drain' ? ` Closed partitions drain, down to ${observed.fold.to}.` : '';
+  const message = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}, ${health}.${drain}`;
   return { ready: 'True', reconciling: false, stalled: false, reason: 'Reconciled', message };
 }
 

@@ -10,6 +10,7 @@ import type { Topic } from '../runtime/resources.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import { replicationFactorConfig } from './admin.ts';
 import { ownerText, ownerWords } from './owner.ts';
+import { drainUntilMsOf } from './partition-plan.ts';
 import { type Action, type TopicPlan, topicNameOf } from './plan.ts';
 import type { Problem, ProblemReason } from './reasons.ts';
 import type { TopicControllerDependencies } from './dependencies.ts';
@@ -39,8 +40,9 @@ export async function carryOut(
   return refusals;
 }
 
-/** The topic has been created or deleted by another program since the plan was made. */
+/** Another program has created or deleted the topic, or has changed its partitions, since the plan was made. */
 const concurrentChangeCodes: ReadonlySet<string> = new Set([
+  'REASSIGNMENT_IN_PROGRESS',
   'TOPIC_ALREADY_EXISTS',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ]);
@@ -58,6 +60,16 @@ async function execute({ admin }: TopicControllerDependencies, topic: Topic, act
       return admin.configure(cluster, name, action);
     case 'grow':
       return admin.grow(cluster, name, action.to);
+    case 'fold':
+    case 'reschedule':
+    case 'unfold': {
+      const approvedGroups = topic.spec.fold?.approvedGroups ?? [];
+      return admin.fold(cluster, name, {
+        count: action.to,
+        drainUntilMs: drainUntilMsOf(topic),
+        approvedGroups,
+      });
+    }
     case 'replicate': {
       const set = new Map([[replicationFactorConfig, String(action.to)]]);
       return admin.configure(cluster, name, { set, unset: [] });
@@ -107,6 +119,12 @@ function recordEvent({ events }: TopicControllerDependencies, topic: Topic, acti
       const message = `Raised the partitions from ${action.from} to ${action.to}.`;
       return events.normal(topic, 'PartitionsIncreased', message);
     }
+    case 'fold':
+      return events.normal(topic, 'FoldBegun', `The partitions fold from ${action.from} to ${action.to}.`);
+    case 'reschedule':
+      return events.normal(topic, 'FoldChanged', 'Changed the date of the running fold.');
+    case 'unfold':
+      return events.normal(topic, 'FoldUndone', `All ${action.to} partitions take writes again.`);
   }
 }
 
@@ -126,7 +144,8 @@ const solutions: Partial<Record<ProblemReason, string>> = {
 };
 
 function problemOf(topic: Topic, action: Action, refusal: BrokerRefusal): Problem {
-  const reason = reasons[refusal.code] ?? 'Refused';
+  const isFold = action.kind === 'fold' || action.kind === 'unfold';
+  const reason = (isFold ? undefined : reasons[refusal.code]) ?? 'Refused';
   const what =
     action.kind === 'create' ? `creating topic ${topicNameOf(topic)}` : `the step "${action.kind}"`;
   const next = solutions[reason] ?? 'Change the spec, or check the logs of the brokers.';

@@ -13,6 +13,7 @@ import { sameStatus } from '../runtime/status-writing.ts';
 import type { Observation } from './admin.ts';
 import { hasRightFinalizer } from './deletion.ts';
 import { ownerSeemsGone } from './owner-lookup.ts';
+import { foldToForecast } from './partition-plan.ts';
 import { planOf, topicNameOf } from './plan.ts';
 import { statusOf } from './status.ts';
 import type { TopicControllerDependencies } from './dependencies.ts';
@@ -92,6 +93,8 @@ export class Sweep {
 
   #mustReconcile(topic: Topic, observation: Observation | undefined): boolean {
     if (observation === undefined || topic.metadata.deletionTimestamp !== undefined) return true;
+    // The forecast of a fold needs further requests.
+    if (observation.topic && foldToForecast(topic, observation.topic)) return true;
     const { stores, clock } = this.#dependencies;
     const ownerIsGone = ownerSeemsGone(stores.of<Topic>(topics), topic, observation);
     const plan = planOf({ topic, observation, ownerIsGone });

@@ -22,9 +22,9 @@ const limits: Budget = {
   'broker/admin': 3_000,
   'broker/base': 25_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 398_500,
+  'broker/core': 399_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 198_500,
+  'broker/host': 199_500,
   'broker/log': 218_500,
   'broker/observe': 36_000,
   'broker/os': 28_000,
@@ -32,11 +32,11 @@ const limits: Budget = {
   'broker/port': 20_000,
   'broker/process': 11_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
-  'broker/protocol': 579_000,
+  'broker/protocol': 579_500,
   // With quotas: they must apply from the first request after a start.
   'broker/server': 188_000,
   'broker/telemetry': 8_500,
-  cli: 45_000,
+  cli: 45_500,
   client: 2_500,
   commander: 66_000,
   '\0rolldown': 2_200,

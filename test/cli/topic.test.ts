@@ -4,8 +4,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { foldPartitions } from '../../client/folds.ts';
 import { OfficialTools } from '../env/official-tools.ts';
+import { ownClient } from '../env/own-client.ts';
 import { type Peer, startPeer } from '../env/peer.ts';
+import { makeStreamsInput } from '../env/streams-input.ts';
 import { skipWithout } from '../env/toolchain.ts';
 import { type Caudal, caudalFor, failsWith, RunningCommand, succeeds } from './caudal-command.ts';
 
@@ -66,6 +69,42 @@ test('describe prints the client settings that go with caudal.performance', {
     /^# librdkafka\nlinger.ms=0\n.*\nfetch.min.bytes=1\n/m,
   );
   await done('topic', 'delete', 'bulk');
+});
+
+test('alter shows the plan of a fold, asks for a date and an approval, and undoes it', {
+  skip: process.env['CAUDAL_PEER'] === 'kafka' && 'Apache Kafka has no folds',
+}, async (t) => {
+  const client = ownClient(peer.bootstrap);
+  t.after(() => client.close());
+  await done('topic', 'create', 'wide', '-p', '6', '-c', 'retention.ms=-1', '-c', 'caudal.ordering=strict');
+  await makeStreamsInput(client, 'wide');
+  await fails(1, /only fold to a divisor: 1, 2, 3$/m, 'topic', 'alter', 'wide', '-p', '4');
+  const fold = ['topic', 'alter', 'wide', '-p', '3'];
+  const refused = await caudal(fold);
+  assert.equal(refused.code, 1);
+  assert.match(refused.stderr, /gone: never[^]*give a date with --drain-until[^]*--approve counts/);
+  await assert.rejects(
+    foldPartitions(client, { name: 'wide', count: 3 }),
+    /approval for these groups: counts/,
+  );
+  await fails(1, /in the past/, ...fold, '--drain-until', '2020-01-01');
+  const approved = [...fold, '--drain-until', '2099-01-01', '--approve', 'counts'];
+  assert.match(
+    await done(...approved, '--dry-run'),
+    /^ +5 +2 +2099-01-01T00:00:00Z\n[^]*counts \(Kafka Streams\)[^]*Would alter/m,
+  );
+  assert.doesNotMatch(await done('topic', 'describe', 'wide'), /Fold/);
+  await done(...approved);
+  assert.match(
+    await done('topic', 'describe', 'wide'),
+    /Fold from 6 to 3 [^]*gone: 2099[^]*withholds records/,
+  );
+  await fails(1, /barrier .* has not ended/, 'topic', 'alter', 'wide', '-p', '6');
+  assert.match(
+    await done('topic', 'alter', 'wide', '-p', '6', '-c', 'caudal.ordering=bestEffort'),
+    /undoes the fold/,
+  );
+  await done('topic', 'delete', 'wide');
 });
 
 test('a dry run is validated by the broker and changes nothing', async () => {

@@ -91,6 +91,11 @@ export class DriverClient implements GroupClient {
     return result['offsets'] as number[];
   }
 
+  /** Resolves when a long-lived idempotent producer has got all records acknowledged. It chooses their partitions. */
+  send(topic: string, records: readonly RecordToWrite[], transactionalId = ''): Promise<void> {
+    return this.#tell('send', { topic, records: records.map(toWire), transactionalId });
+  }
+
   async transact({ aborted, committed, ...options }: TransactOptions): Promise<void> {
     const values = { aborted: encode(Buffer.from(aborted)), committed: encode(Buffer.from(committed)) };
     await this.#ask('transact', { ...options, ...values });

@@ -8,6 +8,9 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Kafka, logLevel } from 'kafkajs';
+import { streamsMetadata } from '../../broker/core/group/topic-readers.ts';
+import { foldPartitions } from '../../client/folds.ts';
+import { committedOffsets } from '../../client/group-offsets.ts';
 import { clusterAt } from '../chaos/chaos-cluster.ts';
 import { logBytesIn } from '../env/log-bytes.ts';
 import { partitionFolders, type Peer, startPeer } from '../env/peer.ts';
@@ -169,6 +172,25 @@ async function bytesOf(topic: string): Promise<number> {
   return bytes;
 }
 
+/** The brokers must also recognize the application by its commits alone, for the time in which it has no members. */
+async function assertNeedsApproval(): Promise<void> {
+  const cluster = clusterAt(broker.bootstrap, limitMs);
+  try {
+    for (const name of [input, changelog]) {
+      const request = { name, count: 1, validateOnly: true };
+      await assert.rejects(foldPartitions(cluster, request), /approval for these groups: streams-wordcount/);
+      await foldPartitions(cluster, { ...request, approvedGroups: [groupId] });
+    }
+    const committed = await committedOffsets(cluster, groupId);
+    assert.ok(
+      committed.some(({ metadata }) => streamsMetadata.test(metadata)),
+      JSON.stringify(committed),
+    );
+  } finally {
+    cluster.close();
+  }
+}
+
 const lines = (count: number, text: (line: number) => string): string[] =>
   Array.from({ length: count }, (_, line) => text(line));
 
@@ -196,6 +218,13 @@ for (const each of ['at_least_once', 'exactly_once_v2'] as const)
       assert.equal(repartitionConfigs.get('segment.bytes'), String(segmentBytes));
       const changelogConfigs = await configsOf(changelog);
       assert.equal(changelogConfigs.get('cleanup.policy'), 'compact');
+    });
+
+    test('a fold of its input or its changelog needs an approval', {
+      skip: process.env['CAUDAL_PEER'] === 'kafka',
+    }, async () => {
+      await untilCommitted(first);
+      await assertNeedsApproval();
     });
 
     test('two instances share the work and keep counting', async () => {

@@ -13,6 +13,8 @@ import {
 import type { ObjectKey } from '../../operator/runtime/kubernetes.ts';
 import type {
   ConfigurationChange,
+  FoldChange,
+  FoldForecast,
   Observation,
   ObservedPartition,
   TopicAdmin,
@@ -31,6 +33,8 @@ export type TopicCallName =
   | 'observeAll'
   | 'create'
   | 'grow'
+  | 'fold'
+  | 'forecast'
   | 'configure'
   | 'own'
   | 'delete'
@@ -116,6 +120,20 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
     });
   }
 
+  /** The fold ends at once. */
+  fold(_cluster: ObjectKey, name: string, { count }: FoldChange): Promise<void> {
+    return this.#call({ call: 'fold', what: `${name} to ${count}` }, () => {
+      const topic = this.#existing(name);
+      topic.partitions = topic.partitions.slice(0, count);
+      this.#changed(name);
+    });
+  }
+
+  forecast(_cluster: ObjectKey, name: string): Promise<FoldForecast> {
+    const forecast = { nowMs: 0, closed: [], goneAtMs: 0, effects: [], groups: [] };
+    return this.#call({ call: 'forecast', what: name }, () => forecast);
+  }
+
   configure(_cluster: ObjectKey, name: string, { set, unset }: ConfigurationChange): Promise<void> {
     const what = [
       ...[...set].map(([key, value]) => `${key}=${value}`),
@@ -197,9 +215,7 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
 
   /** Calls that change something. */
   get changes(): readonly TopicCall[] {
-    return this.calls.filter(
-      ({ call }) => call !== 'observe' && call !== 'observeAll' && call !== 'groupsOn',
-    );
+    return this.calls.filter(({ call }) => !['observe', 'observeAll', 'groupsOn', 'forecast'].includes(call));
   }
 
   #observation(name: string): Observation {

@@ -172,6 +172,9 @@ test('every field of the Topic spec is used by a controller', async () => {
       partitions: 3,
       replicas: 1,
       performance: 'balanced',
+      ordering: 'strict',
+      barrierTimeout: '5m',
+      fold: { drainUntil: '2099-01-01T00:00:00Z', approvedGroups: ['counts'] },
       retention: { keepFor: ['readers'], limitMs: 10, limitBytes: 10 },
       config: { 'retention.ms': 5 },
       deletionPolicy: 'Delete',
@@ -180,6 +183,8 @@ test('every field of the Topic spec is used by a controller', async () => {
       adoption: 'Adopt',
       approval: 'Automatic',
     });
+    await world.settle();
+    world.edit('orders', { partitions: 1 });
     await world.settle();
     assert.equal(world.ready('orders'), 'True Reconciled');
     world.kubernetes.remove(topics, { namespace, name: 'orders' });

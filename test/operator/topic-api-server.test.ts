@@ -1,4 +1,4 @@
-// The Topic controller on a real API server and a real broker: kubectl apply until Ready, the output of kubectl, a steady state
+// The Topic controller on a real API server and a real broker: kubectl apply until Ready, the output of kubectl, a fold, a steady state
 // without requests, a namespace that is deleted after its operator stopped, and two installations.
 
 import assert from 'node:assert/strict';
@@ -13,7 +13,7 @@ import { silentLogger } from '../../broker/port/logger.ts';
 import { prometheusText } from '../../broker/telemetry/prometheus.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { listTopics } from '../../client/topics.ts';
-import type { TopicSpec } from '../../operator/api/v1alpha1/topic.ts';
+import type { TopicSpec, TopicStatus } from '../../operator/api/v1alpha1/topic.ts';
 import { ApiClient } from '../../operator/kube/api-client.ts';
 import { KubeClient } from '../../operator/kube/kube-client.ts';
 import { BrokerAccess } from '../../operator/kafka/broker-access.ts';
@@ -32,6 +32,7 @@ import { skipWithoutApiServer } from '../env/kubernetes/packages.ts';
 import { kubectl } from '../env/kubernetes/tools.ts';
 import { ownClient } from '../env/own-client.ts';
 import { patienceMs } from '../env/patience.ts';
+import { makeStreamsInput } from '../env/streams-input.ts';
 import { brokerCluster, topicResource } from './topic-world.ts';
 
 const skip = await skipWithoutApiServer();
@@ -51,7 +52,10 @@ let world: KubeClient;
 
 before(async () => {
   if (skip !== false) return;
-  [server, broker] = await Promise.all([apiServer(), startCaudal()]);
+  [server, broker] = await Promise.all([
+    apiServer(),
+    startCaudal({ settings: { 'log.retention.check.interval.ms': '1000' } }),
+  ]);
   await kubectl(server.kubeconfig, ['apply', '--server-side', '-f', 'crds']);
   await kubectl(server.kubeconfig, ['wait', '--for=condition=Established', 'crd', '--all', '--timeout=30s']);
   const access = new KubeAccess({ file: server.kubeconfig, context: undefined });
@@ -191,6 +195,58 @@ test('kubectl applies a Topic, waits for it, reads it and deletes it', { skip },
   assert.match(await run('describe', 'topic', 'orders'), /TopicCreated/);
   await run('delete', 'topic', 'orders', '--timeout=30s');
   assert.ok(!(await topicNames()).includes('orders'));
+});
+
+test('a Topic folds after its plan was approved, can undo this, and tells of a lost order', {
+  skip,
+}, async (t) => {
+  await makeNamespace('fold');
+  await makeCluster('fold');
+  const operator = new Operator('fold');
+  t.after(() => operator.stop());
+  const topic = 'fold-orders';
+  const run = async (...args: string[]): Promise<string> =>
+    (await kubectl(server.kubeconfig, ['-n', 'fold', ...args])).stdout.toString();
+  const patch = (spec: object): Promise<string> =>
+    run('patch', 'topic', 'orders', '--type=merge', '-p', JSON.stringify({ spec }));
+  const status = async (): Promise<TopicStatus> =>
+    (await world.get<Topic>(topics, { namespace: 'fold', name: 'orders' }))?.status ?? {};
+  const untilState = (wanted: string): Promise<void> =>
+    until(wanted, async () => {
+      const { partitions, fold } = await status();
+      return `${await ready('fold', 'orders')} ${partitions} ${fold?.phase ?? '-'}` === wanted;
+    });
+  const config = { 'retention.ms': -1, 'caudal.fold.grace.ms': 1_000 };
+  await makeTopic('fold', 'orders', { partitions: 4, config });
+  await untilState('True Reconciled 4 -');
+  assert.deepEqual((await status()).foldableTo, [1, 2]);
+  await makeStreamsInput(client, topic);
+
+  await patch({ partitions: 2, approval: 'Manual' });
+  await untilState('False FoldNeedsDate 4 Planned');
+  assert.equal((await status()).fold?.goneAt, 'never');
+  await patch({ fold: { drainUntil: '2099-01-01T00:00:00Z' } });
+  await untilState('False FoldNeedsApproval 4 Planned');
+  await patch({ fold: { approvedGroups: ['counts'] } });
+  await untilState('False WaitingForApproval 4 Planned');
+  const { fold, plan } = await status();
+  assert.deepEqual([fold?.goneAt, fold?.groups], ['2099-01-01T00:00:00Z', ['counts']]);
+  await run('annotate', 'topic', 'orders', `caudal.dev/approve=${plan?.id}`);
+  await untilState('True Reconciled 4 Drain');
+
+  await patch({ partitions: 4, approval: 'Automatic' });
+  await untilState('True Reconciled 4 -');
+
+  await patch({ partitions: 2, ordering: 'strict' });
+  await untilState('True Reconciled 4 Drain');
+  assert.equal((await status()).ordering?.state, 'Holding');
+  await sleep(2_000);
+  await patch({ barrierTimeout: '2s' });
+  await until('an Event tells of the lost order', async () =>
+    /OrderingGivenUp/.test(await run('describe', 'topic', 'orders')),
+  );
+  await patch({ fold: { drainUntil: '2020-01-01T00:00:00Z' } });
+  await untilState('True Reconciled 2 -');
 });
 
 test('a hundred unchanged topics cause no request in five seconds', { skip }, async (t) => {

@@ -192,7 +192,7 @@ test('a Topic creates its topic, changes and removes settings, and adds partitio
   await world.untilReady('orders');
   assert.deepEqual(await overrides('orders'), { 'retention.ms': '7200000', 'caudal.owner': owner });
 
-  world.edit('orders', { partitions: 1 });
+  world.edit('orders', { partitions: 2 });
   await world.untilReady('orders', 'False PartitionsCannotShrink');
   world.edit('orders', { partitions: 5, config: { 'retention.ms': 'soon' } });
   await world.untilReady('orders', 'False InvalidConfig');

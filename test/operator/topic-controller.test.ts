@@ -121,12 +121,12 @@ test('settings that another program keeps changing are corrected less and less o
   assert.ok(corrections >= 3 && corrections <= 6, `${corrections} corrections in ten seconds`);
 });
 
-test('fewer partitions are rejected in the condition without a loop, and other changes are applied', async () => {
+test('a lower number that is no divisor is rejected in the condition without a loop, and other changes are applied', async () => {
   const world = await TopicWorld.withCluster();
   world.create('orders', { partitions: 4 });
   await world.settle();
   world.quiet();
-  world.edit('orders', { partitions: 2, config: { 'retention.ms': 5 } });
+  world.edit('orders', { partitions: 3, config: { 'retention.ms': 5 } });
   await world.settle();
   assert.equal(world.ready('orders'), 'False PartitionsCannotShrink');
   assert.equal(conditionOf(world.get('orders')?.status?.conditions, 'Stalled')?.status, 'True');

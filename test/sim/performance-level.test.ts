@@ -32,32 +32,39 @@ scenario('a fetch with a full response or an error does not wait', async (actors
     assert.ok((await msOf(actors, () => client.read(1, position))) < 25);
 });
 
-scenario('concurrent small writes share their syncs at level 100', async ({ cluster, client, admin }) => {
+scenario('at level 100, writes with the pace of the Java client share their syncs', async (actors) => {
+  const { cluster, client, admin } = actors;
   await cluster.create(orders, [1]);
   const { wal } = cluster.broker(1).storage.store;
   const syncs = async (): Promise<number> => {
     const before = wal.durableGroup;
     await Promise.all(
-      Array.from({ length: 200 }, (_, ms) => cluster.world.sleep(ms).then(() => client.write(1, 'a'))),
+      Array.from({ length: 100 }, (_, at) => cluster.world.sleep(6 * at).then(() => client.write(1, 'a'))),
     );
     return wal.durableGroup - before;
   };
   const plain = await syncs();
   await admin.set('topic', 'caudal.performance', 100);
   const shared = await syncs();
-  assert.ok(shared <= 55 && plain > 1.5 * shared, `${plain} and ${shared} syncs`);
+  assert.ok(plain > 2.5 * shared, `${plain} and ${shared} syncs`);
 });
 
-scenario('a producer that waits for each acknowledgement is not delayed again and again', async (actors) => {
-  const { cluster, client, admin } = actors;
-  await cluster.create(orders, [1]);
-  const writeAll = async (): Promise<void> => {
-    for (let count = 0; count < 100; count++) await client.write(1, 'a');
-  };
-  const plainMs = await msOf(actors, writeAll);
-  await admin.set('topic', 'caudal.performance', 100);
-  assert.ok((await msOf(actors, writeAll)) < plainMs + 150);
-});
+for (const senders of [1, 8])
+  scenario(
+    `${senders} senders that wait for acknowledgements are not delayed again and again`,
+    async (actors) => {
+      const { cluster, client, admin } = actors;
+      await cluster.create(orders, [1]);
+      const write = async (): Promise<void> => {
+        for (let count = 0; count < 100; count++) await client.write(1, 'a');
+      };
+      const writeAll = (): Promise<unknown> => Promise.all(Array.from({ length: senders }, write));
+      const plainMs = await msOf(actors, writeAll);
+      await admin.set('topic', 'caudal.performance', 100);
+      const delayedMs = await msOf(actors, writeAll);
+      assert.ok(delayedMs < plainMs + 150, `${plainMs} and ${delayedMs} ms`);
+    },
+  );
 
 scenario('a level above 100 and an unknown name are rejected', async ({ cluster, admin }) => {
   await cluster.create(orders, 1);

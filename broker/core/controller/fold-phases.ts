@@ -17,6 +17,8 @@ export interface FoldFindings {
   readonly writers: readonly string[];
   /** The phase has lasted for the grace period. */
   readonly isAfterGrace: boolean;
+  /** The metadata has named no writer for the grace period. Until then, an idle one may have cached the closed partitions. */
+  readonly haveWritersLeft: boolean;
 }
 
 /** Returns the offsets of these partitions, if all are done with the phase. */
@@ -71,7 +73,7 @@ function afterDrain(fold: Fold, findings: FoldFindings): Fold {
       : one,
   );
   if (fold.phase === 'drain') return { ...fold, phase: 'gone', history };
-  if (findings.isAfterGrace && fold.writers.length === 0)
+  if (findings.isAfterGrace && findings.haveWritersLeft && fold.writers.length === 0)
     return { ...fold, phase: 'done', history: resumed({ ...fold, history }) };
   const hasMoved = history.some(({ startOffset }, index) => startOffset !== fold.history[index]!.startOffset);
   return hasMoved ? { ...fold, history } : fold;

@@ -43,7 +43,7 @@ class FoldFixture extends ClusterFixture {
     const reports = new Map(
       [0, 1, 2, 3, 4, 5].map((index) => [index, { index, isDone: true, offset: 9, bytes: 0 }]),
     );
-    return nextFold(this.fold, { reports, writers: [], isAfterGrace: true });
+    return nextFold(this.fold, { reports, writers: [], isAfterGrace: true, haveWritersLeft: true });
   }
 
   step(next: Fold = this.next()): string {

@@ -16,6 +16,7 @@ import type { TopicImage } from '../metadata/topics.ts';
 import { apiError, type ApiError, noError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { supportProblem } from './feature-update.ts';
+import { startOrderBarrier } from './order-barrier-start.ts';
 import { partitionsPerRequestMax } from './topic-creation.ts';
 
 export interface FoldCommand extends FoldPartitionsRequest {
@@ -71,9 +72,27 @@ export function decideFold(
   const next =
     fold === undefined || fold.phase === 'done' ? begun(view, topic, command) : changed(fold, command);
   if ('errorCode' in next) return { records: [], response: next };
-  if (command.validateOnly || next === fold) return { records: [], response: noError };
+  if (next === fold) return { records: [], response: noError };
+  const barrier = barrierFor(view, topic, next, now);
+  if ('errorCode' in barrier) return { records: [], response: barrier };
+  if (command.validateOnly) return { records: [], response: noError };
   const feature = view.image.features.has(foldVersion) ? [] : [levelRecord(foldVersion, 1)];
-  return { records: [...feature, ...foldRecords(topic, next, now)], response: noError };
+  return { records: [...feature, ...foldRecords(topic, next, now), ...barrier], response: noError };
+}
+
+/** The number of writable partitions that a fold leads to. */
+const countAfter = ({ phase, wantsUndo, from, to }: Fold): number =>
+  wantsUndo || phase === 'undo' || phase === 'done' ? from : to;
+
+function barrierFor(
+  view: ControllerView,
+  { name, partitions, fold }: TopicImage,
+  next: Fold,
+  sinceMs: WallMs,
+): MetadataRecord[] | ApiError {
+  const from = fold === undefined || fold.phase === 'done' ? partitions.length : countAfter(fold);
+  const to = countAfter(next);
+  return from === to ? [] : startOrderBarrier(view, name, { from, to, sinceMs });
 }
 
 function begun(

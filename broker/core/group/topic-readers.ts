@@ -10,7 +10,7 @@ import type { CatalogTopic } from './topic-catalog.ts';
 /** The name of the assignor of Kafka Streams. A group has it only while it has members. */
 const streamsProtocol = 'stream';
 /** Kafka Streams commits its stream time as metadata, in base64: the version 1 or 2, then a timestamp of 8 bytes. */
-const streamsMetadata = /^A[Qg]AAA[\w+/]{7,}={0,2}$/;
+export const streamsMetadata: RegExp = /^A[Qg]AAA[\w+/]{7,}={0,2}$/;
 
 function subscribersOf(view: GroupView, name: string): ReadonlySet<string> {
   const found = new Set<string>();

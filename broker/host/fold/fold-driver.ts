@@ -26,6 +26,8 @@ interface FoldWatch {
   readonly foldId: number;
   phase: Fold['phase'];
   phaseSince: MonotonicMs;
+  /** The last time at which the metadata named a writer. */
+  writersSeenAt: MonotonicMs;
   /** The last survey. */
   reports: ReadonlyMap<number, SurveyFoldResponsePartition>;
   /** The last write of each client to a closed partition. */
@@ -89,6 +91,7 @@ export class FoldDriver {
             foldId,
             phase,
             phaseSince: now,
+            writersSeenAt: now,
             reports: new Map(),
             writers: new Map(writers.map((name) => [name, now])),
           };
@@ -117,7 +120,9 @@ export class FoldDriver {
       watch.writers.set(client, Math.max(now - idleMs, watch.writers.get(client) ?? -Infinity));
     for (const [client, at] of watch.writers) if (now - at > graceMs) watch.writers.delete(client);
     const isAfterGrace = now - watch.phaseSince > graceMs;
-    return { reports: watch.reports, writers: [...watch.writers.keys()], isAfterGrace };
+    if (fold.writers.length > 0) watch.writersSeenAt = now;
+    const haveWritersLeft = now - watch.writersSeenAt > graceMs;
+    return { reports: watch.reports, writers: [...watch.writers.keys()], isAfterGrace, haveWritersLeft };
   }
 
   /** A source shares `retention.bytes` with the records that its target has got since the cut. */

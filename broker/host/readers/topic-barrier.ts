@@ -74,8 +74,10 @@ export class TopicBarrier {
       this.release();
       return this.#storeOutcome(passedMs >= timeoutMs ? this.#obstacle : 'strict ordering was switched off');
     }
-    // The brokers fold at once. But producers need time to notice more partitions.
-    const mayEnd = this.#decides && (to < from || passedMs >= timeoutMs / 2);
+    // The brokers close partitions by themselves. But producers need time to notice more partitions.
+    const phase = this.#topic.image.fold?.phase;
+    const isSettled = to < from ? phase !== 'prepare' && phase !== 'fold' : passedMs >= timeoutMs / 2;
+    const mayEnd = this.#decides && isSettled;
     const highWatermarks = new Map<number, number>();
     for (const [partition, held] of this.#held) {
       const highWatermark = this.#topic.replicas[partition]?.highWatermark ?? 0;

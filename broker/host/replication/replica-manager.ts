@@ -121,7 +121,7 @@ export class ReplicaManager {
       proposals: peers?.proposals ?? noProposals,
     };
     const scheduleFlush = (): void => this.scheduleFlush();
-    this.#window = new SyncWindow(options.timers, scheduleFlush);
+    this.#window = new SyncWindow(options.timers, store.context.clock, scheduleFlush);
     this.#followerContext = {
       store,
       crc32c: store.context.crc32c,
@@ -187,11 +187,11 @@ export class ReplicaManager {
 
   /** Appends a checked batch to a partition that this broker leads. It is written to disk at the end of the turn, or of a sync window. */
   append(partition: PartitionLeader, batch: Uint8Array, owner: Chunk | undefined): PlacedBatch {
-    const { dirty, log } = partition.stored;
+    const { log } = partition.stored;
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
     this.#options.peers?.catchUp.onProduced(batch.length);
-    this.#window.onAppend(log.config.caudalPerformance ?? 0, batch.length, dirty);
+    this.#window.onAppend(log.config.caudalPerformance ?? 0, batch.length);
     return placed;
   }
 

@@ -11,18 +11,27 @@ export interface FoldPartitionsRequest {
   count: number;
   /** Records of closed partitions expire then, wall clock; -1: only by retention. */
   drainUntilMs: number;
+  /** Applications of Kafka Streams that may lose their state. */
+  approvedGroups: string[];
   validateOnly: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function foldPartitionsRequest(fields: Partial<FoldPartitionsRequest> = {}): FoldPartitionsRequest {
-  return { name: '', count: 0, drainUntilMs: -1, validateOnly: false, ...fields };
+  return { name: '', count: 0, drainUntilMs: -1, approvedGroups: [], validateOnly: false, ...fields };
 }
 
 export function readFoldPartitionsRequest(reader: Reader, _version: number): FoldPartitionsRequest {
   const name: string = reader.compactString();
   const countField: number = reader.int32();
   const drainUntilMs: number = reader.int64();
+  let approvedGroups: string[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: string[] = [];
+    for (let index = 0; index < count; index++) items.push(reader.compactString());
+    approvedGroups = items;
+  }
   const validateOnly: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
   {
@@ -33,7 +42,7 @@ export function readFoldPartitionsRequest(reader: Reader, _version: number): Fol
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: FoldPartitionsRequest = { name, count: countField, drainUntilMs, validateOnly };
+  const value: FoldPartitionsRequest = { name, count: countField, drainUntilMs, approvedGroups, validateOnly };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -42,6 +51,11 @@ export function writeFoldPartitionsRequest(writer: Writer, value: FoldPartitions
   writer.compactString(value.name);
   writer.int32(value.count);
   writer.int64(value.drainUntilMs);
+  {
+    const items = value.approvedGroups;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writer.compactString(item);
+  }
   writer.bool(value.validateOnly);
   {
     writer.uvarint((value.unknownTags?.length ?? 0));

@@ -1,7 +1,14 @@
 // FoldPartitions (key 1020), version 0. Reduces the partitions of a topic to a divisor. The count from before undoes a running fold.
 // CreatePartitions never does this: programs send it with an old count and rely on its error.
+// The fold of a topic that Kafka Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
 
-import { foldPartitionsApi, foldPartitionsResponse } from '../../protocol/generated/fold-partitions.ts';
+import { approvalProblem } from '../../host/readers/fold-approval.ts';
+import type { Readers } from '../../host/readers/readers.ts';
+import {
+  foldPartitionsApi,
+  type FoldPartitionsResponse,
+  foldPartitionsResponse,
+} from '../../protocol/generated/fold-partitions.ts';
 import { type AdminDependencies, orRefusal } from './admin-dependencies.ts';
 import { type AnyRoute, route } from './route.ts';
 
@@ -17,5 +24,14 @@ export const foldPartitionsRoute = ({
           .then(foldPartitionsResponse),
         (errorCode, errorMessage) => ({ errorCode, errorMessage }),
       ),
+    failure: (_, errorCode) => foldPartitionsResponse({ errorCode }),
+  });
+
+/** The controller knows no groups. So the broker that receives a request checks its approvals, and then passes it to `command`. */
+export const afterApproval = (command: AnyRoute, readers: Readers): AnyRoute =>
+  route(foldPartitionsApi, {
+    handle: async (request, context) =>
+      (await approvalProblem(readers.dependencies, request)) ??
+      ((await command.handle(request, context)) as FoldPartitionsResponse),
     failure: (_, errorCode) => foldPartitionsResponse({ errorCode }),
   });

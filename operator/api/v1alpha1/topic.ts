@@ -24,6 +24,14 @@ import {
   paused,
 } from './common.ts';
 import { type Condition, conditions } from './conditions.ts';
+import {
+  type FoldSpec,
+  foldSpec,
+  type FoldStatus,
+  foldStatus,
+  type OrderingStatus,
+  orderingStatus,
+} from './topic-partitions.ts';
 
 export interface RetentionSpec {
   readonly keepFor: readonly string[];
@@ -35,6 +43,9 @@ export interface TopicSpec {
   readonly clusterRef: ClusterRef;
   readonly topicName?: string;
   readonly partitions: number;
+  readonly fold?: FoldSpec;
+  readonly ordering?: 'bestEffort' | 'strict';
+  readonly barrierTimeout?: string;
   readonly replicas?: number;
   readonly performance?: number | 'latency' | 'balanced' | 'throughput';
   readonly retention?: RetentionSpec;
@@ -71,6 +82,10 @@ export interface TopicStatus {
   readonly topicName?: string;
   readonly topicId?: string;
   readonly partitions?: number;
+  readonly askedPartitions?: number;
+  readonly foldableTo?: readonly number[];
+  readonly fold?: FoldStatus;
+  readonly ordering?: OrderingStatus;
   readonly replicas?: number;
   readonly offlinePartitions?: number;
   readonly underReplicatedPartitions?: number;
@@ -128,11 +143,26 @@ export const topicSpec: Field<TopicSpec> = fields<TopicSpec>(
       }),
     ),
     partitions: int32({
-      description: 'The number of partitions. It can only grow.',
+      description:
+        'The number of partitions. It can grow, or fold to a divisor. The old number undoes a running fold.',
       default: 1,
       minimum: 1,
       maximum: 10_000,
     }),
+    fold: optional(foldSpec),
+    ordering: optional(
+      word(['bestEffort', 'strict'], {
+        description:
+          'strict keeps the order of each key when partitions changes: new records wait until all groups have read the old ones. It replaces caudal.ordering in config.',
+      }),
+    ),
+    barrierTimeout: optional(
+      text({
+        description: 'Time after which strict ordering gives up, such as 90s, 10m or 2h. If omitted, 30m.',
+        maxLength: 8,
+        pattern: '^[1-9][0-9]*[smh]$',
+      }),
+    ),
     replicas: optional(
       int32({
         description:
@@ -261,6 +291,20 @@ export const topicStatus: Field<TopicStatus> = fields<TopicStatus>(
     topicName: optional(text({ description: 'The name of the Kafka topic.', maxLength: 249 })),
     topicId: optional(text({ description: 'The Kafka topic id.', maxLength: 63 })),
     partitions: optional(int32({ description: 'The current number of partitions.' })),
+    askedPartitions: optional(
+      int32({
+        description:
+          'The highest spec.partitions since the last fold. Only a topic with at most this number folds.',
+      }),
+    ),
+    foldableTo: optional(
+      list(int32({ description: 'A divisor.' }), {
+        description: 'The possible lower numbers of partitions.',
+        maxItems: 100,
+      }),
+    ),
+    fold: optional(foldStatus),
+    ordering: optional(orderingStatus),
     replicas: optional(int32({ description: 'Replicas of each partition.' })),
     offlinePartitions: optional(int32({ description: 'Partitions without a leader.' })),
     underReplicatedPartitions: optional(

@@ -132,7 +132,7 @@ export class FoldingTopic {
 
   /** Returns the name of the error code, with its message. */
   async askFold(count: number, drainUntilMs = -1, validateOnly = false): Promise<string> {
-    const request = { name: orders, count, drainUntilMs, validateOnly };
+    const request = { name: orders, count, drainUntilMs, approvedGroups: [], validateOnly };
     const response = await this.#ask(foldPartitionsApi, request);
     return `${errorName(response.errorCode)} ${response.errorMessage ?? ''}`.trim();
   }

@@ -65,7 +65,7 @@ export class KeyedTraffic {
     const { cluster, client, admin } = this.#actors;
     let offset = 0;
     while (this.#isReading) {
-      await cluster.world.sleep(100);
+      await cluster.world.sleep(200);
       const replicas =
         cluster.partitions()[partition]?.replicas.filter((id) => cluster.brokers.has(id)) ?? [];
       if (replicas.length === 0) continue;

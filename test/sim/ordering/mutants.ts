@@ -8,6 +8,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/partition/held-records.ts',
     find: '{ offset: highWatermark,',
     replace: '{ offset: Infinity,',
+    words: ['growth'],
     seed: 6,
   },
   {
@@ -15,18 +16,28 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/replication/delayed-fetch.ts',
     find: 'partition.fetches.withheldFrom',
     replace: "'isr' in partition ? partition.fetches.withheldFrom : Infinity",
+    words: ['fold'],
   },
   {
     name: 'a broker that restarts forgets the barrier',
     file: 'broker/broker.ts',
     find: 'this.#topicNames(), false',
     replace: '[], false',
+    words: ['fold'],
   },
   {
     name: 'a coordinator that is away has no groups',
     file: 'broker/host/readers/topic-barrier.ts',
     find: 'return void (this.#obstacle = readers);',
     replace: 'return [];',
+    words: ['growth'],
     seed: 6,
+  },
+  {
+    name: 'the barrier of a fold ends before the groups have read the closed partitions',
+    file: 'broker/host/readers/topic-barrier.ts',
+    find: 'if (isReadUpTo(range, end))',
+    replace: 'if (end >= 0)',
+    words: ['fold'],
   },
 ];

@@ -1,17 +1,19 @@
 /** `caudal.ordering=strict` keeps the order of each key when the number of partitions changes. */
 import assert from 'node:assert/strict';
+import { foldPartitions } from '../../../client/folds.ts';
 import { commitOffsets } from '../../../client/group-offsets.ts';
 import { ReadingGroup } from '../readers/reading-group.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { barrierOf, changeCount, inversionsOf, strict } from './count-changes.ts';
+import { SimProducer } from '../transactions/sim-producer.ts';
+import { barrierOf, grow, inversionsOf, strict } from './count-changes.ts';
 
 scenario('no record overtakes an earlier one of its key while brokers fail', async (actors, seed) => {
-  assert.deepEqual(await inversionsOf(actors, seed, 'strict'), []);
+  assert.deepEqual(await inversionsOf(actors, seed, 'strict', ['growth', 'fold', 'undo']), []);
 });
 
 scenario('with bestEffort, the same traffic has inversions', async (actors, seed) => {
-  assert.notDeepEqual(await inversionsOf(actors, seed, 'bestEffort'), []);
+  assert.notDeepEqual(await inversionsOf(actors, seed, 'bestEffort', ['growth']), []);
 });
 
 /** The group has committed the first of two records in partition 0. A third record is in the new partition. */
@@ -20,7 +22,7 @@ async function grownWithBacklog(actors: Actors): Promise<ReadingGroup> {
   const group = await ReadingGroup.start(actors, strict);
   await group.write(2);
   await group.commit(1);
-  await changeCount(actors, 2);
+  await grow(actors, 2);
   await cluster.untilWhole();
   assert.equal(await client.write(cluster.partitions()[1]!.leader, 'new', { partition: 1 }), 0);
   return group;
@@ -34,7 +36,7 @@ async function readNew({ cluster, client }: Actors): Promise<unknown> {
 scenario('a barrier gives up at its timeout, and names the group', async (actors) => {
   const { cluster } = actors;
   await grownWithBacklog(actors);
-  await cluster.world.sleep(55_000);
+  await cluster.world.sleep(35_000);
   assert.deepEqual(await readNew(actors), []);
   await cluster.until(() => barrierOf(cluster)?.state === 'given-up');
   assert.equal(barrierOf(cluster)?.reason, 'group readers has not committed offset 2 of partition 0');
@@ -54,11 +56,26 @@ scenario(
   'changes that would break the order are refused, until bestEffort ends the barrier',
   async (actors) => {
     await grownWithBacklog(actors);
-    await assert.rejects(changeCount(actors, 3), /only grow to a multiple, such as 4/);
-    await assert.rejects(changeCount(actors, 4), /from 1 to 2 partitions has not ended/);
+    await assert.rejects(grow(actors, 3), /only grow to a multiple, such as 4/);
+    await assert.rejects(grow(actors, 4), /from 1 to 2 partitions has not ended/);
     await actors.admin.set('topic', 'caudal.ordering', 'bestEffort');
     assert.deepEqual(await readNew(actors), ['new']);
     assert.equal(barrierOf(actors.cluster)?.reason, 'strict ordering was switched off');
-    await changeCount(actors, 3);
+    await grow(actors, 3);
   },
 );
+
+scenario('markers and aborted records at the end of a closed partition hold nothing back', async (actors) => {
+  const { cluster, admin } = actors;
+  await cluster.create(orders, 2, strict);
+  const producer = new SimProducer(admin.client, 'payments');
+  let identity = await producer.init();
+  for (const isCommitted of [true, false]) {
+    await producer.write(identity, { topic: orders, partition: 1, value: 'old' });
+    identity = await producer.end(identity, isCommitted);
+  }
+  await commitOffsets(admin.client, 'readers', [{ topic: orders, partition: 1, offset: 1 }]);
+  await foldPartitions(admin.client, { name: orders, count: 1 });
+  await cluster.until(() => (barrierOf(cluster)?.state ?? 'holding') !== 'holding');
+  assert.equal(barrierOf(cluster)?.state, 'kept');
+});

@@ -49,6 +49,8 @@ public final class JavaClientDriver {
     private final Map<String, Object> connection = new HashMap<>();
     private final Admin admin;
     private final Map<String, GroupMember> members = new ConcurrentHashMap<>();
+    /** By transactional id; the empty one has no transactions. */
+    private final Map<String, KafkaProducer<byte[], byte[]>> senders = new ConcurrentHashMap<>();
 
     private JavaClientDriver(String bootstrap, JsonNode properties) {
         connection.put("bootstrap.servers", bootstrap);
@@ -113,6 +115,7 @@ public final class JavaClientDriver {
             case "listOffsets" -> listOffsets(c);
             case "deleteRecords" -> deleteRecords(c);
             case "produce" -> produce(c);
+            case "send" -> send(c);
             case "transact" -> transact(c);
             case "read" -> read(c);
             case "join" -> join(c);
@@ -252,6 +255,28 @@ public final class JavaClientDriver {
             for (Future<RecordMetadata> future : sent) offsets.add(future.get(20, TimeUnit.SECONDS).offset());
         }
         return JSON.createObjectNode().set("offsets", offsets);
+    }
+
+    private KafkaProducer<byte[], byte[]> newSender(String transactionalId) {
+        Map<String, Object> config = new HashMap<>(connection);
+        config.put("metadata.max.age.ms", 2000);
+        if (!transactionalId.isEmpty()) config.put("transactional.id", transactionalId);
+        var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        if (!transactionalId.isEmpty()) producer.initTransactions();
+        return producer;
+    }
+
+    private JsonNode send(JsonNode c) throws Exception {
+        String transactionalId = c.path("transactionalId").asText("");
+        var producer = senders.computeIfAbsent(transactionalId, this::newSender);
+        if (!transactionalId.isEmpty()) producer.beginTransaction();
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        for (JsonNode r : c.get("records")) {
+            sent.add(producer.send(new ProducerRecord<>(topic(c), bytes(r.get("key")), bytes(r.get("value")))));
+        }
+        for (Future<RecordMetadata> future : sent) future.get();
+        if (!transactionalId.isEmpty()) producer.commitTransaction();
+        return JSON.createObjectNode();
     }
 
     private JsonNode transact(JsonNode c) throws Exception {

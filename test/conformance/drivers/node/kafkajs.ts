@@ -109,6 +109,25 @@ async function produce(command: Command): Promise<object> {
   }
 }
 
+let sender: Promise<kafkajs.Producer> | undefined;
+
+async function newSender(): Promise<kafkajs.Producer> {
+  const retry = { retries: 1_000, maxRetryTime: 1_000 };
+  const producer = kafka.producer({ idempotent: true, metadataMaxAge: 2_000, retry });
+  await producer.connect();
+  return producer;
+}
+
+/**
+ * Sends one record at a time. A retry of kafkajs skips the brokers that have responded to the same call. So it silently drops the records of
+ * a partition that has moved to one of them.
+ */
+async function send({ topic, records }: Command): Promise<void> {
+  const producer = await (sender ??= newSender());
+  for (const { key, value } of records)
+    await producer.send({ topic, messages: [{ key: toBytes(key), value: toBytes(value) }] });
+}
+
 async function offsetsOf(topic: string, partition: number): Promise<{ low: number; high: number }> {
   const all = await admin.fetchTopicOffsets(topic);
   const found = all.find((each) => each.partition === partition);
@@ -163,6 +182,7 @@ const handlers: Record<string, Handler> = {
     return { lowWatermark: (await offsetsOf(topic, partition)).low };
   },
   produce,
+  send,
   async transact({ transactionalId, topic, aborted, committed }) {
     const producer = kafka.producer({ transactionalId, idempotent: true, maxInFlightRequests: 1 });
     const messagesOf = (text: string): { partition: number; value: Buffer }[] => [

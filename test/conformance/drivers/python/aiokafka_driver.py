@@ -45,6 +45,7 @@ class Driver:
     def __init__(self, bootstrap):
         self.bootstrap = bootstrap
         self.members = {}
+        self.sender = None
         self.admin = asyncio.run_coroutine_threadsafe(self.start_admin(), loop).result(TIMEOUT)
 
     async def start_admin(self):
@@ -125,7 +126,7 @@ class Driver:
         )
         await producer.start()
         try:
-            sent = [await self.send(producer, c["topic"], r) for r in c["records"]]
+            sent = [await self.send_record(producer, c["topic"], r) for r in c["records"]]
             # With acks=0 there is no offset.
             return {"offsets": [-1 if found is None else found.offset for found in await asyncio.gather(*sent)]}
         finally:
@@ -144,7 +145,17 @@ class Driver:
         finally:
             await producer.stop()
 
-    def send(self, producer, topic, r):
+    @on_loop
+    async def send(self, c):
+        if self.sender is None:
+            self.sender = AIOKafkaProducer(
+                bootstrap_servers=self.bootstrap, **SECURITY, enable_idempotence=True, metadata_max_age_ms=2000
+            )
+            await self.sender.start()
+        sent = [await self.sender.send(c["topic"], to_bytes(r["value"]), to_bytes(r["key"])) for r in c["records"]]
+        await asyncio.gather(*sent)
+
+    def send_record(self, producer, topic, r):
         return producer.send(
             topic,
             value=to_bytes(r["value"]),

@@ -2,6 +2,7 @@
 
 import sys
 import time
+from functools import cached_property
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import (
@@ -127,6 +128,29 @@ class Driver(Members):
         if errors:
             raise KafkaException(errors[0])
         return {"offsets": offsets}
+
+    @cached_property
+    def sender(self):
+        return Producer(
+            {
+                "bootstrap.servers": self.bootstrap,
+                **GIVEN,
+                "enable.idempotence": True,
+                "compression.type": "zstd",
+                "topic.metadata.refresh.interval.ms": 2000,
+            }
+        )
+
+    def send(self, c):
+        results = []
+        for r in c["records"]:
+            self.sender.produce(
+                c["topic"], to_bytes(r["value"]), to_bytes(r["key"]), on_delivery=lambda error, _: results.append(error)
+            )
+        while len(results) < len(c["records"]):
+            self.sender.poll(0.05)
+        for error in filter(None, results):
+            raise KafkaException(error)
 
     def transact(self, c):
         producer = Producer({"bootstrap.servers": self.bootstrap, **GIVEN, "transactional.id": c["transactionalId"]})

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"caudal/conformance/driver"
@@ -20,6 +21,7 @@ type client struct {
 	bootstrap []string
 	base      sarama.Client
 	admin     sarama.ClusterAdmin
+	sender    func() (sarama.SyncProducer, error)
 }
 
 func configuration() *sarama.Config {
@@ -45,6 +47,7 @@ func main() {
 		os.Exit(1)
 	}
 	c := &client{bootstrap: bootstrap, base: base, admin: admin}
+	c.sender = sync.OnceValues(c.newSender)
 	driver.Serve(driver.Members(map[string]driver.Handler{
 		"createTopic":      c.createTopic,
 		"deleteTopic":      c.deleteTopic,
@@ -56,6 +59,7 @@ func main() {
 		"listOffsets":      c.listOffsets,
 		"deleteRecords":    c.deleteRecords,
 		"produce":          c.produce,
+		"send":             c.send,
 		"transact":         c.transact,
 		"read":             c.read,
 	}, c.join), func(err error) (string, int, bool) {
@@ -176,6 +180,33 @@ func encoder(data []byte) sarama.Encoder {
 		return nil
 	}
 	return sarama.ByteEncoder(data)
+}
+
+func (c *client) newSender() (sarama.SyncProducer, error) {
+	config := configuration()
+	config.Producer.Idempotent = true
+	config.Producer.RequiredAcks = sarama.WaitForAll
+	config.Producer.Return.Successes = true
+	config.Producer.Retry.Max = 200
+	config.Net.MaxOpenRequests = 1
+	config.Metadata.RefreshFrequency = 2 * time.Second
+	return sarama.NewSyncProducer(c.bootstrap, config)
+}
+
+// Sends one record at a time. After a broken connection, sarama forms other batches from the same records. No broker
+// recognizes these as retries.
+func (c *client) send(command *driver.Command) (driver.Result, error) {
+	sender, err := c.sender()
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range command.Records {
+		message := &sarama.ProducerMessage{Topic: command.Topic, Key: encoder(r.Key), Value: encoder(r.Value)}
+		if _, _, err := sender.SendMessage(message); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
 }
 
 func (c *client) produce(command *driver.Command) (driver.Result, error) {
