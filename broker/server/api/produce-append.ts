@@ -156,8 +156,11 @@ export class ProduceAppend {
     if (changed?.refusal !== undefined)
       return this.#refused(topic, data, refusalAnswer(data.index, changed.refusal, partition));
     const verification = prepared.verified.get(data);
-    if (typeof verification === 'number')
-      return this.#refused(topic, data, partitionAnswer(data.index, verification, unverified));
+    if (typeof verification === 'number') {
+      // A replaced broker may have asked its own, outdated coordinator, which would fence a newer epoch.
+      const code = membership.mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : verification;
+      return this.#refused(topic, data, partitionAnswer(data.index, code, unverified));
+    }
     const result = appendPath.append({
       topic,
       partition,
