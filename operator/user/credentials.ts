@@ -24,6 +24,8 @@ export interface KeptSecret {
   readonly metadata: ObjectMeta;
   /** Undefined for a User with a certificate. */
   readonly password: string | undefined;
+  /** The version of the Secret before this reconciliation, if it had the same password. */
+  readonly formerVersion: string | undefined;
 }
 
 const secretNameOf = ({ spec, metadata }: User): string => spec.secretName ?? metadata.name;
@@ -61,7 +63,9 @@ export async function keepSecret(
     present !== undefined && sameJson(before, texts)
       ? present
       : await deps.kubernetes.apply(secrets, secretWith(metadataOf(user, present), texts));
-  return { metadata, password: texts['password'] };
+  const { password } = texts;
+  const formerVersion = before['password'] === password ? present?.metadata.resourceVersion : undefined;
+  return { metadata, password, formerVersion };
 }
 
 function listenerOf({ spec }: User, cluster: BrokerCluster): ListenerStatus | Summary {

@@ -144,14 +144,18 @@ export class UserReconciliation {
         );
   }
 
-  /** The brokers do not reveal a password, so the version of the Secret tells if they have the right one. */
-  async #enable({ metadata, password }: KeptSecret): Promise<void> {
+  /**
+   * The brokers do not reveal a password, so the version of the Secret tells if they have the right one. A new address or authority must not
+   * set it again: its new salt would fail the logins that are in progress.
+   */
+  async #enable({ metadata, password, formerVersion }: KeptSecret): Promise<void> {
     const { name: secretName, resourceVersion: secretVersion = '' } = metadata;
     const { name } = this.#user.metadata;
     if (password === undefined)
       await this.#admin.setCertificateId(this.#clusterKey, certificateIdOf(this.#user), true);
     else if (
-      secretVersion !== this.#status.secretVersion ||
+      formerVersion === undefined ||
+      formerVersion !== this.#status.secretVersion ||
       !(await this.#admin.hasPassword(this.#clusterKey, name))
     )
       await this.#admin.setPassword(this.#clusterKey, name, password);

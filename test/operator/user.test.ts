@@ -226,6 +226,23 @@ test('a password stays the same, and changes in the brokers are undone without a
   );
 });
 
+test('a new ca.crt reaches the Secret, and the brokers keep the salt of the password', async (context) => {
+  const world = new World(context);
+  await world.apply('ida', { access: [reading('orders')] });
+  const setPassword = context.mock.method(KafkaUserAdmin.prototype, 'setPassword');
+  world.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, ({ status, ...cluster }) => {
+    const security = {
+      ...status!.security!,
+      trustedCertificates: `${status!.security!.trustedCertificates}\n`,
+    };
+    return { ...cluster, status: { ...status, security } };
+  });
+  const old = world.secret('ida');
+  await world.driver.elapse(180_000);
+  assert.notEqual(world.secret('ida')['ca.crt'], old['ca.crt']);
+  assert.equal(setPassword.mock.callCount(), 0);
+});
+
 test('a failure before or after any request to Kubernetes leads to one password, and to a complete revocation', async (context) => {
   for (let failing = 1, calls = Infinity; failing <= calls; failing++) {
     const world = new World(context);
