@@ -73,7 +73,7 @@ export class KeyedTraffic {
         .read(replicas[this.#prng.below(replicas.length)]!, { partition, fetchOffset: offset })
         .catch((error: unknown) => (isPeerFailure(error) ? [] : Promise.reject(error as Error)));
       if (typeof values === 'string' || values.length === 0) continue;
-      for (const value of values.slice(0, 6)) {
+      for (const value of values.slice(0, this.isSlow(partition) ? 6 : undefined)) {
         if (this.isSlow(partition)) await cluster.world.sleep(400);
         this.#process(value);
         offset++;

@@ -8,8 +8,6 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/partition/held-records.ts',
     find: '{ offset: highWatermark,',
     replace: '{ offset: Infinity,',
-    words: ['growth'],
-    seed: 6,
   },
   {
     name: 'followers withhold nothing',

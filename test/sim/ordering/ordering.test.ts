@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { foldPartitions } from '../../../client/folds.ts';
 import { commitOffsets } from '../../../client/group-offsets.ts';
-import { ReadingGroup } from '../readers/reading-group.ts';
-import { type Actors, scenario } from '../scenario/scenario.ts';
+import { scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
+import { grownWithBacklog, readNew, staleProducer } from './backlog.ts';
 import { barrierOf, grow, inversionsOf, strict } from './count-changes.ts';
 
 scenario('no record overtakes an earlier one of its key while brokers fail', async (actors, seed) => {
@@ -16,22 +16,7 @@ scenario('with bestEffort, the same traffic has inversions', async (actors, seed
   assert.notDeepEqual(await inversionsOf(actors, seed, 'bestEffort', ['growth']), []);
 });
 
-/** The group has committed the first of two records in partition 0. A third record is in the new partition. */
-async function grownWithBacklog(actors: Actors): Promise<ReadingGroup> {
-  const { cluster, client } = actors;
-  const group = await ReadingGroup.start(actors, strict);
-  await group.write(2);
-  await group.commit(1);
-  await grow(actors, 2);
-  await cluster.untilWhole();
-  assert.equal(await client.write(cluster.partitions()[1]!.leader, 'new', { partition: 1 }), 0);
-  return group;
-}
-
-async function readNew({ cluster, client }: Actors): Promise<unknown> {
-  await cluster.world.sleep(1_000);
-  return client.read(cluster.partitions()[1]!.leader, { partition: 1 });
-}
+scenario('records also wait for those that a stale producer writes after the change', staleProducer);
 
 scenario('a barrier gives up at its timeout, and names the group', async (actors) => {
   const { cluster } = actors;
