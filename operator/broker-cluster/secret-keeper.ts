@@ -21,13 +21,14 @@ import {
   type Kubernetes,
   type KubeObject,
   type ObjectKey,
+  type ObjectMeta,
   type ResourceType,
 } from '../runtime/kubernetes.ts';
 import type { ObjectCache } from '../runtime/object-cache.ts';
 import { type BrokerCluster, certificates, pods, secrets } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { type Secret, secretWith, textsOf } from '../runtime/secrets.ts';
-import { stalled, type Summary } from '../runtime/summary.ts';
+import { stalled, type Summary, working } from '../runtime/summary.ts';
 import { tokenTexts } from './admin-tokens.ts';
 import { asRefusal } from './applying.ts';
 import { wantedAuthorities } from './authority-replacement.ts';
@@ -40,7 +41,7 @@ import { addressOf } from './fact-gathering.ts';
 import type { GatheredFacts, KeptSecrets } from './facts.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import * as names from './names.ts';
-import { isForeign, kindAndName } from './ownership.ts';
+import { isForeign, isOwned, kindAndName } from './ownership.ts';
 
 export interface KeeperDependencies extends Issuing {
   readonly kubernetes: Kubernetes;
@@ -53,7 +54,7 @@ const steadyAgeMs = 290_000;
 /** Annotation of the Secret with the certificates: the cluster has a Certificate of cert-manager. */
 const issuerAnnotation = 'caudal.dev/issuer';
 
-/** Only the user can remove it. */
+/** The reason why the Secrets cannot be kept now. */
 class Obstacle extends Error {
   readonly summary: Summary;
   constructor(summary: Summary) {
@@ -196,6 +197,18 @@ class SecretKeeper {
     return object;
   }
 
+  /** A change of the owner may need the permission to delete Secrets. So an orphaned Secret is used, but stays without an owner. */
+  #metadataOf(present: Secret | undefined, name: string): ObjectMeta {
+    const metadata = names.metadataFor(this.#cluster, name);
+    if (present === undefined || isOwned(present, this.#cluster)) return metadata;
+    if (present.metadata.ownerReferences?.some(({ kind }) => kind === this.#cluster.kind) === true)
+      throw new Obstacle(
+        working('Creating', `The brokers start when Kubernetes has deleted the former Secret ${name}.`),
+      );
+    const { ownerReferences: _owners, ...withoutOwner } = metadata;
+    return withoutOwner;
+  }
+
   /** Returns true if the Secret has changed. */
   async #writeSecret(
     present: Secret | undefined,
@@ -204,7 +217,7 @@ class SecretKeeper {
     annotations: StringMap = {},
   ): Promise<boolean> {
     const filled = Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== ''));
-    const wanted = secretWith({ ...names.metadataFor(this.#cluster, name), annotations }, filled);
+    const wanted = secretWith({ ...this.#metadataOf(present, name), annotations }, filled);
     const result = await this.#write(secrets, present, wanted);
     return result.metadata.resourceVersion !== present?.metadata.resourceVersion;
   }

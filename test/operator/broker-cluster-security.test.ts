@@ -118,6 +118,27 @@ test('a deleted Secret of tokens is replaced without a restart, and the nodes ar
   assert.deepEqual(podUids(world), uids);
 });
 
+test('a new cluster waits for the deletion of a former Secret, and uses an orphaned one without becoming its owner', async () => {
+  const former = (await started()).kubernetes.find<Secret>(secrets, named('admin-tokens'))!;
+  const { labels = {}, ownerReferences = [] } = former.metadata;
+  const owners = ownerReferences.map((owner) => ({ ...owner, uid: 'former' }));
+  const world = new ClusterWorld();
+  world.kubernetes.collectsGarbage = false;
+  const metadata = { ...named('admin-tokens'), labels };
+  world.kubernetes.create(secrets, secretWith({ ...metadata, ownerReferences: owners }, textsOf(former)));
+  world.create();
+  await world.settle();
+  assert.deepEqual([world.condition('Ready'), world.brokers.starts], ['False Creating', 0]);
+  world.kubernetes.remove(secrets, named('admin-tokens'));
+  world.kubernetes.create(secrets, secretWith(metadata, textsOf(former)));
+  await world.settle();
+  assert.deepEqual(
+    [world.condition('Ready'), secretOf(world, 'admin-tokens')],
+    ['True Serving', textsOf(former)],
+  );
+  assert.equal(world.kubernetes.find(secrets, named('admin-tokens'))?.metadata.ownerReferences, undefined);
+});
+
 test('a foreign Secret with a needed name is not changed, and no broker starts', async () => {
   const world = new ClusterWorld();
   world.kubernetes.create(secrets, secretWith(named('authorities'), { mine: 'x' }));
