@@ -26,6 +26,7 @@ export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>
   'a source shares retention.bytes with the new records of its target': drains.sharedSizeLimit,
   'the drain waits for an open transaction': drains.openTransactionInTheDrain,
   'markers do not delay the drain, and a gone partition gets none': drains.markersInTheDrain,
-  'keys that do not fit into memory are copied in slices, each once, without aborted records': drains.moreKeysThanMemory,
+  'keys that do not fit into memory are copied in slices, each once, without aborted records':
+    drains.moreKeysThanMemory,
   'keys are copied unless the target has a newer committed value or tombstone': drains.compactedKeys,
 };
