@@ -57,6 +57,7 @@ const classesInKafka = new Set(['group.consumer.assignors', 'authorizer.class.na
 /** Kafka has no upper bound for these; Caudal's is `batchBytesMax`. */
 const boundedBatches = new Set(['max.message.bytes', 'message.max.bytes']);
 const ownTopicConfigs = [
+  'caudal.fold.grace.ms',
   'caudal.ordering',
   'caudal.ordering.barrier',
   'caudal.ordering.outcome',
@@ -97,6 +98,7 @@ const ownBrokerConfigs = [
   'super.users',
   'allow.everyone.if.no.acl.found',
   'ssl.keystore.key.location',
+  'ssl.client.certificate.ids',
   'ssl.transition',
 ];
 
