@@ -208,7 +208,12 @@ test('real clients lose and reorder nothing while a topic grows and folds', { sk
     () => 'folders of closed partitions are left',
     async () => (await closedFolders()).length === 0,
   );
-  for (const client of clients) assert.equal(await client.describeTopic(topic), 4, client.name);
+  // An admin client may still have a connection to a broker that was killed.
+  for (const client of clients)
+    await until(
+      () => `${client.name} does not list 4 partitions`,
+      async () => (await client.describeTopic(topic).catch(() => 0)) === 4,
+    );
   // A producer of librdkafka never lowers its number of partitions, so it needs a restart. The others notice the change.
   writers[1]!.client = (await fixture.clientApart(confluent)) as DriverClient;
   for (const writer of writers) writer.start();
