@@ -1,5 +1,5 @@
 // `make generate`: writes broker/protocol/generated/ from broker/protocol/schema/. `--check` only compares, and fails if a file is
-// missing, stale or has no schema. The folders api and record have Kafka's schemas, the folder own has ours.
+// missing, stale or has no schema. The folders api and record have Kafka's schemas, own and own-record have ours.
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -36,12 +36,12 @@ function registry(entries: ReadonlyArray<{ schema: Schema; module: string }>): s
 export function generateAll(): Map<string, string> {
   const files = new Map<string, string>();
   const entries: Array<{ schema: Schema; module: string }> = [];
-  for (const kind of ['api', 'record', 'own'] as const) {
+  for (const kind of ['api', 'record', 'own', 'own-record'] as const) {
     for (const name of readdirSync(join(protocol, 'schema', kind)).sort()) {
       const source = `broker/protocol/schema/${kind}/${name}`;
       const schema = parseSchema(readFileSync(join(protocol, 'schema', kind, name), 'utf8'), source);
-      const module = (kind === 'record' ? 'record/' : '') + name.replace(/\.schema$/, '');
-      if (kind !== 'own') entries.push({ schema, module });
+      const module = (kind.endsWith('record') ? 'record/' : '') + name.replace(/\.schema$/, '');
+      if (!kind.startsWith('own')) entries.push({ schema, module });
       files.set(`${module}.ts`, generate(schema, source));
     }
   }

@@ -134,7 +134,6 @@ import { offsetCommitKeySchema } from './record/offset-commit-key.ts';
 import { offsetCommitValueSchema } from './record/offset-commit-value.ts';
 import { partitionChangeRecordSchema } from './record/partition-change-record.ts';
 import { partitionRecordSchema } from './record/partition-record.ts';
-import { producerHandoverSchema } from './record/producer-handover.ts';
 import { producerIdsRecordSchema } from './record/producer-ids-record.ts';
 import { producerSnapshotSchema } from './record/producer-snapshot.ts';
 import { registerBrokerRecordSchema } from './record/register-broker-record.ts';
@@ -173,7 +172,6 @@ import { streamsGroupTargetAssignmentMetadataKeySchema } from './record/streams-
 import { streamsGroupTargetAssignmentMetadataValueSchema } from './record/streams-group-target-assignment-metadata-value.ts';
 import { streamsGroupTopologyKeySchema } from './record/streams-group-topology-key.ts';
 import { streamsGroupTopologyValueSchema } from './record/streams-group-topology-value.ts';
-import { topicFoldSchema } from './record/topic-fold.ts';
 import { topicRecordSchema } from './record/topic-record.ts';
 import { transactionLogKeySchema } from './record/transaction-log-key.ts';
 import { transactionLogValueSchema } from './record/transaction-log-value.ts';
@@ -321,7 +319,6 @@ export const allRecords: readonly AnyRecordSchema[] = [
   offsetCommitValueSchema,
   partitionChangeRecordSchema,
   partitionRecordSchema,
-  producerHandoverSchema,
   producerIdsRecordSchema,
   producerSnapshotSchema,
   registerBrokerRecordSchema,
@@ -360,7 +357,6 @@ export const allRecords: readonly AnyRecordSchema[] = [
   streamsGroupTargetAssignmentMetadataValueSchema,
   streamsGroupTopologyKeySchema,
   streamsGroupTopologyValueSchema,
-  topicFoldSchema,
   topicRecordSchema,
   transactionLogKeySchema,
   transactionLogValueSchema,

@@ -1,4 +1,4 @@
-// Generated from broker/protocol/schema/record/producer-handover.schema. Do not edit: change the schema, then `make generate`.
+// Generated from broker/protocol/schema/own-record/producer-handover.schema. Do not edit: change the schema, then `make generate`.
 // The state of idempotent producers, as one leader passes it to another during a fold. Kafka does not have this record.
 
 import type { RecordSchema } from '../../schema.ts';

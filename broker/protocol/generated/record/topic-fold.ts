@@ -1,4 +1,4 @@
-// Generated from broker/protocol/schema/record/topic-fold.schema. Do not edit: change the schema, then `make generate`.
+// Generated from broker/protocol/schema/own-record/topic-fold.schema. Do not edit: change the schema, then `make generate`.
 // The reduction of the partitions of a topic, in a tagged field of its TopicRecord. Kafka does not have this record.
 
 import type { RecordSchema } from '../../schema.ts';
