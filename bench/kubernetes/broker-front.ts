@@ -33,7 +33,8 @@ export class BrokerFront {
         port: Number(adminTargetPort),
         method,
         path,
-        headers,
+        // Without tokens, the broker answers only to its own address.
+        headers: { ...headers, host: broker.admin },
         agent: this.#agent,
       });
       onward.on('response', (answer) => {

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 
 import { systemClientPorts } from '../../broker/os/client-ports.ts';
 import type { ClientPorts } from '../../client/ports.ts';
-import { bootstrapName } from '../../operator/broker-cluster/names.ts';
+import { bootstrapName, tokensVariable } from '../../operator/broker-cluster/names.ts';
 import { brokerEnvironment, caudalCommand } from '../env/caudal.ts';
 import { CommandProcess } from '../env/command-process.ts';
 import { has } from '../env/debian-package.ts';
@@ -91,11 +91,21 @@ export class BrokerProcesses implements PodModel {
     return join(this.#folder, 'volumes', claim);
   }
 
-  async start({ ip, claim, settings, brokerId, advertised, peers }: NodePod): Promise<undefined> {
+  async start({
+    ip,
+    claim,
+    settings,
+    brokerId,
+    advertised,
+    peers,
+    adminTokens,
+  }: NodePod): Promise<undefined> {
     const data = this.volume(claim);
     const config = join(this.#folder, `${ip}.yaml`);
     await mkdir(data, { recursive: true });
     await writeFile(config, settings);
+    const tokens = join(this.#folder, `${ip}.tokens`);
+    await writeFile(tokens, adminTokens);
     const command = new CommandProcess(
       spawn('unshare', [...namespace, 'sh', '-c', script, 'sh', data, caudalCommand, config], {
         stdio: ['ignore', 'pipe', 'pipe'],
@@ -103,6 +113,7 @@ export class BrokerProcesses implements PodModel {
           ...brokerEnvironment(),
           ...this.environment,
           POD_ADDRESS: ip,
+          [tokensVariable]: tokens,
           CAUDAL_NEW_NODE_ID: String(brokerId),
           CAUDAL_ADVERTISED_LISTENERS: advertised,
           CAUDAL_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: peers,

@@ -4,10 +4,13 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { clusterLabel } from '../../operator/api/v1alpha1/group.ts';
+import { tokensFile, tokensKey } from '../../operator/broker-cluster/names.ts';
 import type { ConfigMap, Pod, PersistentVolumeClaim } from '../../operator/broker-cluster/objects.ts';
 import { objectPath } from '../../operator/kube/resource-path.ts';
 import { keyOf, KubeError, type KubeObject, type ResourceType } from '../../operator/runtime/kubernetes.ts';
-import { configMaps, nodes, pods, volumeClaims } from '../../operator/runtime/resources.ts';
+import { configMaps, nodes, pods, secrets, volumeClaims } from '../../operator/runtime/resources.ts';
+import { type Secret, textsOf } from '../../operator/runtime/secrets.ts';
 import type { Administrator } from './administrator.ts';
 import { isPreflight, settingsKeyOf, startedPod, type StartedPod } from './memory-workloads.ts';
 
@@ -36,6 +39,8 @@ const storageClasses: ResourceType = {
 export interface NodePod extends StartedPod {
   /** The uid of the claim. A recreated claim has the same name, but another uid and another volume. */
   readonly claim: string;
+  /** Content of the mounted file with the tokens of the admin port. */
+  readonly adminTokens: string;
 }
 
 export interface ContainerState {
@@ -268,9 +273,13 @@ export class NodeStandIn {
       namespace,
       name: `data-${name}`,
     });
-    if (settings === undefined || claim === undefined) return undefined;
+    const cluster = { namespace, name: pod.metadata.labels?.[clusterLabel] ?? '' };
+    const adminTokens = textsOf(await this.#administrator.find<Secret>(secrets, tokensKey(cluster)))[
+      tokensFile
+    ];
+    if (settings === undefined || claim === undefined || adminTokens === undefined) return undefined;
     const ip = this.#podIp(++this.#pods);
-    return { ...startedPod(pod, { ip, hostIp, settings }), claim: claim.metadata.uid ?? '' };
+    return { ...startedPod(pod, { ip, hostIp, settings }), claim: claim.metadata.uid ?? '', adminTokens };
   }
 
   async #start(uid: string, pod: NodePod, restarts: number): Promise<void> {
