@@ -48,10 +48,13 @@ test('after a failure, the next caller creates the entry', async () => {
   assert.equal(await readFile(join(folder, 'file'), 'utf8'), 'whole');
 });
 
-test('the lock of a process that has exited is taken over', async () => {
+test('the lock of a process that has exited is taken over, by one of those that wait', async () => {
   await mkdir(join(root, 'orphan.lock'));
   // Linux only assigns process ids below 2 ** 22.
   await writeFile(join(root, 'orphan.lock', 'pid'), String(2 ** 22));
-  const folder = await cached('orphan', '1', put('made'));
+  let makers = 0;
+  const make = (into: string): Promise<void> => put(++makers === 1 ? 'made' : 'made again')(into);
+  const [folder = ''] = await Promise.all(Array.from({ length: 5 }, () => cached('orphan', '1', make)));
+  assert.equal(makers, 1);
   assert.equal(await readFile(join(folder, 'file'), 'utf8'), 'made');
 });

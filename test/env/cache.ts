@@ -60,21 +60,32 @@ export async function lock(folder: string): Promise<() => Promise<void>> {
   for (;;) {
     try {
       await mkdir(folder);
-      await writeFile(ownerFile, String(process.pid));
-      return async () => {
-        await rm(folder, { recursive: true, force: true });
-      };
+      break;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') {
         throw error;
       }
     }
     await sleep(lockWaitMs);
-    const owner = Number(await readOrEmpty(ownerFile));
-    if (owner > 0 && !isAlive(owner)) {
-      await rm(folder, { recursive: true, force: true });
+    if (await takesOver(ownerFile)) {
+      break;
     }
   }
+  await writeFile(ownerFile, String(process.pid));
+  return () => rm(folder, { recursive: true, force: true, maxRetries: 5 });
+}
+
+/** True if the owner of a lock has exited. Of several processes that see this, only one can create the folder of the claim. */
+async function takesOver(ownerFile: string): Promise<boolean> {
+  const owner = await readOrEmpty(ownerFile);
+  if (!(Number(owner) > 0) || isAlive(Number(owner))) {
+    return false;
+  }
+  const isFirst = await mkdir(`${ownerFile}-${owner}-claimed`).then(
+    () => true,
+    () => false,
+  );
+  return isFirst && (await readOrEmpty(ownerFile)) === owner;
 }
 
 function isAlive(pid: number): boolean {
