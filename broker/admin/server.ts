@@ -13,6 +13,7 @@ import { problem, problemContentType, problemSchema } from './problem.ts';
 import { registerAbsenceRoutes } from './absence-routes.ts';
 import { type AdminSecurity, type Handshake, loopbackOnly } from './callers.ts';
 import { changesTimeoutMsMax, registerChangesRoutes } from './changes-routes.ts';
+import { limitConnections } from './connection-limit.ts';
 import { registerGroupControlRoutes } from './group-control-routes.ts';
 import { registerGroupRoutes } from './group-routes.ts';
 import { guard, type SecureConnections } from './guard.ts';
@@ -79,7 +80,6 @@ export async function buildAdmin(
     routerOptions: { maxParamLength: pathParameterLengthMax },
     return503OnClosing: true,
   });
-  app.server.maxConnections = connectionsMax;
   setErrorHandlers(app, logger);
   guard(app, security, connections);
   await app.register(swagger, {
@@ -153,6 +153,7 @@ export async function takeOver(
   const connections: SecureConnections = new WeakMap();
   const app = await buildAdmin(view, logger, security, connections);
   const open = security?.handshake === undefined ? [] : withHandshake(app, security.handshake, connections);
+  limitConnections(app.server, connectionsMax);
   await new Promise<void>((resolve) => app.server.listen(bound, resolve));
   return {
     adopt: (socket) => {
