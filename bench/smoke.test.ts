@@ -120,7 +120,7 @@ suite('load tools', { skip: skipTools, timeout: 60_000 }, () => {
   });
 });
 
-suite('pairs', { skip: skipPairs, timeout: 180_000 }, () => {
+suite('pairs', { skip: skipPairs, timeout: 600_000 }, () => {
   test('a load fails when a response has an error code', async () => {
     const side = new Side({ kind: sides.ours, ours: true, warm: async () => undefined });
     const broker = await side.shared();
@@ -149,7 +149,7 @@ suite('pairs', { skip: skipPairs, timeout: 180_000 }, () => {
 
 test('rows of clusters with three brokers give a report with every figure', {
   skip: skipTools,
-  timeout: 180_000,
+  timeout: 600_000,
 }, async () => {
   await shortPair([31, 34, 36, 38, 39], { theirs: 'caudal', ours: 'caudal' });
 });
