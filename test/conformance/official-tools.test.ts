@@ -63,7 +63,7 @@ describe('official tools', { skip }, () => {
   async function run(step: Step, { peer, node }: Side): Promise<string> {
     const filled = step.args.map((arg) => arg.replace('{node}', node).replace('{folder}', folder));
     const output = await tools.run(step.tool, ['--bootstrap-server', peer.bootstrap, ...filled], step.stdin);
-    return normal(output, { peer, node }, step);
+    return withSortedConfigs(normal(output, { peer, node }, step));
   }
 
   for (const step of script) {
@@ -253,5 +253,15 @@ function withoutKnownDifferences(line: string): string {
       // Caudal has no cordoned log directories.
       .replace(/ or some brokers have all their log directories cordoned/, '')
       .replace(': The target replication factor', ': the target replication factor')
+  );
+}
+
+/** kafka-topics prints them in the order of a hash table, which depends on the number of settings that the broker has. */
+function withSortedConfigs(text: string): string {
+  return text.replace(/(?<=\tConfigs: ).+/g, (configs) =>
+    configs
+      .split(/,(?=[\w.]+=)/)
+      .toSorted()
+      .join(','),
   );
 }
