@@ -1,3 +1,4 @@
+/** The admin port closes old connections instead of refusing new ones. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { Server, Socket } from 'node:net';
