@@ -22,6 +22,7 @@ async function kafkaImage(): Promise<KafkaImage | undefined> {
   if (!process.env['KAFKA_LISTENERS'] && !process.env['KAFKA_ADVERTISED_LISTENERS']) return undefined;
   return (await import('./process/kafka-image.ts')).readKafkaImage(process.env);
 }
+const exitMsMax = 100;
 
 export async function runBroker(given: BrokerArguments): Promise<void> {
   const level = logLevels.find((name) => name === process.env['CAUDAL_LOG_LEVEL']) ?? 'info';
@@ -60,4 +61,6 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
   await running.stop();
   logger.flush();
   if (reason.failed) process.exitCode = 1;
+  // Everything is stored. A timer that is left, such as that of a cache, must not delay a restart.
+  setTimeout(() => process.exit(), exitMsMax).unref();
 }

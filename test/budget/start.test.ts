@@ -18,7 +18,7 @@ const limits: Budget = {
   modules: 688,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
-  broker: 23_500,
+  broker: 24_000,
   'broker/admin': 3_000,
   'broker/base': 25_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
@@ -34,7 +34,7 @@ const limits: Budget = {
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 579_500,
   // With quotas: they must apply from the first request after a start.
-  'broker/server': 188_000,
+  'broker/server': 190_000,
   'broker/telemetry': 8_500,
   cli: 45_500,
   client: 2_500,

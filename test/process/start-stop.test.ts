@@ -8,7 +8,7 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { atOnceMs } from '../env/patience.ts';
+import { atOnceMs, longWaitMs } from '../env/patience.ts';
 import { WireClient } from '../wire/client.ts';
 import { BrokerCommand, type CommandOptions } from './broker-command.ts';
 
@@ -41,6 +41,14 @@ async function longPoll(address: string): Promise<WireClient> {
   client.fetch(topic, { offset: 0, maxWaitMs: 60_000 }).catch(() => undefined);
   return client;
 }
+
+test('a timer that is left does not keep a stopped broker alive', async (context) => {
+  const env = { NODE_OPTIONS: `--import=data:text/javascript,setTimeout(Boolean,${longWaitMs})` };
+  const broker = await started(context, { dataDir: folderFor(context), env });
+  const { code, tookMs } = await broker.end('SIGTERM');
+  assert.equal(code, 0);
+  assert.ok(tookMs < atOnceMs, `${tookMs} ms`);
+});
 
 test('prints one ready line with the actual addresses', async (context) => {
   const dataDir = join(folderFor(context), 'data');
