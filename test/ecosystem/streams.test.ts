@@ -221,7 +221,7 @@ for (const each of ['at_least_once', 'exactly_once_v2'] as const)
     });
 
     test('a fold of its input or its changelog needs an approval', {
-      skip: process.env['CAUDAL_PEER'] === 'kafka',
+      skip: process.env['CAUDAL_PEER'] === 'kafka' && 'Apache Kafka has no folds',
     }, async () => {
       await untilCommitted(first);
       await assertNeedsApproval();
