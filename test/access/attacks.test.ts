@@ -21,14 +21,23 @@ import {
   findCoordinatorApi,
   findCoordinatorRequest,
 } from '../../broker/protocol/generated/find-coordinator.ts';
+import { foldPartitionsApi, foldPartitionsRequest } from '../../broker/protocol/generated/fold-partitions.ts';
 import {
   initProducerIdApi,
   initProducerIdRequest,
 } from '../../broker/protocol/generated/init-producer-id.ts';
+import {
+  offsetCommitApi,
+  offsetCommitRequest,
+  offsetCommitRequestPartition,
+  offsetCommitRequestTopic,
+} from '../../broker/protocol/generated/offset-commit.ts';
 import { produceApi, produceRequest, type ProduceRequest } from '../../broker/protocol/generated/produce.ts';
 import type { Api } from '../../broker/protocol/schema.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../client/acls.ts';
+import { createPartitions } from '../../client/admin.ts';
 import { alterTopicConfigs } from '../../client/configs.ts';
+import { commitOffsets } from '../../client/group-offsets.ts';
 import { brokerPort, startBroker } from '../sim/sim-broker.ts';
 import { SimClient } from '../sim/sim-client.ts';
 import { askBroker, askOn } from '../sim/sim-request.ts';
@@ -110,6 +119,8 @@ function play(rules: readonly Acl[], story: (scene: Scene) => Promise<void>): Pr
   });
 }
 
+/** Kafka Streams commits such a text with its offsets. */
+const streamsMetadata = 'AgAAAZRk0AAA';
 const denied = ['TOPIC_AUTHORIZATION_FAILED'];
 
 test('a topic id does not get around the rules for its name, and a denied request with acks=0 closes the connection', () =>
@@ -121,6 +132,26 @@ test('a topic id does not get around the rules for its name, and a denied reques
     await assert.rejects(scene.eve(produceApi, 13, scene.produceRequest('salaries', 0)), PeerError);
     assert.ok(scene.world.timers.nowMs - before < 1_000, 'the request has only timed out');
     assert.deepEqual(await scene.admin.read('salaries'), ['first']);
+  }));
+
+test('a refused fold names only those Streams applications that the client may describe', () =>
+  play([forEve('Topic', 'orders', 'Alter'), forEve('Group', 'known', 'Describe')], async (scene) => {
+    const { cluster } = scene.admin;
+    await createPartitions(cluster, new Map([['orders', 2]]));
+    const partitions = [offsetCommitRequestPartition({ committedMetadata: streamsMetadata })];
+    const topics = [offsetCommitRequestTopic({ name: 'orders', partitions })];
+    for (const groupId of ['known', 'secret']) {
+      // The first commit waits for the coordinator.
+      await commitOffsets(cluster, groupId, [{ topic: 'orders', partition: 0, offset: 0 }]);
+      const request = offsetCommitRequest({ groupId, topics });
+      await askBroker(scene.adminMachine.ports, address, { api: offsetCommitApi, version: 8, request });
+    }
+    const { errorMessage } = await scene.eve(
+      foldPartitionsApi,
+      0,
+      foldPartitionsRequest({ name: 'orders', count: 1 }),
+    );
+    assert.match(errorMessage ?? '', /groups: known, groups that you may not describe\.$/);
   }));
 
 test('a forged replica id gets no records and no session, even with all rights on the topic', () =>

@@ -6,10 +6,11 @@ import type { FoldPartitionsRequest } from '../../protocol/generated/fold-partit
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { readersOf } from './reader-lookup.ts';
 
-/** Undefined if the request may go to the controller. */
+/** Undefined if the request may go to the controller. The error names only the groups that the client may describe. */
 export async function approvalProblem(
   dependencies: ReaderDependencies,
   { name, count, approvedGroups }: FoldPartitionsRequest,
+  mayDescribe: (groupId: string) => boolean,
 ): Promise<ApiError | undefined> {
   const topic = dependencies.metadata.image().topics.byName.get(name);
   if (topic === undefined) return apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${name} does not exist.`);
@@ -25,7 +26,9 @@ export async function approvalProblem(
   const approved = new Set(approvedGroups);
   const missing = readers.filter(({ groupId, isStreams }) => isStreams && !approved.has(groupId));
   if (missing.length === 0) return undefined;
-  const names = missing.slice(0, 10).map(({ groupId }) => groupId.slice(0, 255));
+  const visible = missing.filter(({ groupId }) => mayDescribe(groupId));
+  const names = visible.slice(0, 10).map(({ groupId }) => groupId.slice(0, 255));
+  if (visible.length < missing.length) names.push('groups that you may not describe');
   const message = `Kafka Streams uses ${name}. The fold needs an approval for these groups: ${names.join(', ')}.`;
   return apiError('POLICY_VIOLATION', message);
 }

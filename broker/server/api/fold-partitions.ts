@@ -31,7 +31,10 @@ export const foldPartitionsRoute = ({
 export const afterApproval = (command: AnyRoute, readers: Readers): AnyRoute =>
   route(foldPartitionsApi, {
     handle: async (request, context) =>
-      (await approvalProblem(readers.dependencies, request)) ??
-      ((await command.handle(request, context)) as FoldPartitionsResponse),
+      (await approvalProblem(
+        readers.dependencies,
+        request,
+        (id) => context.access?.allows('Describe', 'Group', id) ?? true,
+      )) ?? ((await command.handle(request, context)) as FoldPartitionsResponse),
     failure: (_, errorCode) => foldPartitionsResponse({ errorCode }),
   });
