@@ -1,10 +1,12 @@
 /** A broker process with a SASL listener: its first user, changed and deleted credentials, and our own client. */
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
+import net from 'node:net';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
+import { Prng } from '../../broker/base/prng.ts';
 import { nodeCryptography } from '../../broker/os/cryptography.ts';
 import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
 import {
@@ -14,6 +16,9 @@ import {
   fetchRequestTopic,
 } from '../../broker/protocol/generated/fetch.ts';
 import { incrementalAlterConfigsApi } from '../../broker/protocol/generated/incremental-alter-configs.ts';
+import { saslAuthenticateApi } from '../../broker/protocol/generated/sasl-authenticate.ts';
+import { saslHandshakeApi } from '../../broker/protocol/generated/sasl-handshake.ts';
+import type { Api } from '../../broker/protocol/schema.ts';
 import { createTopics } from '../../client/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import {
@@ -34,6 +39,9 @@ import {
   scramArguments,
   type Settings,
 } from '../env/sasl.ts';
+import { freshSeed } from '../env/seed.ts';
+import { mutations } from '../hostile/mutations.ts';
+import { encodeRequest } from '../server/endpoint.ts';
 
 const folder = await temporaryFolder('sasl');
 const provider = await IdentityProvider.create();
@@ -159,6 +167,35 @@ test('a password is replaced twenty times under load, and no send fails', async 
   isRunning = false;
   await Promise.all(writers);
   await assert.rejects(connected(context, passwordLogin(mechanism, 'a=b,c', 'round-18-secret')), refusal);
+});
+
+test('hostile frames on a real socket close their connection, log nobody in, and disturb no other client', async (context) => {
+  const seed = freshSeed();
+  context.diagnostic(`seed ${seed}`);
+  const random = new Prng(seed);
+  const witness = await connected(context, adminLogin);
+  const [connection, logins] = [await witness.any(), await loginCount(broker.admin, { result: 'accepted' })];
+  const frame = <Request, Response>(api: Api<Request, Response>, body: Request): Uint8Array =>
+    encodeRequest({ api, version: 1, correlationId: 1, body });
+  const login = [
+    frame(saslHandshakeApi, { mechanism }),
+    frame(saslAuthenticateApi, { authBytes: Buffer.from('n,,n=admin,r=abc') }),
+    frame(saslAuthenticateApi, { authBytes: Buffer.from(`c=biws,r=abc,p=${'A'.repeat(86)}==`) }),
+  ];
+  const all = Object.values(mutations);
+  const [host, port] = broker.bootstrap.split(':');
+  const attack = (): Promise<unknown> => {
+    const at = random.below(login.length);
+    const frames = login.with(at, all[random.below(all.length)]!(login[at]!, random, login[0]!));
+    const socket = net.connect(Number(port), host).end(Buffer.concat(frames)).resume();
+    return new Promise((resolve) => socket.on('error', () => undefined).on('close', resolve));
+  };
+  for (let round = 0; round < 10; round++)
+    await Promise.all([witness.metadata([]), ...Array.from({ length: 30 }, attack)]);
+  assert.equal(await witness.any(), connection);
+  assert.ok(logins > 0);
+  assert.equal(await loginCount(broker.admin, { result: 'accepted' }), logins);
+  assert.doesNotMatch(await readFile(broker.logFile, 'utf8'), /"level":"error"/);
 });
 
 test('a deleted credential closes its connections, also one that waits for records, and no others', async (context) => {
