@@ -47,6 +47,8 @@ export interface ProduceLoad {
   readonly maxBytes?: number;
   /** The server is echo-server or durable-server, not a broker. */
   readonly floor?: boolean;
+  /** User name and password for SASL PLAIN. */
+  readonly login?: string;
   readonly tls?: boolean;
 }
 

@@ -41,6 +41,8 @@ struct load {
   const void *context;
   /* Only for protocols of text lines, whose requests have no header. Returns the length of the first response; 0: it is incomplete. */
   size_t (*textLength)(const void *context, const uint8_t *received, size_t length);
+  /* If not NULL, each connection logs in by SASL PLAIN. This is both the user name and the password. */
+  const char *login;
   /* Internal state of this file. A tool may set nextRequest of a connection. */
   struct connection *connections;
   struct histogram *latencies;
@@ -51,11 +53,37 @@ struct outcome {
   double seconds, cpu;
 };
 
+/* Sends the frame whose content ends at `end`, and reads one frame into its place. A broker closes the connection after a failed login. */
+static void exchange(int descriptor, uint8_t *frame, const uint8_t *end, size_t bytesMax) {
+  put32(frame, (int32_t)(end - frame - 4));
+  ssize_t count = write(descriptor, frame, (size_t)(end - frame));
+  for (size_t have = 0; count > 0 && (have < 4 || have < 4 + (size_t)get32(frame)); have += (size_t)count)
+    count = read(descriptor, frame + have, bytesMax - have);
+  if (count > 0) return;
+  fputs("the login has failed\n", stderr);
+  exit(EXIT_TRANSPORT);
+}
+
+/* After SaslHandshake v0, the message of the mechanism has no header. */
+static void logIn(int descriptor, const char *login) {
+  enum { SASL_HANDSHAKE = 17, NAME_BYTES_MAX = 100 };
+  uint8_t frame[512];
+  uint8_t *at = put32(put16(put16(frame + 4, SASL_HANDSHAKE), 0), 0);
+  exchange(descriptor, frame, putString(putString(at, "b"), "PLAIN"), sizeof frame);
+  at = frame + 4;
+  for (int field = 0; field < 2; field++) {
+    *at++ = 0;
+    at = putBytes(at, login, strnlen(login, NAME_BYTES_MAX));
+  }
+  exchange(descriptor, frame, at, sizeof frame);
+}
+
 static void openConnections(struct load *load, int port) {
   load->connections = allocate((size_t)load->pace.connections, sizeof *load->connections);
   for (int i = 0; i < load->pace.connections; i++) {
     struct connection *connection = &load->connections[i];
     connection->descriptor = connectLoopback(port);
+    if (load->login) logIn(connection->descriptor, load->login);
     fcntl(connection->descriptor, F_SETFL, O_NONBLOCK);
     connection->dueAt = allocate((size_t)load->pace.depth + 1, sizeof *connection->dueAt);
     connection->received = allocate(1, RECEIVE_BYTES);

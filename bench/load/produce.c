@@ -16,7 +16,7 @@ struct options {
   struct pace pace;
   int port, partitions, recordBytes, recordsPerBatch, batchesPerRequest, acks, timeoutMs, keys;
   bool floor;
-  const char *topic;
+  const char *topic, *login;
 };
 
 static const char *const usage =
@@ -34,6 +34,7 @@ static const char *const usage =
     "  --rate N                 requests a second in all, open loop; 0: as fast as responses arrive (0)\n"
     "  --seconds N              at most 600 (3)\n"
     "  --max-bytes N            stop after about N bytes were sent (1500000000)\n"
+    "  --login NAME             log in by SASL PLAIN, with this user name and password\n"
     "  --floor                  the server is echo-server or durable-server: responses have no partitions\n"
     "Prints one JSON line. Exit code 2: wrong arguments; 3: connection failed; 4: missing, misordered or failed responses.\n";
 
@@ -44,7 +45,8 @@ static void parse(int count, char **arguments, struct options *options) {
       {"port", 1, 0, 'p'},     {"topic", 1, 0, 't'},       {"partitions", 1, 0, 'n'}, {"record-bytes", 1, 0, 'b'},
       {"records-per-batch", 1, 0, 'r'}, {"batches-per-request", 1, 0, 'q'}, {"keys", 1, 0, 'k'}, {"depth", 1, 0, 'd'},
       {"connections", 1, 0, 'c'}, {"acks", 1, 0, 'a'},     {"rate", 1, 0, 'R'},       {"seconds", 1, 0, 's'},
-      {"max-bytes", 1, 0, 'm'}, {"floor", 0, 0, 'f'},      {"help", 0, 0, 'h'},       {0, 0, 0, 0}};
+      {"max-bytes", 1, 0, 'm'}, {"floor", 0, 0, 'f'},      {"login", 1, 0, 'l'},      {"help", 0, 0, 'h'},
+      {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'p': options->port = whole("port", optarg, 1, 65535); break;
       case 't': options->topic = optarg; break;
@@ -59,6 +61,7 @@ static void parse(int count, char **arguments, struct options *options) {
       case 'R': options->pace.rate = number("rate", optarg, 0, 1e6); break;
       case 's': options->pace.seconds = number("seconds", optarg, 0.01, 600); break;
       case 'm': options->pace.maxBytes = number("max-bytes", optarg, 1, 1e11); break;
+      case 'l': options->login = optarg; break;
       case 'f': options->floor = true; break;
       case 'h': fputs(usage, stdout); exit(0);
       default: fputs(usage, stderr); exit(EXIT_USAGE);
@@ -177,7 +180,8 @@ static long checkAnswer(const void *context, const uint8_t *answer, size_t lengt
 int main(int count, char **arguments) {
   struct options options;
   parse(count, arguments, &options);
-  struct load load = {.api = 0, .version = 7, .pace = options.pace, .check = checkAnswer, .context = &options};
+  struct load load = {.api = 0, .version = 7, .pace = options.pace, .check = checkAnswer, .context = &options,
+                      .login = options.login};
   buildBodies(&options, &load);
   openConnections(&load, options.port);
   for (int i = 0; i < options.pace.connections; i++) load.connections[i].nextRequest = i % load.bodyCount;
