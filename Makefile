@@ -111,9 +111,10 @@ logins: build
 	CAUDAL_LOGINS=300000 node --test test/sasl/before-login.test.ts
 	node --test test/sasl/failing-logins.ts
 
-## partitions: five real clients use a topic that grows and folds, while a broker is killed in each phase; then the control run without order
+## partitions: five real clients use a topic that grows and folds, while a broker is killed in each phase; then under load, and the control run without order
 partitions: build
 	CAUDAL_PARTITIONS=full node --test test/cluster/partition-count.test.ts
+	CAUDAL_PARTITIONS=load node --test test/cluster/partition-count.test.ts
 	CAUDAL_PARTITIONS=bestEffort node --test test/cluster/partition-count.test.ts
 
 ## flink: tests the exactly-once sink of Apache Flink

@@ -8,6 +8,8 @@ import type { DriverClient } from '../conformance/driver-client.ts';
 import type { GroupRecord, JoinOptions, Member } from '../conformance/group/member.ts';
 import { patienceMs } from '../env/patience.ts';
 
+const roundMs = 400;
+
 export async function until(what: () => string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
   for (
     const end = performance.now() + 2 * patienceMs;
@@ -50,9 +52,10 @@ export class KeyedWriter {
 
   async #write(): Promise<void> {
     while (this.#isWriting) {
+      const pause = sleep(roundMs);
       await this.#send(this.rounds);
       this.rounds++;
-      await sleep(400);
+      await pause;
     }
   }
 

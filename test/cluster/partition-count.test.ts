@@ -4,6 +4,7 @@
  *
  * By default, a broker is killed when the fold begins, and a date ends the drain. With CAUDAL_PARTITIONS=full, a broker is killed in each
  * phase, one fold is undone, and a retention of a minute ends the drain. CAUDAL_PARTITIONS=bestEffort shows that the order needs the barrier.
+ * CAUDAL_PARTITIONS=load is the default form with 20,000 records a second, which only one classic and one KIP-848 group read.
  */
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
@@ -26,7 +27,7 @@ import { skipWithout } from '../env/toolchain.ts';
 import { KeyedGroup, KeyedWriter, until } from './keyed-clients.ts';
 
 const form = process.env['CAUDAL_PARTITIONS'];
-const [isFull, isStrict] = [form === 'full', form !== 'bestEffort'];
+const [isFull, isStrict, isLoaded] = [form === 'full', form !== 'bestEffort', form === 'load'];
 const topic = 'keyed';
 const skip = await skipWithout('java', 'python', 'go');
 
@@ -55,16 +56,23 @@ before(async () => {
   const kinds = [java, confluent, kafkajs, sarama, aiokafka];
   clients = (await Promise.all(kinds.map((kind) => fixture.client(kind)))) as DriverClient[];
   const keys = isFull ? 48 : 16;
-  writers = clients.map((client) => new KeyedWriter(client, topic, keys));
-  writers.push(new KeyedWriter(clients[0]!, topic, keys, 'java-transactions'));
+  const manyKeys = isLoaded ? 2_000 : keys;
+  // The drivers of kafkajs and sarama send one record at a time.
+  writers = clients.map(
+    (client, at) => new KeyedWriter(client, topic, [kafkajs, sarama].includes(kinds[at]!) ? keys : manyKeys),
+  );
+  writers.push(new KeyedWriter(clients[0]!, topic, manyKeys, 'java-transactions'));
   const group = (
     client: DriverClient,
     name: string,
     protocol: 'classic' | 'consumer' = 'classic',
   ): KeyedGroup =>
     new KeyedGroup(client, { groupId: `${client.name}-${name}`, topics: [topic], reset: 'latest', protocol });
-  steady = [...clients.map((client) => group(client, 'steady')), group(clients[1]!, '848', 'consumer')];
-  late = (form === undefined ? clients.slice(0, 1) : clients).map((client) => group(client, 'late'));
+  const classic = (isLoaded ? clients.slice(0, 1) : clients).map((client) => group(client, 'steady'));
+  steady = [...classic, group(clients[1]!, '848', 'consumer')];
+  late = clients
+    .slice(0, isLoaded ? 0 : form === undefined ? 1 : undefined)
+    .map((client) => group(client, 'late'));
 });
 
 after(async () => {
@@ -76,6 +84,7 @@ after(async () => {
 const all = (): KeyedGroup[] => [...steady, ...late];
 const progress = (rounds: number): Promise<unknown> =>
   Promise.all(writers.map((one) => one.progress(rounds)));
+const sentRecords = (): number => writers.reduce((sum, { keys, rounds }) => sum + keys.length * rounds, 0);
 const untilRead = (): Promise<unknown> => Promise.all(all().map((group) => group.untilRead(writers)));
 const currentFold = async (): Promise<Fold | undefined> =>
   (await admin.retry(() => describeFolds(admin, [topic]))).get(topic);
@@ -200,7 +209,10 @@ test('real clients lose and reorder nothing while a topic grows and folds', { sk
   await begin();
   await grow();
   if (isFull) await foldAndUndo();
+  const [beganAt, sentBefore] = [performance.now(), sentRecords()];
   const ends = await foldUntilGone();
+  const rate = (1000 * (sentRecords() - sentBefore)) / (performance.now() - beganAt);
+  t.diagnostic(`${Math.round(rate)} records a second during the fold`);
   // The grace period begins with the last write to a closed partition.
   await Promise.all(writers.map((writer) => writer.stop()));
   await untilPhase(undefined);
@@ -209,10 +221,11 @@ test('real clients lose and reorder nothing while a topic grows and folds', { sk
     async () => (await closedFolders()).length === 0,
   );
   // An admin client may still have a connection to a broker that was killed.
+  let listed: unknown;
   for (const client of clients)
     await until(
-      () => `${client.name} does not list 4 partitions`,
-      async () => (await client.describeTopic(topic).catch(() => 0)) === 4,
+      () => `${client.name} does not list 4 partitions: ${String(listed)}`,
+      async () => (listed = await client.describeTopic(topic).catch(String)) === 4,
     );
   // A producer of librdkafka never lowers its number of partitions, so it needs a restart. The others notice the change.
   writers[1]!.client = (await fixture.clientApart(confluent)) as DriverClient;

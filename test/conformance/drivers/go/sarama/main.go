@@ -94,6 +94,10 @@ func (c *client) deleteTopic(command *driver.Command) (driver.Result, error) {
 func (c *client) describeTopic(command *driver.Command) (driver.Result, error) {
 	topics, err := c.admin.DescribeTopics([]string{command.Topic})
 	if err != nil {
+		// The admin client of sarama keeps a broken connection for ever. After this, the next call opens a new one.
+		if controller, _ := c.admin.Controller(); controller != nil {
+			_ = controller.Close()
+		}
 		return nil, err
 	}
 	if topics[0].Err != sarama.ErrNoError {
