@@ -92,7 +92,8 @@ class FoldUnderFaults {
     const isUndone = (): boolean => ['undo', 'done'].includes(topic.fold!.phase);
     await this.#pause();
     await this.#fold();
-    await (prng.chance(0.3) ? this.#until('fold') : this.#pause());
+    // The phase `fold` may have ended before the response to the request.
+    await (prng.chance(0.3) ? cluster.until(() => topic.fold!.phase !== 'prepare') : this.#pause());
     await this.#insist(() => topic.askFold(partitions), isUndone);
     await this.#until('done');
     const count = await this.#fold();
