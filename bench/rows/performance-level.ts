@@ -9,6 +9,8 @@ import { OwnBrokers } from '../own-brokers.ts';
 import { cpuSecondsOf } from '../process-facts.ts';
 
 const steadyRate = 1_000;
+/** With so few records, clients and broker need longer to compile their code. */
+const steadyFactor = 2;
 const levels = [0, 100];
 const source = (name: string): string => fileURLToPath(new URL(`../load/clients/${name}`, import.meta.url));
 
@@ -86,7 +88,11 @@ function levelExperiment(client: keyof typeof commands): Experiment {
       const found: Record<string, number> = {};
       for (const level of side.ours ? levels : []) {
         const { broker } = await brokers.of(side, share);
-        const steady = await runClients(broker, client, { level, seconds, rate: steadyRate });
+        const steady = await runClients(broker, client, {
+          level,
+          seconds: steadyFactor * seconds,
+          rate: steadyRate,
+        });
         const full = await runClients(broker, client, { level, seconds, rate: 0 });
         found[`${client}${level}P99`] = steady.p99Ms;
         found[`${client}${level}PerCore`] = steady.megabytes / steady.cpuSeconds;

@@ -27,6 +27,8 @@ public class DefaultClients {
     consumer.seek(new TopicPartition(topic, 0), 0);
     new Thread(() -> produce(producer, topic, rate)).start();
     consumer.poll(Duration.ofMinutes(1));
+    // Otherwise the first collections copy the objects of the start, and each stops both clients for 30 ms.
+    System.gc();
     consume(consumer, nanos);
     System.out.println("warm");
     List<Long> latencies = consume(consumer, nanos);

@@ -1,15 +1,23 @@
 // Delays the write of small batches, for topics with `caudal.performance`. More of them then share one sync, one response to each follower,
 // and one write to each connection. Producers also make larger batches while they wait.
 //
-// Producers that wait for acknowledgements before they send more would only become slower. They are silent in the second half of a window.
-// After such a window, batches are not delayed for a while. This pause doubles each time, so these producers lose about 2 % of their time.
+// Producers that wait for acknowledgements before they send more would only become slower. They are silent after the first quarter of a
+// window. After such a window, batches are not delayed for a while. This pause doubles each time, so these producers lose about 2 % of
+// their time.
+//
+// A producer with Nagle's algorithm, such as kafkajs, is silent too: its kernel holds the requests back until the broker responds. But it
+// does not become slower, because they all arrive after the window. So the pause ends at once if the next batches make up for the silence.
 
 import { atLevel, syncWindow } from '../../base/performance-level.ts';
 import type { Clock } from '../../port/clock.ts';
 import type { TimerHandle, Timers } from '../../port/timers.ts';
 
-const pauseMsMin = 125;
-const pauseMsMax = 1_000;
+const pauseMsMin = 250;
+const pauseMsMax = 2_000;
+/** The rate with a window counts as unchanged between these multiples of the rate without one. A higher rate is that of other producers. */
+const sameRate = { least: 0.7, most: 2 } as const;
+/** After this time, the rate without a window is measured again. */
+const rateValidMs = 5_000;
 
 export class SyncWindow {
   readonly #timers: Timers;
@@ -19,8 +27,14 @@ export class SyncWindow {
   #windowMs = 0;
   #bytes = 0;
   #lastBatchMs = 0;
+  /** Batches since the last window began, or since the producers caught up after it. */
+  #count = { batches: 0, sinceMs: 0 };
   #pauseMs = 0;
-  #pausedUntilMs = -Infinity;
+  #pausedUntilMs: number | undefined;
+  /** Batches of the last silent window. Undefined once the next batches are written. */
+  #silentBatches: number | undefined;
+  /** The rate during the last pause. */
+  #plainRate = { batchesPerMs: 0, measuredAtMs: -Infinity };
 
   constructor(timers: Timers, clock: Pick<Clock, 'monotonic'>, flush: () => void) {
     this.#timers = timers;
@@ -34,17 +48,30 @@ export class SyncWindow {
     const now = this.#clock.monotonic();
     this.#lastBatchMs = now;
     this.#bytes += bytes;
-    if (now < this.#pausedUntilMs || this.#bytes >= syncWindow.bytes || windowMs < this.#windowMs)
+    this.#count.batches++;
+    if (now >= (this.#pausedUntilMs ?? Infinity)) {
+      this.#plainRate = { batchesPerMs: this.#batchesPerMs(), measuredAtMs: now };
+      this.#pausedUntilMs = this.#silentBatches = undefined;
+    }
+    if (this.#pausedUntilMs !== undefined || this.#bytes >= syncWindow.bytes || windowMs < this.#windowMs)
       return this.#flush();
     if (this.#timer !== undefined) return;
     this.#windowMs = windowMs;
-    this.#timer = this.#timers.after(windowMs, () => this.#onElapsed(now + windowMs / 2));
+    this.#count = { batches: 1, sinceMs: now };
+    this.#timer = this.#timers.after(windowMs, () => this.#onElapsed(now + windowMs / 4));
   }
 
-  #onElapsed(halfTimeMs: number): void {
-    const wasUseful = this.#lastBatchMs >= halfTimeMs;
-    this.#pauseMs = wasUseful ? 0 : Math.min(Math.max(2 * this.#pauseMs, pauseMsMin), pauseMsMax);
-    this.#pausedUntilMs = this.#clock.monotonic() + this.#pauseMs;
+  #batchesPerMs(): number {
+    return this.#count.batches / Math.max(1, this.#lastBatchMs - this.#count.sinceMs);
+  }
+
+  #onElapsed(quarterEndMs: number): void {
+    if (this.#lastBatchMs >= quarterEndMs) this.#pauseMs = 0;
+    else {
+      this.#pauseMs = Math.min(Math.max(2 * this.#pauseMs, pauseMsMin), pauseMsMax);
+      this.#pausedUntilMs = this.#clock.monotonic() + this.#pauseMs;
+      this.#silentBatches = this.#count.batches;
+    }
     this.#flush();
   }
 
@@ -54,5 +81,17 @@ export class SyncWindow {
     this.#timer = undefined;
     this.#windowMs = 0;
     this.#bytes = 0;
+    if (this.#count.batches > (this.#silentBatches ?? Infinity)) this.#afterSilence();
+  }
+
+  #afterSilence(): void {
+    const { batchesPerMs, measuredAtMs } = this.#plainRate;
+    const share = this.#batchesPerMs() / batchesPerMs;
+    this.#silentBatches = undefined;
+    this.#count = { batches: 0, sinceMs: this.#lastBatchMs };
+    if (this.#lastBatchMs - measuredAtMs > rateValidMs || share < sameRate.least || share > sameRate.most)
+      return;
+    this.#pausedUntilMs = undefined;
+    this.#pauseMs = 0;
   }
 }

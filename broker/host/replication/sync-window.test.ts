@@ -1,0 +1,50 @@
+// Producers with Nagle's algorithm at level 100. test/sim/performance-level.test.ts has the others, with whole brokers.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SimClock } from '../../../test/sim/sim-clock.ts';
+import { SimTimers } from '../../../test/sim/sim-timers.ts';
+import { SyncWindow } from './sync-window.ts';
+
+const runMs = 20_000;
+
+/** Each response takes 1 ms. It releases the batches that the kernel has held back; `dueAt` returns their number. */
+async function run(
+  level: number,
+  dueAt: (nowMs: number, sent: number, round: number) => number,
+): Promise<{ sent: number; syncs: number }> {
+  const timers = new SimTimers();
+  const counts = { sent: 0, syncs: 0 };
+  let isScheduled = false;
+  const window = new SyncWindow(timers, new SimClock(timers), () => {
+    if (isScheduled) return;
+    isScheduled = true;
+    timers.atEndOfTurn(() => {
+      isScheduled = false;
+      window.onFlush();
+      counts.syncs++;
+      timers.after(1, send);
+    });
+  });
+  const send = (): void => {
+    const due = dueAt(timers.nowMs, counts.sent, counts.syncs);
+    if (due === 0) timers.after(1, send);
+    for (let left = due; left > 0; left--, counts.sent++) window.onAppend(level, 100);
+  };
+  send();
+  await timers.run({ untilMs: runMs });
+  return counts;
+}
+
+test('a steady producer shares its syncs, although it is silent in each window', async () => {
+  const steady = (nowMs: number, sent: number): number => Math.floor(nowMs) - sent;
+  const [plain, delayed] = [await run(0, steady), await run(100, steady)];
+  assert.ok(delayed.sent >= plain.sent - 50);
+  assert.ok(delayed.syncs < plain.syncs / 5, `${plain.syncs} and ${delayed.syncs} syncs`);
+});
+
+test('64 senders that wait for acknowledgements lose at most 5 %, although many batches follow each window', async () => {
+  const waiting = (_nowMs: number, _sent: number, round: number): number => (round % 2 === 0 ? 1 : 63);
+  const [plain, delayed] = [await run(0, waiting), await run(100, waiting)];
+  assert.ok(delayed.sent > 0.95 * plain.sent, `${plain.sent} and ${delayed.sent} batches`);
+});
