@@ -66,12 +66,12 @@ export class MetricHistogram {
     this.sum = 0;
   }
 
-  observe(value: number): void {
+  observe(value: number, times = 1): void {
     const { bounds } = this;
     let bucket = 0;
     while (bucket < bounds.length && value > bounds[bucket]!) bucket++;
-    this.counts[bucket]!++;
-    this.sum += value;
+    this.counts[bucket]! += times;
+    this.sum += value * times;
   }
 
   get count(): number {

@@ -88,6 +88,8 @@ export class Segment {
   #loading: Promise<Indexes> | undefined;
   #maxTimestamp: number | undefined;
   #stage: SegmentStage = '';
+  /** Each write looks up its file by this path. A new string would have to be hashed again. */
+  #logPath: string | undefined;
   /** Number of times that batches were removed at the end. Other batches may have their offsets and positions now. */
   truncations = 0;
   /** The files were renamed or deleted: nothing of this segment may be opened any more. */
@@ -107,7 +109,7 @@ export class Segment {
   }
 
   get logPath(): string {
-    return this.path('.log');
+    return (this.#logPath ??= this.path('.log'));
   }
 
   get indexBytes(): number {
@@ -402,6 +404,7 @@ export class Segment {
     const from = this.#stage;
     this.#rename((path) => `${path.slice(0, path.length - from.length)}${stage}`);
     this.#stage = stage;
+    this.#logPath = undefined;
   }
 
   #rename(nameOf: (path: string) => string): string[] {

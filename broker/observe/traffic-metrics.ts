@@ -96,16 +96,16 @@ export class TrafficMetrics implements TrafficObserver {
     return topic;
   }
 
-  onRequest(key: number, apiVersion: number, bytes: number): void {
+  onRequest(key: number, apiVersion: number, bytes: number, count: number): void {
     const api = this.#api(key);
-    api.requests(apiVersion).add(1);
+    api.requests(apiVersion).add(count);
     api.requestBytes.add(bytes);
   }
 
-  onResponse(key: number, errorCode: number, latencyMs: number, bytes: number): void {
+  onResponse(key: number, errorCode: number, latencyMs: number, bytes: number, count: number): void {
     const api = this.#api(key);
-    api.errors(errorCode).add(1);
-    api.seconds.observe(latencyMs / 1000);
+    api.errors(errorCode).add(count);
+    api.seconds.observe(latencyMs / 1000, count);
     api.responseBytes.add(bytes);
   }
 

@@ -10,6 +10,7 @@
 // - Unless blocked, the carry holds exactly one incomplete frame.
 // - A frame uses at most `carryGrowth` times the memory of its received bytes, whatever its length field claims.
 
+import { int32At } from '../base/big-endian.ts';
 import type { Chunk, ChunkPool } from '../base/chunk.ts';
 import type { ConnectionLimits } from '../limits.ts';
 import { ProtocolError } from '../protocol/protocol-error.ts';
@@ -35,8 +36,11 @@ export interface FrameBounds {
 export interface FrameAssemblerOptions extends FrameBounds {
   readonly pool: ChunkPool;
   readonly limits: ConnectionLimits;
-  /** Returns false if the frame cannot be taken now. `proceed` offers it again. */
-  readonly onFrame: (frame: Frame) => boolean;
+  /**
+   * Returns false if the frame cannot be taken now; `proceed` offers it again. It may also take complete frames behind this one, up to
+   * `receivedEnd`. It then returns the end of the last one.
+   */
+  readonly onFrame: (frame: Frame, receivedEnd: number) => boolean | number;
   /** Called when a frame that waited for memory can continue: `nextBuffer` has room again. */
   readonly onRoom: () => void;
 }
@@ -161,13 +165,13 @@ export class FrameAssembler implements BudgetHolder {
       const length = this.#frameLength(bytes, at);
       const next = at + lengthBytes + length;
       if (next > end) break;
-      const taken = this.#options.onFrame({ bytes, start: at + lengthBytes, end: next, chunk });
+      const taken = this.#options.onFrame({ bytes, start: at + lengthBytes, end: next, chunk }, end);
       if (this.#closed) return end;
-      if (!taken) {
+      if (taken === false) {
         this.#blocked = true;
         break;
       }
-      at = next;
+      at = taken === true ? next : taken;
     }
     return at;
   }
@@ -180,11 +184,7 @@ export class FrameAssembler implements BudgetHolder {
   }
 
   #frameLength(bytes: Uint8Array, at: number): number {
-    const length =
-      ((bytes[at] ?? 0) << 24) |
-      ((bytes[at + 1] ?? 0) << 16) |
-      ((bytes[at + 2] ?? 0) << 8) |
-      (bytes[at + 3] ?? 0);
+    const length = int32At(bytes, at);
     const foreign = foreignProtocol(bytes, at, length);
     if (foreign !== undefined) throw new ProtocolError(`${foreign} was sent to a Kafka listener`);
     const { frameBytesMin, frameBytesMax } = this.#options;

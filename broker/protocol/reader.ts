@@ -4,6 +4,7 @@
 //
 // 64-bit integers become numbers. They are exact up to 2^53 - 1 and rounded above; no offset or timestamp is that large.
 
+import { int16At, int32At, int64At } from '../base/big-endian.ts';
 import type { Uuid } from '../base/brand.ts';
 import { uuidFromBytes, zeroUuid } from '../base/uuid.ts';
 import { ProtocolError } from './protocol-error.ts';
@@ -32,7 +33,6 @@ const uuids = new RecentNames((bytes) => uuidFromBytes(bytes, 0));
 
 export class Reader {
   bytes: Uint8Array;
-  view: DataView;
   position: number;
   limit: number;
   readonly #elementsMax: number;
@@ -45,19 +45,15 @@ export class Reader {
     elementsMax: number = arrayElementsMax,
   ) {
     this.bytes = bytes;
-    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.position = start;
     this.limit = end;
     this.#elementsMax = elementsMax;
     this.#elementsLeft = elementsMax;
   }
 
-  /** Starts reading other bytes. Creates a new `view` only if the memory changes. */
+  /** Starts reading other bytes. */
   reset(bytes: Uint8Array, start: number, end: number): void {
-    if (bytes !== this.bytes) {
-      this.bytes = bytes;
-      this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    }
+    this.bytes = bytes;
     this.position = start;
     this.limit = end;
     this.#elementsLeft = this.#elementsMax;
@@ -76,49 +72,42 @@ export class Reader {
   }
 
   bool(): boolean {
-    return this.view.getInt8(this.#take(1)) !== 0;
+    return this.bytes[this.#take(1)] !== 0;
   }
 
   int8(): number {
-    return this.view.getInt8(this.#take(1));
+    return (this.bytes[this.#take(1)]! << 24) >> 24;
   }
 
   int16(): number {
-    return this.view.getInt16(this.#take(2));
+    return int16At(this.bytes, this.#take(2));
   }
 
   uint16(): number {
-    return this.view.getUint16(this.#take(2));
+    return this.int16() & 0xffff;
   }
 
   int32(): number {
-    return this.view.getInt32(this.#take(4));
+    return int32At(this.bytes, this.#take(4));
   }
 
   uint32(): number {
-    return this.view.getUint32(this.#take(4));
+    return this.int32() >>> 0;
   }
 
   int64(): number {
-    const at = this.#take(8);
-    return this.view.getInt32(at) * 4294967296 + this.view.getUint32(at + 4);
+    return int64At(this.bytes, this.#take(8));
   }
 
   float64(): number {
-    return this.view.getFloat64(this.#take(8));
+    return new DataView(this.bytes.buffer, this.bytes.byteOffset + this.#take(8), 8).getFloat64(0);
   }
 
   uuid(): Uuid {
     const at = this.#take(16);
-    const view = this.view;
-    if (
-      view.getInt32(at) === 0 &&
-      view.getInt32(at + 4) === 0 &&
-      view.getInt32(at + 8) === 0 &&
-      view.getInt32(at + 12) === 0
-    )
-      return zeroUuid;
-    return uuids.of(this.bytes, at, 16);
+    const { bytes } = this;
+    const isZero = int64At(bytes, at) === 0 && int64At(bytes, at + 8) === 0;
+    return isZero ? zeroUuid : uuids.of(bytes, at, 16);
   }
 
   /** Unsigned base-128 varint of at most five bytes. */

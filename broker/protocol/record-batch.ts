@@ -8,6 +8,7 @@
 // `batchLength` counts from byte 12. The CRC-32C covers byte 21 to the end. Each function takes the bytes and the position where
 // the batch starts. The caller must check that the header is complete.
 
+import { int16At, int32At, int64At } from '../base/big-endian.ts';
 import type { CompressionCodec } from '../port/compression.ts';
 
 export const batchHeaderBytes = 61;
@@ -24,14 +25,6 @@ export const attribute = {
   control: 0x20,
   deleteHorizon: 0x40,
 } as const;
-
-const int16At = (bytes: Uint8Array, at: number): number => ((bytes[at]! << 24) >> 16) | bytes[at + 1]!;
-
-const int32At = (bytes: Uint8Array, at: number): number =>
-  (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
-
-const int64At = (bytes: Uint8Array, at: number): number =>
-  int32At(bytes, at) * 4294967296 + (int32At(bytes, at + 4) >>> 0);
 
 function setInt32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at] = value >>> 24;

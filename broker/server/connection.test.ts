@@ -86,7 +86,7 @@ test('counts requests without a response (acks=0) and goes on with the next resp
   assert.equal(sent, 1);
   assert.deepEqual(seen.slice(0, 2), [
     [0, 9, produce(1).length - 4],
-    [0, 0, 5, 0],
+    [0, 0, 5, 0, 1],
   ]);
 });
 

@@ -130,7 +130,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
       pool: services.pool,
       limits: services.limits,
       ...(options.sasl?.bounds ?? boundsOf(services)),
-      onFrame: (frame) => this.#onFrame(frame),
+      onFrame: (frame, receivedEnd) => this.#onFrame(frame, receivedEnd),
       onRoom: () => this.#onRoom(),
     });
     this.throttle = services.throttling && new ConnectionThrottle(services.throttling, () => this.#proceed());
@@ -213,8 +213,8 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#regulate();
   }
 
-  /** Returns false if the frame must wait. */
-  #onFrame(frame: Frame): boolean {
+  /** Returns false if the frame must wait. Otherwise, returns the end of the frames that were taken. */
+  #onFrame(frame: Frame, receivedEnd: number): false | number {
     if (this.#ending || this.#isTurnOver()) return false;
     const route = this.#services.dispatcher.route(frame);
     if (!this.#pipeline.mayStart(route) || this.#isOutputFull()) return false;
@@ -225,14 +225,25 @@ export class Connection implements StreamHandler, ConnectionInfo {
       this.sasl?.decode(frame, this.#activeAt) ??
       this.#services.dispatcher.decode(frame, this, this.#activeAt);
     if (this.throttle?.admits(request) === false) return false;
-    this.#services.observer.onRequest(request.apiKey, request.apiVersion, request.bytes);
+    if (receivedEnd > frame.end) this.#joinRepeats(request, frame, receivedEnd);
+    this.#services.observer.onRequest(request.apiKey, request.apiVersion, request.bytes, request.count);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
     this.#pipeline.start(request);
     const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
     this.throttle?.onHandled(request);
     if (answer instanceof Promise) this.#await(request, answer);
     else this.#answer(request, answer);
-    return true;
+    return request.joined?.end ?? frame.end;
+  }
+
+  /** Quotas and traces need each request by itself. */
+  #joinRepeats(request: InFlightRequest, frame: Frame, receivedEnd: number): void {
+    const { repeats } = request.route;
+    const { tracer, requestBytesMax: frameBytesMax } = this.#services;
+    if (repeats === undefined || tracer !== undefined || this.throttle?.hasQuotas === true) return;
+    const bounds = { receivedEnd, countMax: this.#pipeline.room - 1, frameBytesMax };
+    request.joined = repeats.join(request.body, request.apiVersion, frame, bounds);
+    request.bytes += request.joined?.bytes ?? 0;
   }
 
   /** Returns true when this connection has used up its time slice. It continues in the next turn of the event loop. */
@@ -314,7 +325,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
       code = (answer as { readonly errorCode?: number }).errorCode ?? 0;
     }
     if (request.span !== undefined) endSpan(request, code, bytes);
-    this.#services.observer.onResponse(request.apiKey, code, now - request.receivedAt, bytes);
+    this.#services.observer.onResponse(request.apiKey, code, now - request.receivedAt, bytes, request.count);
     if (request.closeReason !== undefined) throw new ProtocolError(request.closeReason);
   }
 

@@ -129,13 +129,26 @@ export class Dispatcher {
     return answer;
   }
 
-  /** Writes one complete response frame. Throws if a value does not fit the schema. */
+  /** Writes one complete response frame, and one for each joined request. Throws if a value does not fit the schema. */
   encode(writer: Writer, request: InFlightRequest, answer: object): void {
-    const api = request.route.api;
-    const endFrame = writer.beginFrame();
-    if (request.route.isBare !== true)
-      writeResponseHeader(writer, request, request.responseVersion >= api.flexibleVersion);
-    api.writeResponse(writer, answer, request.responseVersion);
-    endFrame();
+    const { joined, route } = request;
+    if (joined === undefined) return encodeFrame(writer, request, request.correlationId, answer);
+    for (let index = 0; index < request.count; index++) {
+      const correlationId = index === 0 ? request.correlationId : joined.correlationIds[index - 1]!;
+      encodeFrame(writer, request, correlationId, route.repeats!.partOf(answer, index));
+    }
   }
+}
+
+function encodeFrame(writer: Writer, request: InFlightRequest, correlationId: number, answer: object): void {
+  const { route, responseVersion } = request;
+  const endFrame = writer.beginFrame();
+  if (route.isBare !== true)
+    writeResponseHeader(
+      writer,
+      { correlationId, apiKey: request.apiKey },
+      responseVersion >= route.api.flexibleVersion,
+    );
+  route.api.writeResponse(writer, answer, responseVersion);
+  endFrame();
 }

@@ -8,7 +8,7 @@ import type { Chunk } from '../base/chunk.ts';
 import type { Span } from '../port/tracer.ts';
 import type { RequestHeader } from '../protocol/frame.ts';
 import type { Access } from './access/access.ts';
-import type { AnyRoute } from './api/route.ts';
+import type { AnyRoute, JoinedRequests } from './api/route.ts';
 import type { ConnectionInfo, RequestContext } from './request-context.ts';
 
 export interface InFlightRequestParts {
@@ -33,8 +33,10 @@ export class InFlightRequest implements RequestContext {
   readonly chunk: Chunk | undefined;
   readonly route: AnyRoute;
   readonly body: object;
-  /** Size of the frame. */
-  readonly bytes: number;
+  /** Size of the frame, and of the frames of joined requests. */
+  bytes: number;
+  /** The later requests that `body` contains too. */
+  joined: JoinedRequests | undefined;
   readonly responseVersion: number;
   /** The request that started after this one. Used only by the pipeline. */
   next: InFlightRequest | undefined;
@@ -61,6 +63,11 @@ export class InFlightRequest implements RequestContext {
     this.body = parts.body;
     this.bytes = parts.bytes;
     this.responseVersion = parts.responseVersion;
+  }
+
+  /** Number of the client's requests that this one stands for. */
+  get count(): number {
+    return 1 + (this.joined?.correlationIds.length ?? 0);
   }
 
   get isAnswered(): boolean {

@@ -1,13 +1,13 @@
 // Receives the measurements of requests, for metrics. It runs on the hot path: implementations must only add to typed arrays.
 
 export interface RequestObserver {
-  /** A request was decoded and starts. `bytes` is the frame size without the length field. */
-  onRequest(apiKey: number, apiVersion: number, bytes: number): void;
+  /** A request was decoded and starts. It stands for `count` frames, whose total size without length fields is `bytes`. */
+  onRequest(apiKey: number, apiVersion: number, bytes: number, count: number): void;
   /**
    * The response was encoded, or the request ended without one (`bytes` is 0). `errorCode` is the top-level error code of the
    * response, or 0 if it has none. Handlers count the errors of single partitions.
    */
-  onResponse(apiKey: number, errorCode: number, latencyMs: number, bytes: number): void;
+  onResponse(apiKey: number, errorCode: number, latencyMs: number, bytes: number, count: number): void;
   onConnection(listener: string): void;
   onConnectionEnd(listener: string, reason: ConnectionEnd): void;
   onLogin(listener: string, mechanism: string, result: LoginResult): void;

@@ -24,6 +24,11 @@ export class RequestPipeline {
     return this.#waitingCount;
   }
 
+  /** Number of requests that may still start. */
+  get room(): number {
+    return this.#limits.inFlightRequestsMax - this.#count;
+  }
+
   get isEmpty(): boolean {
     return this.#head === undefined;
   }
@@ -40,15 +45,15 @@ export class RequestPipeline {
     if (this.#tail === undefined) this.#head = request;
     else this.#tail.next = request;
     this.#tail = request;
-    this.#count++;
+    this.#count += request.count;
     this.#bytes += request.bytes;
-    this.#waitingCount++;
+    this.#waitingCount += request.count;
     this.#waitingRoute = request.route;
   }
 
   answer(request: InFlightRequest, answer: object | undefined): void {
     assert(!request.isAnswered, 'a request was answered twice');
-    this.#waitingCount--;
+    this.#waitingCount -= request.count;
     request.setAnswer(answer);
   }
 
@@ -59,7 +64,7 @@ export class RequestPipeline {
     this.#head = head.next;
     if (this.#head === undefined) this.#tail = undefined;
     head.next = undefined;
-    this.#count--;
+    this.#count -= head.count;
     this.#bytes -= head.bytes;
     return head;
   }

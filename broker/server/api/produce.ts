@@ -9,6 +9,7 @@
 // - A topic needs the right Write. Batches for other topics are not even opened.
 // - A retry of one of the last five batches of an idempotent producer gets the offset of the first attempt.
 // - Requests of one connection overlap. They are appended in order, and their responses leave in order.
+// - Small requests that differ only in their batch are handled as one (`produce-repeats.ts`).
 // - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.
 // - A batch for a partition that a fold has closed is appended to its target. The response has the offset in the target.
 
@@ -37,6 +38,7 @@ import {
   ProducePreparation,
   recordsOf,
 } from './produce-preparation.ts';
+import { produceRepeats } from './produce-repeats.ts';
 import { RefusedBatches } from './refused-batches.ts';
 import { type Answer, type AnyRoute, route } from './route.ts';
 
@@ -116,6 +118,7 @@ export function produceRoutes(dependencies: ProduceDependencies): [AnyRoute, Any
   const handler = new ProduceHandler(dependencies);
   const produce = route(produceApi, {
     overlaps: true,
+    repeats: produceRepeats,
     handle: (request, context) => handler.handle(request, context),
     failure: (request, code) => (request.acks === 0 ? undefined : failure(request, code)),
   });

@@ -1,5 +1,6 @@
 // An entry of the dispatch table: an API, the versions that this broker serves, and the handler.
 
+import type { Frame } from '../../peer/frame-assembler.ts';
 import type { Api } from '../../protocol/schema.ts';
 import type { RequestContext } from '../request-context.ts';
 
@@ -8,6 +9,30 @@ import type { RequestContext } from '../request-context.ts';
  * UNKNOWN_SERVER_ERROR.
  */
 export type Answer<Response> = Response | undefined | Promise<Response | undefined>;
+
+export interface RepeatBounds {
+  /** End of the received bytes in `Frame.bytes`. */
+  readonly receivedEnd: number;
+  readonly countMax: number;
+  readonly frameBytesMax: number;
+}
+
+/** The requests that were joined to an earlier one. */
+export interface JoinedRequests {
+  readonly correlationIds: readonly number[];
+  /** End of the last frame. */
+  readonly end: number;
+  /** Size of the frames, without their length fields. */
+  readonly bytes: number;
+}
+
+/** Lets a handler get similar requests of one connection as a single request. Each of them still has a response of its own. */
+export interface Repeats<Request, Response> {
+  /** Adds the content of the frames behind `frame` to its decoded `request`. Returns undefined if the next one does not fit. */
+  join(request: Request, version: number, frame: Frame, bounds: RepeatBounds): JoinedRequests | undefined;
+  /** Returns the response to one of the requests. The first one has index 0. */
+  partOf(response: Response, index: number): Response;
+}
 
 export interface Route<Request, Response> {
   readonly api: Api<Request, Response>;
@@ -20,6 +45,7 @@ export interface Route<Request, Response> {
   readonly overlaps: boolean;
   /** If true, the response has no header. Only messages of SASL can lack it. */
   readonly isBare?: boolean;
+  readonly repeats?: Repeats<Request, Response>;
   handle(request: Request, context: RequestContext): Answer<Response>;
   /**
    * Returns a response that contains only `errorCode`, for failures outside the handler. Undefined closes the connection: a Produce
@@ -37,7 +63,7 @@ export type RouteGuard = (route: AnyRoute) => AnyRoute;
 export function route<Request extends object, Response extends object>(
   api: Api<Request, Response>,
   parts: Pick<Route<Request, Response>, 'handle' | 'failure'> &
-    Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'overlaps'>>,
+    Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'overlaps' | 'repeats'>>,
 ): AnyRoute {
   const whole: Route<Request, Response> = {
     api,

@@ -55,6 +55,11 @@ export class ConnectionThrottle {
     return this.#pause?.stopsReading === true;
   }
 
+  /** True if the cluster had any quota at the last `mayBegin`. */
+  get hasQuotas(): boolean {
+    return this.#beganAt !== undefined;
+  }
+
   /** Holds back the first request of a new connection. */
   delay(ms: number): void {
     this.#pauseFor(ms, undefined, false);
