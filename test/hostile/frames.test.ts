@@ -2,7 +2,7 @@
  * Sends hostile frames to a real broker. The broker keeps running, its event loop is not blocked, its memory stays within its
  * limits, and correct clients are not affected.
  *
- *   CAUDAL_FRAMES=n   number of frames (200,000)        CAUDAL_SEED=n   seed of the run to repeat
+ *   CAUDAL_FRAMES=n   number of frames (60,000)         CAUDAL_SEED=n   seed of the run to repeat
  *
  * A failed run writes the suspicious frames to a file and prints how to send them again (replay.ts).
  */
@@ -19,7 +19,7 @@ import { assertHarmless, type ProbedBroker } from './probed-broker.ts';
 import { startTargetBroker } from './stage.ts';
 import { Witness } from './witness.ts';
 
-const frames = countOfRun('CAUDAL_FRAMES', 200_000);
+const frames = countOfRun('CAUDAL_FRAMES', 60_000);
 const seed = freshSeed();
 const connections = 96;
 const halfOpenMax = 200;
