@@ -54,7 +54,7 @@ struct outcome {
 };
 
 /* Sends the frame whose content ends at `end`, and reads one frame into its place. A broker closes the connection after a failed login. */
-static void exchange(int descriptor, uint8_t *frame, const uint8_t *end, size_t bytesMax) {
+static void roundTrip(int descriptor, uint8_t *frame, const uint8_t *end, size_t bytesMax) {
   put32(frame, (int32_t)(end - frame - 4));
   ssize_t count = write(descriptor, frame, (size_t)(end - frame));
   for (size_t have = 0; count > 0 && (have < 4 || have < 4 + (size_t)get32(frame)); have += (size_t)count)
@@ -69,13 +69,13 @@ static void logIn(int descriptor, const char *login) {
   enum { SASL_HANDSHAKE = 17, NAME_BYTES_MAX = 100 };
   uint8_t frame[512];
   uint8_t *at = put32(put16(put16(frame + 4, SASL_HANDSHAKE), 0), 0);
-  exchange(descriptor, frame, putString(putString(at, "b"), "PLAIN"), sizeof frame);
+  roundTrip(descriptor, frame, putString(putString(at, "b"), "PLAIN"), sizeof frame);
   at = frame + 4;
   for (int field = 0; field < 2; field++) {
     *at++ = 0;
     at = putBytes(at, login, strnlen(login, NAME_BYTES_MAX));
   }
-  exchange(descriptor, frame, at, sizeof frame);
+  roundTrip(descriptor, frame, at, sizeof frame);
 }
 
 static void openConnections(struct load *load, int port) {

@@ -175,7 +175,7 @@ test('hostile frames on a real socket close their connection, log nobody in, and
   const random = new Prng(seed);
   const witness = await connected(context, adminLogin);
   const [connection, logins] = [await witness.any(), await loginCount(broker.admin, { result: 'accepted' })];
-  const frame = <Request, Response>(api: Api<Request, Response>, body: Request): Uint8Array =>
+  const frame = <Request>(api: Api<Request, object>, body: Request): Uint8Array =>
     encodeRequest({ api, version: 1, correlationId: 1, body });
   const login = [
     frame(saslHandshakeApi, { mechanism }),
