@@ -11,7 +11,7 @@ export const atLevel = (level: number, highest: number): number =>
 export const fetchHold = { ms: 50, bytes: 1_048_576 } as const;
 /**
  * Small writes wait this long for others to share their sync, or until there are this many bytes. The Java client and librdkafka send a
- * request every 5 ms, and have at most 5 in flight. So they make larger batches in the second half of the window. The bytes are less than
- * three full batches of the Java client, so that a fast producer never has to wait.
+ * request every 5 ms, and have at most 5 in flight. After 25 ms of a window they must wait, and so they make larger batches. The byte limit
+ * is below three full batches of the Java client, so a fast producer never has to wait.
  */
 export const syncWindow = { ms: 40, bytes: 40_960 } as const;

@@ -37,8 +37,8 @@ export interface FrameAssemblerOptions extends FrameBounds {
   readonly pool: ChunkPool;
   readonly limits: ConnectionLimits;
   /**
-   * Returns false if the frame cannot be taken now; `proceed` offers it again. It may also take complete frames behind this one, up to
-   * `receivedEnd`. It then returns the end of the last one.
+   * Returns true if it has taken the frame. After false, `proceed` offers the frame again. The callback may also take the complete frames
+   * that follow before `receivedEnd`. It then returns the end of the last one.
    */
   readonly onFrame: (frame: Frame, receivedEnd: number) => boolean | number;
   /** Called when a frame that waited for memory can continue: `nextBuffer` has room again. */

@@ -236,7 +236,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     return request.joined?.end ?? frame.end;
   }
 
-  /** Quotas and traces need each request by itself. */
+  /** Adds the similar requests behind `frame` to `request`. It adds none while quotas or traces are on: they count single requests. */
   #joinRepeats(request: InFlightRequest, frame: Frame, receivedEnd: number): void {
     const { repeats } = request.route;
     const { tracer, requestBytesMax: frameBytesMax } = this.#services;

@@ -8,10 +8,11 @@ import { SyncWindow } from './sync-window.ts';
 
 const runMs = 20_000;
 
-/** Each response takes 1 ms. It releases the batches that the kernel has held back; `dueAt` returns their number. */
+/** Each response takes `responseMs`. It releases the batches that the kernel has held back; `dueAt` returns their number. */
 async function run(
   level: number,
   dueAt: (nowMs: number, sent: number, round: number) => number,
+  responseMs = 1,
 ): Promise<{ sent: number; syncs: number }> {
   const timers = new SimTimers();
   const counts = { sent: 0, syncs: 0 };
@@ -23,7 +24,7 @@ async function run(
       isScheduled = false;
       window.onFlush();
       counts.syncs++;
-      timers.after(1, send);
+      timers.after(responseMs, send);
     });
   });
   const send = (): void => {
@@ -47,4 +48,14 @@ test('64 senders that wait for acknowledgements lose at most 5 %, although many 
   const waiting = (_nowMs: number, _sent: number, round: number): number => (round % 2 === 0 ? 1 : 63);
   const [plain, delayed] = [await run(0, waiting), await run(100, waiting)];
   assert.ok(delayed.sent > 0.95 * plain.sent, `${plain.sent} and ${delayed.sent} batches`);
+});
+
+test('one sender that waits for slow acknowledgements loses at most 5 %', async () => {
+  for (const responseMs of [10, 25, 50]) {
+    const [plain, delayed] = [await run(0, () => 1, responseMs), await run(100, () => 1, responseMs)];
+    assert.ok(
+      delayed.sent > 0.95 * plain.sent,
+      `${plain.sent} and ${delayed.sent} batches at ${responseMs} ms`,
+    );
+  }
 });

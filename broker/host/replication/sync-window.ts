@@ -6,7 +6,8 @@
 // their time.
 //
 // A producer with Nagle's algorithm, such as kafkajs, is silent too: its kernel holds the requests back until the broker responds. But it
-// does not become slower, because they all arrive after the window. So the pause ends at once if the next batches make up for the silence.
+// does not become slower, because they all arrive after the window. So the pause ends at once if about as many batches arrive then
+// as the producers would have sent without a window.
 
 import { atLevel, syncWindow } from '../../base/performance-level.ts';
 import type { Clock } from '../../port/clock.ts';
@@ -14,7 +15,7 @@ import type { TimerHandle, Timers } from '../../port/timers.ts';
 
 const pauseMsMin = 250;
 const pauseMsMax = 2_000;
-/** The rate with a window counts as unchanged between these multiples of the rate without one. A higher rate is that of other producers. */
+/** The rate with a window counts as unchanged between these multiples of the rate without one. Above them, other producers have begun. */
 const sameRate = { least: 0.7, most: 2 } as const;
 /** After this time, the rate without a window is measured again. */
 const rateValidMs = 5_000;
@@ -27,12 +28,12 @@ export class SyncWindow {
   #windowMs = 0;
   #bytes = 0;
   #lastBatchMs = 0;
-  /** Batches since the last window began, or since the producers caught up after it. */
+  /** Batches since the last window began, or since the first write after it. */
   #count = { batches: 0, sinceMs: 0 };
   #pauseMs = 0;
   #pausedUntilMs: number | undefined;
-  /** Batches of the last silent window. Undefined once the next batches are written. */
-  #silentBatches: number | undefined;
+  /** Number of batches in the window that caused the pause. Undefined once later batches are written. */
+  #windowBatches: number | undefined;
   /** The rate during the last pause. */
   #plainRate = { batchesPerMs: 0, measuredAtMs: -Infinity };
 
@@ -50,8 +51,8 @@ export class SyncWindow {
     this.#bytes += bytes;
     this.#count.batches++;
     if (now >= (this.#pausedUntilMs ?? Infinity)) {
-      this.#plainRate = { batchesPerMs: this.#batchesPerMs(), measuredAtMs: now };
-      this.#pausedUntilMs = this.#silentBatches = undefined;
+      this.#plainRate = { batchesPerMs: this.#rateOf(this.#count.batches), measuredAtMs: now };
+      this.#pausedUntilMs = this.#windowBatches = undefined;
     }
     if (this.#pausedUntilMs !== undefined || this.#bytes >= syncWindow.bytes || windowMs < this.#windowMs)
       return this.#flush();
@@ -61,8 +62,9 @@ export class SyncWindow {
     this.#timer = this.#timers.after(windowMs, () => this.#onElapsed(now + windowMs / 4));
   }
 
-  #batchesPerMs(): number {
-    return this.#count.batches / Math.max(1, this.#lastBatchMs - this.#count.sinceMs);
+  /** In batches per millisecond. */
+  #rateOf(batches: number): number {
+    return batches / Math.max(1, this.#lastBatchMs - this.#count.sinceMs);
   }
 
   #onElapsed(quarterEndMs: number): void {
@@ -70,7 +72,7 @@ export class SyncWindow {
     else {
       this.#pauseMs = Math.min(Math.max(2 * this.#pauseMs, pauseMsMin), pauseMsMax);
       this.#pausedUntilMs = this.#clock.monotonic() + this.#pauseMs;
-      this.#silentBatches = this.#count.batches;
+      this.#windowBatches = this.#count.batches;
     }
     this.#flush();
   }
@@ -81,13 +83,15 @@ export class SyncWindow {
     this.#timer = undefined;
     this.#windowMs = 0;
     this.#bytes = 0;
-    if (this.#count.batches > (this.#silentBatches ?? Infinity)) this.#afterSilence();
+    const later = this.#count.batches - (this.#windowBatches ?? Infinity);
+    if (later > 0) this.#endPauseIfCaughtUp(later);
   }
 
-  #afterSilence(): void {
+  /** `batches` are the first ones after the window. They must be about as many as the producers send in that time without a window. */
+  #endPauseIfCaughtUp(batches: number): void {
     const { batchesPerMs, measuredAtMs } = this.#plainRate;
-    const share = this.#batchesPerMs() / batchesPerMs;
-    this.#silentBatches = undefined;
+    const share = this.#rateOf(batches) / batchesPerMs;
+    this.#windowBatches = undefined;
     this.#count = { batches: 0, sinceMs: this.#lastBatchMs };
     if (this.#lastBatchMs - measuredAtMs > rateValidMs || share < sameRate.least || share > sameRate.most)
       return;

@@ -16,6 +16,7 @@ import {
   produceResponse,
   type ProduceResponse,
 } from '../../protocol/generated/produce.ts';
+import { attribute, batchHeaderBytes, crcStart } from '../../protocol/record-batch.ts';
 import { noObserver } from '../request-observer.ts';
 import { partitionAnswer } from './delayed-produce.ts';
 import { recordsOf } from './produce-preparation.ts';
@@ -67,11 +68,20 @@ interface Shape extends Partial<ProduceRequest> {
   readonly name?: string;
   readonly index?: number;
   readonly size?: number;
+  readonly attributes?: number;
 }
 
 let correlationId = 0;
-function frame({ version = 9, name = 't', index = 0, size = 70, ...fields }: Shape = {}): Uint8Array {
-  const partitionData = [{ index, records: new Uint8Array(size).fill(++correlationId) }];
+function frame({
+  version = 9,
+  name = 't',
+  index = 0,
+  size = 70,
+  attributes = 0,
+  ...fields
+}: Shape = {}): Uint8Array {
+  const records = new Uint8Array(size).fill(++correlationId).fill(attributes, crcStart, crcStart + 2);
+  const partitionData = [{ index, records }];
   const topicData = [produceRequestTopicData({ name: version < 13 ? name : '', partitionData })];
   const body = produceRequest({ acks: -1, timeoutMs: 1_000, topicData, ...fields });
   return encodeRequest({ api: produceApi, version, correlationId, body });
@@ -87,12 +97,15 @@ function assertSameResponses(frames: readonly Uint8Array[], options?: Partial<En
 test('requests of each version are joined, whatever the size of their length fields', () => {
   for (let version = produceApi.minVersion; version <= produceApi.stableVersion; version++)
     for (const first of [126, 127]) {
-      const frames = [first, 0, 126, 127, 3_000].map((size) => frame({ version, size }));
+      const frames = [first, batchHeaderBytes, 126, 127, 3_000].map((size) => frame({ version, size }));
       assert.deepEqual(assertSameResponses(frames), [5]);
     }
 });
 
-test('a request that differs in more than its batch is handled by itself', () => {
+/** Compressed, transactional, and too short for a header. */
+const notPlain: Shape[] = [{ attributes: 1 }, { attributes: attribute.transactional }, { size: 30 }];
+
+test('a request that differs in more than its batch, or whose batch needs more checks, is handled by itself', () => {
   const others: Shape[] = [
     { version: 10 },
     { name: 'u' },
@@ -101,9 +114,9 @@ test('a request that differs in more than its batch is handled by itself', () =>
     { timeoutMs: 1 },
     { size: 5_000 },
   ];
-  for (const other of [...others, { unknownTags: [{ tag: 0, bytes: new Uint8Array(0) }] }])
+  for (const other of [...others, ...notPlain, { unknownTags: [{ tag: 0, bytes: new Uint8Array(0) }] }])
     assert.deepEqual(assertSameResponses([frame(), frame(), frame(other), frame()]), [2, 1, 1]);
-  for (const shape of [{ acks: 0 }, { transactionalId: 'a' }])
+  for (const shape of [{ acks: 0 }, { transactionalId: 'a' }, ...notPlain])
     assert.deepEqual(assertSameResponses([frame(shape), frame(shape)]), [1, 1]);
 });
 

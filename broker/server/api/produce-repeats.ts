@@ -2,14 +2,16 @@
 // They are handled as one request that names its partition several times, so they share decoding, access checks and waiting.
 //
 //   | key, version | correlation id | client id, acks, timeout, topic, partition | length | batch | empty tags (from version 9) |
-//     must be equal                   must be equal
+//
+// Everything before the length must be equal, except the correlation id.
 
 import { int32At } from '../../base/big-endian.ts';
 import type { Frame } from '../../peer/frame-assembler.ts';
 import { produceApi, type ProduceRequest, type ProduceResponse } from '../../protocol/generated/produce.ts';
+import { attribute, batchAttributes, batchHeaderBytes } from '../../protocol/record-batch.ts';
 import type { JoinedRequests, RepeatBounds, Repeats } from './route.ts';
 
-/** For a larger request, the cost of its bytes is what counts. */
+/** Joining larger requests would save little: their bytes cost more than their handling. */
 const frameBytesMax = 4_096;
 const frameLengthBytes = 4;
 const correlationIdAt = 4;
@@ -36,6 +38,11 @@ function batchIn(bytes: Uint8Array, at: number, end: number, isFlexible: boolean
     : undefined;
 }
 
+/** A request has one limit for recompressed bytes, and one access check for transactions. Joined requests must not share these. */
+const isPlain = (batch: Uint8Array): boolean =>
+  batch.length >= batchHeaderBytes &&
+  (batchAttributes(batch, 0) & (attribute.codecMask | attribute.transactional)) === 0;
+
 function join(
   request: ProduceRequest,
   version: number,
@@ -43,12 +50,12 @@ function join(
   bounds: RepeatBounds,
 ): JoinedRequests | undefined {
   const { transactionalId, acks, topicData } = request;
-  // With acks=0, nothing may be appended after an error.
+  // A transaction needs a verification for each request. With acks=0, an error closes the connection before the next request.
   if (transactionalId !== null || acks === 0 || topicData.length !== 1) return undefined;
   const { partitionData } = topicData[0]!;
   if (partitionData.length !== 1 || frame.end - frame.start > frameBytesMax) return undefined;
   const { index, records: first } = partitionData[0]!;
-  if (!(first instanceof Uint8Array)) return undefined;
+  if (!(first instanceof Uint8Array) || !isPlain(first)) return undefined;
 
   const { bytes } = frame;
   const isFlexible = version >= produceApi.flexibleVersion;
@@ -66,7 +73,7 @@ function join(
     if (!isEqual(bytes, frame.start, start, correlationIdAt)) break;
     if (!isEqual(bytes, frame.start + clientIdAt, start + clientIdAt, prefixBytes - clientIdAt)) break;
     const records = batchIn(bytes, start + prefixBytes, start + length, isFlexible);
-    if (records === undefined) break;
+    if (records === undefined || !isPlain(records)) break;
     partitionData.push({ index, records });
     correlationIds.push(int32At(bytes, start + correlationIdAt));
     end = start + length;

@@ -28,7 +28,7 @@ export interface JoinedRequests {
 
 /** Lets a handler get similar requests of one connection as a single request. Each of them still has a response of its own. */
 export interface Repeats<Request, Response> {
-  /** Adds the content of the frames behind `frame` to its decoded `request`. Returns undefined if the next one does not fit. */
+  /** Adds the content of the frames behind `frame` to its decoded `request`. Returns undefined if no frame was joined. */
   join(request: Request, version: number, frame: Frame, bounds: RepeatBounds): JoinedRequests | undefined;
   /** Returns the response to one of the requests. The first one has index 0. */
   partOf(response: Response, index: number): Response;
