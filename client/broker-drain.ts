@@ -1,4 +1,5 @@
 /** Drains a broker: the cluster moves its replicas to the other brokers, and gives it no new ones. */
+import { sleep } from '../broker/port/timers.ts';
 import {
   describeConfigsApi,
   describeConfigsRequest,
@@ -11,7 +12,6 @@ import {
 import type { Cluster } from './cluster.ts';
 import { describeCluster } from './cluster-description.ts';
 import { alterConfigs } from './configs.ts';
-import { sleep } from './retry.ts';
 
 const drainConfig = 'broker.drain';
 const pauseMs = 1_000;

@@ -7,6 +7,7 @@
  * - Each leader has at most one response that is being processed, and one request in flight.
  * - After a leader change or a lost connection, reading continues within the retry timeout. Other errors end the stream.
  */
+import { sleep } from '../broker/port/timers.ts';
 import { errorCode } from '../broker/protocol/error-codes.ts';
 import type { Crc32c } from '../broker/port/checksum.ts';
 import { AbortedFilter } from './aborted.ts';
@@ -15,7 +16,7 @@ import type { Cluster } from './cluster.ts';
 import { KafkaClientError, PartitionError } from './errors.ts';
 import { type FetchedPartition, sendFetch } from './fetch-request.ts';
 import { earliestTimestamp, listOffsets } from './offsets.ts';
-import { retryPauseMs, sleep } from './retry.ts';
+import { retryPauseMs } from './retry.ts';
 import { byLeader, type TopicRoute } from './route.ts';
 
 export interface PartitionRange {

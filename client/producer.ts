@@ -8,6 +8,7 @@
  * - The first error that cannot be retried ends the producer. All later calls reject with it.
  * - With acks=all, the producer is idempotent (KIP-98): a retried batch is stored once.
  */
+import { sleep } from '../broker/port/timers.ts';
 import { errorCode } from '../broker/protocol/error-codes.ts';
 import { initProducerIdApi, initProducerIdRequest } from '../broker/protocol/generated/init-producer-id.ts';
 import type { CompressionName } from '../broker/port/compression.ts';
@@ -15,7 +16,7 @@ import { type BatchCodecs, encodeProduceBatch, type NewRecord, recordBytesBound 
 import type { Cluster } from './cluster.ts';
 import { ApiError, KafkaClientError } from './errors.ts';
 import { type Acks, type OutgoingBatch, type ProduceOutcome, sendProduce } from './produce-request.ts';
-import { retryPauseMs, sleep } from './retry.ts';
+import { retryPauseMs } from './retry.ts';
 import { byLeader, type TopicRoute } from './route.ts';
 
 /** Maximum uncompressed size of a batch, below the default max.message.bytes of 1048588. A larger record gets its own batch. */

@@ -1,4 +1,5 @@
 /** Describes the metadata quorum: its leader, its voters and the nodes that follow without a vote. */
+import { sleep } from '../broker/port/timers.ts';
 import { errorCode } from '../broker/protocol/error-codes.ts';
 import {
   describeQuorumApi,
@@ -10,7 +11,6 @@ import {
 } from '../broker/protocol/generated/describe-quorum.ts';
 import type { Cluster } from './cluster.ts';
 import { ApiError } from './errors.ts';
-import { sleep } from './retry.ts';
 
 export interface QuorumNodeDescription {
   readonly id: number;

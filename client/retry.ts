@@ -1,5 +1,5 @@
 /** Retries with exponential back-off until a deadline. Errors that are not retriable are thrown at once. */
-import type { Timers } from '../broker/port/timers.ts';
+import { sleep } from '../broker/port/timers.ts';
 import { KafkaClientError } from './errors.ts';
 import type { ClientPorts } from './ports.ts';
 
@@ -9,9 +9,6 @@ const pauseMsMax = 1_000;
 /** Returns the back-off before retry number `attempt`, from 1. */
 export const retryPauseMs = (attempt: number): number =>
   Math.min(pauseMsMin * 2 ** (attempt - 1), pauseMsMax);
-
-export const sleep = (timers: Timers, ms: number): Promise<void> =>
-  new Promise((resolve) => void timers.after(ms, resolve));
 
 /** Runs `operation` until it succeeds. Rejects with an error that is not retriable, or with the last error after `timeoutMs`. */
 export async function withRetries<T>(

@@ -10,3 +10,6 @@ export interface Timers {
   /** Calls back once, when every read that is ready in this turn has been delivered. */
   atEndOfTurn(callback: () => void): void;
 }
+
+export const sleep = (timers: Pick<Timers, 'after'>, ms: number): Promise<void> =>
+  new Promise((resolve) => void timers.after(ms, resolve));

@@ -1,7 +1,7 @@
 /** `caudal cluster status` */
+import { sleep } from '../../broker/port/timers.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type ClusterStatus, clusterStatus } from '../../client/cluster-status.ts';
-import { sleep } from '../../client/retry.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { statusText } from './status-text.ts';
 

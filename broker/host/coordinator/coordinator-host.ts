@@ -10,7 +10,7 @@ import type { Clock } from '../../port/clock.ts';
 import type { Compression } from '../../port/compression.ts';
 import type { Logger } from '../../port/logger.ts';
 import type { Random } from '../../port/random.ts';
-import type { Timers } from '../../port/timers.ts';
+import { sleep, type Timers } from '../../port/timers.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
 import type { ControllerGate } from '../quorum/controller-gate.ts';
@@ -204,7 +204,7 @@ export class CoordinatorHost {
   ): Promise<Result[]> {
     const results: Result[] = [];
     for (let from = 0; from < items.length; from += itemsPerTurn) {
-      if (from > 0) await new Promise<void>((resolve) => void this.#options.timers.after(0, resolve));
+      if (from > 0) await sleep(this.#options.timers, 0);
       results.push(...(await Promise.all(items.slice(from, from + itemsPerTurn).map(one))));
     }
     return results;

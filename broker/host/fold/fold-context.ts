@@ -1,6 +1,7 @@
 // Dependencies of the files in this folder.
 
 import type { BrokerId, TopicId } from '../../base/brand.ts';
+import { sleep } from '../../port/timers.ts';
 import type { Fold } from '../../protocol/fold.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
@@ -48,9 +49,6 @@ export function foldingLeader(
   return topic && leader && fold?.id === foldId ? { topic, fold, leader } : undefined;
 }
 
-export const sleep = ({ ports }: FoldContext, ms: number): Promise<void> =>
-  new Promise((resolve) => void ports.timers.after(ms, resolve));
-
 /** The longest time that a request waits for a step of a fold. Later requests of its connection wait too. */
 const waitMsMax = 2_000;
 
@@ -58,5 +56,5 @@ const waitMsMax = 2_000;
 export async function briefly(context: FoldContext, isTrue: () => boolean): Promise<void> {
   const { clock } = context.ports;
   const endMs = clock.monotonic() + waitMsMax;
-  while (!isTrue() && !context.isStopped() && clock.monotonic() < endMs) await sleep(context, 5);
+  while (!isTrue() && !context.isStopped() && clock.monotonic() < endMs) await sleep(context.ports.timers, 5);
 }

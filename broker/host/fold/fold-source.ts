@@ -9,6 +9,7 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import { writersMax } from '../../core/controller/fold-phases.ts';
 import { isClosed, isInFold } from '../../core/metadata/fold.ts';
+import { sleep } from '../../port/timers.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import { everyWriter } from '../../protocol/fold.ts';
 import type { AppendFoldedRequest } from '../../protocol/generated/append-folded.ts';
@@ -16,7 +17,7 @@ import { returnProducersApi } from '../../protocol/generated/return-producers.ts
 import type { SurveyFoldResponseWriter } from '../../protocol/generated/survey-fold.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
-import { briefly, type FoldContext, type FoldingLeader, sleep } from './fold-context.ts';
+import { briefly, type FoldContext, type FoldingLeader } from './fold-context.ts';
 import type { FoldTarget } from './fold-target.ts';
 import type { ForwardedBatches, ClientBatch } from './forwarded-batches.ts';
 import { producerIdOf } from './lane-batches.ts';
@@ -104,7 +105,7 @@ export class FoldSource {
     if (response?.errorCode === errorCode.NONE) {
       const producers = new Map(decodeHandover(response.handover).map((one) => [one.producerId, one]));
       leader.inherited = { foldId: fold.id, producers };
-    } else if (!this.#context.isStopped()) await sleep(this.#context, retryMs);
+    } else if (!this.#context.isStopped()) await sleep(this.#context.ports.timers, retryMs);
     this.#asking.delete(leader);
   }
 

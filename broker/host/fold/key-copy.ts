@@ -11,13 +11,14 @@ import { SipHash128 } from '../../base/sip-hash.ts';
 import { foldLimits } from '../../limits.ts';
 import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
 import { decompressedPayload } from '../../log/decompressed-payload.ts';
+import { sleep } from '../../port/timers.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import { batchCodec, batchHeader, crcStart, setBatchCrc, withCodec } from '../../protocol/record-batch.ts';
 import { batchPayload, decodeRecords, encodeBatch, type KafkaRecord } from '../../protocol/record.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import { committed } from '../replication/transaction-end.ts';
 import { type BatchRun, readBatches } from './committed-batches.ts';
-import { type FoldContext, type FoldingLeader, sleep } from './fold-context.ts';
+import { type FoldContext, type FoldingLeader } from './fold-context.ts';
 
 /** The copy cannot go on now, for example because a leader has changed. */
 export class CopyInterrupted extends Error {
@@ -170,7 +171,7 @@ export class KeyCopy {
       }
       scan.end = run.nextOffset;
       // Records in memory are read without a wait. Other work must get a turn.
-      if (scan.end < end) await sleep(this.#context, 0);
+      if (scan.end < end) await sleep(this.#context.ports.timers, 0);
     }
   }
 
@@ -202,7 +203,7 @@ export class KeyCopy {
       const end: Offset = leader.stored.log.logEndOffset;
       if ((await committed(leader, end)) !== errorCode.NONE)
         throw new CopyInterrupted('the copy was not committed');
-      if (left.length > 0) await sleep(this.#context, transactionWaitMs);
+      if (left.length > 0) await sleep(this.#context.ports.timers, transactionWaitMs);
     }
   }
 

@@ -5,7 +5,7 @@ import { leaderEpoch, type Uuid } from '../../base/brand.ts';
 import type { Ballot } from '../../core/raft/raft-node.ts';
 import { readTextIfAny, replaceFile } from '../../log/atomic-file.ts';
 import { type Disk, DiskError } from '../../port/disk.ts';
-import type { Timers } from '../../port/timers.ts';
+import { sleep, type Timers } from '../../port/timers.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 
 const fileName = 'ballot';
@@ -53,7 +53,7 @@ export class BallotFile {
         if (!(error instanceof DiskError && error.code === 'no-space')) throw error;
       }
       if (isStopped()) return false;
-      if (!releaseReserve()) await new Promise<void>((resolve) => void timers.after(retryMs, resolve));
+      if (!releaseReserve()) await sleep(timers, retryMs);
     }
   }
 

@@ -15,7 +15,7 @@ import { lostDirectoryId } from '../../core/controller/replica-directories.ts';
 import { type BrokerEndpoint, brokerStateOf } from '../../core/metadata/brokers.ts';
 import { registeredFeatures, registrationProblem } from '../../core/metadata/features.ts';
 import type { ListenerAddress } from '../../core/metadata/listener-config.ts';
-import type { TimerHandle } from '../../port/timers.ts';
+import { sleep, type TimerHandle } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { errorCode, errorName } from '../../protocol/error-codes.ts';
 import { assignReplicasToDirsRequest } from '../../protocol/generated/assign-replicas-to-dirs.ts';
@@ -280,7 +280,7 @@ export class BrokerLifecycle implements BrokerMembership {
     while (this.#state !== 'may-stop' && this.#hasSuccessor()) {
       const now = clock.monotonic();
       if (now > until || now > this.#answeredAt + silenceMsMax) break;
-      await new Promise<void>((resolve) => void timers.after(shortPauseMs, resolve));
+      await sleep(timers, shortPauseMs);
     }
     this.stop();
   }

@@ -7,6 +7,7 @@ import { isPeerFailure, PeerError, type PeerPorts } from '../../peer/peer-connec
 import { PeerPool } from '../../peer/peer-pool.ts';
 import type { Clock } from '../../port/clock.ts';
 import { ConnectError } from '../../port/network.ts';
+import { sleep } from '../../port/timers.ts';
 import type { Api } from '../../protocol/schema.ts';
 import type { ActiveController } from './active-controller.ts';
 import { ProposalError } from './controller-gate.ts';
@@ -59,7 +60,7 @@ export class ControllerChannel {
         if ((isUnknown && !call.isRepeatable) || ports.clock.monotonic() >= until) throw error;
         if (this.#isClosed) throw error;
       }
-      await new Promise<void>((resolve) => void ports.timers.after(pauseMs, resolve));
+      await sleep(ports.timers, pauseMs);
     }
   }
 

@@ -8,7 +8,7 @@ import { type SecurityProtocol, securityProtocols } from '../../base/security-pr
 import { controllerFeatures, metadataVersion } from '../../core/metadata/features.ts';
 import { controllerIn } from '../../core/metadata/keyed-records.ts';
 import type { Voter } from '../../core/raft/voter-set.ts';
-import type { Timers } from '../../port/timers.ts';
+import { sleep, type Timers } from '../../port/timers.ts';
 import {
   controllerRegistrationRequest,
   controllerRegistrationRequestFeature,
@@ -74,7 +74,7 @@ export class ControllerRegistrar {
         if (!(error instanceof ProposalError)) throw error;
       }
       // The metadata of this node may arrive a little later.
-      await new Promise<void>((resolve) => void timers.after(retryMs, resolve));
+      await sleep(timers, retryMs);
     }
   }
 

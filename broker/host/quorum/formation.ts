@@ -8,7 +8,7 @@ import { isNewLogDir, type LogDirIdentity, openLogDir } from '../../log/log-dir.
 import { isPeerFailure } from '../../peer/peer-connection.ts';
 import { PeerPool } from '../../peer/peer-pool.ts';
 import { addressOf, type Endpoint } from '../../port/network.ts';
-import type { TimerHandle } from '../../port/timers.ts';
+import { sleep, type TimerHandle } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import {
   type FormationRules,
@@ -132,7 +132,7 @@ export class Formation {
       if (this.#isOver) break;
       this.#answers.set(addressOf(peer), answer ?? 'silent');
       this.#decide();
-      await new Promise<void>((resolve) => void ports.timers.after(askPauseMs, resolve));
+      await sleep(ports.timers, askPauseMs);
     }
   }
 

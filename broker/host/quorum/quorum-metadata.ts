@@ -17,6 +17,7 @@ import type { RaftTimeouts } from '../../core/raft/raft-node.ts';
 import { type Voter, VoterSet } from '../../core/raft/voter-set.ts';
 import { DiskError } from '../../port/disk.ts';
 import type { Endpoint } from '../../port/network.ts';
+import { sleep } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { batchBytes, batchLastOffset } from '../../protocol/record-batch.ts';
@@ -299,7 +300,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     if (this.#isClosed) return;
     const { timers } = this.#options.ports;
     // Without a majority, nothing is committed any more.
-    const late = new Promise<void>((resolve) => void timers.after(lastCommandsMs, resolve));
+    const late = sleep(timers, lastCommandsMs);
     await Promise.race([this.#controller?.host.close(), late]);
     await this.node.handOver();
     this.#isClosed = true;

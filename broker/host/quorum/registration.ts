@@ -8,6 +8,7 @@ import type { BrokerId, Uuid } from '../../base/brand.ts';
 import type { BrokerEndpoint } from '../../core/metadata/brokers.ts';
 import { registeredFeatures } from '../../core/metadata/features.ts';
 import type { ListenerAddress } from '../../core/metadata/listener-config.ts';
+import { sleep } from '../../port/timers.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import {
   type AdvertisedAddresses,
@@ -97,7 +98,7 @@ export class Registration implements BrokerMembership {
           reason: error.message,
           retryInMs: retryDelayMs,
         });
-        await new Promise<void>((resolve) => void ports.timers.after(retryDelayMs, resolve));
+        await sleep(ports.timers, retryDelayMs);
       }
     }
   }

@@ -1,6 +1,7 @@
 // Protects the groups that read a topic from silent loss: when the topic gets more partitions, and when its records expire.
 
 import { listedCount } from '../../core/metadata/fold.ts';
+import { sleep } from '../../port/timers.ts';
 import { announce } from './announcements.ts';
 import { BrokerCalls, type BrokerCallsOptions } from './broker-calls.ts';
 import { ExpiryAnnouncer } from './expiry-announcer.ts';
@@ -57,7 +58,7 @@ export class Readers {
         logger.warn('a topic cannot get more partitions yet', { topic: topics[0]?.name, reason });
         return reason;
       }
-      await new Promise<void>((resolve) => void timers.after(retryMs, resolve));
+      await sleep(timers, retryMs);
     }
   }
 

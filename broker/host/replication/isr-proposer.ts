@@ -7,7 +7,7 @@
 import type { BrokerId, TopicId } from '../../base/brand.ts';
 import type { Clock } from '../../port/clock.ts';
 import type { Logger } from '../../port/logger.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
+import { sleep, type TimerHandle, type Timers } from '../../port/timers.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import {
   alterPartitionRequest,
@@ -164,7 +164,7 @@ export class IsrProposer implements IsrProposals {
 
   #pause(): Promise<void> {
     const ms = Math.min(retryMsMin * 2 ** this.#failures++, retryMsMax);
-    return new Promise((resolve) => void this.#options.ports.timers.after(ms, resolve));
+    return sleep(this.#options.ports.timers, ms);
   }
 }
 

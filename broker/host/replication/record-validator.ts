@@ -8,7 +8,7 @@ import { decompressedPayload } from '../../log/decompressed-payload.ts';
 import { type CheckedRecords, checkRecords, RecordCheck, type RecordRules } from '../../log/record-check.ts';
 import type { Clock } from '../../port/clock.ts';
 import { type Compression, compressionCodec, DecompressionError } from '../../port/compression.ts';
-import type { Timers } from '../../port/timers.ts';
+import { sleep, type Timers } from '../../port/timers.ts';
 import { batchBytes, batchCodec, batchHeaderBytes, batchRecordsCount } from '../../protocol/record-batch.ts';
 import { batchPayload } from '../../protocol/record.ts';
 import { recordsFit } from '../../protocol/record-cursor.ts';
@@ -105,7 +105,7 @@ export class RecordValidator {
           topic.config.maxDecompressedMessageBytes,
         );
         const check = new RecordCheck(records, payload, this.#rulesFor(batch));
-        while (!check.step(recordsPerTurn)) await new Promise<void>((resolve) => timers.after(0, resolve));
+        while (!check.step(recordsPerTurn)) await sleep(timers, 0);
         return check.verdict();
       } catch (error) {
         if (!(error instanceof DecompressionError)) throw error;

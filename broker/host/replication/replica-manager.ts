@@ -16,7 +16,7 @@ import type { PlacedBatch } from '../../log/partition-log.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import { DiskError } from '../../port/disk.ts';
 import type { Logger } from '../../port/logger.ts';
-import type { Timers } from '../../port/timers.ts';
+import { sleep, type Timers } from '../../port/timers.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import type { PartitionsOfTopic } from '../quorum/broker-membership.ts';
 import type { ReadablePartition } from './delayed-fetch.ts';
@@ -335,7 +335,7 @@ export class ReplicaManager {
         replica.advanceHighWatermark(start);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
-        await new Promise<void>((resolve) => void this.#options.timers.after(fullDiskRetryMs, resolve));
+        await sleep(this.#options.timers, fullDiskRetryMs);
       }
     });
   }
