@@ -29,12 +29,12 @@ const inUse = (
 ): CertificateInUse[] =>
   certificates.map((one) => ({
     store,
-    subject: subjectName(one),
+    subject: about(`a certificate of the ${store} cannot be read`, () => subjectName(one)),
     expiresAt: one.validToDate.getTime() as WallMs,
   }));
 
 function clientAuthOf(settings: SecuritySettings, hasTruststore: boolean): TlsContext['clientAuth'] {
-  const clientAuth = settingOf(settings, 'ssl.client.auth')?.trim() ?? 'none';
+  const clientAuth = settingOf(settings, 'ssl.client.auth') ?? 'none';
   if (clientAuth === 'none') return clientAuth;
   // Otherwise every certificate of a public authority would be accepted.
   if (!hasTruststore)
@@ -71,7 +71,7 @@ function loadContext(side: TlsOptions['side'], settings: SecuritySettings, bytes
     clientAuth: isServer ? clientAuthOf(settings, trusted !== undefined) : 'none',
     principalRules: about('ssl.principal.mapping.rules', () => parsePrincipalRules(rules)),
     verifiesHost: settings.get('ssl.endpoint.identification.algorithm')?.trim() !== '',
-    serverName: settingOf(settings, 'ssl.server.name')?.trim(),
+    serverName: settingOf(settings, 'ssl.server.name'),
     certificates: [...inUse('keystore', identity?.chain), ...inUse('truststore', trusted)],
   };
 }
@@ -125,13 +125,11 @@ export class TlsContexts {
         subject: this.#context.certificates[0]?.subject,
       });
     } catch (error) {
-      if (!(error instanceof TlsError)) throw error;
-      if (error.message !== this.#problem)
-        logger?.warn('new certificates are invalid: the old ones stay in use', {
-          listener,
-          reason: error.message,
-        });
-      this.#problem = error.message;
+      // Any error of a parser must leave the listener working.
+      const { message: reason } = error as Error;
+      if (reason !== this.#problem)
+        logger?.warn('new certificates are invalid: the old ones stay in use', { listener, reason });
+      this.#problem = reason;
     }
     return this.#context;
   }

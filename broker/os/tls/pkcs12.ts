@@ -55,6 +55,15 @@ interface Derivation {
   readonly iterations: number;
 }
 
+/** The event loop waits for a derivation. Tools use between 2,048 and 600,000 iterations. */
+const iterationsMax = 1_000_000;
+
+function iterationsOf(field: Asn1 | undefined): number {
+  const iterations = field?.integer ?? 1;
+  if (iterations > iterationsMax) throw new Error(`it needs more than ${iterationsMax} iterations`);
+  return iterations;
+}
+
 const purpose = { key: 1, iv: 2, mac: 3 } as const;
 
 /** Appendix B of RFC 7292. Without `length`, the result is one digest. */
@@ -81,7 +90,7 @@ function derive({ digest, password, salt, iterations }: Derivation, id: number, 
 function checkMac(mac: Asn1, signed: Buffer, password: string): void {
   const digest = algorithmOf(mac.at(0, 0));
   const key = derive(
-    { digest, password, salt: mac.at(1).bytes, iterations: mac.children[2]?.integer ?? 1 },
+    { digest, password, salt: mac.at(1).bytes, iterations: iterationsOf(mac.children[2]) },
     purpose.mac,
   );
   if (!createHmac(digest, key).update(signed).digest().equals(mac.at(0, 1).bytes)) throw wrongPassword();
@@ -97,7 +106,7 @@ function decrypt(encrypted: Buffer, algorithm: Asn1, password: string): Buffer {
   const scheme = algorithmOf(algorithm);
   const isPbes2 = scheme === 'pbes2';
   const terms = isPbes2 ? algorithm.at(1, 0, 1) : algorithm.at(1);
-  const [salt, iterations] = [terms.at(0).bytes, terms.at(1).integer];
+  const [salt, iterations] = [terms.at(0).bytes, iterationsOf(terms.at(1))];
   const cipher = isPbes2 ? algorithmOf(algorithm.at(1, 1)) : scheme;
   const keyBytes = Number(/\d{2,}/.exec(cipher)?.[0] ?? 192) / 8;
   if (isPbes2) {

@@ -27,6 +27,8 @@ test('invalid rules, and patterns that JavaScript would misread, are refused', (
     String.raw`RULE:\p{Alpha}+/b/`,
     'RULE:[a-z&&[^b]]/c/',
     'RULE:a++/b/',
+    'RULE:[^],]/b/',
+    String.raw`RULE:\x{41}/b/`,
   ])
     assert.throws(() => parsePrincipalRules(rules), Error, rules);
 });

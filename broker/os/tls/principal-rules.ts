@@ -16,7 +16,8 @@ function refuseJavaSyntax(pattern: string): void {
     /(?![bBdDsSwWfknrtux])[a-zA-Z]/.test(one),
   );
   const nestedSet = /\[[^\]]*(\[|&&)/.exec(pattern.replaceAll(/\\./g, '_'));
-  const unknown = letter?.[0] ?? nestedSet?.[0];
+  const other = /\[\^?\]/.exec(pattern.replaceAll(/\\./g, '_')) ?? /\\x\{/.exec(pattern);
+  const unknown = letter?.[0] ?? nestedSet?.[0] ?? other?.[0];
   if (unknown !== undefined) throw new Error(`${unknown} in a pattern is not supported`);
 }
 

@@ -8,6 +8,7 @@ import { Prng } from '../../base/prng.ts';
 import { TlsError } from '../../port/network.ts';
 import { Authority, keytool, openssl, storePassword } from '../../../test/env/certificates.ts';
 import { removeFolder, temporaryFolder } from '../../../test/env/process.ts';
+import { TlsContexts } from './contexts.ts';
 import { loadIdentity, loadTrusted, readStoreBytes } from './stores.ts';
 import { subjectName } from './subject-name.ts';
 
@@ -128,7 +129,27 @@ test('PEM is read from one file, from two files, and from settings whose lines w
   }
 });
 
+test('spaces around a password are not part of it', () => {
+  assert.deepEqual(chainOf(keystore(own.pkcs12File(), ` ${storePassword} `))?.[0], 'CN=own');
+});
+
+test('a truststore with a subject that is too large for patterns is refused with a TlsError', () => {
+  const { certificate } = root.issue('large', { subject: '/OU=a'.repeat(33) });
+  const settings = new Map([['ssl.truststore.certificates', certificate]]);
+  assert.throws(() => new TlsContexts({ side: 'client', settings: () => settings }), {
+    name: 'TlsError',
+    message: /truststore cannot be read: the subject has more than/,
+  });
+});
+
 test('settings that do not fit together are refused with their names', () => {
+  // A PKCS12 file of only ASCII characters, whose checksum needs 10^14 iterations.
+  const endless = Buffer.from(
+    '302502010330060500300204003018300b300706052b0e03021a040004014102067f7f7f7f7f7f',
+    'hex',
+  );
+  const endlessFile = join(folder, 'endless.p12');
+  writeFileSync(endlessFile, endless);
   const refusals: readonly (readonly [Settings, RegExp])[] = [
     [{ 'ssl.keystore.location': join(folder, 'missing') }, /^ssl.keystore.location: ENOENT/],
     [{ 'ssl.keystore.location': '/dev/zero' }, /is not a file/],
@@ -141,7 +162,9 @@ test('settings that do not fit together are refused with their names', () => {
       /no certificate belongs to the private key/,
     ],
     [{ 'ssl.keystore.key': own.key.slice(0, -30) }, /^ssl.keystore.key: it ends too early$/],
-    [{ 'ssl.keystore.key': 'hunter2' }, /^ssl.keystore.key: it is not in the format PEM, PKCS12 or JKS$/],
+    [{ 'ssl.keystore.key': 'hunter2' }, /^ssl.keystore.key: it is not in the format PEM$/],
+    [{ 'ssl.keystore.key': endless.toString() }, /^ssl.keystore.key: it is not in the format PEM$/],
+    [keystore(endlessFile), /^ssl.keystore.location: it needs more than 1000000 iterations$/],
   ];
   for (const [settings, message] of refusals)
     assert.throws(() => chainOf(settings), { name: 'TlsError', message });

@@ -33,10 +33,10 @@ export interface Identity {
   readonly chain: readonly X509Certificate[];
 }
 
-/** An empty value counts as not set. So a listener can remove a general setting. */
+/** Returns the value without spaces around it, as Kafka does. An empty value counts as not set. So a listener can remove a general setting. */
 export function settingOf(settings: SecuritySettings, name: string): string | undefined {
-  const text = settings.get(name);
-  return text?.trim() === '' ? undefined : text;
+  const text = settings.get(name)?.trim();
+  return text === '' ? undefined : text;
 }
 
 /** Runs `step`, and turns its error into a TlsError about `what`. */
@@ -62,15 +62,18 @@ export function readStoreBytes(settings: SecuritySettings): StoreBytes {
   for (const name of [...sources.keystore, ...sources.truststore]) {
     const text = settingOf(settings, name);
     if (text === undefined) continue;
-    bytes.set(
-      name,
-      name.endsWith('.location') ? about(name, () => readStoreFile(text.trim())) : Buffer.from(text),
-    );
+    bytes.set(name, name.endsWith('.location') ? about(name, () => readStoreFile(text)) : Buffer.from(text));
   }
   return bytes;
 }
 
-function readContent(bytes: Buffer, password: string | undefined): StoreContent {
+/** An administrator can set this text remotely. The binary formats would let it choose the cost of a key derivation. */
+function readText(bytes: Buffer): StoreContent {
+  if (!isPem(bytes)) throw new Error('it is not in the format PEM');
+  return readPem(bytes.toString('latin1'));
+}
+
+function readFileContent(bytes: Buffer, password: string | undefined): StoreContent {
   if (isJks(bytes)) return readJks(bytes, password);
   if (isPkcs12(bytes)) return readPkcs12(bytes, password);
   if (isPem(bytes)) return readPem(bytes.toString('latin1'));
@@ -89,7 +92,8 @@ function contentOf(
   const other = names.find((name) => name.endsWith('.location') !== first.endsWith('.location'));
   if (other !== undefined) throw new TlsError(`only one of ${first} and ${other} may be set`);
   const password = settingOf(settings, `ssl.${store}.password`);
-  const parts = names.map((name) => about(name, () => readContent(bytes.get(name)!, password)));
+  const read = first.endsWith('.location') ? readFileContent : readText;
+  const parts = names.map((name) => about(name, () => read(bytes.get(name)!, password)));
   return {
     name: names.join(' and '),
     keys: parts.flatMap(({ keys }) => keys),

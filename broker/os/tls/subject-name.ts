@@ -16,6 +16,9 @@ const shortNames: Readonly<Record<string, string>> = {
   '0.9.2342.19200300.100.1.25': 'DC',
 };
 
+/** Patterns read each subject on the event loop, and their time grows much faster than its size. */
+const subjectMax = { bytes: 2_048, parts: 32 } as const;
+
 function textOf({ tag, bytes }: Asn1): string | undefined {
   // UTF8String, BMPString, then PrintableString, T61String, IA5String and GeneralString.
   if (tag === 0x0c) return bytes.toString('utf8');
@@ -35,10 +38,14 @@ function partText(part: Asn1): string {
   return `${shortName ?? objectId}=${text === undefined ? `#${value.encoded.toString('hex')}` : escaped(text)}`;
 }
 
+/** Throws if the subject is too large or cannot be read. */
 export function subjectName({ raw }: X509Certificate): string {
   const fields = new Asn1(raw).at(0);
   // A certificate of version 1 has no field for the version.
   const subject = fields.at(fields.at(0).tag === asn1Tag.context0 ? 5 : 4);
+  const parts = subject.children.flatMap(({ children }) => children).length;
+  if (subject.encoded.length > subjectMax.bytes || parts > subjectMax.parts)
+    throw new Error(`the subject has more than ${subjectMax.bytes} bytes or ${subjectMax.parts} parts`);
   return subject.children
     .map(({ children }) => children.map(partText).join('+'))
     .toReversed()

@@ -18,8 +18,15 @@ test('values may have double, single or no quotes, and comments are skipped', ()
   );
 });
 
+test('comments and escapes end or change a password as in Java', () => {
+  assert.deepEqual(read(`${plain} required username=a//note\n password="\\101\\v";`), {
+    username: 'a',
+    password: 'A\v',
+  });
+});
+
 test('a written line is read back with any password', () => {
-  const options = { username: 'a b', password: '"\\\n\r;=}é\'/*', 'user_x y': '' };
+  const options = { username: 'a b', password: '"\\\n\r;=}é\'/*${a}', 'user_x y': '' };
   assert.deepEqual(read(jaasLine('PLAIN', options)), options);
 });
 
@@ -34,7 +41,9 @@ test('other modules, other options and broken lines are refused without the pass
     [`${plain} password="hunter2";`, /the word required/],
     [`${plain} required password="hunter2"`, /';' at the end/],
     [`${plain} required password=x hunter2;`, /'=' after/],
-    [`${plain} required password="hunter2;`, /the value of password is missing/],
+    [`${plain} required password="hunter2;`, /the value of the option password is missing/],
+    [`${plain} required username="admin password="hunter2==";`, /the option number 2 is not supported/],
+    [`${plain} required user_admin="\${hunter2}";`, /has a variable/],
     [`${plain} required serviceName="hunter2";`, /the option serviceName is not supported/],
     [`${plain} required; ${plain} required;`, /only one login module/],
     [jaasLine('SCRAM-SHA-256', { password: 'hunter2' }), /must be .*PlainLoginModule/],

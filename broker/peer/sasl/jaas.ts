@@ -29,9 +29,27 @@ interface Token {
   /** `text` is a word or a quoted value. Any other kind is the character itself. */
   readonly kind: string;
   readonly text: string;
+  /** Java replaces `${name}` by a property or a secret. Taken literally, it would be a password that everybody can guess. */
+  readonly hasVariable?: boolean;
 }
 
-const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', f: '\f' };
+const escapes: Readonly<Record<string, string>> = {
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  b: '\b',
+  f: '\f',
+  a: '\x07',
+  v: '\v',
+};
+
+const unescaped = (text: string): string =>
+  text.replace(/\\(?:([0-3][0-7]{2}|[0-7]{1,2})|(.))/g, (_, octal: string | undefined, letter: string) =>
+    octal === undefined ? (escapes[letter] ?? letter) : String.fromCharCode(Number.parseInt(octal, 8)),
+  );
+
+/** An error may name these options. Any other name may be part of a password that lacks a quote. */
+const wellKnownOption = /^(username|password|clientId|clientSecret|scope|serviceName|tokenauth)$/;
 
 class Tokens {
   readonly #source: string;
@@ -41,17 +59,31 @@ class Tokens {
   /** `source` names the setting or the file, for errors. */
   constructor(source: string, text: string) {
     this.#source = source;
-    const pattern = /\s+|\/\/.*|\/\*[^]*?\*\/|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"'=;{}]+)|([^])/g;
+    const pattern =
+      /\s+|\/\/.*|\/\*[^]*?\*\/|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:[^\s"'=;{}/]|\/(?![/*]))+)|([^])/g;
     for (const [, double, single, word, sign] of text.matchAll(pattern)) {
-      const quoted = (double ?? single)?.replace(/\\(.)/g, (_, letter: string) => escapes[letter] ?? letter);
-      const value = quoted ?? word;
-      if (value !== undefined) this.#tokens.push({ kind: 'text', text: value });
+      const quoted = double ?? single;
+      if (quoted !== undefined)
+        this.#tokens.push({
+          kind: 'text',
+          text: unescaped(quoted),
+          hasVariable: /\$\{[^$}]+\}/.test(quoted),
+        });
+      else if (word !== undefined) this.#tokens.push({ kind: 'text', text: word });
       else if (sign !== undefined) this.#tokens.push({ kind: sign, text: sign });
     }
   }
 
   get nextKind(): string | undefined {
     return this.#tokens[this.#at]?.kind;
+  }
+
+  takeValue(option: string): string {
+    if (this.#tokens[this.#at]?.hasVariable === true)
+      this.refuse(
+        `the value of ${option} has a variable, which is not supported; for the literal text, write $\\{`,
+      );
+    return this.take('text', `the value of ${option}`);
   }
 
   take(kind: string, expected = `'${kind}'`): string {
@@ -78,9 +110,10 @@ function readEntry(tokens: Tokens): JaasEntry {
   while (tokens.nextKind === 'text') {
     const name = tokens.take('text');
     tokens.take('=', "'=' after the name of an option");
-    if (name.startsWith('unsecured')) tokens.refuse(`${name}: tokens without a signature are not supported`);
-    if (!allowed.test(name)) tokens.refuse(`the option ${name} is not supported`);
-    options.set(name, tokens.take('text', `the value of ${name}`));
+    const option = wellKnownOption.test(name) ? name : `number ${options.size + 1}`;
+    if (name.startsWith('unsecured')) tokens.refuse('tokens without a signature are not supported');
+    if (!allowed.test(name)) tokens.refuse(`the option ${option} is not supported`);
+    options.set(name, tokens.takeValue(`the option ${option}`));
   }
   tokens.take(';', "';' at the end of the entry");
   return { module, options };
@@ -128,7 +161,11 @@ export function jaasSections(
 }
 
 const quoted = (text: string): string =>
-  `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
+  `"${text
+    .replace(/["\\]/g, '\\$&')
+    .replaceAll('\n', '\\n')
+    .replaceAll('\r', '\\r')
+    .replace(/(?<=\$)\{/g, '\\{')}"`;
 
 /** Returns a value for `sasl.jaas.config`. */
 export function jaasLine(mechanism: SaslMechanism, options: Readonly<Record<string, string>>): string {
