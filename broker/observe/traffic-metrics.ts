@@ -6,7 +6,7 @@ import type { MetricCell, MetricHistogram, MetricRegistry } from '../base/metric
 import { endpointMetrics, topicMetrics } from '../port/broker-metrics.ts';
 import { apiKey } from '../protocol/api-keys.ts';
 import { errorCode as codes, errorName } from '../protocol/error-codes.ts';
-import type { ConnectionEnd, LoginResult } from '../server/request-observer.ts';
+import type { ConnectionEnd, LoginResult, ObservedRequest } from '../server/request-observer.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { GroupCounters } from './group-counters.ts';
 
@@ -96,13 +96,18 @@ export class TrafficMetrics implements TrafficObserver {
     return topic;
   }
 
-  onRequest(key: number, apiVersion: number, bytes: number, count: number): void {
+  onRequest({ apiKey: key, apiVersion, bytes, count }: ObservedRequest): void {
     const api = this.#api(key);
     api.requests(apiVersion).add(count);
     api.requestBytes.add(bytes);
   }
 
-  onResponse(key: number, errorCode: number, latencyMs: number, bytes: number, count: number): void {
+  onResponse(
+    { apiKey: key, count }: ObservedRequest,
+    errorCode: number,
+    latencyMs: number,
+    bytes: number,
+  ): void {
     const api = this.#api(key);
     api.errors(errorCode).add(count);
     api.seconds.observe(latencyMs / 1000, count);

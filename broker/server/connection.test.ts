@@ -70,10 +70,10 @@ test('sends all responses of one turn in one write', async () => {
 
 test('counts requests without a response (acks=0) and goes on with the next response', async () => {
   const seen: number[][] = [];
-  const observer = {
+  const observer: typeof noObserver = {
     ...noObserver,
-    onRequest: (key: number, version: number, bytes: number): void => void seen.push([key, version, bytes]),
-    onResponse: (...args: number[]): void => void seen.push(args),
+    onRequest: ({ apiKey, apiVersion, bytes }) => void seen.push([apiKey, apiVersion, bytes]),
+    onResponse: ({ apiKey }, ...others) => void seen.push([apiKey, ...others]),
   };
   const { endpoint, stream, started } = setUp({ observer });
   let sent = 0;
@@ -86,7 +86,7 @@ test('counts requests without a response (acks=0) and goes on with the next resp
   assert.equal(sent, 1);
   assert.deepEqual(seen.slice(0, 2), [
     [0, 9, produce(1).length - 4],
-    [0, 0, 5, 0, 1],
+    [0, 0, 5, 0],
   ]);
 });
 

@@ -226,7 +226,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
       this.#services.dispatcher.decode(frame, this, this.#activeAt);
     if (this.throttle?.admits(request) === false) return false;
     if (receivedEnd > frame.end) this.#joinRepeats(request, frame, receivedEnd);
-    this.#services.observer.onRequest(request.apiKey, request.apiVersion, request.bytes, request.count);
+    this.#services.observer.onRequest(request);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
     this.#pipeline.start(request);
     const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
@@ -325,7 +325,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
       code = (answer as { readonly errorCode?: number }).errorCode ?? 0;
     }
     if (request.span !== undefined) endSpan(request, code, bytes);
-    this.#services.observer.onResponse(request.apiKey, code, now - request.receivedAt, bytes, request.count);
+    this.#services.observer.onResponse(request, code, now - request.receivedAt, bytes);
     if (request.closeReason !== undefined) throw new ProtocolError(request.closeReason);
   }
 

@@ -1,13 +1,23 @@
 // Receives the measurements of requests, for metrics. It runs on the hot path: implementations must only add to typed arrays.
 
+/** A request, together with those that were joined to it. */
+export interface ObservedRequest {
+  readonly apiKey: number;
+  readonly apiVersion: number;
+  /** Number of frames. */
+  readonly count: number;
+  /** Size of the frames, without their length fields. */
+  readonly bytes: number;
+}
+
 export interface RequestObserver {
-  /** A request was decoded and starts. It stands for `count` frames, whose total size without length fields is `bytes`. */
-  onRequest(apiKey: number, apiVersion: number, bytes: number, count: number): void;
+  /** A request was decoded and starts. */
+  onRequest(request: ObservedRequest): void;
   /**
    * The response was encoded, or the request ended without one (`bytes` is 0). `errorCode` is the top-level error code of the
    * response, or 0 if it has none. Handlers count the errors of single partitions.
    */
-  onResponse(apiKey: number, errorCode: number, latencyMs: number, bytes: number, count: number): void;
+  onResponse(request: ObservedRequest, errorCode: number, latencyMs: number, bytes: number): void;
   onConnection(listener: string): void;
   onConnectionEnd(listener: string, reason: ConnectionEnd): void;
   onLogin(listener: string, mechanism: string, result: LoginResult): void;

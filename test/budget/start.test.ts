@@ -15,7 +15,7 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 688,
+  modules: 691,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
   broker: 24_000,
@@ -33,8 +33,8 @@ const limits: Budget = {
   'broker/process': 11_500,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 579_500,
-  // With quotas: they must apply from the first request after a start.
-  'broker/server': 190_000,
+  // With quotas, which must apply from the first request after a start, and with the joining of small Produce requests.
+  'broker/server': 193_500,
   'broker/telemetry': 8_500,
   cli: 45_500,
   client: 2_500,

@@ -6,6 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { mustRun, removeFolder, run, temporaryFolder } from '../env/process.ts';
 
 const megabytes = 256;
@@ -47,12 +48,12 @@ export class StallingDevice {
 
   /** The device writes nothing until `work` has ended, or this process has. */
   async stalled<Result>(work: () => Promise<Result>): Promise<Result> {
-    const script = 'fsfreeze --freeze "$0" && echo frozen; read -r _; fsfreeze --unfreeze "$0"';
+    const script = 'fsfreeze --freeze "$0" || exit; echo frozen; read -r _; fsfreeze --unfreeze "$0"';
     const freezer = spawn('sh', ['-c', script, join(this.#work, 'outer')], { detached: true });
     const ended = once(freezer, 'exit');
     try {
-      await once(freezer.stdout, 'data');
-      return await work();
+      for await (const line of createInterface(freezer.stdout)) if (line === 'frozen') return await work();
+      throw new Error('the file system was not frozen');
     } finally {
       freezer.stdin.end();
       await ended;

@@ -55,7 +55,7 @@ export class SaslEndpoint extends Endpoint {
       routes,
       observer: {
         ...noObserver,
-        onRequest: (key) => endpoint.startedApis.add(key),
+        onRequest: ({ apiKey }) => endpoint.startedApis.add(apiKey),
         onLogin: (_listener, _mechanism, result) => {
           if (result === 'refused') endpoint.refusals++;
         },

@@ -52,11 +52,11 @@ function serve(reads: readonly Uint8Array[], options: Partial<EndpointOptions> =
   });
   const observer: typeof noObserver = {
     ...noObserver,
-    onRequest: (_key, _version, bytes, count) => {
+    onRequest: ({ bytes, count }) => {
       counted.requests += count;
       counted.requestBytes += bytes;
     },
-    onResponse: (...given) => void (counted.responses += given[4]),
+    onResponse: ({ count }) => void (counted.responses += count),
   };
   const { stream } = new Endpoint({ routes: [produce], observer, ...options }).connect();
   for (const bytes of reads) if (stream.state === 'open') stream.deliver(bytes);
