@@ -24,7 +24,7 @@ const limits: Budget = {
   // With the decisions for several brokers: each broker can become the controller of its cluster.
   'broker/core': 399_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 201_000,
+  'broker/host': 202_000,
   'broker/log': 218_500,
   'broker/observe': 36_000,
   'broker/os': 28_000,

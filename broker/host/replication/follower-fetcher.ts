@@ -306,11 +306,12 @@ export class FollowerFetcher implements FollowerSource {
     if (response.errorCode !== errorCode.NONE) return processed;
     for (const { topicId, partitions } of response.responses) {
       for (const partition of partitions) {
-        const follower = session.find(topicId, partition.partitionIndex);
-        if (follower === undefined) continue;
+        const named = session.find(topicId, partition.partitionIndex);
+        if (named === undefined) continue;
+        const { follower, fetchOffset } = named;
         const bytes = wholeRecordBytes(partition.records).length;
         throttle.onCopied(follower, brokerId, bytes);
-        this.#awaitStep(follower, follower.onResponse(partition, chunk));
+        this.#awaitStep(follower, follower.onResponse(fetchOffset, partition, chunk));
         processed.bytes += bytes;
         processed.canGiveWay &&= bytes === 0 || follower.catchesUpFast;
       }

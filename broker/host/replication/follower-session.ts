@@ -19,11 +19,17 @@ export const keyOf = (topicId: TopicId, partition: number): string => `${topicId
 /** Partitions by `keyOf`. Undefined: the leader must not return this partition any more. */
 export type SessionChanges = ReadonlyMap<string, PartitionFollower | undefined>;
 
+export interface NamedPartition {
+  readonly follower: PartitionFollower;
+  /** The leader responds with records from this offset. */
+  readonly fetchOffset: number;
+}
+
 export class FollowerSession {
   #id = noSession;
   #epoch = 0;
   /** What the leader has in the session. */
-  readonly #named = new Map<string, PartitionFollower>();
+  readonly #named = new Map<string, NamedPartition>();
 
   /** True if the next request must name all partitions. */
   get isNew(): boolean {
@@ -34,8 +40,8 @@ export class FollowerSession {
     return this.#named.size === 0;
   }
 
-  /** Returns the follower that a part of a response belongs to. */
-  find(topicId: TopicId, partition: number): PartitionFollower | undefined {
+  /** Returns the partition that a part of a response belongs to. */
+  find(topicId: TopicId, partition: number): NamedPartition | undefined {
     return this.#named.get(keyOf(topicId, partition));
   }
 
@@ -48,10 +54,11 @@ export class FollowerSession {
     const named = new Map<TopicId, FetchRequestPartition[]>();
     const forgotten = new Map<TopicId, number[]>();
     for (const [key, follower] of changes) {
-      const before = this.#named.get(key);
+      const before = this.#named.get(key)?.follower;
       if (follower !== undefined) {
-        this.#named.set(key, follower);
-        listIn(named, follower.topicId).push(follower.request(maxBytes));
+        const request = follower.request(maxBytes);
+        this.#named.set(key, { follower, fetchOffset: request.fetchOffset });
+        listIn(named, follower.topicId).push(request);
       } else if (before !== undefined) {
         this.#named.delete(key);
         listIn(forgotten, before.topicId).push(before.partition);

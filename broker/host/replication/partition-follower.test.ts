@@ -46,7 +46,10 @@ class Trial {
   }
 
   async respond(fields: Partial<FetchResponsePartition>): Promise<FollowerStep> {
-    const step = this.follower.onResponse(fetchResponsePartition({ highWatermark: 0, ...fields }));
+    const step = this.follower.onResponse(
+      this.disk.stored.log.logEndOffset,
+      fetchResponsePartition({ highWatermark: 0, ...fields }),
+    );
     await settle();
     return step;
   }

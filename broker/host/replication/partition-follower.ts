@@ -202,9 +202,18 @@ export class PartitionFollower implements ReadablePartition {
     });
   }
 
-  /** Processes the response of the leader, whose records are in `chunk`. Never rejects for an error that concerns only this partition. */
-  onResponse(response: FetchResponsePartition, chunk?: Chunk): FollowerStep | Promise<FollowerStep> {
+  /**
+   * Processes the response of the leader to a fetch from `fetchOffset`. Its records are in `chunk`. Never rejects for an error that concerns
+   * only this partition.
+   */
+  onResponse(
+    fetchOffset: number,
+    response: FetchResponsePartition,
+    chunk?: Chunk,
+  ): FollowerStep | Promise<FollowerStep> {
     if (this.#hasEnded || !this.canFetch) return 'same';
+    // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
+    if (fetchOffset > this.stored.log.logEndOffset) return 'failed';
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
     const { divergingEpoch } = response;
     if (divergingEpoch.endOffset >= 0) return this.#truncate(this.#endOfCommonLog(divergingEpoch));

@@ -225,6 +225,31 @@ for (const mode of ['durable', 'replicated'])
     },
   );
 
+for (const mode of ['durable', 'replicated'])
+  withSmallFetches(
+    `a follower whose disk is full again and again during its catch-up leaves out no record, with flush.mode=${mode}`,
+    async ({ cluster, client }) => {
+      const { world } = cluster;
+      await cluster.create(orders, [2, 3], { 'flush.mode': mode });
+      await cluster.stop(3);
+      for (let count = 0; count < 100; count++) await client.write(2, 'x'.repeat(1_000));
+      world.network.delay('10.0.0.2', '10.0.0.3', 10);
+      await cluster.start([3]);
+      await cluster.until(() => cluster.replica(3).follower?.lane === 'copy');
+      // The log of the leader grows fast, so the follower sends each request before it writes the last response. The disk rejects
+      // that write, and has space again when the next response arrives.
+      const { disk } = cluster.machine(3);
+      for (let times = 0; times < 30; times++) {
+        disk.capacityBytes = disk.usedBytes;
+        await world.sleep(world.prng.between(1, 10));
+        disk.capacityBytes = Infinity;
+        for (let count = 0; count < 5; count++) await client.write(2, 'x'.repeat(1_000));
+      }
+      await cluster.untilWhole();
+      assert.equal((await cluster.values(3)).length, 250);
+    },
+  );
+
 scenario(
   'rule 37: a broker whose disk is erased under load gets back its replicas, its vote and its leaderships',
   async ({ cluster, client }) => {
