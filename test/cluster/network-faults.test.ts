@@ -10,6 +10,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '../../broker/base/prng.ts';
 import { latestTimestamp, listOffsets } from '../../client/offsets.ts';
 import { franzGo, javaClient, librdkafka, platformatic } from '../chaos/fleet.ts';
@@ -64,7 +65,8 @@ describe(`${size} brokers with a network of their own, seed ${seed}`, { skip }, 
 
   after(async () => {
     // A member that cannot leave must not keep the processes and the network.
-    await Promise.allSettled(groups.map((group) => group.stop()));
+    const left = Promise.allSettled(groups.map((group) => group.stop()));
+    await Promise.race([left, sleep(patienceMs / 4, undefined, { ref: false })]);
     await load?.kill();
     await cluster?.remove();
     await network?.remove();

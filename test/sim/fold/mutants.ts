@@ -159,7 +159,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   {
     name: 'a partition is removed while clients write to it',
     file: 'broker/core/controller/fold-phases.ts',
-    find: '&& fold.writers.length === 0',
+    find: '&& findings.haveWritersLeft && fold.writers.length === 0',
     replace: '',
     words: ['goneAndBack'],
   },
