@@ -43,6 +43,8 @@ const comparisons: readonly Comparison[] = [
     how: 'from the start of the process, with a data folder that has one log',
     regime: 'durable',
     target: [nats, 8],
+    limit:
+      'Node alone starts more slowly than NATS. The broker then loads and evaluates about 700 modules, whose compiled code is cached.',
     measure: async (server) => ({ value: await server.restart() }),
   },
   {
@@ -53,6 +55,7 @@ const comparisons: readonly Comparison[] = [
     how: 'the load of row 75',
     regime: 'durable',
     target: [nats, 3],
+    limit: 'Node alone needs about twice the memory of NATS. The broker adds its code and its heap.',
     async measure(server, size) {
       await server.load({ ...batches, seconds: size.seconds, maxBytes: Math.min(size.bytesMax, bytesMax) });
       await sleep(60_000 * size.share);
@@ -67,6 +70,8 @@ const comparisons: readonly Comparison[] = [
     how: 'one record at a time',
     regime: 'page cache',
     target: [nats, 1.1],
+    limit:
+      'Half of the CPU time of a request is JavaScript and Node, without a hot spot. The other half is the system calls for the segment and the socket.',
     measure: underLoad({ recordBytes: 1000 }, ({ p99Us }) => p99Us),
   },
   {
@@ -77,6 +82,8 @@ const comparisons: readonly Comparison[] = [
     how: 'one record at a time; NATS with `sync_interval: always`, Redis with `appendfsync always`',
     regime: 'durable',
     target: [redis, 1.05],
+    limit:
+      'Both wait for one write of the device. Caudal also writes the segment, and has the JavaScript of row 72.',
     measure: underLoad({ recordBytes: 1000 }, ({ p50Us }) => p50Us),
   },
   {
