@@ -94,6 +94,8 @@ const comparisons: readonly Comparison[] = [
     how: '100 B, depth 1,000; CPU time of all threads for each request',
     regime: 'page cache',
     target: [nats, 0.8],
+    limit:
+      'The client writes one request at a time, and is slower than the broker. So a turn of the event loop gets only about ten requests, and its system calls are a third of the cost.',
     measure: underLoad({ depth: 1000 }, ({ requests }, cpuSeconds) => (cpuSeconds / requests) * 1e6),
   },
   ...(['page cache', 'durable'] as const).map((regime) => ({
