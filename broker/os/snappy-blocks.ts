@@ -4,6 +4,7 @@
 // A raw block begins with its decompressed length as a varint. This length is checked before any allocation: against the limit of
 // the caller, and against the maximum that the given bytes can expand to.
 
+import { int32At } from '../base/big-endian.ts';
 import { DecompressionError } from '../port/compression.ts';
 
 export interface SnappyBlock {
@@ -31,7 +32,7 @@ const isXerial = (input: Uint8Array): boolean =>
 
 function uint32(input: Uint8Array, at: number): number {
   if (at + 4 > input.length) throw corrupt('ends early');
-  return ((input[at]! << 24) | (input[at + 1]! << 16) | (input[at + 2]! << 8) | input[at + 3]!) >>> 0;
+  return int32At(input, at) >>> 0;
 }
 
 function readBlock(input: Uint8Array, start: number, end: number): SnappyBlock {

@@ -16,7 +16,7 @@ import {
   type DiskSpace,
   type OpenMode,
 } from '../../broker/port/disk.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import { sleep, type Timers } from '../../broker/port/timers.ts';
 import { type FileDevice, type FileFaults, SimDiskFile } from './sim-disk-file.ts';
 import { type LossModel, pageBytes, SimInode } from './sim-inode.ts';
 import { SimFolder, SimNames, type SimNode } from './sim-names.ts';
@@ -260,7 +260,7 @@ export class SimDisk implements Disk, FileDevice {
     if (timers === undefined) await this.#turns(kind);
     else {
       const delayMs = latencyMs?.(kind, bytes) ?? 0;
-      await new Promise<void>((resolve) => void timers.after(delayMs, resolve));
+      await sleep(timers, delayMs);
     }
     if (this.#dead) await never();
   }

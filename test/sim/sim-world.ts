@@ -1,6 +1,7 @@
 /** Simulated machines with a common network, clock and seed. */
 import assert from 'node:assert/strict';
 import { Prng } from '../../broker/base/prng.ts';
+import { sleep } from '../../broker/port/timers.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimNetwork } from './sim-network.ts';
 import { SimTimers } from './sim-timers.ts';
@@ -68,6 +69,6 @@ export class SimWorld {
   }
 
   sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.timers.after(ms, resolve));
+    return sleep(this.timers, ms);
   }
 }

@@ -15,8 +15,9 @@ function refuseJavaSyntax(pattern: string): void {
   const letter = [...pattern.matchAll(/\\(.)/g)].find(([, one = '']) =>
     /(?![bBdDsSwWfknrtux])[a-zA-Z]/.test(one),
   );
-  const nestedSet = /\[[^\]]*(\[|&&)/.exec(pattern.replaceAll(/\\./g, '_'));
-  const other = /\[\^?\]/.exec(pattern.replaceAll(/\\./g, '_')) ?? /\\x\{/.exec(pattern);
+  const withoutEscapes = pattern.replaceAll(/\\./g, '_');
+  const nestedSet = /\[[^\]]*(\[|&&)/.exec(withoutEscapes);
+  const other = /\[\^?\]/.exec(withoutEscapes) ?? /\\x\{/.exec(pattern);
   const unknown = letter?.[0] ?? nestedSet?.[0] ?? other?.[0];
   if (unknown !== undefined) throw new Error(`${unknown} in a pattern is not supported`);
 }

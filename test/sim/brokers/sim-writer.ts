@@ -2,6 +2,7 @@
 import { KafkaClientError } from '../../../client/errors.ts';
 import type { DeliveredBatch, Producer } from '../../../client/producer.ts';
 import type { Prng } from '../../../broker/base/prng.ts';
+import { sleep } from '../../../broker/port/timers.ts';
 import type { History } from '../../chaos/history.ts';
 import { headersOf, valueOf } from '../../chaos/record-content.ts';
 import { SimClient } from '../sim-client.ts';
@@ -63,7 +64,7 @@ export class SimWriter {
         while (this.#acknowledgements < this.#acknowledgementsWanted) {
           await this.#send(producer);
           const pauseMs = prng.chance(0.5) ? 0 : prng.below(pauseMsMax);
-          await new Promise<void>((resolve) => void timers.after(pauseMs, resolve));
+          await sleep(timers, pauseMs);
         }
         await producer.flush();
       } catch (error) {

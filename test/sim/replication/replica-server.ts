@@ -12,7 +12,7 @@ import { Replication } from '../../../broker/host/replication/replication.ts';
 import { RequestDeadlines } from '../../../broker/host/replication/request-deadlines.ts';
 import { TimestampLookups } from '../../../broker/host/replication/timestamp-lookups.ts';
 import type { Storage } from '../../../broker/host/storage.ts';
-import type { Timers } from '../../../broker/port/timers.ts';
+import { sleep, type Timers } from '../../../broker/port/timers.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { alwaysAdmit } from '../../../broker/server/admission.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
@@ -203,6 +203,6 @@ async function untilDone<T>(timers: Timers, work: () => Promise<T>): Promise<T> 
       return await work();
     } catch (error) {
       if (!(error instanceof ProposalError)) throw error;
-      await new Promise<void>((resolve) => void timers.after(heartbeatMs, resolve));
+      await sleep(timers, heartbeatMs);
     }
 }

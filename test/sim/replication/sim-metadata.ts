@@ -15,7 +15,7 @@ import { MetadataDelta } from '../../../broker/core/metadata/delta.ts';
 import { emptyImage, type MetadataImage } from '../../../broker/core/metadata/image.ts';
 import { type ControllerGate, ProposalError } from '../../../broker/host/quorum/controller-gate.ts';
 import { MetadataPublisher } from '../../../broker/host/quorum/metadata-view.ts';
-import type { Timers } from '../../../broker/port/timers.ts';
+import { sleep, type Timers } from '../../../broker/port/timers.ts';
 import { now } from '../../metadata/images.ts';
 import type { SimWorld } from '../sim-world.ts';
 
@@ -128,6 +128,6 @@ export class MetadataLink implements ControllerGate {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#timers.after(ms, resolve));
+    return sleep(this.#timers, ms);
   }
 }

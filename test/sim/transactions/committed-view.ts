@@ -11,6 +11,7 @@ import {
   offsetFetchRequestTopic,
 } from '../../../broker/protocol/generated/offset-fetch.ts';
 import { nodeCompression } from '../../../broker/os/compression.ts';
+import { sleep } from '../../../broker/port/timers.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { Consumer } from '../../../client/consumer.ts';
@@ -100,7 +101,7 @@ export class CommittedView {
         if (!(error instanceof KafkaClientError && error.retriable)) throw error;
       }
       const { machine, calmness } = this.#options;
-      await new Promise<void>((resolve) => void machine.ports.timers.after(pauseMs * calmness, resolve));
+      await sleep(machine.ports.timers, pauseMs * calmness);
     }
   }
 }

@@ -3,6 +3,7 @@
  * lost its partition (KIP-447).
  */
 import assert from 'node:assert/strict';
+import { sleep } from '../../../broker/port/timers.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { GroupSession } from '../cluster/group-session.ts';
 import { SimClient } from '../sim-client.ts';
@@ -28,7 +29,7 @@ async function copy(stage: Stage, machine: SimMachine, onRead: () => void): Prom
         const offset = owned.length > 0 ? await stableOffset(cluster, groupId, input) : -1;
         const value = (await client.read(input))[offset];
         if (value !== undefined) onRead();
-        await new Promise<void>((resolve) => void machine.ports.timers.after(workMs, resolve));
+        await sleep(machine.ports.timers, workMs);
         if (value === undefined) continue;
         const member = { memberId, generationIdOrMemberEpoch: session.memberEpoch };
         await producer.write(identity, { topic, value });

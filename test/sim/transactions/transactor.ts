@@ -4,6 +4,7 @@
  * begins again with a new epoch. INVALID_TXN_STATE is always a bug of the brokers, because no request here is out of order.
  */
 import type { Prng } from '../../../broker/base/prng.ts';
+import { sleep } from '../../../broker/port/timers.ts';
 import { errorCode } from '../../../broker/protocol/error-codes.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
@@ -82,7 +83,7 @@ export class Transactor {
   #pause(): Promise<void> {
     const { prng, machine, calmness } = this.#options;
     const pauseMs = prng.below(pauseMsMax * calmness);
-    return new Promise((resolve) => void machine.ports.timers.after(pauseMs, resolve));
+    return sleep(machine.ports.timers, pauseMs);
   }
 
   async #begin(identity: WireIdentity): Promise<TransactionEntry> {
