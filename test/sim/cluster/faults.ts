@@ -19,6 +19,7 @@ const slownessMsMax = 300;
 const slowDiskMax = 100;
 const clockJumpMsMax = 3_600_000;
 const freeBytesMax = 20_000;
+const briefMsMax = 20;
 const diskCheckMs = 100;
 
 const erasedDisk = 'erased disk';
@@ -105,12 +106,18 @@ const faults: Readonly<Record<string, Fault>> = {
       machine.diskSlowness = 1;
     });
   },
-  'full disk': (cluster, durationMs) => {
+  // The disk is full all the time, or it is full again and again for a few milliseconds.
+  'full disk': async (cluster, durationMs) => {
+    const { prng, world } = cluster;
     const { disk } = anyServer(cluster).machine;
-    disk.capacityBytes = disk.usedBytes + cluster.prng.below(freeBytesMax);
-    cluster.world.timers.after(durationMs, () => {
+    const endMs = world.timers.nowMs + durationMs;
+    const isBrief = prng.chance(0.5);
+    while (world.timers.nowMs < endMs && !cluster.isSettling) {
+      disk.capacityBytes = disk.usedBytes + (isBrief ? 0 : prng.below(freeBytesMax));
+      await world.sleep(isBrief ? prng.between(1, briefMsMax) : durationMs);
       disk.capacityBytes = Infinity;
-    });
+      if (isBrief) await world.sleep(prng.between(1, briefMsMax));
+    }
   },
   'clock jump': (cluster) => {
     anyServer(cluster).machine.clock.skewMs = cluster.prng.between(-clockJumpMsMax, clockJumpMsMax);
