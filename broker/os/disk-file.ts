@@ -6,6 +6,7 @@ import * as fs from 'node:fs';
 import { assert } from '../base/assert.ts';
 import { DiskError, type DiskFile, type OpenMode } from '../port/disk.ts';
 import { blockBytes, isAligned } from './aligned-memory.ts';
+import { withoutFirstBytes } from './byte-lists.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
 import type { DirectWrite, QuickWrites } from './quick-writes.ts';
 
@@ -78,7 +79,7 @@ export class NodeDiskFile implements DiskFile {
     withDiskErrors(this.path, () => {
       let written = this.#writeOnce(buffers, position);
       while (written < total) {
-        const count = this.#writeOnce(rest(buffers, written), position + written);
+        const count = this.#writeOnce(withoutFirstBytes(buffers, written), position + written);
         if (count === 0) throw new DiskError('io', this.path, 'write made no progress');
         written += count;
       }
@@ -234,17 +235,3 @@ export class NodeDiskFile implements DiskFile {
 const rethrow = (error: unknown): never => {
   throw error;
 };
-
-/** Returns `buffers` without their first `count` bytes. */
-function rest(buffers: readonly Uint8Array[], count: number): Uint8Array[] {
-  const left: Uint8Array[] = [];
-  let skip = count;
-  for (const buffer of buffers) {
-    if (skip >= buffer.byteLength) skip -= buffer.byteLength;
-    else {
-      left.push(buffer.subarray(skip));
-      skip = 0;
-    }
-  }
-  return left;
-}

@@ -6,15 +6,24 @@
 // - No bytes are delivered while reading is paused or after the end.
 // - The buffer for the next read is referenced here, so that it is not garbage collected while the kernel uses it.
 
+import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
+import { withoutFirstBytes } from './byte-lists.ts';
 import type { Stream, StreamHandler } from '../port/network.ts';
 
 /** The part of Node's private socket handle that this folder uses. */
 export interface SocketHandle {
+  readonly fd?: number;
   useUserBuffer?(buffer: Uint8Array): void;
   /** Bytes of the current write that the kernel has not accepted yet. */
   readonly writeQueueSize?: number;
 }
+
+const handleOf = (socket: net.Socket): SocketHandle | null | undefined =>
+  (socket as { _handle?: SocketHandle | null })._handle;
+
+/** The kernel usually takes a write up to this size at once. For larger ones, the cost of Node's streams does not matter. */
+const smallWriteBytesMax = 65_536;
 
 interface PendingWrite {
   readonly bytes: number;
@@ -29,6 +38,8 @@ export class TcpStream implements Stream {
   readonly #socket: net.Socket;
   readonly #shared: Uint8Array;
   readonly #direct: boolean;
+  /** Descriptor for small writes; -1 if they must go through the socket, as with TLS. */
+  readonly #descriptor: number;
   #handler: StreamHandler | undefined;
   /** Buffer for the next bytes, with direct reads. */
   #armed: Uint8Array;
@@ -47,6 +58,7 @@ export class TcpStream implements Stream {
     this.#shared = shared;
     this.#armed = shared;
     this.#direct = direct;
+    this.#descriptor = direct ? (handleOf(socket)?.fd ?? -1) : -1;
     // A listener for IPv6 and IPv4 reports an IPv4 client as ::ffff:10.0.0.5. Kafka and its configurations use 10.0.0.5.
     this.remoteAddress = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/i, '') ?? '';
     this.remotePort = socket.remotePort ?? 0;
@@ -108,42 +120,56 @@ export class TcpStream implements Stream {
 
   write(buffers: readonly Uint8Array[], done: () => void): void {
     let bytes = 0;
-    let last = -1;
-    for (let index = 0; index < buffers.length; index++) {
-      const length = buffers[index]?.length ?? 0;
-      bytes += length;
-      if (length > 0) last = index;
-    }
-    const write: PendingWrite = { bytes, done, finished: false };
+    for (const buffer of buffers) bytes += buffer.length;
+    const sent = bytes > 0 && bytes <= smallWriteBytesMax ? this.#sendAtOnce(buffers) : 0;
+    if (sent > 0 && sent === bytes) return process.nextTick(this.#onSent, done);
+    const write: PendingWrite = { bytes: bytes - sent, done, finished: false };
     this.#writes.add(write);
-    this.#queuedBytes += bytes;
+    this.#queuedBytes += write.bytes;
     const socket = this.#socket;
     const finish = (): void => this.#finish(write);
-    if (last < 0 || socket.destroyed || socket.writableEnded) return queueMicrotask(finish);
-    if (last > 0) socket.cork();
-    for (let index = 0; index < last; index++) {
-      const buffer = buffers[index];
-      if (buffer !== undefined && buffer.length > 0) socket.write(buffer);
-    }
-    const final = buffers[last];
-    if (final !== undefined) socket.write(final, finish);
-    if (last > 0) socket.uncork();
+    const parts = withoutFirstBytes(buffers, sent);
+    const last = parts.pop();
+    if (last === undefined || socket.destroyed || socket.writableEnded) return queueMicrotask(finish);
+    socket.cork();
+    for (const part of parts) socket.write(part);
+    socket.write(last, finish);
+    socket.uncork();
   }
+
+  /** Passes bytes to the kernel without Node's streams, which cost as much as the system call. Returns how many it has taken. */
+  #sendAtOnce(buffers: readonly Uint8Array[]): number {
+    const socket = this.#socket;
+    // Once the socket is destroyed, its descriptor may belong to another file.
+    if (this.#descriptor < 0 || this.#writes.size > 0 || socket.destroyed || socket.writableEnded) return 0;
+    try {
+      return buffers.length === 1
+        ? writeSync(this.#descriptor, buffers[0]!)
+        : writevSync(this.#descriptor, buffers);
+    } catch {
+      // The buffer of the kernel is full, or the connection is broken. The socket handles both.
+      return 0;
+    }
+  }
+
+  readonly #onSent = (done: () => void): void => {
+    done();
+    if (!this.#closed) this.#handler?.onDrain();
+  };
 
   #finish(write: PendingWrite): void {
     if (write.finished) return;
     write.finished = true;
     this.#writes.delete(write);
     this.#queuedBytes -= write.bytes;
-    write.done();
-    if (!this.#closed) this.#handler?.onDrain();
+    this.#onSent(write.done);
   }
 
   queuedBytes(): number {
     if (this.#writes.size !== 1) return this.#queuedBytes;
     // A single write was passed to the kernel completely. What the kernel has accepted of it counts as sent, so that a slow reader
     // of one large response shows progress.
-    const left = (this.#socket as unknown as { _handle?: SocketHandle | null })._handle?.writeQueueSize;
+    const left = handleOf(this.#socket)?.writeQueueSize;
     return left === undefined || left === 0 ? this.#queuedBytes : Math.min(left, this.#queuedBytes);
   }
 
@@ -159,8 +185,7 @@ export class TcpStream implements Stream {
     if (this.#direct) {
       // The buffer from before the pause may have been returned to its pool.
       const next = this.bufferToArm();
-      if (next !== undefined)
-        (this.#socket as unknown as { _handle?: SocketHandle | null })._handle?.useUserBuffer?.(next);
+      if (next !== undefined) handleOf(this.#socket)?.useUserBuffer?.(next);
     }
     if (this.#rest.length > 0) {
       const rest = Buffer.concat(this.#rest.splice(0));

@@ -65,10 +65,20 @@ test('a response of several buffers is one system call', async (context) => {
   });
   const client = net.connect(listener.port, '127.0.0.1');
   const stream = await accepted.promise;
-  const calls = recordCalls(context, net.Socket.prototype, ['_write', '_writev']);
-  await new Promise<void>((resolve) => stream.write(buffers, resolve));
-  assert.deepEqual(calls, ['_writev']);
-  client.destroy();
-  stream.destroy();
-  await listener.close();
+  context.after(() => {
+    client.destroy();
+    stream.destroy();
+    return listener.close();
+  });
+  const direct = recordCalls(context, fs, ['writeSync', 'writevSync']);
+  const bySocket = recordCalls(context, net.Socket.prototype, ['_write', '_writev']);
+  syncBuiltinESMExports();
+  context.after(syncBuiltinESMExports);
+  client.resume();
+  const callsFor = async (parts: readonly Uint8Array[]): Promise<string[]> => {
+    await new Promise<void>((resolve) => stream.write(parts, resolve));
+    return [...direct.splice(0), ...bySocket.splice(0)];
+  };
+  assert.deepEqual(await callsFor(buffers), ['writevSync']);
+  assert.deepEqual(await callsFor([...buffers, new Uint8Array(1 << 20)]), ['_writev']);
 });

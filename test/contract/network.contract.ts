@@ -329,6 +329,27 @@ function streamContract(name: string, make: () => NetworkHarness, link: Linked):
       assert.equal(recorder.stream.queuedBytes(), 0);
     }));
 
+  test(`${name}: small writes keep their order when the buffer of the kernel becomes full`, () =>
+    link(make, async ({ harness, peer, recorder }) => {
+      peer.pause();
+      await harness.quiet();
+      const [writes, writeBytes] = [400, 50_001];
+      const all = pattern(writes * writeBytes);
+      const done: number[] = [];
+      for (let index = 0; index < writes; index++) {
+        const bytes = all.subarray(index * writeBytes, (index + 1) * writeBytes);
+        recorder.stream.write([bytes.subarray(0, 7), bytes.subarray(7)], () => done.push(index));
+      }
+      await harness.quiet();
+      assert.ok(done.length < writes);
+      peer.resume();
+      await harness.until(() => done.length === writes, 'all writes done');
+      await harness.until(() => peer.received().length === all.length, 'all bytes at the peer');
+      assert.deepEqual(done, [...done.keys()]);
+      assert.equal(Buffer.compare(peer.received(), all), 0);
+      assert.equal(recorder.stream.queuedBytes(), 0);
+    }));
+
   test(`${name}: after a reset by the peer, each pending write calls its callback once`, () =>
     link(make, async ({ harness, peer, recorder }) => {
       peer.pause();
