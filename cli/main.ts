@@ -49,13 +49,14 @@ function print(lines: string): void {
 
 async function main(argv: readonly string[]): Promise<number> {
   try {
-    const program = buildProgram({
+    const runs = {
       broker: runBroker,
       operator: runOperator,
       tasks,
       kafkaImport: runImport,
       quorumRecovery: runQuorumRecovery,
-    });
+    };
+    const program = buildProgram(runs, argv[0]);
     await program.parseAsync(joinStartPosition(argv), { from: 'user' });
     return 0;
   } catch (error) {

@@ -29,23 +29,29 @@ export interface Runs {
   readonly quorumRecovery: RunQuorumRecovery;
 }
 
-export function buildProgram(runs: Runs): Command {
+const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
+  broker: (runs) => brokerCommand(runs.broker),
+  topic: topicCommand,
+  group: groupCommand,
+  transaction: transactionCommand,
+  acl: aclCommand,
+  produce: produceCommand,
+  consume: consumeCommand,
+  cluster: clusterCommand,
+  feature: featureCommand,
+  profile: profileCommand,
+  quorum: (runs) => quorumCommand(runs.quorumRecovery),
+  operator: (runs) => operatorCommand(runs.operator, runs.tasks),
+  'import-kafka-logs': (runs) => importKafkaLogsCommand(runs.kafkaImport),
+};
+
+/** If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start. */
+export function buildProgram(runs: Runs, firstWord = ''): Command {
   const program = new Command('caudal')
     .description('a log broker that speaks the Kafka protocol, and its tools')
-    .version(version, '-V, --version', 'print the version')
-    .addCommand(brokerCommand(runs.broker))
-    .addCommand(topicCommand())
-    .addCommand(groupCommand())
-    .addCommand(transactionCommand())
-    .addCommand(aclCommand())
-    .addCommand(produceCommand())
-    .addCommand(consumeCommand())
-    .addCommand(clusterCommand())
-    .addCommand(featureCommand())
-    .addCommand(profileCommand())
-    .addCommand(quorumCommand(runs.quorumRecovery))
-    .addCommand(operatorCommand(runs.operator, runs.tasks))
-    .addCommand(importKafkaLogsCommand(runs.kafkaImport));
+    .version(version, '-V, --version', 'print the version');
+  for (const name of Object.hasOwn(commands, firstWord) ? [firstWord] : Object.keys(commands))
+    program.addCommand(commands[name]!(runs));
   for (const { command, path } of allCommands(program)) configure(command, path);
   return program;
 }

@@ -4,6 +4,7 @@
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { createServer } from 'node:net';
 
+import { bind } from '../os/bind.ts';
 import type { Logger } from '../port/logger.ts';
 import { addressOf, listenError } from '../port/network.ts';
 import type { AdminSecurity } from './callers.ts';
@@ -53,12 +54,9 @@ export class AdminListener {
     const host = address.host === '' ? '::' : address.host;
     const server = createServer({ pauseOnConnect: true });
     server.maxConnections = waitingMax;
-    await new Promise<void>((resolve, reject) => {
-      const place = `the admin address ${addressOf({ host, port: address.port })}`;
-      server.once('error', (error) => reject(listenError(place, error)));
-      server.listen({ host, port: address.port }, resolve);
+    await bind(server, host, address.port).catch((error: Error) => {
+      throw listenError(`the admin address ${addressOf({ host, port: address.port })}`, error);
     });
-    server.removeAllListeners('error');
     return new AdminListener(server, host, { view, logger, security });
   }
 

@@ -21,6 +21,7 @@ import {
   type TlsNetwork,
   type TlsOptions,
 } from '../port/network.ts';
+import { bind } from './bind.ts';
 import { TcpStream, type SocketHandle } from './tcp-stream.ts';
 
 export interface TcpNetworkOptions {
@@ -88,7 +89,9 @@ export class TcpNetwork implements Network {
       keepAlive: true,
       keepAliveInitialDelay: this.#keepAliveDelayMs,
     });
-    await bind(server, host, port);
+    await bind(server, host, port).catch((error: Error) => {
+      throw listenError(addressOf({ host, port }), error);
+    });
     server.on('error', (error) => this.#options.onAcceptError?.(error));
     const address = server.address();
     if (address === null || typeof address === 'string')
@@ -215,17 +218,6 @@ function attach(stream: TcpStream, accept: Accept): boolean {
   if (handler === undefined) stream.destroy();
   else stream.setHandler(handler);
   return handler !== undefined;
-}
-
-function bind(server: net.Server, host: string, port: number): Promise<void> {
-  const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-  const onError = (error: Error): void => reject(listenError(addressOf({ host, port }), error));
-  server.once('error', onError);
-  server.listen({ host, port, backlog: 1024 }, () => {
-    server.off('error', onError);
-    resolve(undefined);
-  });
-  return promise;
 }
 
 /** If Node has created the sockets, `close` calls back only after all of them are closed. The port is free much earlier. */

@@ -123,7 +123,11 @@ export const layers: readonly Layer[] = [
   },
   { path: 'broker/os', colour: 'real', mayImport: ['broker/base', 'broker/port'] },
   { path: 'broker/telemetry', colour: 'real', mayImport: ['broker/base', 'broker/port'] },
-  { path: 'broker/admin', colour: 'real', mayImport: [...ground, 'broker/core/metadata', 'broker/host'] },
+  {
+    path: 'broker/admin',
+    colour: 'real',
+    mayImport: [...ground, 'broker/core/metadata', 'broker/host', 'broker/os'],
+  },
   // Metrics and health of a broker, for the modules that publish them.
   {
     path: 'broker/observe',

@@ -261,27 +261,30 @@ export const effectiveTopicConfig = (
   layers: BrokerConfigLayers,
 ): TopicConfig => overrideTopicConfig(topicDefaults(layers), overrides);
 
-function brokerValues(
-  definitions: readonly BrokerConfigDefinition[],
-  layers: BrokerConfigLayers,
-): Record<string, ConfigValue> {
-  return typed(
-    definitions.map((definition) => [
-      definition.name,
-      effectiveValue(definition, findAll(brokerSynonyms(definition.name), layers)),
-    ]),
-  );
+function brokerValue(definition: BrokerConfigDefinition, layers: BrokerConfigLayers): ConfigValue {
+  const synonyms = synonymsByFirst.get(definition.name);
+  // A start needs hundreds of defaults, and most of them have no synonyms.
+  if (synonyms === undefined && layers === noConfigLayers) return effectiveValue(definition, []);
+  return effectiveValue(definition, findAll(brokerSynonyms(definition.name), layers));
 }
 
-/** Computed at the first use. A start needs several configurations, and parsing all defaults takes 4 ms each time. */
+function brokerValues(names: Iterable<string>, layers: BrokerConfigLayers): Record<string, ConfigValue> {
+  const values: Record<string, ConfigValue> = {};
+  for (const name of names) {
+    const definition = brokerConfigs.get(name);
+    if (definition !== undefined) values[fieldName(name)] = brokerValue(definition, layers);
+  }
+  return values;
+}
+
+/** Computed at the first use. A start needs several configurations. */
 let brokerDefaults: Record<string, ConfigValue> | undefined;
 
 /** Returns the effective configuration of a broker. */
 export function effectiveBrokerConfig(layers: BrokerConfigLayers): BrokerConfig {
-  const all = [...brokerConfigs.values()];
-  brokerDefaults ??= brokerValues(all, noConfigLayers);
-  const isSet = ({ name }: ConfigSynonym): boolean =>
-    layers.broker.has(name) || layers.cluster.has(name) || layers.static.has(name);
-  const changed = all.filter(({ name }) => brokerSynonyms(name).some(isSet));
+  brokerDefaults ??= brokerValues(brokerConfigs.keys(), noConfigLayers);
+  const changed = new Set([...layers.static.keys(), ...layers.cluster.keys(), ...layers.broker.keys()]);
+  const bySynonym = [...synonymsByFirst].filter(([, all]) => all.some(({ name }) => changed.has(name)));
+  for (const [name] of bySynonym) changed.add(name);
   return { ...brokerDefaults, ...brokerValues(changed, layers) } as unknown as BrokerConfig;
 }
