@@ -178,7 +178,9 @@ export class FoldingTopic {
       version: sent.sender?.version ?? 12,
       request: requestOf(sent, cluster.nowMs),
     };
-    const { responses } = await client.ask(this.leaderOf(sent.partition), asked);
+    const leader = this.leaderOf(sent.partition);
+    assert.ok(leader >= 0, `a client writes to partition ${sent.partition}, which has no leader`);
+    const { responses } = await client.ask(leader, asked);
     const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
     return errorCode === 0 ? baseOffset : errorName(errorCode);
   }
