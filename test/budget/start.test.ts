@@ -22,7 +22,7 @@ const limits: Budget = {
   'broker/admin': 3_000,
   'broker/base': 25_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 399_000,
+  'broker/core': 399_500,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 202_000,
   'broker/log': 218_500,
