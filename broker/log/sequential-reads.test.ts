@@ -30,6 +30,7 @@ class Bench {
         return { cancel: () => undefined };
       },
       atEndOfTurn: () => assert.fail('not used'),
+      afterMicrotasks: () => assert.fail('not used'),
     };
     const limits = { blockBytesMin: 2048, blockBytesMax: 4096, bytesMax, sharedBytesMax, idleMs };
     this.readPath = new ReadPath({ pool, crc32c, coldReadsMax: 2, inAdvance: { timers, limits } });

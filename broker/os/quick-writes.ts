@@ -46,8 +46,8 @@ export class QuickWrites {
         if (result >= 0) resolve(result);
         else reject(errorOf(result));
       };
-      // The responses of this turn leave with the first callbacks. So followers get the records before the wait begins.
-      setImmediate(() => setImmediate(collect, waitMs));
+      // Responses leave before the wait begins, so that followers get the records meanwhile.
+      setImmediate(collect, waitMs);
     });
   }
 

@@ -23,4 +23,7 @@ export const systemTimers: Timers = {
   atEndOfTurn(callback: () => void): void {
     setImmediate(callback);
   },
+  afterMicrotasks(callback: () => void): void {
+    process.nextTick(callback);
+  },
 };

@@ -9,6 +9,8 @@ export interface Timers {
   after(delayMs: number, callback: () => void): TimerHandle;
   /** Calls back once, when every read that is ready in this turn has been delivered. */
   atEndOfTurn(callback: () => void): void;
+  /** Call it from a microtask. Calls back once no microtask is left, usually before the next event. */
+  afterMicrotasks(callback: () => void): void;
 }
 
 export const sleep = (timers: Pick<Timers, 'after'>, ms: number): Promise<void> =>

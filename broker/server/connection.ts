@@ -38,7 +38,7 @@ import { RequestPipeline } from './request-pipeline.ts';
 import { endSpan, startSpan } from './request-span.ts';
 import { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
-import type { TurnFlusher } from './turn-flusher.ts';
+import type { ResponseFlusher } from './response-flusher.ts';
 import type { WriterPool } from './writer-pool.ts';
 
 const isWrite = (route: { readonly api: { readonly key: number } } | undefined): boolean =>
@@ -54,7 +54,7 @@ export interface ConnectionServices {
   readonly pool: ChunkPool;
   readonly budget: ReceiveBudget;
   readonly writers: WriterPool;
-  readonly flusher: TurnFlusher;
+  readonly flusher: ResponseFlusher;
   readonly limits: ConnectionLimits;
   /** `socket.request.max.bytes`. */
   readonly requestBytesMax: number;
@@ -249,14 +249,15 @@ export class Connection implements StreamHandler, ConnectionInfo {
   /** Returns true when this connection has used up its time slice. It continues in the next turn of the event loop. */
   #isTurnOver(): boolean {
     if (this.#now - this.#turnBeganAt < this.#services.limits.turnMsMax) return false;
-    this.#flushAtEndOfTurn();
+    this.#flushSoon(true);
     return true;
   }
 
-  #flushAtEndOfTurn(): void {
+  #flushSoon(hasBacklog: boolean): void {
     if (this.#awaitsFlush) return;
     this.#awaitsFlush = true;
-    this.#services.flusher.add(this);
+    if (hasBacklog) this.#services.flusher.addAtEndOfTurn(this);
+    else this.#services.flusher.add(this);
   }
 
   #isOutputFull(): boolean {
@@ -293,7 +294,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     } catch (error) {
       return this.#onError(error);
     }
-    if (!this.#closed) this.#flushAtEndOfTurn();
+    if (!this.#closed) this.#flushSoon(this.#assembler.isBlocked);
   }
 
   /** Returns the result of `answer`. If it throws, the request ends without a response, and the caller closes the connection. */
@@ -348,7 +349,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#close('error');
   }
 
-  /** Called at the end of the turn: sends all responses that became ready in this turn with one write. */
+  /** Sends all responses that are ready with one write, and starts the requests that have waited for them. */
   flush(): void {
     this.#awaitsFlush = false;
     if (this.#closed) return;

@@ -24,7 +24,7 @@ import { tlsOver } from '../peer/secure-network.ts';
 import type { ConnectionInfo } from './request-context.ts';
 import type { RequestObserver } from './request-observer.ts';
 import type { SaslListener } from './sasl-session.ts';
-import { TurnFlusher } from './turn-flusher.ts';
+import { ResponseFlusher } from './response-flusher.ts';
 import { WriterPool } from './writer-pool.ts';
 
 export interface EndpointOptions {
@@ -87,7 +87,7 @@ export class KafkaEndpoint {
       pool,
       budget: new ReceiveBudget(limits.receiveBudgetBytes),
       writers: new WriterPool(limits.writerBytes, limits.writersFreeMax, limits.manyWriterBytes),
-      flusher: new TurnFlusher(timers),
+      flusher: new ResponseFlusher(timers),
       limits,
       requestBytesMax: config.socketRequestMaxBytes,
       idleMs,

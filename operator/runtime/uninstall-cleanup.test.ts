@@ -17,8 +17,8 @@ import { definitions, deployments, leases, topics } from './resources.ts';
 
 /** Timers that run 1000 times as fast. */
 const quickTimers: Timers = {
+  ...systemTimers,
   after: (delayMs, callback) => systemTimers.after(delayMs / 1000, callback),
-  atEndOfTurn: (callback) => systemTimers.atEndOfTurn(callback),
 };
 
 const deployment = { namespace: 'streams', name: 'caudal' };

@@ -67,6 +67,7 @@ export class MeasuredBroker {
           return timers.after(delayMs, callback);
         },
         atEndOfTurn: (callback) => timers.atEndOfTurn(callback),
+        afterMicrotasks: (callback) => timers.afterMicrotasks(callback),
       },
       network: {
         connect: (target, open) => network.connect(target, open),

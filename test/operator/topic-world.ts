@@ -65,6 +65,7 @@ export class TopicWorld {
             return { cancel: () => this.wakeUps.splice(this.wakeUps.indexOf(wakeUp), 1) };
           },
           atEndOfTurn: (callback) => setImmediate(callback),
+          afterMicrotasks: (callback) => process.nextTick(callback),
         },
         random: new SimRandom(new Prng(seed ?? 1)),
         logger: silentLogger,

@@ -17,7 +17,7 @@ import { Dispatcher } from '../../broker/server/dispatch.ts';
 import { LogLimiter } from '../../broker/server/log-limiter.ts';
 import { ReceiveBudget } from '../../broker/peer/receive-budget.ts';
 import { noObserver, type RequestObserver } from '../../broker/server/request-observer.ts';
-import { TurnFlusher } from '../../broker/server/turn-flusher.ts';
+import { ResponseFlusher } from '../../broker/server/response-flusher.ts';
 import { WriterPool } from '../../broker/server/writer-pool.ts';
 import { SimClock } from '../sim/sim-clock.ts';
 import { SimTimers } from '../sim/sim-timers.ts';
@@ -170,7 +170,7 @@ export class Endpoint {
       pool: this.pool,
       budget: this.budget,
       writers: this.writers,
-      flusher: new TurnFlusher(this.timers),
+      flusher: new ResponseFlusher(this.timers),
       limits,
       requestBytesMax: options.requestBytesMax ?? 104_857_600,
       idleMs: options.idleMs ?? 600_000,

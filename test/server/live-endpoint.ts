@@ -21,7 +21,7 @@ import { KafkaListener } from '../../broker/server/listener.ts';
 import { LogLimiter } from '../../broker/server/log-limiter.ts';
 import { ReceiveBudget } from '../../broker/peer/receive-budget.ts';
 import { noObserver } from '../../broker/server/request-observer.ts';
-import { TurnFlusher } from '../../broker/server/turn-flusher.ts';
+import { ResponseFlusher } from '../../broker/server/response-flusher.ts';
 import { WriterPool } from '../../broker/server/writer-pool.ts';
 import { patienceMs } from '../env/patience.ts';
 import { MemoryLogger } from './endpoint.ts';
@@ -70,7 +70,7 @@ export async function startLive(context: TestContext, options: LiveOptions = {})
     pool: new ChunkPool({ chunkBytesMin: 4096, freeBytesMax: 16 << 20 }),
     budget: new ReceiveBudget(limits.receiveBudgetBytes),
     writers: new WriterPool(limits.writerBytes, limits.writersFreeMax),
-    flusher: new TurnFlusher(timers),
+    flusher: new ResponseFlusher(timers),
     limits,
     requestBytesMax: 104_857_600,
     idleMs,

@@ -43,6 +43,10 @@ export class SimProcess implements Timers {
     this.after(0, callback);
   }
 
+  afterMicrotasks(callback: () => void): void {
+    this.after(0, callback);
+  }
+
   /** Runs the callback now, after the process resumes, or never if it is dead. */
   deliver(callback: () => void): void {
     if (this.dead) return;

@@ -43,6 +43,10 @@ export class SimTimers implements Timers, SimTime {
     this.after(0, callback);
   }
 
+  afterMicrotasks(callback: () => void): void {
+    this.after(0, callback);
+  }
+
   /** Two runs of one seed have the same trace. If not, something other than the seed has influenced them. */
   get trace(): string {
     return (this.#trace >>> 0).toString(16).padStart(8, '0');

@@ -24,6 +24,7 @@ export interface ConfigOwner {
 
 export class ConfigCache {
   readonly #owner: ConfigOwner;
+  #configs: MetadataImage['configs'] | undefined;
   #layers: BrokerConfigLayers | undefined;
   #broker: BrokerConfig | undefined;
   #topic: TopicConfig | undefined;
@@ -33,6 +34,8 @@ export class ConfigCache {
   }
 
   layers(image: MetadataImage): BrokerConfigLayers {
+    if (this.#layers !== undefined && image.configs === this.#configs) return this.#layers;
+    this.#configs = image.configs;
     const layers = configLayersOf(image, this.#owner.brokerId, this.#owner.staticConfigs);
     if (this.#layers?.broker === layers.broker && this.#layers.cluster === layers.cluster) {
       return this.#layers;

@@ -215,10 +215,12 @@ function ownValues(
   return typed(values);
 }
 
+const givenNames = (layers: BrokerConfigLayers): Set<string> =>
+  new Set([...layers.static.keys(), ...layers.cluster.keys(), ...layers.broker.keys()]);
+
 /** Returns all configurations of a broker for DescribeConfigs, and those that were set for a listener. */
 export function brokerConfigEntries(layers: BrokerConfigLayers): ConfigEntry[] {
-  const given = new Set([...layers.static.keys(), ...layers.cluster.keys(), ...layers.broker.keys()]);
-  const ofListeners = [...given].flatMap((name) =>
+  const ofListeners = [...givenNames(layers)].flatMap((name) =>
     brokerConfigs.has(name) ? [] : (brokerConfigDefinition(name) ?? []),
   );
   return [...brokerConfigs.values(), ...ofListeners].map((definition) =>
@@ -283,7 +285,7 @@ let brokerDefaults: Record<string, ConfigValue> | undefined;
 /** Returns the effective configuration of a broker. */
 export function effectiveBrokerConfig(layers: BrokerConfigLayers): BrokerConfig {
   brokerDefaults ??= brokerValues(brokerConfigs.keys(), noConfigLayers);
-  const changed = new Set([...layers.static.keys(), ...layers.cluster.keys(), ...layers.broker.keys()]);
+  const changed = givenNames(layers);
   const bySynonym = [...synonymsByFirst].filter(([, all]) => all.some(({ name }) => changed.has(name)));
   for (const [name] of bySynonym) changed.add(name);
   return { ...brokerDefaults, ...brokerValues(changed, layers) } as unknown as BrokerConfig;

@@ -13,15 +13,10 @@ import { PeerConnection, isPeerFailure, PeerError, type PeerPorts } from '../../
 import type { Clock } from '../../port/clock.ts';
 import { ConnectError, type Endpoint, isConnectable } from '../../port/network.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
-import {
-  fetchApi,
-  fetchRequest,
-  fetchRequestReplicaState,
-  type FetchResponse,
-} from '../../protocol/generated/fetch.ts';
+import { fetchApi, type FetchRequest, type FetchResponse } from '../../protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../protocol/writer.ts';
 import type { CatchUpPace } from './catch-up-pace.ts';
-import { FollowerSession, keyOf, type SessionChanges } from './follower-session.ts';
+import { FollowerSession, type SessionChanges } from './follower-session.ts';
 import type { FollowerLane, FollowerSource, FollowerStep, PartitionFollower } from './partition-follower.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 
@@ -59,7 +54,6 @@ const answerGraceMs = 10_000;
 const assignmentMs = 500;
 
 const retryMs = (failures: number): number => Math.min(retryMsMin * 2 ** failures, retryMsMax);
-const keyOfFollower = ({ topicId, partition }: PartitionFollower): string => keyOf(topicId, partition);
 /** The next request begins a new session at once. */
 const sessionErrors: ReadonlySet<number> = new Set([
   errorCode.NONE,
@@ -107,7 +101,7 @@ export class FollowerFetcher implements FollowerSource {
 
   add(follower: PartitionFollower): void {
     follower.source = this;
-    const key = keyOfFollower(follower);
+    const { key } = follower;
     this.#followers.set(key, follower);
     this.#changed.add(key);
     this.#awaitDisk(follower);
@@ -116,7 +110,7 @@ export class FollowerFetcher implements FollowerSource {
   }
 
   remove(follower: PartitionFollower): void {
-    const key = keyOfFollower(follower);
+    const { key } = follower;
     if (this.#followers.get(key) === follower) this.#followers.delete(key);
     this.#changed.add(key);
     this.#resting.delete(follower);
@@ -228,7 +222,7 @@ export class FollowerFetcher implements FollowerSource {
     for (const [follower, until] of this.#resting) {
       if (until > now) continue;
       this.#resting.delete(follower);
-      this.#changed.add(keyOfFollower(follower));
+      this.#changed.add(follower.key);
     }
     const changes = new Map<string, PartitionFollower | undefined>();
     for (const key of isNewSession ? this.#followers.keys() : this.#changed) {
@@ -255,7 +249,7 @@ export class FollowerFetcher implements FollowerSource {
 
   #restFor(follower: PartitionFollower, ms: number): void {
     this.#resting.set(follower, this.#now + ms);
-    this.#changed.add(keyOfFollower(follower));
+    this.#changed.add(follower.key);
   }
 
   /** Sends a request and processes its response. */
@@ -266,16 +260,25 @@ export class FollowerFetcher implements FollowerSource {
   ): Promise<ProcessedResponse> {
     const { brokerId, brokerEpoch, config } = this.#options;
     const maxWaitMs = this.#waitMs();
-    const request = fetchRequest({
-      ...fields,
-      maxWaitMs,
-      minBytes: config().replicaFetchMinBytes,
-      maxBytes: config().replicaFetchResponseMaxBytes,
-      replicaState: fetchRequestReplicaState({
+    const { replicaFetchMinBytes, replicaFetchResponseMaxBytes } = config();
+    // A literal, because `fetchRequest` with its defaults takes several times as long.
+    const request: FetchRequest = {
+      clusterId: null,
+      replicaId: -1,
+      replicaState: {
         replicaId: brokerId,
         replicaEpoch: this.#lane === 'copy' ? copyingEpoch : brokerEpoch(),
-      }),
-    });
+      },
+      maxWaitMs,
+      minBytes: replicaFetchMinBytes,
+      maxBytes: replicaFetchResponseMaxBytes,
+      isolationLevel: 0,
+      sessionId: fields.sessionId,
+      sessionEpoch: fields.sessionEpoch,
+      topics: fields.topics,
+      forgottenTopicsData: fields.forgottenTopicsData,
+      rackId: '',
+    };
     const version = fetchApi.stableVersion;
     return connection.call({
       api: fetchApi,
@@ -330,7 +333,7 @@ export class FollowerFetcher implements FollowerSource {
     if (step === 'failed') return this.#rest(follower);
     this.#resting.delete(follower);
     if (step === 'same' && follower.lane === this.#lane) return;
-    this.#changed.add(keyOfFollower(follower));
+    this.#changed.add(follower.key);
     if (follower.lane === this.#lane) this.#awaitDisk(follower);
     else this.#options.onLaneChange(follower);
   }

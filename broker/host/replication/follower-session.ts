@@ -7,14 +7,11 @@ import {
   type FetchRequest,
   fetchRequestForgottenTopic,
   type FetchRequestPartition,
-  fetchRequestTopic,
   type FetchResponse,
 } from '../../protocol/generated/fetch.ts';
-import type { PartitionFollower } from './partition-follower.ts';
+import { keyOf, type PartitionFollower } from './partition-follower.ts';
 
 const noSession = 0;
-
-export const keyOf = (topicId: TopicId, partition: number): string => `${topicId}/${partition}`;
 
 /** Partitions by `keyOf`. Undefined: the leader must not return this partition any more. */
 export type SessionChanges = ReadonlyMap<string, PartitionFollower | undefined>;
@@ -67,7 +64,7 @@ export class FollowerSession {
     return {
       sessionId: this.#id,
       sessionEpoch: this.#epoch,
-      topics: [...named].map(([topicId, partitions]) => fetchRequestTopic({ topicId, partitions })),
+      topics: [...named].map(([topicId, partitions]) => ({ topicId, topic: '', partitions })),
       forgottenTopicsData: [...forgotten].map(([topicId, partitions]) =>
         fetchRequestForgottenTopic({ topicId, partitions }),
       ),

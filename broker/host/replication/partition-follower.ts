@@ -12,6 +12,7 @@
 import { assert } from '../../base/assert.ts';
 import type { BrokerId, LeaderEpoch, Offset, TopicId } from '../../base/brand.ts';
 import type { Chunk } from '../../base/chunk.ts';
+import { zeroUuid } from '../../base/uuid.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
@@ -19,11 +20,7 @@ import type { Crc32c } from '../../port/checksum.ts';
 import { DiskError } from '../../port/disk.ts';
 import type { Logger } from '../../port/logger.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
-import {
-  type FetchRequestPartition,
-  fetchRequestPartition,
-  type FetchResponsePartition,
-} from '../../protocol/generated/fetch.ts';
+import type { FetchRequestPartition, FetchResponsePartition } from '../../protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../protocol/writer.ts';
 import { batchesToAdd, type CopyPosition, InvalidCopyError, startOfOverlap } from './copied-batches.ts';
 import type { ReadablePartition } from './delayed-fetch.ts';
@@ -81,9 +78,12 @@ const electionCodes: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]);
 
+export const keyOf = (topicId: TopicId, partition: number): string => `${topicId}/${partition}`;
+
 export class PartitionFollower implements ReadablePartition {
   readonly #replica: FollowingReplica;
   readonly #context: FollowerContext;
+  readonly key: string;
   readonly leader: BrokerId;
   readonly leaderEpoch: LeaderEpoch;
   source: FollowerSource | undefined;
@@ -110,6 +110,7 @@ export class PartitionFollower implements ReadablePartition {
   ) {
     this.#replica = replica;
     this.#context = context;
+    this.key = keyOf(this.topicId, this.partition);
     this.leader = leader;
     this.leaderEpoch = leaderEpoch;
   }
@@ -191,15 +192,16 @@ export class PartitionFollower implements ReadablePartition {
   request(maxBytes: number): FetchRequestPartition {
     const { log } = this.#replica.stored;
     assert(this.canFetch, 'a follower fetched before its records were durable');
-    return fetchRequestPartition({
+    return {
       partition: this.partition,
       currentLeaderEpoch: this.leaderEpoch,
       fetchOffset: log.logEndOffset,
       lastFetchedEpoch: this.#lastEpoch,
       logStartOffset: log.logStartOffset,
       partitionMaxBytes: maxBytes,
+      replicaDirectoryId: zeroUuid,
       highWatermark: this.#replica.highWatermark,
-    });
+    };
   }
 
   /**
