@@ -12,6 +12,7 @@ import {
   type OpenedStore,
   openLogStore,
   type OpenStoreOptions,
+  readClosedAt,
 } from '../log/store-open.ts';
 import { TailCache } from '../log/tail-cache.ts';
 import type { WalLimits } from '../log/wal/wal-ring.ts';
@@ -74,6 +75,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
     random,
     logger,
     limits: walLimits,
+    closedAt: readClosedAt(disk, directory),
     onFailure: onWalFailure,
   });
   const tail = new TailCache({

@@ -327,6 +327,13 @@ function isRecoverable({ store, cutTails }: Opening, stored: StoredPartition): b
   return acksAfter === 'write' || log.writtenOffset <= end;
 }
 
+/** Returns the last group of the write-ahead log from the marker of a clean shutdown. Undefined if there is none. Throws DiskError. */
+export function readClosedAt(disk: Disk, directory: string): number | undefined {
+  const marker = readTextIfAny(disk, `${directory}/${cleanShutdownName}`) ?? '';
+  const group = /"walGroup":(\d+)}/.exec(marker)?.[1];
+  return group === undefined ? undefined : Number(group);
+}
+
 /** Opens the store. Rejects with DiskError, DamagedLogError and WalDamagedError. */
 export async function openLogStore(options: OpenStoreOptions): Promise<OpenedStore> {
   const { context, wal } = options;
@@ -426,6 +433,7 @@ export async function closeLogStore(
     (stored) => closePartition(stored, disk),
   );
   assertOnline(store);
-  await replaceFile(disk, `${directory}/${cleanShutdownName}`, JSON.stringify({ version: 0, brokerEpoch }));
+  const marker = { version: 0, brokerEpoch, walGroup: store.wal.durableGroup };
+  await replaceFile(disk, `${directory}/${cleanShutdownName}`, JSON.stringify(marker));
   store.context.files.closeAll();
 }

@@ -15,7 +15,7 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 693,
+  modules: 694,
   // Each file costs the module loader time and memory, however small it is.
   files: 9,
   broker: 24_000,
@@ -25,9 +25,9 @@ const limits: Budget = {
   'broker/core': 399_500,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 202_000,
-  'broker/log': 218_500,
+  'broker/log': 219_500,
   'broker/observe': 36_000,
-  'broker/os': 29_000,
+  'broker/os': 30_500,
   'broker/peer': 15_500,
   'broker/port': 20_000,
   'broker/process': 11_500,

@@ -13,7 +13,7 @@ import type { LogConfig } from '../../broker/log/log-config.ts';
 import { offsetOfMaxTimestamp } from '../../broker/log/offset-lookup.ts';
 import type { PartitionLog } from '../../broker/log/partition-log.ts';
 import type { StoredPartition } from '../../broker/log/stored-partition.ts';
-import { type OpenedStore, openLogStore } from '../../broker/log/store-open.ts';
+import { type OpenedStore, openLogStore, readClosedAt } from '../../broker/log/store-open.ts';
 import { TailCache } from '../../broker/log/tail-cache.ts';
 import { WriteAheadLog } from '../../broker/log/wal/write-ahead-log.ts';
 import { silentLogger } from '../../broker/port/logger.ts';
@@ -117,6 +117,7 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
   const wal = await WriteAheadLog.open({
     disk,
     directory: `${directory}/wal`,
+    closedAt: readClosedAt(disk, directory),
     crc32c,
     random,
     logger: silentLogger,

@@ -74,7 +74,7 @@ export interface Opened {
 
 export async function openWal(
   disk: SimDisk,
-  options: { seed?: number; limits?: WalLimits } = {},
+  options: { seed?: number; limits?: WalLimits; closedAt?: number } = {},
 ): Promise<Opened> {
   const failures: Error[] = [];
   const wal = await WriteAheadLog.open({
@@ -84,6 +84,7 @@ export async function openWal(
     random: new SimRandom(new Prng(options.seed ?? 1)),
     logger: silentLogger,
     limits: options.limits ?? limits,
+    closedAt: options.closedAt,
     onFailure: (error) => failures.push(error),
   });
   const entries: string[] = [];

@@ -7,7 +7,15 @@ import { test } from 'node:test';
 import { partitionId } from '../../base/brand.ts';
 import { Prng } from '../../base/prng.ts';
 import { SimDisk } from '../../../test/sim/sim-disk.ts';
-import { directory, lineOf, makeBench, openWal, settle, topic } from '../../../test/log/wal-fixture.ts';
+import {
+  directory,
+  limits,
+  lineOf,
+  makeBench,
+  openWal,
+  settle,
+  topic,
+} from '../../../test/log/wal-fixture.ts';
 import { WalDamagedError } from './wal-recovery.ts';
 
 test('a power cut during the first write after a reset does not bring back older entries', async () => {
@@ -84,7 +92,9 @@ test('damage before the last group rejects the start; damage in the last group c
       file.writeSync([byte], group * 4096 + at);
       // The empty group has no payload: the bytes after its header are padding.
       if (group === 0 && at >= 64) continue;
-      if (group < 5) await assert.rejects(openWal(copy), WalDamagedError, `group ${group}, byte ${at}`);
+      const options = at % 2 === 0 ? {} : { closedAt: wal.durableGroup };
+      if (group < 5)
+        await assert.rejects(openWal(copy, options), WalDamagedError, `group ${group}, byte ${at}`);
       else
         assert.deepEqual(
           (await openWal(copy)).entries,
@@ -92,4 +102,22 @@ test('damage before the last group rejects the start; damage in the last group c
         );
     }
   }
+});
+
+test('after a clean shutdown, a start finds the same entries without reading the unused part of the file', async (context) => {
+  const fileBytes = 16 << 20;
+  const { disk, wal, append } = await makeBench(undefined, { ...limits, fileBytes });
+  const batch = append(
+    wal.client(topic, partitionId(0), () => undefined),
+    0,
+  );
+  await wal.close();
+  const bytesRead = async (closedAt: number): Promise<number> => {
+    const copy = disk.survivor(new Prng(1));
+    const { mock } = context.mock.method(copy, 'wait');
+    assert.deepEqual((await openWal(copy, { closedAt })).entries, [lineOf(batch)]);
+    return mock.calls.reduce((sum, { arguments: [, bytes] }) => sum + bytes, 0);
+  };
+  assert.ok((await bytesRead(wal.durableGroup)) <= fileBytes / 2);
+  assert.ok((await bytesRead(wal.durableGroup + 1)) >= fileBytes);
 });

@@ -70,12 +70,14 @@ interface FileScan extends ScannedFile {
   readonly strays: readonly WalGroupPlace[];
 }
 
+/** If the log ends at `closedAt`, the last group before a clean shutdown, nothing can follow it. The search for later groups is skipped then. */
 export async function scanRing(
   files: readonly WalFile[],
   crc32c: Crc32c,
   memory: WalMemory,
+  closedAt?: number,
 ): Promise<WalScan> {
-  const scanner = new FileScanner(files, crc32c, memory);
+  const scanner = new FileScanner(files, crc32c, memory, closedAt);
   // Newest first: the last group of the log shows which older files can be skipped.
   const scans: FileScan[] = [];
   let newest: FileScan | undefined;
@@ -169,8 +171,11 @@ class FileScanner {
   readonly #files: readonly WalFile[];
   readonly #crc32c: Crc32c;
   readonly #memory: WalMemory;
+  readonly #closedAt: number | undefined;
+  #hasFoundEnd = false;
 
-  constructor(files: readonly WalFile[], crc32c: Crc32c, memory: WalMemory) {
+  constructor(files: readonly WalFile[], crc32c: Crc32c, memory: WalMemory, closedAt: number | undefined) {
+    this.#closedAt = closedAt;
     this.#files = files;
     this.#crc32c = crc32c;
     this.#memory = memory;
@@ -194,6 +199,8 @@ class FileScanner {
     try {
       const groups = await this.#groups(reader, file.size);
       const last = groups.at(-1);
+      this.#hasFoundEnd ||= last !== undefined && last.header.sequence === this.#closedAt;
+      if (this.#hasFoundEnd) return { file, groups, strays: [] };
       const end = last === undefined ? 0 : last.position + last.header.groupBytes;
       return { file, groups, strays: await this.#headers(reader, end, file.size) };
     } finally {

@@ -46,6 +46,8 @@ export interface WalOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly limits: WalLimits;
+  /** `durableGroup` at the last shutdown, if that was clean. */
+  readonly closedAt?: number | undefined;
   /** Called once, when the disk has failed. Nothing becomes durable after that. */
   readonly onFailure: (error: Error) => void;
 }
@@ -118,7 +120,7 @@ export class WriteAheadLog {
     const files = await openWalFiles(disk, directory);
     try {
       const memory = new WalMemory();
-      const scan = await scanRing(files, crc32c, memory);
+      const scan = await scanRing(files, crc32c, memory, options.closedAt);
       const groups = scan.live.reduce((sum, file) => sum + file.groups.length, 0);
       logger.info('write-ahead log scanned', { directory, files: files.length, groups });
       return new WriteAheadLog(options, files, new WalHistory(scan, crc32c, memory));
