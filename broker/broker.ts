@@ -185,7 +185,7 @@ export class Broker {
       guard: authorizer?.brokerGuard,
       admission: new PendingBytesAdmission({
         timers,
-        pendingBytes: () => storage.store.wal.pendingBytes(),
+        pendingBytes: () => this.replicas.pendingBytes,
         pendingBytesMax: storageLimits.walPendingBytesMax,
       }),
       observer: traffic,

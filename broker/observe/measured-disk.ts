@@ -198,6 +198,10 @@ export class MeasuredDisk implements Disk {
     return this.#measures.wait(this.#disk.syncDirectory(path));
   }
 
+  untilWritable(): Promise<void> | undefined {
+    return this.#disk.untilWritable();
+  }
+
   allocateAligned(size: number): Uint8Array {
     return this.#disk.allocateAligned(size);
   }

@@ -7,6 +7,7 @@ import { assert } from '../base/assert.ts';
 import { DiskError, type DiskFile, type OpenMode } from '../port/disk.ts';
 import { blockBytes, isAligned } from './aligned-memory.ts';
 import { withoutFirstBytes } from './byte-lists.ts';
+import { type AppendedFile, deviceWaits } from './device-waits.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
 import type { DirectWrite, QuickWrites } from './quick-writes.ts';
 
@@ -23,8 +24,6 @@ const smallWriteBytesMax = 8192;
 /** A broker that seldom writes does not load the code for quick writes. */
 let smallWritesUntilLoad = 100;
 let quickWrites: QuickWrites | undefined;
-/** A sync keeps the device busy, so no write is quick meanwhile. */
-let syncsInFlight = 0;
 
 async function loadQuickWrites(): Promise<void> {
   const kernel = (await import('./linux-aio.ts')).openLinuxAio();
@@ -39,13 +38,14 @@ const writeInThreadPool = ({ descriptor, bytes, position }: DirectWrite): Promis
   });
 
 function writeDirect(write: DirectWrite): Promise<number> {
-  if (write.bytes.byteLength > smallWriteBytesMax || syncsInFlight > 0) return writeInThreadPool(write);
+  // A sync keeps the device busy, so no write is quick meanwhile.
+  if (write.bytes.byteLength > smallWriteBytesMax || deviceWaits.isSyncing) return writeInThreadPool(write);
   // If the load fails, the thread pool goes on with all writes.
   if (--smallWritesUntilLoad === 0) loadQuickWrites().catch(() => undefined);
   return quickWrites?.write(write) ?? writeInThreadPool(write);
 }
 
-export class NodeDiskFile implements DiskFile {
+export class NodeDiskFile implements DiskFile, AppendedFile {
   readonly path: string;
   readonly #descriptor: number;
   readonly #durable: boolean;
@@ -74,6 +74,7 @@ export class NodeDiskFile implements DiskFile {
 
   writeSync(buffers: readonly Uint8Array[], position: number): void {
     this.#assertOpen();
+    if (position > 0) deviceWaits.lastAppended = this;
     let total = 0;
     for (const buffer of buffers) total += buffer.byteLength;
     withDiskErrors(this.path, () => {
@@ -89,6 +90,7 @@ export class NodeDiskFile implements DiskFile {
   async writeDurable(bytes: Uint8Array, position: number): Promise<void> {
     this.#assertOpen();
     this.#inFlight++;
+    deviceWaits.onWrite(1);
     try {
       if (!this.#durable) {
         await this.#writeAll(this.#descriptor, bytes, position);
@@ -104,6 +106,7 @@ export class NodeDiskFile implements DiskFile {
         await this.#writeAll(this.#openDataSync(), bytes, position);
       }
     } finally {
+      deviceWaits.onWrite(-1);
       this.#endCall();
     }
   }
@@ -149,18 +152,28 @@ export class NodeDiskFile implements DiskFile {
   async sync(): Promise<void> {
     this.#assertOpen();
     this.#inFlight++;
-    syncsInFlight++;
     try {
-      await callInThreadPool(this.path, (done) => fs.fdatasync(this.#descriptor, done));
+      await deviceWaits.sync(callInThreadPool(this.path, (done) => fs.fdatasync(this.#descriptor, done)));
     } finally {
-      syncsInFlight--;
       this.#endCall();
+    }
+  }
+
+  async touch(): Promise<void> {
+    this.#inFlight++;
+    // With -1 the owner stays, and so does the modification time. An error shows at the next write.
+    await new Promise((resolve) => fs.fchown(this.#descriptor, -1, -1, resolve));
+    try {
+      this.#endCall();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
     }
   }
 
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
+    if (deviceWaits.lastAppended === this) deviceWaits.lastAppended = undefined;
     if (this.#inFlight === 0) this.#closeDescriptors();
   }
 

@@ -16,6 +16,7 @@ import {
   type OpenMode,
 } from '../port/disk.ts';
 import { allocateAligned } from './aligned-memory.ts';
+import { deviceWaits } from './device-waits.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { withDiskErrors, diskErrorOf, callInThreadPool } from './disk-errors.ts';
 import { NodeDiskFile } from './disk-file.ts';
@@ -51,6 +52,9 @@ function makeFolders(path: string): void {
   }
 }
 
+const syncAll = (path: string, descriptor: number): Promise<unknown> =>
+  deviceWaits.sync(callInThreadPool(path, (done) => fs.fsync(descriptor, done)));
+
 export const nodeDisk: Disk = {
   open: (path: string, mode: OpenMode): DiskFile => new NodeDiskFile(path, mode),
   preallocate,
@@ -72,11 +76,12 @@ export const nodeDisk: Disk = {
       fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY),
     );
     try {
-      await callInThreadPool(path, (done) => fs.fsync(descriptor, done));
+      await syncAll(path, descriptor);
     } finally {
       fs.closeSync(descriptor);
     }
   },
+  untilWritable: () => deviceWaits.untilWritable(),
   allocateAligned,
   lockDirectory: (path: string): DirectoryLock | undefined => withDiskErrors(path, () => lockDirectory(path)),
   space(path: string): DiskSpace {
@@ -116,7 +121,7 @@ async function fill(path: string, size: number): Promise<void> {
       if (written === 0) throw new DiskError('io', path, 'write made no progress');
       position += written;
     }
-    await callInThreadPool(path, (done) => fs.fsync(descriptor, done));
+    await syncAll(path, descriptor);
   } finally {
     fs.closeSync(descriptor);
   }

@@ -85,6 +85,8 @@ export interface Disk {
   /** Removes a folder with its content. */
   removeDirectory(path: string): void;
   syncDirectory(path: string): Promise<void>;
+  /** Returns a promise if synchronous writes might wait for the device now. Write at once when it resolves. It never rejects. */
+  untilWritable(): Promise<void> | undefined;
   /** Returns memory that `writeDurable` can pass to the device without a copy. `size` is rounded up to whole pages. */
   allocateAligned(size: number): Uint8Array;
   /** Locks the folder for this process. Returns undefined when it is locked already. */

@@ -23,7 +23,7 @@ export interface PendingBytesLimit {
 /** Time between two checks while producers wait. */
 const recheckMs = 2;
 
-/** Admits producers while the write-ahead log has few enough bytes to write. */
+/** Admits producers while few enough bytes wait for the disk. */
 export class PendingBytesAdmission implements Admission {
   readonly #options: PendingBytesLimit;
   #waiting: (() => void)[] = [];

@@ -12,6 +12,8 @@ export function countedDisk<T extends Disk | DiskFile>(target: T, count: Count):
     get(_, name) {
       const method: unknown = Reflect.get(target, name, target);
       if (typeof method !== 'function') return method;
+      // It makes no system call while the device is quick.
+      if (name === 'untilWritable') return method.bind(target) as unknown;
       return (...args: unknown[]): unknown => {
         const result: unknown = Reflect.apply(method, target, args);
         const isAsynchronous = result instanceof Promise;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CaudalPeer, startCaudal } from '../env/caudal.ts';
-import { patienceMs } from '../env/patience.ts';
+import { atOnceMs, patienceMs } from '../env/patience.ts';
 import { batchOf, record } from '../wire/batch.ts';
 import { WireClient } from '../wire/client.ts';
 import { StallingDevice } from './stalling-device.ts';
@@ -61,14 +61,26 @@ test('during a stall of its device, a broker serves reads and acknowledges only 
   await progress(quickWrites);
   for (let stalls = 0; stalls < 20; stalls++) await device.stalled(() => sleep(30));
   await progress(quickWrites);
+  const latecomer = await connect();
+  await latecomer.createTopic('late');
+  const appendLate = () => latecomer.append('late', batchOf([record('late')]));
+  await appendLate();
+  const delayed: Promise<unknown>[] = [];
   const { folder, acknowledged } = await device.stalled(async () => {
-    await sleep(500);
-    assert.ok((await reader.offsetFor('orders', -1)) >= 2 * quickWrites);
+    await sleep(100);
+    // While the journal waits, the file system blocks writes into the page cache too.
+    delayed.push(device.commitJournal());
+    await sleep(200);
+    delayed.push(appendLate());
+    await sleep(200);
+    const end = await Promise.race([reader.offsetFor('orders', -1), sleep(atOnceMs, -1, { ref: false })]);
+    assert.ok(end >= 2 * quickWrites, 'the broker answers during the stall');
     return {
       folder: await device.afterPowerCut(),
       acknowledged: Array.from(counters.values(), (counter) => counter.acknowledged),
     };
   });
+  await Promise.all(delayed);
   await progress(10);
   await brokers[0]!.kill();
 

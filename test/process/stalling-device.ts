@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { mustRun, removeFolder, run, temporaryFolder } from '../env/process.ts';
@@ -58,6 +58,11 @@ export class StallingDevice {
       freezer.stdin.end();
       await ended;
     }
+  }
+
+  /** Makes the file system write its journal, as it does by itself every few seconds. */
+  commitJournal(): Promise<void> {
+    return writeFile(join(this.folder, 'commit'), '', { flush: true });
   }
 
   /** Call it during a stall. Returns a file system with what a power cut would leave: the content of the device, without the page cache. */

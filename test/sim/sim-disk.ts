@@ -38,6 +38,8 @@ export interface SimDiskOptions {
   /** Without timers, an asynchronous call resolves after the queued microtasks. */
   readonly timers?: Timers | undefined;
   readonly latencyMs?: (kind: EffectKind | 'read', bytes: number) => number;
+  /** While it is true, `untilWritable` takes as long as a sync. */
+  readonly isSlow?: () => boolean;
   readonly capacityBytes?: number;
   /** Wall clock of the file system. Without one, the time is always 0. */
   readonly wallMs?: () => number;
@@ -249,6 +251,10 @@ export class SimDisk implements Disk, FileDevice {
     this.#names.folder(path);
     const totalBytes = Math.min(this.capacityBytes, 2 ** 40);
     return { totalBytes, freeBytes: Math.max(0, totalBytes - this.usedBytes) };
+  }
+
+  untilWritable(): Promise<void> | undefined {
+    return this.#options.isSlow?.() === true ? this.wait('sync', 0) : undefined;
   }
 
   assertPower(): void {

@@ -113,7 +113,8 @@ export class SimMachine {
 
   #emptyDisk(process: SimProcess): SimDisk {
     const prng = this.#prng.fork();
-    return new SimDisk({ prng, timers: process, latencyMs: (kind) => this.#latencyMs(kind, prng) });
+    const isSlow = (): boolean => this.diskSlowness > 1;
+    return new SimDisk({ prng, timers: process, isSlow, latencyMs: (kind) => this.#latencyMs(kind, prng) });
   }
 
   #latencyMs(kind: keyof typeof diskLatencyMs, prng: Prng): number {

@@ -11,6 +11,7 @@ import type { Chunk, ChunkPool } from '../../base/chunk.ts';
 import { copyingEpoch } from '../../core/partition/follower-progress.ts';
 import { PeerConnection, isPeerFailure, PeerError, type PeerPorts } from '../../peer/peer-connection.ts';
 import type { Clock } from '../../port/clock.ts';
+import type { Disk } from '../../port/disk.ts';
 import { ConnectError, type Endpoint, isConnectable } from '../../port/network.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import { fetchApi, type FetchRequest, type FetchResponse } from '../../protocol/generated/fetch.ts';
@@ -29,7 +30,7 @@ export interface FollowerFetchConfig {
 }
 
 export interface FollowerFetcherOptions {
-  readonly ports: PeerPorts & { readonly clock: Clock };
+  readonly ports: PeerPorts & { readonly clock: Clock; readonly disk: Pick<Disk, 'untilWritable'> };
   /** Memory for responses. Their records stay there as the newest part of the logs. */
   readonly pool: ChunkPool;
   readonly brokerId: BrokerId;
@@ -191,6 +192,9 @@ export class FollowerFetcher implements FollowerSource {
     let session = new FollowerSession();
     while (this.#followers.size > 0) {
       while (this.#unsettled.size > 0) await this.#pause(Infinity);
+      // Records stay in memory while the disk takes no writes.
+      const busy = this.#lane === 'copy' ? this.#options.ports.disk.untilWritable() : undefined;
+      if (busy !== undefined) await busy;
       const { replicaFetchMaxBytes } = this.#options.config();
       const fields = session.next(this.#changes(session.isNew), replicaFetchMaxBytes);
       if (session.isEmpty) {

@@ -98,8 +98,8 @@ export class ReplicaManager {
   /** Partitions that leave this broker, until their drop entry in the write-ahead log is durable. */
   readonly #leaving = new Set<string>();
   #flushScheduled = false;
+  #unflushedBytes = 0;
   readonly #window: SyncWindow;
-  readonly #endOfTurn: () => void;
   /** Called when this broker may have become the leader of a partition some time after the metadata said so. */
   onLateLeader: (topic: HostedTopic) => void = () => {};
   /** Called when a follower has taken over the log start offset of its leader. */
@@ -108,11 +108,6 @@ export class ReplicaManager {
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
     this.#brokerId = brokerId(options.brokerId);
-    this.#endOfTurn = () => {
-      this.#flushScheduled = false;
-      this.#window.onFlush();
-      options.store.endOfTurn();
-    };
     const { store, peers, logger } = options;
     this.#leaderContext = {
       brokerId: this.#brokerId,
@@ -191,6 +186,7 @@ export class ReplicaManager {
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
     this.#options.peers?.catchUp.onProduced(batch.length);
+    this.#unflushedBytes += batch.length;
     this.#window.onAppend(log.config.caudalPerformance ?? 0, batch.length);
     return placed;
   }
@@ -208,7 +204,25 @@ export class ReplicaManager {
   scheduleFlush(): void {
     if (this.#flushScheduled) return;
     this.#flushScheduled = true;
-    this.#options.timers.atEndOfTurn(this.#endOfTurn);
+    this.#options.timers.atEndOfTurn(this.#flushWhenWritable);
+  }
+
+  readonly #flushWhenWritable = (): void => {
+    const busy = this.store.context.disk.untilWritable();
+    if (busy === undefined) this.#flush();
+    else void busy.then(() => this.#flush());
+  };
+
+  #flush(): void {
+    this.#flushScheduled = false;
+    this.#unflushedBytes = 0;
+    this.#window.onFlush();
+    this.store.endOfTurn();
+  }
+
+  /** Appended bytes that wait for the disk. */
+  get pendingBytes(): number {
+    return this.#unflushedBytes + this.store.wal.pendingBytes();
   }
 
   /** Creates all partitions of an image, at start-up. */

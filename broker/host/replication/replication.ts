@@ -22,7 +22,7 @@ type ReplicationConfig = Pick<
 >;
 
 export interface ReplicationOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'network' | 'logger'>;
+  readonly ports: Pick<BrokerPorts, 'disk' | 'clock' | 'timers' | 'network' | 'logger'>;
   readonly pool: ChunkPool;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
