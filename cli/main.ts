@@ -75,6 +75,14 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
-// Do not overwrite process.exitCode with 0: a broker that fails to start sets it itself.
-const exitCode = await main(process.argv.slice(2));
-if (exitCode !== 0) process.exitCode = exitCode;
+function failUnfinished(): never {
+  throw new Error('the command waits for something that cannot happen');
+}
+
+// The bundle is CommonJS, which has no top-level await.
+process.once('beforeExit', failUnfinished);
+void main(process.argv.slice(2)).then((exitCode) => {
+  process.off('beforeExit', failUnfinished);
+  // Do not overwrite process.exitCode with 0: a broker that fails to start sets it itself.
+  if (exitCode !== 0) process.exitCode = exitCode;
+});

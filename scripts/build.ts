@@ -6,8 +6,8 @@
 // their forty files: pino and commander. dist/LICENSES.txt has the licences.
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'rolldown';
+import { basename, join, relative } from 'node:path';
+import { build, type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'rolldown';
 
 const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly dependencies: Readonly<Record<string, string>>;
@@ -30,24 +30,13 @@ const withoutRequests: Plugin = {
       : undefined,
 };
 
-/**
- * An `import` of a module of Node evaluates all its exports, and so loads parts of Node that nobody needs. So the bundle takes the
- * module object instead. The package of the command line imports `child_process` and never calls it: it is loaded at its first use.
- */
-const withoutBuiltinImports: Plugin = {
-  name: 'modules of Node without import',
-  renderChunk: (code) =>
-    code.replace(
-      /^import (?:(\w[\w$]*),? )?(?:\* as ([\w$]+) |\{(.*)\} )?from "(node:[\w/]+)";$/gm,
-      (...found) => {
-        const [, byDefault, asNamespace, names, id] = found as (string | undefined)[];
-        const loaded = `globalThis.process.getBuiltinModule('${id}')`;
-        const whole =
-          id === 'node:child_process' ? `new Proxy({}, { get: (_, name) => ${loaded}[name] })` : loaded;
-        const targets = [byDefault, asNamespace, names && `{${names.replaceAll(' as ', ': ')}}`];
-        return targets.flatMap((target) => (target ? `const ${target} = ${whole};` : [])).join(' ');
-      },
-    ),
+/** The package of the command line imports `child_process` and never calls it. So that module is loaded at its first use. */
+const lazyChildProcess: Plugin = {
+  name: 'child_process at its first use',
+  renderChunk: (code, { isEntry }) =>
+    isEntry
+      ? code.replace('require("node:child_process")', 'new Proxy({}, { get: (_, name) => $&[name] })')
+      : undefined,
 };
 
 const commandEntry = join(process.cwd(), 'cli/main.ts');
@@ -85,15 +74,19 @@ function reachableFrom(start: string, importsOf: (id: string) => readonly string
 // bin/caudal keeps the compiled code of the bundle in the second folder.
 for (const folder of ['dist', 'build/code-cache']) rmSync(folder, { recursive: true, force: true });
 const bundler = await rolldown({
-  input: { caudal: commandEntry },
+  input: { command: commandEntry },
   platform: 'node',
   external: (id) => externalPackages.some((name) => id === name || id.startsWith(`${name}/`)),
-  plugins: [withoutRequests, withoutBuiltinImports],
+  plugins: [withoutRequests, lazyChildProcess],
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.write({
   dir: 'dist',
-  format: 'esm',
+  // V8 can store the code of a script that has run, but not that of an ES module (cli/bundle-loader.ts).
+  format: 'cjs',
+  strict: true,
+  dynamicImportInCjs: false,
+  entryFileNames: 'chunks/[name]-[hash].js',
   chunkFileNames: 'chunks/[name]-[hash].js',
   codeSplitting: {
     includeDependenciesRecursively: false,
@@ -106,6 +99,15 @@ const { output } = await bundler.write({
 });
 await bundler.close();
 const chunks = output.filter((file) => file.type === 'chunk');
+await build({
+  input: 'cli/launch.ts',
+  platform: 'node',
+  transform: {
+    define: { mainFileOfBundle: JSON.stringify(basename(chunks.find(({ isEntry }) => isEntry)!.fileName)) },
+  },
+  output: { file: 'dist/caudal.js', format: 'cjs', strict: true, comments: false },
+});
+writeFileSync('dist/package.json', '{ "type": "commonjs" }\n');
 writeFileSync('dist/LICENSES.txt', licencesOf(chunks));
 writeFileSync('dist/modules.json', JSON.stringify(modulesOf(chunks)));
 

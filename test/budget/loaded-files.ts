@@ -4,13 +4,25 @@
  */
 import { writeSync } from 'node:fs';
 import { registerHooks } from 'node:module';
+import vm from 'node:vm';
+import { pathToFileURL } from 'node:url';
+
+const print = (url: string, source: Parameters<typeof Buffer.byteLength>[0]): void =>
+  void writeSync(1, `${url} ${Buffer.byteLength(source)}\n`);
 
 registerHooks({
   load(url, context, nextLoad) {
     const loaded = nextLoad(url, context);
     const { format, source } = loaded;
-    if (format !== 'builtin' && format !== 'json')
-      writeSync(1, `${url} ${Buffer.byteLength(source ?? '')}\n`);
+    if (format !== 'builtin' && format !== 'json') print(url, source ?? '');
     return loaded;
   },
 });
+
+// The files of the bundle do not pass through Node's loader.
+vm.Script = class extends vm.Script {
+  constructor(source: string, options: vm.ScriptOptions & { readonly filename: string }) {
+    super(source, options);
+    print(pathToFileURL(options.filename).href, source);
+  }
+} as typeof vm.Script;

@@ -3,7 +3,7 @@
  * on it. So parts that are seldom used are loaded later: the admin server, codecs, telemetry, the parser of the settings file.
  */
 import assert from 'node:assert/strict';
-import { readFileSync, realpathSync } from 'node:fs';
+import { globSync, readFileSync, realpathSync, truncateSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -15,28 +15,28 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 694,
+  modules: 695,
   // Each file costs the module loader time and memory, however small it is.
-  files: 9,
+  files: 10,
   broker: 24_000,
   'broker/admin': 3_000,
   'broker/base': 25_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 399_500,
+  'broker/core': 401_500,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 202_000,
-  'broker/log': 219_500,
-  'broker/observe': 36_000,
-  'broker/os': 30_500,
+  'broker/host': 204_000,
+  'broker/log': 220_500,
+  'broker/observe': 36_500,
+  'broker/os': 31_000,
   'broker/peer': 15_500,
   'broker/port': 20_000,
-  'broker/process': 11_500,
+  'broker/process': 12_000,
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 579_500,
   // With quotas, which must apply from the first request after a start, and with the joining of small Produce requests.
-  'broker/server': 193_500,
+  'broker/server': 194_500,
   'broker/telemetry': 8_500,
-  cli: 45_500,
+  cli: 50_000,
   client: 2_500,
   commander: 66_000,
   '\0rolldown': 2_200,
@@ -54,6 +54,7 @@ const limits: Budget = {
 };
 
 const dist = join(dirname(dirname(realpathSync(caudalCommand))), 'dist');
+const launcher = join(dist, 'caudal.js');
 
 /** Starts a broker and returns the size of each file that it loads before its ready line. */
 async function filesOfStart(context: TestContext): Promise<ReadonlyMap<string, number>> {
@@ -83,7 +84,9 @@ test('a start loads only what it needs', async (context) => {
   const costs = new Costs();
   for (const [file, fileBytes] of await filesOfStart(context)) {
     costs.add('files', 1, relative(dist, file));
-    const modules = modulesOf[relative(dist, file)] ?? { [file]: fileBytes };
+    const modules = modulesOf[relative(dist, file)] ?? {
+      [file === launcher ? 'cli/launch.ts' : file]: fileBytes,
+    };
     for (const [module, bytes] of Object.entries(modules)) {
       const part = partOf(module);
       costs.add('modules', 1, part);
@@ -100,4 +103,21 @@ test("the flags of the command keep the compiled code of Node's own modules vali
   });
   assert.match(stderr, /is accepted/);
   assert.doesNotMatch(stderr, /is rejected/);
+});
+
+test('a start uses the code that the one before it has stored, and replaces code that does not fit', async (context) => {
+  const cache = await temporaryFolder('code');
+  context.after(() => removeFolder(cache));
+  const accepted = async (): Promise<number> => {
+    const env = { NODE_DEBUG: 'caudal', NODE_COMPILE_CACHE: cache };
+    const { stderr } = await mustRun(caudalCommand, ['--version'], { env });
+    return stderr.match(/is accepted/g)?.length ?? 0;
+  };
+  assert.equal(await accepted(), 0);
+  const stored = globSync(`${cache}/*/*.code`);
+  assert.ok(stored.length > 0);
+  assert.equal(await accepted(), stored.length);
+  truncateSync(stored[0]!, 100);
+  assert.equal(await accepted(), stored.length - 1);
+  assert.equal(await accepted(), stored.length);
 });

@@ -104,10 +104,10 @@ suite('the image', { skip, timeout: 600_000 }, () => {
   });
 
   test('has compiled code that Node accepts', async () => {
-    const { output } = await container.exec(['/opt/caudal/bin/caudal', '--version'], {
-      env: { NODE_DEBUG_NATIVE: 'COMPILE_CACHE' },
+    const { output } = await container.exec(['/opt/caudal/bin/caudal', 'broker', '--help'], {
+      env: { NODE_DEBUG: 'caudal' },
     });
-    assert.match(output, /caudal\.js was accepted/);
+    assert.match(output, /command-.*\.js is accepted/);
   });
 
   test('works with a read-only root file system', async () => {

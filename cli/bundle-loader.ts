@@ -1,0 +1,90 @@
+/**
+ * Loads the files of the bundle, and keeps V8's compiled code for the next start. The code is stored after the start, so it includes all
+ * functions that have run. Node's compile cache stores it before, with the top level only, and compiling the rest takes a quarter of a
+ * broker's start.
+ *
+ * The name of a file contains the hash of its content, and the folder of Node's cache depends on the version and flags of V8. So stored
+ * code never belongs to another source.
+ */
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire, getCompileCacheDir } from 'node:module';
+import { join } from 'node:path';
+import { debuglog } from 'node:util';
+import { Script } from 'node:vm';
+
+type CommonJsFile = (exports: object, require: (id: string) => unknown, filename: string) => void;
+
+const debug = debuglog('caudal');
+
+export class BundleLoader {
+  readonly #folder: string;
+  readonly #role: string;
+  readonly #cacheFolder = getCompileCacheDir();
+  readonly #requirePackage: NodeJS.Require;
+  readonly #exports = new Map<string, object>();
+  /** By the path of their code. */
+  readonly #unstored = new Map<string, Script>();
+
+  /** Each `role` has its own stored code, because it runs other functions. */
+  constructor(folder: string, role: string) {
+    this.#folder = folder;
+    this.#role = role;
+    this.#requirePackage = createRequire(`${folder}/`);
+  }
+
+  /** Runs a file once, and returns its exports. */
+  load(name: string): object {
+    let exports = this.#exports.get(name);
+    if (exports !== undefined) return exports;
+    // Exports are getters. V8 inlines them only if no other object with the same prototype has getters of the same names.
+    exports = Object.create({}) as object;
+    this.#exports.set(name, exports);
+    const filename = join(this.#folder, name);
+    const run = this.#compile(filename, name).runInThisContext() as CommonJsFile;
+    run(exports, (id) => (id.startsWith('./') ? this.load(id.slice(2)) : this.#requirePackage(id)), filename);
+    return exports;
+  }
+
+  #compile(filename: string, name: string): Script {
+    const source = `(function(exports,require,__filename){${readFileSync(filename, 'utf8')}\n})`;
+    const path = this.#cacheFolder && join(this.#cacheFolder, `${this.#role}.${name}.code`);
+    const cachedData = path === undefined ? undefined : readIfPossible(path);
+    const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
+    if (script.cachedDataRejected === false) debug('the stored code of %s is accepted', name);
+    else if (path !== undefined) this.#unstored.set(path, script);
+    return script;
+  }
+
+  /** Stores the code of the files that had none. Without permission or space, the next start compiles again. */
+  storeCode(): void {
+    for (const [path, script] of this.#unstored) {
+      const temporary = `${path}.${process.pid}`;
+      try {
+        // In a read-only folder, this fails before the code is serialized.
+        writeFileSync(temporary, '');
+        // V8 does not detect damaged code, so the file gets its name only when it is durable.
+        writeFileSync(temporary, script.createCachedData(), { flush: true });
+        renameSync(temporary, path);
+      } catch {
+        removeIfPossible(temporary);
+      }
+    }
+    this.#unstored.clear();
+  }
+}
+
+function readIfPossible(path: string): Buffer | undefined {
+  try {
+    return readFileSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+function removeIfPossible(path: string): void {
+  try {
+    rmSync(path, { force: true });
+  } catch {
+    // Nothing reads this file.
+  }
+}
