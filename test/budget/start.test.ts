@@ -17,12 +17,12 @@ const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
   modules: 695,
   // Each file costs the module loader time and memory, however small it is.
-  files: 10,
+  files: 6,
   broker: 24_000,
   'broker/admin': 3_000,
   'broker/base': 25_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 401_500,
+  'broker/core': 402_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 204_000,
   'broker/log': 220_500,

@@ -9,6 +9,7 @@ import {
   batchBaseSequence,
   batchLastOffset,
   batchLastOffsetDelta,
+  batchLeaderEpoch,
   batchNewestTime,
   batchProducerEpoch,
   batchProducerId,
@@ -40,6 +41,7 @@ export function applyToProducers(
     recordsCount: batchLastOffsetDelta(bytes, start) + 1,
     transactional: (batchAttributes(bytes, start) & attribute.transactional) !== 0,
   };
+  producers.enterLeaderEpoch(batchLeaderEpoch(bytes, start), baseOffset);
   producers.apply(batch, baseOffset as Offset, lastOffset as Offset, timestamp);
   return undefined;
 }

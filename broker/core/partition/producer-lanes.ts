@@ -6,7 +6,7 @@
 // The lane is the index of the source in the first fold of a topic. Later folds use new lanes, so a lane never has old state.
 
 import type { Fold } from '../../protocol/fold.ts';
-import { type KeptBatch, producerBatchesKept, type ProducerEntry } from './producer-state.ts';
+import { type KeptBatch, producerBatchesMax, type ProducerEntry } from './producer-state.ts';
 
 export const laneSize: number = 2 ** 36;
 const lanesMax = 2 ** 17 - 1;
@@ -23,7 +23,7 @@ function joined(parts: readonly (ProducerEntry | undefined)[]): ProducerEntry | 
   const known = parts.filter((part) => part !== undefined);
   const epoch = Math.max(...known.map(({ producerEpoch }) => producerEpoch));
   const newest = known.filter(({ producerEpoch }) => producerEpoch === epoch);
-  const batches = newest.flatMap((part) => part.batches).slice(-producerBatchesKept);
+  const batches = newest.flatMap((part) => part.batches).slice(-producerBatchesMax);
   return newest[0] && { ...newest[0], batches };
 }
 

@@ -61,6 +61,33 @@ test('only the last five batches are kept', () => {
   assert.equal(stateOf(seven).get(7)?.batches.length, producerBatchesKept);
 });
 
+/** Each leader gets twenty batches. The first offset of the last leader is `lastStart`. */
+function stateAfterLeaders(leaders: number, lastStart = (leaders - 1) * 200): ProducerState {
+  const state = new ProducerState();
+  for (let sequence = 0; sequence < leaders * 200; sequence += 10) {
+    const epoch = Math.floor(sequence / 200);
+    const offset = epoch === leaders - 1 ? lastStart + (sequence % 200) : sequence;
+    state.enterLeaderEpoch(epoch, offset);
+    state.apply(batch(sequence), offset as Offset, (offset + 9) as Offset, 0);
+  }
+  return state;
+}
+
+const retriable = (state: ProducerState): readonly number[] =>
+  Array.from({ length: 100 }, (_, place) => place * 10).filter(
+    (sequence) => state.check(batch(sequence)).kind === 'duplicate',
+  );
+const fiveBefore = (end: number): readonly number[] => [50, 40, 30, 20, 10].map((back) => end - back);
+
+test('the last five batches of each of the last three leaders can be retried', () => {
+  assert.deepEqual(retriable(stateAfterLeaders(2)), [200, 400].flatMap(fiveBefore));
+  assert.deepEqual(retriable(stateAfterLeaders(4)), [400, 600, 800].flatMap(fiveBefore));
+});
+
+test('batches of an earlier leader are forgotten before the sequences can wrap', () => {
+  assert.deepEqual(retriable(stateAfterLeaders(2, 2 ** 30)), fiveBefore(400));
+});
+
 test('rollback reverts all changes since the last keep, also the first batches of a producer', () => {
   const state = stateOf(seven);
   state.apply(batch(70), 70 as Offset, 79 as Offset, 2000);

@@ -1,6 +1,9 @@
 // State of the idempotent producers of one partition (KIP-98, KIP-360): epoch, last sequence, and the last five batches. With it, a
 // retry gets the offset of the first attempt.
 //
+// The last batches of earlier leader epochs are kept too. A client may wait for the response of the old leader until its timeout, and
+// send any number of batches to the new leader meanwhile. Only then does it retry the old ones.
+//
 // Rules, for a batch of a producer id:
 //   epoch below the known one                    -> stale-epoch
 //   same epoch, same sequences as a kept batch   -> duplicate
@@ -26,7 +29,12 @@ import { epochPerTransactionVersion, type TransactionMarker } from '../../protoc
 import { UnstableTransactions } from './unstable-transactions.ts';
 
 export const producerBatchesKept = 5;
+/** Enough for two changes of the leader within the timeout of a request. */
+const earlierBatchesKept = 2 * producerBatchesKept;
+export const producerBatchesMax: number = producerBatchesKept + earlierBatchesKept;
 const sequenceMax = 0x7fffffff;
+/** A batch of an earlier leader epoch is forgotten after this many offsets, before its sequences are used again. */
+const earlierOffsetsMax = 2 ** 30;
 
 export interface KeptBatch {
   readonly baseSequence: number;
@@ -41,7 +49,7 @@ export interface ProducerEntry {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly coordinatorEpoch: number;
-  /** Oldest first, at most `producerBatchesKept`. */
+  /** Oldest first, at most `producerBatchesMax`. */
   readonly batches: readonly KeptBatch[];
   /** First offset of the open transaction, or -1. */
   readonly currentTxnFirstOffset: number;
@@ -103,6 +111,9 @@ export class ProducerState {
    */
   readonly #idleSince = new WeakMap<ProducerEntry, number>();
   readonly transactions: UnstableTransactions = new UnstableTransactions();
+  /** Of the last batch. Snapshots do not have it, so all their batches count as those of an earlier epoch. */
+  #leaderEpoch: number | undefined;
+  #leaderEpochStart = 0;
 
   get size(): number {
     return this.#entries.size;
@@ -140,6 +151,26 @@ export class ProducerState {
     this.#entries.set(producerId, next);
   }
 
+  /** Call it before `apply`, with the leader epoch and the base offset of the batch. */
+  enterLeaderEpoch(leaderEpoch: number, offset: number): void {
+    if (leaderEpoch === this.#leaderEpoch) return;
+    this.#leaderEpoch = leaderEpoch;
+    this.#leaderEpochStart = offset;
+  }
+
+  #keptWith(batches: readonly KeptBatch[], next: KeptBatch): KeptBatch[] {
+    const kept: KeptBatch[] = [];
+    const earlier = batches.findLastIndex(({ lastOffset }) => lastOffset < this.#leaderEpochStart) + 1;
+    for (let at = Math.max(0, earlier - earlierBatchesKept); at < batches.length; at++) {
+      const batch = batches[at]!;
+      const isRecent = batches.length - at < producerBatchesKept;
+      if (isRecent || (at < earlier && next.lastOffset - batch.baseOffset < earlierOffsetsMax))
+        kept.push(batch);
+    }
+    kept.push(next);
+    return kept;
+  }
+
   /** Updates the state after a data batch was appended at `baseOffset`. */
   apply(batch: ProducerBatch, baseOffset: Offset, lastOffset: Offset, timestamp: number): void {
     const entry = this.#entries.get(batch.producerId);
@@ -158,7 +189,7 @@ export class ProducerState {
       producerId: batch.producerId,
       producerEpoch: batch.producerEpoch,
       coordinatorEpoch: entry?.coordinatorEpoch ?? -1,
-      batches: same ? [...entry.batches.slice(1 - producerBatchesKept), kept] : [kept],
+      batches: same ? this.#keptWith(entry.batches, kept) : [kept],
       currentTxnFirstOffset: begins ? baseOffset : open,
       lastTimestamp: timestamp,
     });
@@ -225,6 +256,7 @@ export class ProducerState {
   }
 
   clear(): void {
+    this.#leaderEpoch = undefined;
     this.#entries.clear();
     this.#undo.clear();
     this.transactions.clear();

@@ -99,6 +99,27 @@ scenario(
 );
 
 scenario(
+  'rule 46: a producer may retry a batch of the old leader after many batches to the new one, also after restarts',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2, 3]);
+    for (let sequence = 0; sequence < 7; sequence++) await client.write(2, 'record', { sequence });
+    cluster.kill(2);
+    await cluster.until(() => cluster.replica(3).leader !== undefined);
+    for (let sequence = 7; sequence < 30; sequence++) await client.write(3, 'record', { sequence });
+    const retryOldBatches = async (): Promise<void> => {
+      for (let sequence = 2; sequence < 7; sequence++)
+        assert.equal(await client.write(3, 'record', { sequence }), sequence);
+    };
+    await retryOldBatches();
+    await cluster.stop(3);
+    await cluster.start([3]);
+    await cluster.until(() => cluster.replica(3).leader !== undefined);
+    await retryOldBatches();
+    assert.equal(await client.latestOffset(3), 30);
+  },
+);
+
+scenario(
   'rule 47: an old leader names the new one and its address at once, also to a write that waits',
   async ({ cluster, client, admin }) => {
     await cluster.create(orders, [2, 3]);
