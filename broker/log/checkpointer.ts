@@ -235,6 +235,7 @@ export class Checkpointer {
     const { log } = stored;
     if (stored.acksAfter === 'wal' || log.closed) return;
     const hasReturned = stored.returnsToWal && this.#returnToWal(stored);
+    if (stored.returnsToWal) stored.hasMissedReturn = true;
     stored.advanceDurable(log.recoveryPoint);
     if (hasReturned) stored.listener.onProgress();
     else this.#store.askForReturn(stored);

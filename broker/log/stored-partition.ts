@@ -50,6 +50,8 @@ export class StoredPartition {
   acksAfter: AckPoint;
   /** The log must not return to the write-ahead log yet. */
   #isCopying = false;
+  /** A checkpoint could not bring the log back to the write-ahead log, because of batches that were added meanwhile. */
+  hasMissedReturn = false;
   /** Has pending batches. */
   dirty = false;
   /** The batches of this turn are in the write-ahead group. */
@@ -89,6 +91,7 @@ export class StoredPartition {
 
   setCopying(isCopying: boolean): void {
     this.#isCopying = isCopying;
+    if (isCopying) this.hasMissedReturn = false;
     this.#leaveWal(isCopying);
   }
 

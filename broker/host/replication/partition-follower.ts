@@ -7,7 +7,8 @@
  *
  * A follower that is far behind copies without the write-ahead log (`copy` lane), until it has caught up and a checkpoint has made the
  * copy durable. The leader does not count the fetches of this lane. Compacted records need this lane too, since the write-ahead log
- * accepts no gaps.
+ * accepts no gaps. If records arrive too fast for that checkpoint, the follower pauses for the next one, and then catches up with the
+ * write-ahead log.
  */
 import { assert } from '../../base/assert.ts';
 import type { BrokerId, LeaderEpoch, Offset, TopicId } from '../../base/brand.ts';
@@ -173,7 +174,12 @@ export class PartitionFollower implements ReadablePartition {
    */
   get canFetch(): boolean {
     const { isRewriting, offline } = this.#replica;
-    return !isRewriting && !offline && (this.isSettled || this.lane === 'copy');
+    return !isRewriting && !offline && !this.#awaitsCheckpoint && (this.isSettled || this.lane === 'copy');
+  }
+
+  get #awaitsCheckpoint(): boolean {
+    const { hasMissedReturn, acksAfter, returnsToWal } = this.stored;
+    return hasMissedReturn && acksAfter === 'checkpoint' && returnsToWal;
   }
 
   /** True if everything in the log and its start offset are on the disk, or the disk has failed. */
@@ -213,6 +219,7 @@ export class PartitionFollower implements ReadablePartition {
     response: FetchResponsePartition,
     chunk?: Chunk,
   ): FollowerStep | Promise<FollowerStep> {
+    if (this.#awaitsCheckpoint) return 'failed';
     if (this.#hasEnded || !this.canFetch) return 'same';
     // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
     if (fetchOffset > this.stored.log.logEndOffset) return 'failed';
@@ -264,9 +271,12 @@ export class PartitionFollower implements ReadablePartition {
     if (lag === 0) {
       this.#responsesBehind = 0;
       this.#catchUpStart = undefined;
+      if (stored.acksAfter === 'wal') stored.hasMissedReturn = false;
       if (this.lane === 'copy' && !stored.returnsToWal) store.endCopy(stored);
       return;
     }
+    // Another copy would end like the last one.
+    if (stored.hasMissedReturn && stored.acksAfter === 'wal') return;
     const responsesNeeded = ++this.#responsesBehind + (copied > 0 ? lag / copied : 0);
     if (responsesNeeded < responsesBehindMax || this.#catchUpStart !== undefined) return;
     if (stored.log.config.flushMode === 'durable') store.beginCopy(stored);

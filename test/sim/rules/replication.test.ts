@@ -250,6 +250,28 @@ for (const mode of ['durable', 'replicated'])
     },
   );
 
+withSmallFetches(
+  'a follower joins the ISR after two checkpoints, although each checkpoint takes longer than new records stay in memory',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2, 3]);
+    // By chance, no record may arrive during a checkpoint.
+    for (let round = 0; round < 4; round++) {
+      await cluster.stop(3);
+      for (let count = 0; count < 50; count++) await client.write(2, 'x'.repeat(1_000));
+      await cluster.start([3]);
+      await cluster.until(() => cluster.replica(3).follower?.lane === 'copy');
+      const { checkpointer } = cluster.broker(3).storage;
+      const before = checkpointer.completed;
+      while (!cluster.partition().isr.includes(brokerId(3))) {
+        assert.ok(checkpointer.completed <= before + 2, 'the follower is still outside of the ISR');
+        await client.write(2, 'x', { acks: 1 });
+        // As if the records of other partitions had filled the cache.
+        cluster.log(3).tail.clear();
+      }
+    }
+  },
+);
+
 scenario(
   'rule 37: a broker whose disk is erased under load gets back its replicas, its vote and its leaderships',
   async ({ cluster, client }) => {
