@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { errorName } from '../../broker/protocol/error-codes.ts';
 import {
   consumerGroupHeartbeatApi,
@@ -56,7 +57,8 @@ async function heartbeatInterval(side: ConsumerSide): Promise<number> {
   });
   const answer = await side.client.connection.request(consumerGroupHeartbeatApi, 1, request);
   assert.equal(errorName(answer.errorCode), 'NONE');
-  // The first interval of a group is shorter.
+  // The intervals in the first second of a group are shorter.
+  await sleep(1_100);
   const next = { ...request, memberEpoch: answer.memberEpoch };
   return (await side.client.connection.request(consumerGroupHeartbeatApi, 1, next)).heartbeatIntervalMs;
 }

@@ -57,11 +57,18 @@ test('a member that does not revoke partitions within its rebalance timeout is r
   assert.deepEqual(group.beat({ memberId: 'two', epoch: 3 }).assigned, { t: [0, 1, 2, 3] });
 });
 
+test('a single member gets the usual heartbeat interval after the assignment interval', () => {
+  const group = fixture({ assignmentIntervalMs: 1_000 });
+  const { epoch } = group.beat({ memberId: 'one' });
+  group.pass(1_000);
+  assert.equal(group.beat({ memberId: 'one', epoch }).heartbeatIntervalMs, 5_000);
+});
+
 test('assignments respect the interval, and waiting members get a shorter heartbeat interval (KIP-1263)', () => {
   const group = fixture({ assignmentIntervalMs: 3_000 });
   const one = group.beat({ memberId: 'one' });
   assert.equal(one.heartbeatIntervalMs, 1_000, 'more members may start at the same time');
-  assert.equal(group.beat({ memberId: 'one', epoch: one.epoch }).heartbeatIntervalMs, 5_000);
+  assert.equal(group.beat({ memberId: 'one', epoch: one.epoch }).heartbeatIntervalMs, 1_000);
   group.pass(1_000);
   const two = group.beat({ memberId: 'two' });
   assert.deepEqual([two.epoch, two.assigned, two.heartbeatIntervalMs], [one.epoch, {}, 2_000]);

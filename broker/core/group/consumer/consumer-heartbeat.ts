@@ -155,7 +155,8 @@ function heartbeatIntervalMs(draft: ConsumerDraft, { current }: ConsumerMember, 
   const { group, view } = draft;
   const usual = view.config.consumerSettings(group.groupId).heartbeatIntervalMs;
   if (isAssigning(group)) return Math.min(usual, Math.max(assignmentWaitMs(draft), 1));
-  const isFirst = isJoining && group.members.size === 1;
+  // Clients confirm their first assignment at once, and take the interval of that response.
+  const isFirst = group.members.size === 1 && (isJoining || assignmentWaitMs(draft) > 0);
   return isFirst || current.state === 'unreleased' ? Math.min(usual, waitingHeartbeatMs) : usual;
 }
 
