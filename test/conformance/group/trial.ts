@@ -29,6 +29,7 @@ export class ScenarioRun {
   /** Unique prefix for the names of topics and groups. */
   readonly prefix: string;
   readonly #members: Member[] = [];
+  readonly #stopsOfLoads: (() => Promise<unknown>)[] = [];
   readonly #owners = new Map<string, Owners>();
 
   constructor(column: Column, fixture: AnyFixture) {
@@ -129,11 +130,13 @@ export class ScenarioRun {
         await sleep(loadEveryMs);
       }
     })();
-    return async () => {
+    const stop = async (): Promise<string[]> => {
       stopped = true;
       await writing;
       return written;
     };
+    this.#stopsOfLoads.push(stop);
+    return stop;
   }
 
   /** Waits until the members share the partitions evenly, each with one owner, and the assignment is stable. */
@@ -184,6 +187,7 @@ export class ScenarioRun {
     // Check before the members leave: members that leave together do not report their revocations.
     const violations = [...this.#owners.values()].flatMap((owners) => [...owners.violations]);
     await Promise.allSettled(this.#members.map((member) => member.leave()));
+    await Promise.allSettled(this.#stopsOfLoads.map((stop) => stop()));
     this.requests.close();
     assert.deepEqual(violations, []);
   }
