@@ -31,7 +31,7 @@ export const laterImage: ImageVersion = {
 /** The version is a constant in the bundle. If it is not found there, the build fails. */
 const laterDockerfile = `FROM ${imageName}
 USER 0
-RUN grep -rl 'version=.${version}' /opt/caudal/dist | xargs sed -i 's/\\(version=.\\)${version}/\\1${laterImage.version}/'
+RUN grep -rl '\`${version}\`' /opt/caudal/dist | xargs sed -i 's/\`${version}\`/\`${laterImage.version}\`/g'
 USER 1000:1000
 `;
 
