@@ -191,8 +191,14 @@ test('releases the file descriptors of connections whose peer no longer responds
   const count = onKafka ? crowd : 5_000;
   await sleep(500);
   const before = descriptors(pid);
+  const closed = async (): Promise<number> => (onKafka ? 0 : idleCloses());
+  const closedBefore = await closed();
   const gone = await startFlood('idle', count);
-  assert.ok(descriptors(pid) >= before + count * 0.9);
+  // On a busy machine, the first connections reach the timeout before the broker has accepted the last.
+  await eventually(
+    async () => descriptors(pid) - before + (await closed()) - closedBefore,
+    (accepted) => accepted >= count * 0.9,
+  );
   // SIGSTOP keeps the connections of the process open, but silent.
   gone.child.kill('SIGSTOP');
   await eventually(
