@@ -265,7 +265,7 @@ export class FollowerFetcher implements FollowerSource {
     const { brokerId, brokerEpoch, config } = this.#options;
     const maxWaitMs = this.#waitMs();
     const { replicaFetchMinBytes, replicaFetchResponseMaxBytes } = config();
-    // A literal, because `fetchRequest` with its defaults takes several times as long.
+    // A literal, because `fetchRequest` would copy these fields over its defaults for each fetch.
     const request: FetchRequest = {
       clusterId: null,
       replicaId: -1,

@@ -92,14 +92,15 @@ test('damage before the last group rejects the start; damage in the last group c
       file.writeSync([byte], group * 4096 + at);
       // The empty group has no payload: the bytes after its header are padding.
       if (group === 0 && at >= 64) continue;
-      const options = at % 2 === 0 ? {} : { closedAt: wal.durableGroup };
-      if (group < 5)
-        await assert.rejects(openWal(copy, options), WalDamagedError, `group ${group}, byte ${at}`);
-      else
-        assert.deepEqual(
-          (await openWal(copy)).entries,
-          sent.slice(0, 4).map((batch) => lineOf(batch)),
-        );
+      for (const options of [{}, { closedAt: wal.durableGroup }]) {
+        if (group < 5)
+          await assert.rejects(openWal(copy, options), WalDamagedError, `group ${group}, byte ${at}`);
+        else
+          assert.deepEqual(
+            (await openWal(copy, options)).entries,
+            sent.slice(0, 4).map((batch) => lineOf(batch)),
+          );
+      }
     }
   }
 });
