@@ -1,7 +1,7 @@
 /**
  * Loads the files of the bundle, and keeps V8's compiled code for the next start. The code is stored after the start, so it includes all
  * functions that have run. Node's compile cache stores it before, with the top level only, and compiling the rest takes a quarter of a
- * broker's start.
+ * broker's start. The first few starts each add their functions, because a start with an empty folder runs others than a restart.
  *
  * The name of a file contains the hash of its content, and the folder of Node's cache depends on the version and flags of V8. So stored
  * code never belongs to another source.
@@ -15,6 +15,8 @@ import { Script } from 'node:vm';
 type CommonJsFile = (exports: object, require: (id: string) => unknown, filename: string) => void;
 
 const debug = debuglog('caudal');
+/** This many starts store the code of a file. The last byte of the stored code counts them. */
+const storingStartsMax = 3;
 
 export class BundleLoader {
   readonly #folder: string;
@@ -23,7 +25,7 @@ export class BundleLoader {
   readonly #requirePackage: NodeJS.Require;
   readonly #exports = new Map<string, object>();
   /** By the path of their code. */
-  readonly #unstored = new Map<string, Script>();
+  readonly #unstored = new Map<string, { readonly script: Script; readonly starts: number }>();
 
   /** Each `role` has its own stored code, because it runs other functions. */
   constructor(folder: string, role: string) {
@@ -48,22 +50,24 @@ export class BundleLoader {
   #compile(filename: string, name: string): Script {
     const source = `(function(exports,require,__filename){${readFileSync(filename, 'utf8')}\n})`;
     const path = this.#cacheFolder && join(this.#cacheFolder, `${this.#role}.${name}.code`);
-    const cachedData = path === undefined ? undefined : readIfPossible(path);
-    const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
-    if (script.cachedDataRejected === false) debug('the stored code of %s is accepted', name);
-    else if (path !== undefined) this.#unstored.set(path, script);
+    const stored = path === undefined ? undefined : readIfPossible(path);
+    const script = new Script(source, { filename, ...(stored && { cachedData: stored.subarray(0, -1) }) });
+    const starts = script.cachedDataRejected === false ? stored!.at(-1)! : 0;
+    if (starts > 0) debug('the stored code of %s is accepted', name);
+    if (path !== undefined && starts < storingStartsMax) this.#unstored.set(path, { script, starts });
     return script;
   }
 
-  /** Stores the code of the files that had none. Without permission or space, the next start compiles again. */
+  /** Without permission or space, the next start compiles again. */
   storeCode(): void {
-    for (const [path, script] of this.#unstored) {
+    for (const [path, { script, starts }] of this.#unstored) {
       const temporary = `${path}.${process.pid}`;
       try {
         // In a read-only folder, this fails before the code is serialized.
         writeFileSync(temporary, '');
+        const stored = Buffer.concat([script.createCachedData(), Uint8Array.of(starts + 1)]);
         // V8 does not detect damaged code, so the file gets its name only when it is durable.
-        writeFileSync(temporary, script.createCachedData(), { flush: true });
+        writeFileSync(temporary, stored, { flush: true });
         renameSync(temporary, path);
       } catch {
         removeIfPossible(temporary);

@@ -3,7 +3,7 @@
  * on it. So parts that are seldom used are loaded later: the admin server, codecs, telemetry, the parser of the settings file.
  */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, realpathSync, truncateSync } from 'node:fs';
+import { globSync, readFileSync, realpathSync, statSync, truncateSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -116,7 +116,13 @@ test('a start uses the code that the one before it has stored, and replaces code
   assert.equal(await accepted(), 0);
   const stored = globSync(`${cache}/*/*.code`);
   assert.ok(stored.length > 0);
-  assert.equal(await accepted(), stored.length);
+  const inodesAfterStart = async (): Promise<number[]> => {
+    assert.equal(await accepted(), stored.length);
+    return stored.map((path) => statSync(path).ino);
+  };
+  const [second, third] = [await inodesAfterStart(), await inodesAfterStart()];
+  assert.notDeepEqual(third, second, 'the first three starts store the code');
+  assert.deepEqual(await inodesAfterStart(), third);
   truncateSync(stored[0]!, 100);
   assert.equal(await accepted(), stored.length - 1);
   assert.equal(await accepted(), stored.length);
