@@ -272,6 +272,7 @@ type Latencies = Pick<ProduceFigures, 'p50Us' | 'p99Us'>;
 export async function replicaFloor(options: {
   folder: string;
   durable: boolean;
+  followers?: number;
   seconds: number;
 }): Promise<Latencies> {
   return (await runTool('replica-server', options)) as Latencies;

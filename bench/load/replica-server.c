@@ -1,18 +1,19 @@
 /*
- * replica-server: the lower bound for one record at a time on three replicas. A client, a leader and two followers are four processes
- * on loopback, without a protocol. The leader passes a record on, stores it, and answers when both followers have stored it.
+ * replica-server: the lower bound for one record at a time on up to three replicas. A client, a leader and its followers are
+ * processes on loopback, without a protocol. The leader passes a record on, stores it, and answers when its followers have stored it.
  *
  * Prints one line of JSON with the latencies of the client.
  */
 #define _GNU_SOURCE
 #include "child-peer.h"
 
-enum { RECORD_BYTES = 1000, BLOCK_BYTES = 4096, FILE_BYTES = 32 << 20, FOLLOWERS = 2, WARM_RECORDS = 10 };
+enum { RECORD_BYTES = 1000, BLOCK_BYTES = 4096, FILE_BYTES = 32 << 20, FOLLOWERS_MAX = 2, WARM_RECORDS = 10 };
 
 static const char *const usage =
     "replica-server [options]\n"
     "  --folder PATH  folder for the files (.)\n"
     "  --durable      write each record to the device, into a file that exists already\n"
+    "  --followers N  at most 2 (2)\n"
     "  --seconds N    duration (3)\n";
 
 static const char *folder = ".";
@@ -59,23 +60,25 @@ static void runClient(int leader) {
 }
 
 int main(int count, char **arguments) {
-  static const struct option known[] = {
-      {"folder", 1, 0, 'f'}, {"durable", 0, 0, 'd'}, {"seconds", 1, 0, 's'}, {"help", 0, 0, 'h'}, {0, 0, 0, 0}};
+  int followerCount = FOLLOWERS_MAX;
+  static const struct option known[] = {{"folder", 1, 0, 'f'},  {"durable", 0, 0, 'd'}, {"followers", 1, 0, 'n'},
+                                        {"seconds", 1, 0, 's'}, {"help", 0, 0, 'h'},    {0, 0, 0, 0}};
   for (int found; (found = getopt_long(count, arguments, "h", known, NULL)) != -1;) switch (found) {
       case 'f': folder = optarg; break;
       case 'd': isDurable = true; break;
+      case 'n': followerCount = whole("followers", optarg, 0, FOLLOWERS_MAX); break;
       case 's': seconds = number("seconds", optarg, 0.01, 3600); break;
       case 'h': fputs(usage, stdout); return 0;
       default: fputs(usage, stderr); return EXIT_USAGE;
     }
-  int followers[FOLLOWERS];
-  for (int at = 0; at < FOLLOWERS; at++) followers[at] = startPeer(runFollower);
+  int followers[FOLLOWERS_MAX];
+  for (int at = 0; at < followerCount; at++) followers[at] = startPeer(runFollower);
   int file = openLog(), client = startPeer(runClient);
   for (; receive(client, RECORD_BYTES); pass(client, 1)) {
-    for (int at = 0; at < FOLLOWERS; at++) pass(followers[at], RECORD_BYTES);
+    for (int at = 0; at < followerCount; at++) pass(followers[at], RECORD_BYTES);
     store(file);
-    for (int at = 0; at < FOLLOWERS; at++) must(receive(followers[at], 1), "follower");
+    for (int at = 0; at < followerCount; at++) must(receive(followers[at], 1), "follower");
   }
-  endPeers(followers, FOLLOWERS);
+  endPeers(followers, followerCount);
   return 0;
 }

@@ -1,8 +1,10 @@
 /** Rows 70 to 75: start, memory and single records beside NATS and Redis. Apache Kafka is too slow at these to be a measure. */
+import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Durability } from '../broker.ts';
 import type { Experiment, Measure, Reading, Size } from '../experiment.ts';
-import type { ProduceFigures, RecordLoad } from '../load-tools.ts';
+import { withFloor } from '../floor.ts';
+import { type ProduceFigures, type RecordLoad, replicaFloor } from '../load-tools.ts';
 import { cpuSecondsOf, residentBytesOf } from '../process-facts.ts';
 import { batchOf16Kilobytes } from '../produce-experiment.ts';
 import { caudalLog, type LogServer, nats, redis, type SmallServer, smallLog } from '../small-servers.ts';
@@ -12,6 +14,8 @@ interface Comparison extends Pick<Measure, 'key' | 'row' | 'metric' | 'unit' | '
   readonly regime: Durability;
   /** The highest ratio to the peer that is better at this. */
   readonly target?: readonly [SmallServer, number];
+  /** The figure of a C server that does only what any server must do. */
+  floor?(this: void, size: Size): Promise<number>;
   measure(server: LogServer, size: Size): Promise<{ readonly value: number; readonly clientCpu?: number }>;
 }
 
@@ -88,6 +92,8 @@ const comparisons: readonly Comparison[] = [
     target: [redis, 1.05],
     limit:
       'Both wait for one write of the device. Caudal also writes the segment, and has the JavaScript of row 72.',
+    floor: async ({ seconds }) =>
+      (await replicaFloor({ folder: tmpdir(), durable: true, followers: 0, seconds })).p50Us,
     measure: underLoad({ recordBytes: 1000 }, ({ p50Us }) => p50Us),
   },
   {
@@ -114,11 +120,11 @@ const comparisons: readonly Comparison[] = [
 ];
 
 function beside(peer: SmallServer, comparison: Comparison): Experiment {
-  const { row, metric, unit, how, regime, target: [best, value = 0] = [], limit } = comparison;
+  const { row, metric, unit, how, regime, target: [best, value = 0] = [], limit, floor } = comparison;
   const key = `${comparison.key} ${peer.name}`;
   const target =
     peer === best ? { target: { ratio: 'at most', value } as const, ...(limit && { limit }) } : {};
-  return {
+  const experiment: Experiment = {
     name: `${metric}, beside ${peer.name}`,
     peer: peer.name,
     how,
@@ -138,6 +144,10 @@ function beside(peer: SmallServer, comparison: Comparison): Experiment {
       }
     },
   };
+  if (floor === undefined || peer !== best) return experiment;
+  return withFloor(experiment, 'A C server stores the record, without a protocol', async (size) => [
+    await floor(size),
+  ]);
 }
 
 export const smallServers: readonly Experiment[] = [nats, redis].flatMap((peer) =>
