@@ -66,6 +66,9 @@ test('SIGTERM answers 100 pending requests and closes 1,000 idle connections wit
     return Number(/^caudal_requests_waiting (\d+)$/m.exec(text)?.[1] ?? -1);
   };
   while ((await waiting()) < 2 * pendingCount) await new Promise((resolve) => setTimeout(resolve, 20));
+  // The kernel resets connections that the broker has not accepted yet. It accepts them in order, so one response shows that it has all.
+  const last = await WireClient.connect(address);
+  await last.createTopic('last');
 
   const { code, tookMs } = await broker.end('SIGTERM');
   assert.equal(code, 0, broker.err.join('\n'));
@@ -76,7 +79,7 @@ test('SIGTERM answers 100 pending requests and closes 1,000 idle connections wit
   for (const { ended } of idle) ends.set(await ended, (ends.get(await ended) ?? 0) + 1);
   assert.deepEqual(ends, new Map([['fin', idleCount]]));
   for (const { socket } of idle) socket.destroy();
-  for (const one of [...readers, client]) await one.close().catch(() => undefined);
+  for (const one of [...readers, client, last]) await one.close().catch(() => undefined);
   await side.close().catch(() => undefined);
 });
 
