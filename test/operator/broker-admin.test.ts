@@ -16,6 +16,8 @@ let address: BrokerAddress;
 
 before(async () => {
   broker = await startCaudal({ settings: { 'log.retention.ms': '3600000', 'num.partitions': '3' } });
+  // The first request loads the admin server. On a busy machine, that takes longer than the operator waits.
+  await fetch(`http://${broker.admin}/livez`);
   const portOf = (text: string): number => Number(text.split(':').at(-1));
   address = {
     cluster: { namespace: 'a', name: 'main' },
