@@ -7,7 +7,7 @@ import { test } from 'node:test';
 
 import { batchBytesMax } from '../../limits.ts';
 import { type ConfigDefinition, meaningOf } from './config-definition.ts';
-import { brokerConfigs, fieldName, topicConfigs } from './config-tables.ts';
+import { brokerConfigs, brokerFieldConfigs, fieldName, topicConfigs } from './config-tables.ts';
 import { defaultText, parseConfigValue } from './config-value.ts';
 import {
   effectiveBrokerConfig,
@@ -185,11 +185,11 @@ test('each topic default equals the default of its broker setting', () => {
   }
 });
 
-test('the effective configuration objects have one field per configuration', () => {
+test('the effective configuration objects have one field per configuration that has an effect', () => {
   assert.deepEqual(Object.keys(topicDefaults(noConfigLayers)), [...topicConfigs.keys()].map(fieldName));
   assert.deepEqual(
     Object.keys(effectiveBrokerConfig(noConfigLayers)),
-    [...brokerConfigs.keys()].map(fieldName),
+    [...brokerFieldConfigs.keys()].map(fieldName),
   );
   assert.equal(topicDefaults(noConfigLayers).retentionMs, 336 * 60 * 60 * 1000);
 });

@@ -75,6 +75,19 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
   ].map((definition): [string, BrokerConfigDefinition] => [definition.name, definition]),
 );
 
+const withoutField = new Set<BrokerConfigDefinition>([
+  ...brokerProtectionConfigDefinitions,
+  ...brokerIdleConfigDefinitions,
+  ...idleTlsConfigDefinitions,
+  ...idleSaslConfigDefinitions,
+  ...idleControllerConfigDefinitions,
+]);
+
+/** The configurations that are fields of `BrokerConfig`. */
+export const brokerFieldConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Map(
+  [...brokerConfigs].filter(([, definition]) => !withoutField.has(definition)),
+);
+
 /** Configurations that a listener can override, and those that it can override for one SASL mechanism. */
 const perListener =
   /^(ssl\..*|sasl\..*|connections\.max\.reauth\.ms|max\.connections|max\.connection\.creation\.rate|principal\.builder\.class)$/;

@@ -20,6 +20,7 @@ import type { BrokerConfig, GroupConfigs, TopicConfig } from './config-tables.ts
 import {
   brokerConfigDefinition,
   brokerConfigs,
+  brokerFieldConfigs,
   fieldName,
   groupConfigs,
   topicConfigs,
@@ -273,7 +274,7 @@ function brokerValue(definition: BrokerConfigDefinition, layers: BrokerConfigLay
 function brokerValues(names: Iterable<string>, layers: BrokerConfigLayers): Record<string, ConfigValue> {
   const values: Record<string, ConfigValue> = {};
   for (const name of names) {
-    const definition = brokerConfigs.get(name);
+    const definition = brokerFieldConfigs.get(name);
     if (definition !== undefined) values[fieldName(name)] = brokerValue(definition, layers);
   }
   return values;
@@ -284,9 +285,10 @@ let brokerDefaults: Record<string, ConfigValue> | undefined;
 
 /** Returns the effective configuration of a broker. */
 export function effectiveBrokerConfig(layers: BrokerConfigLayers): BrokerConfig {
-  brokerDefaults ??= brokerValues(brokerConfigs.keys(), noConfigLayers);
+  brokerDefaults ??= brokerValues(brokerFieldConfigs.keys(), noConfigLayers);
   const changed = givenNames(layers);
   const bySynonym = [...synonymsByFirst].filter(([, all]) => all.some(({ name }) => changed.has(name)));
   for (const [name] of bySynonym) changed.add(name);
-  return { ...brokerDefaults, ...brokerValues(changed, layers) } as unknown as BrokerConfig;
+  // The first spread of so many fields takes several times as long.
+  return Object.assign({}, brokerDefaults, brokerValues(changed, layers)) as unknown as BrokerConfig;
 }
