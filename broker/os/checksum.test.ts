@@ -12,6 +12,8 @@ const require = createRequire(import.meta.url);
 const bytes = Uint8Array.from({ length: 1 << 20 }, (_, i) => (i * 2654435761) >>> 24);
 
 test('nodeCrc32c equals the tables for every length below 600 and for large ones, also at odd offsets', () => {
+  // This loads the native module.
+  nodeCrc32c(bytes, 0, bytes.length);
   for (let length = 0; length < 600; length++) {
     const start = length % 7;
     assert.equal(nodeCrc32c(bytes, start, start + length), crc32c(bytes, start, start + length));
@@ -45,6 +47,16 @@ test('a module that is missing, incomplete or wrong is not used', () => {
   );
 });
 
-test('without a native module, the tables are used for every length', () => {
-  assert.equal(makeCrc32c(undefined), crc32c);
+test('the native module is loaded once, when long inputs have added up; without it, the tables are used', () => {
+  for (const native of [undefined, () => 7]) {
+    let loads = 0;
+    const checksum = makeCrc32c(() => {
+      loads++;
+      return native;
+    });
+    const ofTables = crc32c(bytes, 0, 1000);
+    assert.deepEqual([checksum(bytes, 0, 1000), loads], [ofTables, 0]);
+    for (let count = 0; count < 1000; count++) checksum(bytes, 0, 1000);
+    assert.deepEqual([checksum(bytes, 0, 1000), loads], [native?.() ?? ofTables, 1]);
+  }
 });

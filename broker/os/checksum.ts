@@ -9,6 +9,8 @@ import type { Crc32c } from '../port/checksum.ts';
 
 /** Input size from which the native call is faster, in bytes: measured between 200 and 300 on x86-64. */
 const nativeBytesMin = 256;
+/** The tables are faster for less than this, because the native module takes milliseconds to load. Most starts need less. */
+const loadAfterBytes = 64 << 10;
 
 type NativeCrc32c = (bytes: Uint8Array) => number;
 
@@ -27,15 +29,18 @@ export function loadNativeCrc32c(load: () => unknown): NativeCrc32c | undefined 
   }
 }
 
-/** Returns the port on top of `native`. Without a native function, only the tables are used. */
-export function makeCrc32c(native: NativeCrc32c | undefined): Crc32c {
-  if (native === undefined) return crc32c;
+/** Returns the port. It calls `load` once, when its long inputs have added up to `loadAfterBytes`. */
+export function makeCrc32c(load: () => NativeCrc32c | undefined): Crc32c {
+  let native: NativeCrc32c | undefined;
+  let bytesUntilLoad = loadAfterBytes;
   return (bytes, start, end) => {
     if (end - start < nativeBytesMin) return crc32c(bytes, start, end);
+    if (bytesUntilLoad > 0 && (bytesUntilLoad -= end - start) <= 0) native = load();
+    if (native === undefined) return crc32c(bytes, start, end);
     return native(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end));
   };
 }
 
-const require = createRequire(import.meta.url);
-
-export const nodeCrc32c: Crc32c = makeCrc32c(loadNativeCrc32c(() => require('@node-rs/crc32')));
+export const nodeCrc32c: Crc32c = makeCrc32c(() =>
+  loadNativeCrc32c(() => createRequire(import.meta.url)('@node-rs/crc32')),
+);
