@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { debuglog } from 'node:util';
 import { Script } from 'node:vm';
 
+/** Each file is one function expression: see scripts/build.ts. */
 type CommonJsFile = (exports: object, require: (id: string) => unknown, filename: string) => void;
 
 const debug = debuglog('caudal');
@@ -48,7 +49,8 @@ export class BundleLoader {
   }
 
   #compile(filename: string, name: string): Script {
-    const source = `(function(exports,require,__filename){${readFileSync(filename, 'utf8')}\n})`;
+    // With an encoding, Node would read the file in parts of 8 KB.
+    const source = readFileSync(filename).toString();
     const path = this.#cacheFolder && join(this.#cacheFolder, `${this.#role}.${name}.code`);
     const stored = path === undefined ? undefined : readIfPossible(path);
     const script = new Script(source, { filename, ...(stored && { cachedData: stored.subarray(0, -1) }) });

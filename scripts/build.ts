@@ -20,14 +20,25 @@ const externalPackages = Object.keys(dependencies).filter((name) => !bundledPack
  * packages would waste 15 MB of its memory. They are replaced by classes whose constructors throw an error.
  */
 const requestPackages = /^(?:undici|ws|isomorphic-ws|tar-fs|tar-stream)$/;
+/** The same for the files and threads to which pino can write. It gets a stream here, and these would delay each start. */
+const pinoOutputs = /^(?:sonic-boom|thread-stream|worker_threads)$/;
 const missing = '\0missing:';
-const withoutRequests: Plugin = {
-  name: 'without requests of the Kubernetes client',
-  resolveId: (source) => (requestPackages.test(source) ? missing + source : undefined),
+const withoutUnusedPackages: Plugin = {
+  name: 'without unused packages',
+  resolveId: (source, importer) =>
+    (importer?.includes('/node_modules/pino/') ? pinoOutputs : requestPackages).test(source)
+      ? missing + source
+      : undefined,
   load: (id) =>
     id.startsWith(missing)
-      ? `module.exports = new Proxy({}, { get: (_, name) => class { constructor() { throw new Error(\`${id.slice(missing.length)} is not in the bundle: \${String(name)}\`); } } });`
+      ? `module.exports = new Proxy({}, { get: (_, name) => name === Symbol.hasInstance ? () => false : class { constructor() { throw new Error(\`${id.slice(missing.length)} is not in the bundle: \${String(name)}\`); } } });`
       : undefined,
+};
+
+/** pino looks up its callers to find such outputs. For that, V8 would search the whole bundle for line ends. */
+const withoutCallers: Plugin = {
+  name: 'without the callers of pino',
+  load: (id) => (id.endsWith('/pino/lib/caller.js') ? 'module.exports = () => [];' : undefined),
 };
 
 /** The package of the command line imports `child_process` and never calls it. So that module is loaded at its first use. */
@@ -77,7 +88,7 @@ const bundler = await rolldown({
   input: { command: commandEntry },
   platform: 'node',
   external: (id) => externalPackages.some((name) => id === name || id.startsWith(`${name}/`)),
-  plugins: [withoutRequests, lazyChildProcess],
+  plugins: [withoutUnusedPackages, withoutCallers, lazyChildProcess],
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.write({
@@ -85,6 +96,9 @@ const { output } = await bundler.write({
   // V8 can store the code of a script that has run, but not that of an ES module (cli/bundle-loader.ts).
   format: 'cjs',
   strict: true,
+  // The loader would have to copy the text to add these.
+  postBanner: '(function(exports,require,__filename){',
+  postFooter: '})',
   dynamicImportInCjs: false,
   entryFileNames: 'chunks/[name]-[hash].js',
   chunkFileNames: 'chunks/[name]-[hash].js',

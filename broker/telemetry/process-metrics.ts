@@ -2,7 +2,6 @@
 // every `lagIntervalMs` measures the lag. Requests are delayed by the same time.
 
 import { readdirSync } from 'node:fs';
-import { performance } from 'node:perf_hooks';
 
 import type { MetricDefinition, MetricRegistry } from '../base/metrics.ts';
 import { processMetrics } from '../port/broker-metrics.ts';

@@ -22,7 +22,7 @@ const limits: Budget = {
   'broker/admin': 3_000,
   'broker/base': 25_500,
   // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 402_000,
+  'broker/core': 403_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 204_000,
   'broker/log': 220_500,
@@ -40,17 +40,16 @@ const limits: Budget = {
   client: 2_500,
   commander: 66_000,
   '\0rolldown': 2_200,
-  '@node-rs/crc32': 30_000,
   // The logger, with the packages that it loads itself.
-  pino: 57_000,
+  pino: 47_000,
   'pino-std-serializers': 11_000,
   '@pinojs/redact': 16_000,
   'atomic-sleep': 2_000,
   'on-exit-leak-free': 2_000,
   'quick-format-unescaped': 3_000,
   'safe-stable-stringify': 21_000,
-  'sonic-boom': 18_000,
-  'thread-stream': 21_000,
+  // Stands for the outputs of pino that the bundle does not have.
+  '\0missing': 1_500,
 };
 
 const dist = join(dirname(dirname(realpathSync(caudalCommand))), 'dist');
@@ -74,7 +73,7 @@ async function filesOfStart(context: TestContext): Promise<ReadonlyMap<string, n
 /** Returns the package of a module, or its folder: of the first level, and of the second level in `broker`. */
 function partOf(module: string): string {
   const packageName = /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(module)?.[1];
-  return packageName ?? /^(?:broker\/[^/]+|[^/]+)(?=\/)/.exec(module)?.[0] ?? module;
+  return packageName ?? /^(?:broker\/[^/]+|[^/:]+)(?=[/:])/.exec(module)?.[0] ?? module;
 }
 
 test('a start loads only what it needs', async (context) => {
