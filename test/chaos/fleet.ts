@@ -128,7 +128,11 @@ export class Member {
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), limitMs);
     await this.#ended;
     clearTimeout(timer);
-    if (!this.#sawEnd) throw new Error(`${this.name} did not finish within ${limitMs} ms\n${this.words}`);
+    if (this.#sawEnd) return;
+    const how = this.#child.killed
+      ? `did not finish within ${limitMs} ms`
+      : `ended with ${this.#child.signalCode ?? this.#child.exitCode}, without its last line`;
+    throw new Error(`${this.name} ${how}\n${this.words}`);
   }
 
   async kill(): Promise<void> {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { headersOf, valueOf } from '../record-content.ts';
-import { say, WriterTask } from './writer-task.ts';
+import { exitAfterOutput, say, WriterTask } from './writer-task.ts';
 
 const { CompressionTypes, Kafka, logLevel } = kafkajs;
 const recordsPerRequest = 24;
@@ -87,4 +87,4 @@ for (let first = 0; !task.hasEnded; first += recordsPerRequest) {
   }
 }
 say('end');
-process.exit(0);
+exitAfterOutput();

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Producer } from '@platformatic/kafka';
 import { headersOf, valueOf } from '../record-content.ts';
-import { say, type Target, WriterTask } from './writer-task.ts';
+import { exitAfterOutput, say, type Target, WriterTask } from './writer-task.ts';
 
 const recordsPerRequestMax = 100;
 
@@ -56,4 +56,4 @@ try {
 } catch (error) {
   say(`! ${String(error)}`.replaceAll('\n', ' '));
 }
-process.exit(0);
+exitAfterOutput();

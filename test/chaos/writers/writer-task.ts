@@ -38,3 +38,6 @@ export class WriterTask {
 }
 
 export const say = (line: string): boolean => process.stdout.write(`${line}\n`);
+
+/** Output that its reader has not taken yet would be lost by `process.exit` alone. */
+export const exitAfterOutput = (): boolean => process.stdout.write('', () => process.exit(0));

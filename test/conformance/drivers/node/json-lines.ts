@@ -97,5 +97,6 @@ export async function serve(
   for await (const line of createInterface({ input: process.stdin })) {
     void run(JSON.parse(line) as Command);
   }
-  process.exit(0);
+  // Output that its reader has not taken yet would be lost by an exit at once.
+  process.stdout.write('', () => process.exit(0));
 }
