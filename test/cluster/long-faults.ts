@@ -54,8 +54,9 @@ export const longFaults: readonly Fault[] = [
         await load.untilAllProgress(writers);
         await restartInTurn(load);
         await load.untilAllProgress(writers);
-      } finally {
         await Promise.all(writers.map((writer) => writer.finish(patienceMs)));
+      } finally {
+        await Promise.all(writers.map((writer) => writer.kill()));
       }
       for (const { failures, words } of writers) assert.equal(failures, 0, words);
     },

@@ -100,8 +100,10 @@ export class ReadingGroup {
   }
 
   async #until(condition: () => boolean): Promise<void> {
-    for (const end = performance.now() + patienceMs; !condition(); await sleep(fetchEveryMs))
+    for (const end = performance.now() + patienceMs; !condition(); await sleep(fetchEveryMs)) {
+      this.#member.assertRunning();
       assert.ok(performance.now() < end, `${this.name} is stuck at ${JSON.stringify([...this.#highest])}`);
+    }
   }
 
   async #watch(): Promise<void> {

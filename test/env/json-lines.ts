@@ -41,6 +41,11 @@ export class JsonLines {
     child.on('close', (code, signal) => this.#end(new Error(`ended with ${signal ?? code}`)));
   }
 
+  /** How the child has ended, with its stderr. Undefined while it runs. */
+  get ended(): Error | undefined {
+    return this.#ended;
+  }
+
   /** Sends a request and waits for its response. */
   ask(question: JsonObject, limitMs: number): Promise<JsonObject> {
     if (this.#ended !== undefined) {

@@ -25,6 +25,8 @@ export abstract class Member {
   readonly records: string[] = [];
   /** Commits the offsets of all records that were read, and leaves the group. */
   abstract leave(): Promise<void>;
+  /** Throws if the client has ended, with its last output. */
+  assertRunning(): void {}
 }
 
 export interface MemberKind {
@@ -175,6 +177,10 @@ export class ProgramMember extends Member {
 
   leave(): Promise<void> {
     return this.#lines.close();
+  }
+
+  override assertRunning(): void {
+    if (this.#lines.ended !== undefined) throw this.#lines.ended;
   }
 }
 
