@@ -467,6 +467,7 @@ export class Broker {
   async #stop(): Promise<void> {
     const { logger } = this.#options.ports;
     await this.#membership.shutDown();
+    await this.endpoint.stopAccepting();
     this.#replication?.close();
     this.partitionVerifier.close();
     this.leaderOffsets.close();

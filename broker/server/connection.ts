@@ -106,6 +106,8 @@ export class Connection implements StreamHandler, ConnectionInfo {
   #turnBeganAt: MonotonicMs;
   #now: MonotonicMs;
   #queuedBytesSeen = 0;
+  /** True once a request other than ApiVersions has started. */
+  #isUsed = false;
   #receiving = false;
   #awaitsFlush = false;
   #awaitsAdmission = false;
@@ -151,6 +153,11 @@ export class Connection implements StreamHandler, ConnectionInfo {
   /** Requests that have started and have no response yet. */
   get waitingRequests(): number {
     return this.#pipeline.waitingCount;
+  }
+
+  /** True if the client has connected within the last `ms`, and has sent at most ApiVersions. */
+  isStarting(ms: number): boolean {
+    return !this.#isUsed && this.#services.clock.monotonic() - this.#activeAt < ms;
   }
 
   setClientSoftware(text: string): void {
@@ -229,6 +236,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.#services.observer.onRequest(request);
     if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
     this.#pipeline.start(request);
+    this.#isUsed ||= request.route.api.key !== apiKey.ApiVersions;
     const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
     this.throttle?.onHandled(request);
     if (answer instanceof Promise) this.#await(request, answer);

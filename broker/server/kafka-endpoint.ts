@@ -5,7 +5,7 @@ import { type ListenerSecurity, usesSasl, usesTls } from '../base/security-proto
 import type { BrokerConfig } from '../core/metadata/config-tables.ts';
 import { type KeyedRecords, noKeyedRecords } from '../core/metadata/keyed-records.ts';
 import type { ListenerAddress } from '../core/metadata/listener-config.ts';
-import { connectionLimits as limits, loginLimits, stopGraceMs } from '../limits.ts';
+import { connectionLimits as limits, firstRequestMs, loginLimits, stopGraceMs } from '../limits.ts';
 import type { CertificateInUse, TlsNetwork } from '../port/network.ts';
 import type { Tracer } from '../port/tracer.ts';
 import type { BrokerPorts } from '../ports.ts';
@@ -209,6 +209,10 @@ export class KafkaEndpoint {
       ({ certificateId: id }) => id !== undefined && !valid.has(id),
       'their certificate was revoked',
     );
+  }
+
+  async stopAccepting(): Promise<void> {
+    await Promise.all(this.#listeners.map((listener) => listener.stopAccepting(firstRequestMs)));
   }
 
   async close(): Promise<void> {

@@ -9,6 +9,8 @@ import type { ListenerBounds } from './listener-bounds.ts';
 import type { ConnectionRates } from './quota/connection-rates.ts';
 import type { SaslListener } from './sasl-session.ts';
 
+const pollMs = 10;
+
 export interface KafkaListenerOptions {
   /** The name in `listeners`, for example PLAINTEXT. */
   readonly name: string;
@@ -29,6 +31,7 @@ export class KafkaListener {
   #listener: Listener | undefined;
   #onEmpty: (() => void) | undefined;
   #closing = false;
+  #unbound: Promise<void> | undefined;
 
   constructor(options: KafkaListenerOptions) {
     this.#options = options;
@@ -98,14 +101,29 @@ export class KafkaListener {
     if (this.#connections.size === 0) this.#onEmpty?.();
   }
 
+  /**
+   * Stops accepting, and waits up to `waitMs` for the first requests of new connections. Clients such as franz-go do not retry when a
+   * connection ends before its first response, because they suspect missing credentials.
+   */
+  async stopAccepting(waitMs: number): Promise<void> {
+    this.#unbind();
+    const isAnyStarting = (): boolean => this.#connections.values().some((one) => one.isStarting(waitMs));
+    for (let waitedMs = 0; waitedMs < waitMs && isAnyStarting(); waitedMs += pollMs)
+      await new Promise<void>((resolve) => this.#options.timers.after(pollMs, resolve));
+  }
+
+  #unbind(): void {
+    this.#closing = true;
+    this.#unbound ??= this.#listener?.close();
+  }
+
   /** Stops accepting immediately. Running requests have `graceMs` to get their responses. */
   async close(graceMs: number): Promise<void> {
-    this.#closing = true;
-    const accepting = this.#listener?.close();
+    this.#unbind();
     for (const connection of this.#connections) connection.end();
     await this.#whenEmpty(graceMs);
     for (const connection of this.#connections) connection.destroy();
-    await accepting;
+    await this.#unbound;
   }
 
   #whenEmpty(graceMs: number): Promise<void> {
