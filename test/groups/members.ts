@@ -102,6 +102,8 @@ class PlatformaticMember extends Member {
       bootstrapBrokers: bootstrap.split(','),
       retries: 20,
     });
+    // The consumer reports a failed attempt to join again, and then repeats it. Without a listener, that would end the test.
+    this.#consumer.on('error', () => undefined);
   }
 
   async start(): Promise<this> {
