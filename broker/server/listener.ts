@@ -2,7 +2,7 @@
 // requests, then waits up to `graceMs` for pending responses, then closes all connections.
 
 import type { Network, Stream, StreamHandler, Listener } from '../port/network.ts';
-import type { Timers } from '../port/timers.ts';
+import { sleep, type Timers } from '../port/timers.ts';
 import { Connection, type ConnectionServices } from './connection.ts';
 import type { ConnectionTable } from './connection-table.ts';
 import type { ListenerBounds } from './listener-bounds.ts';
@@ -109,7 +109,7 @@ export class KafkaListener {
     this.#unbind();
     const isAnyStarting = (): boolean => this.#connections.values().some((one) => one.isStarting(waitMs));
     for (let waitedMs = 0; waitedMs < waitMs && isAnyStarting(); waitedMs += pollMs)
-      await new Promise<void>((resolve) => this.#options.timers.after(pollMs, resolve));
+      await sleep(this.#options.timers, pollMs);
   }
 
   #unbind(): void {
