@@ -262,7 +262,7 @@ export const groupsAskedMax = 500;
 export const groupResetsMax = 8;
 /** During a stop, requests and their responses have this long to finish before connections are closed. */
 export const stopGraceMs = 2_000;
-/** Before that, a client that has just connected has this long to send its first request. */
+/** During a stop, a client that has just connected has this long to send its first request. */
 export const firstRequestMs = 500;
 /** Metric series, about 200 bytes each. Further series are dropped and counted in a metric of their own. */
 export const metricSeriesMax = 100_000;

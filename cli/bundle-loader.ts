@@ -60,7 +60,7 @@ export class BundleLoader {
     return script;
   }
 
-  /** Without permission or space, the next start compiles again. */
+  /** Stores the code that has run. Without permission or space, the next start compiles again. */
   storeCode(): void {
     for (const [path, { script, starts }] of this.#unstored) {
       const temporary = `${path}.${process.pid}`;

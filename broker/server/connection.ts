@@ -155,7 +155,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     return this.#pipeline.waitingCount;
   }
 
-  /** True if the client has connected within the last `ms`, and has sent at most ApiVersions. */
+  /** True if the client has sent at most ApiVersions, and was active within the last `ms`. */
   isStarting(ms: number): boolean {
     return !this.#isUsed && this.#services.clock.monotonic() - this.#activeAt < ms;
   }

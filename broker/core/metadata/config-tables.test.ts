@@ -185,7 +185,7 @@ test('each topic default equals the default of its broker setting', () => {
   }
 });
 
-test('the effective configuration objects have one field per configuration that has an effect', () => {
+test('the effective configuration objects have one field per configuration, except idle and protection settings', () => {
   assert.deepEqual(Object.keys(topicDefaults(noConfigLayers)), [...topicConfigs.keys()].map(fieldName));
   assert.deepEqual(
     Object.keys(effectiveBrokerConfig(noConfigLayers)),
