@@ -1,6 +1,8 @@
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -49,6 +51,23 @@ final class GroupMember {
         end.start();
     }
 
+    /**
+     * With the consumer protocol, a thread of the client may learn of a new leader while poll collects records. Then poll throws, and
+     * drops the records that it has collected. So the member returns to the first unread offsets.
+     */
+    private static Iterable<ConsumerRecord<byte[], byte[]>> poll(
+            KafkaConsumer<byte[], byte[]> consumer, Map<TopicPartition, Long> unread) {
+        unread.keySet().retainAll(consumer.assignment());
+        try {
+            return consumer.poll(Duration.ofMillis(100));
+        } catch (IllegalStateException race) {
+            if (!String.valueOf(race.getMessage()).contains("without a valid current position")) throw race;
+            unread.keySet().retainAll(consumer.assignment());
+            unread.forEach(consumer::seek);
+            return List.of();
+        }
+    }
+
     public static void main(String[] args) {
         Properties properties = new Properties();
         properties.put("bootstrap.servers", args[0]);
@@ -75,9 +94,11 @@ final class GroupMember {
         else if (args[2].equals("java-pattern")) consumer.subscribe(Pattern.compile(args[3]), listener);
         else consumer.subscribe(List.of(args[3]), listener);
         Object before = null;
+        Map<TopicPartition, Long> unread = new HashMap<>();
         try {
             while (true) {
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+                for (ConsumerRecord<byte[], byte[]> record : poll(consumer, unread)) {
+                    unread.put(new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
                     tell("{\"event\":\"record\",\"partition\":" + record.partition() + ",\"offset\":"
                         + record.offset() + "}");
                 }
