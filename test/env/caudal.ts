@@ -151,9 +151,15 @@ export class CaudalPeer {
 
   async stop(): Promise<void> {
     this.#isServing = false;
-    if (this.#child !== undefined && !(await stopChild(this.#child, 'SIGTERM', patienceMs))) {
+    const child = this.#child;
+    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
+    if (!(await stopChild(child, 'SIGTERM', patienceMs)))
       throw new Error(`the broker did not stop in time\n${await tailOf(this.logFile)}`);
-    }
+    const { exitCode, signalCode } = child as ChildProcess;
+    if (exitCode !== 0 && !sentByTests.has(signalCode))
+      throw new Violation(
+        `the broker crashed while it stopped (${signalCode ?? exitCode})\n${await tailOf(this.logFile)}`,
+      );
   }
 
   async kill(): Promise<void> {
