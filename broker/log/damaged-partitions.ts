@@ -4,6 +4,7 @@
 // have all records, `replace` makes room for a new copy.
 
 import type { Checkpointer } from './checkpointer.ts';
+import { setAside } from './folder-changes.ts';
 import type { LogStore, PartitionIdentity } from './log-store.ts';
 import { partitionFolderName } from './partition-folder.ts';
 
@@ -42,7 +43,7 @@ export class DamagedPartitions extends Map<string, string> {
   /** The cluster does not need this copy. Resolves when the partition can be added again, without records. Rejects with DiskError. */
   async replace(identity: PartitionIdentity): Promise<void> {
     const name = partitionFolderName(identity.topic, identity.partition);
-    this.#store.setAside(identity);
+    setAside(this.#store.context, identity);
     this.#checkpointer.kept.delete(name);
     this.delete(name);
     await this.#store.forget(identity.topicId, identity.partition);

@@ -19,12 +19,11 @@ import type { Clock } from '../port/clock.ts';
 import { type Disk, DiskError } from '../port/disk.ts';
 import type { Logger } from '../port/logger.ts';
 import type { Random } from '../port/random.ts';
-import { writeCheckedFile } from './atomic-file.ts';
 import type { FilePool } from './file-pool.ts';
+import { ensureFolder, markAsDeleted, setAside } from './folder-changes.ts';
 import type { LogConfig } from './log-config.ts';
-import { deletedFolderName, partitionFolderName, strayFolderName } from './partition-folder.ts';
+import { partitionFolderName } from './partition-folder.ts';
 import { PartitionLog, type PartitionLogState, type PlacedBatch } from './partition-log.ts';
-import { encodePartitionMetadata, partitionMetadataName } from './partition-metadata.ts';
 import { ScheduledDeletions } from './scheduled-deletions.ts';
 import { StoredPartition } from './stored-partition.ts';
 import type { TailCache } from './tail-cache.ts';
@@ -51,12 +50,20 @@ export interface PartitionIdentity {
   readonly partition: number;
 }
 
+interface Truncation {
+  /** The `mark` of the write-ahead log before the truncation entry. */
+  readonly mark: number;
+  readonly ended: Promise<void>;
+}
+
 /** File that tests if a full disk has space again, and its size. */
 const spaceTestName = '.space';
 const spaceTestBytes = 4 << 20;
 
 const noSpaceForWal = (directory: string): DiskError =>
   new DiskError('no-space', directory, 'ENOSPC: no space left on device for another write-ahead file');
+
+const stopping = (directory: string): DiskError => new DiskError('io', directory, 'the broker stops');
 
 export class LogStore {
   readonly context: LogStoreContext;
@@ -70,8 +77,8 @@ export class LogStore {
   checkpointAsked = false;
   #state: DiskState = 'online';
   readonly #offlineWaiters = new Set<() => void>();
-  /** Logs that are being truncated, with the `mark` of the write-ahead log before the truncation entry. */
-  readonly #truncating = new Map<StoredPartition, number>();
+  #isClosed = false;
+  readonly #truncating = new Map<StoredPartition, Truncation>();
   readonly deletions: ScheduledDeletions;
   /** Why the state last changed. */
   stateReason = '';
@@ -131,30 +138,6 @@ export class LogStore {
     return stored;
   }
 
-  /**
-   * Creates the folder at the first write, since most partitions of a large topic stay empty for long. An existing folder belongs
-   * to another topic that is no longer in the metadata. It is renamed and never written to. Throws DiskError.
-   */
-  ensureFolder(log: PartitionLog): void {
-    if (log.hasFolder) return;
-    const { disk } = this.context;
-    this.setAside(log);
-    disk.makeDirectory(log.directory);
-    const metadata = new TextEncoder().encode(encodePartitionMetadata(log.topicId));
-    writeCheckedFile(disk, `${log.directory}/${partitionMetadataName}`, metadata);
-    log.hasFolder = true;
-  }
-
-  /** Renames the folder of a partition, if there is one. The broker neither uses nor deletes it. Throws DiskError. */
-  setAside({ topic, partition }: Pick<PartitionIdentity, 'topic' | 'partition'>): void {
-    const { disk, directory, random, logger } = this.context;
-    const name = partitionFolderName(topic, partition);
-    if (!disk.exists(`${directory}/${name}`)) return;
-    const strayName = strayFolderName(topic, partition, random.uuid());
-    disk.rename(`${directory}/${name}`, `${directory}/${strayName}`);
-    logger.warn('folder renamed; the broker no longer uses it', { from: name, to: strayName });
-  }
-
   /** Marks `stored` as dirty, so that `endOfTurn` writes its batches. */
   touch(stored: StoredPartition): void {
     if (stored.dirty) return;
@@ -183,7 +166,7 @@ export class LogStore {
   /** Copies the pending batches into the write-ahead group. Returns false when they do not fit. */
   #logAhead({ acksAfter, log, walClient }: StoredPartition): boolean {
     if (acksAfter === 'checkpoint') this.durableBytes += log.pendingBytes;
-    if (acksAfter !== 'wal' || this.#state === 'offline') return false;
+    if (acksAfter !== 'wal' || this.#state === 'offline' || this.#isClosed) return false;
     if (!this.wal.hasRoom(log.pendingBytes, log.pendingBatches)) {
       this.wal.growAgain();
       return false;
@@ -199,10 +182,11 @@ export class LogStore {
     const before = log.writtenOffset;
     try {
       if (this.#state === 'offline') throw new DiskError('io', log.directory, 'the disk is offline');
+      if (this.#isClosed) throw stopping(log.directory);
       // Batches in a segment but not in the write-ahead log would leave a gap there.
       if (stored.acksAfter === 'wal' && !stored.logged)
         throw new WalOverflowError('too many bytes wait for the disk');
-      this.ensureFolder(log);
+      ensureFolder(this.context, log);
       log.write();
       stored.checkpointDue = true;
       if (this.#state === 'full' && !this.wal.isStalled) this.#setState('online', 'writes succeed again');
@@ -273,6 +257,22 @@ export class LogStore {
     this.onStateChange();
   }
 
+  /** Rejects all further changes. Resolves when the write-ahead log is closed and all truncations have ended. */
+  async close(): Promise<void> {
+    this.endOfTurn();
+    this.#isClosed = true;
+    await this.wal.close();
+    // These entries found no space. Their logs may be half changed, so the next start must recover.
+    if (this.#offlineWaiters.size > 0) this.goOffline(noSpaceForWal(this.context.directory));
+    await Promise.all(Array.from(this.#truncating.values(), ({ ended }) => ended));
+  }
+
+  /** Throws DiskError if the write-ahead log takes no entries. */
+  #requireWal(): void {
+    if (this.#isClosed) throw stopping(this.context.directory);
+    if (this.wal.isStalled) throw noSpaceForWal(this.context.directory);
+  }
+
   /** Places a validated batch in memory. The caller has already checked the producer. */
   append(
     stored: StoredPartition,
@@ -333,7 +333,7 @@ export class LogStore {
   async deleteRecordsBefore(stored: StoredPartition, offset: Offset): Promise<void> {
     const { log } = stored;
     if (offset > log.logStartOffset) {
-      if (this.wal.isStalled) throw noSpaceForWal(this.context.directory);
+      this.#requireWal();
       log.advanceStart(offset);
       stored.checkpointDue = true;
       stored.startLogged = this.#untilLogged((onDurable) =>
@@ -350,10 +350,10 @@ export class LogStore {
    */
   async truncate(stored: StoredPartition, offset: Offset): Promise<void> {
     const { log } = stored;
-    if (this.wal.isStalled) throw noSpaceForWal(this.context.directory);
+    this.#requireWal();
     this.endOfTurn();
     const end = await truncatedEnd(log, offset);
-    if (log.closed) return;
+    if (log.closed || this.#isClosed) return;
     if (end >= log.logEndOffset) return log.endEpochs();
     await this.#whileTruncating(stored, async () => {
       // The entry must be durable before the file is truncated. Otherwise records below the recovery point would seem to be lost.
@@ -370,7 +370,8 @@ export class LogStore {
 
   /** Checkpoints do not cover `stored` until `work` ends. */
   async #whileTruncating(stored: StoredPartition, work: () => Promise<void>): Promise<void> {
-    this.#truncating.set(stored, this.wal.mark());
+    const { promise: ended, resolve: onEnd } = Promise.withResolvers<void>();
+    this.#truncating.set(stored, { mark: this.wal.mark(), ended });
     try {
       await work();
     } catch (error) {
@@ -379,6 +380,7 @@ export class LogStore {
       throw error;
     } finally {
       this.#truncating.delete(stored);
+      onEnd();
     }
   }
 
@@ -392,11 +394,11 @@ export class LogStore {
    */
   async restartAt(stored: StoredPartition, offset: Offset): Promise<void> {
     const { log } = stored;
-    if (this.wal.isStalled) throw noSpaceForWal(this.context.directory);
+    this.#requireWal();
     this.endOfTurn();
     await this.#whileTruncating(stored, async () => {
       // Without a folder, a start would not know the offset.
-      this.ensureFolder(log);
+      ensureFolder(this.context, log);
       // If only the first entry is durable, the log is empty and continues at 0.
       await this.#untilLogged((onDurable) => {
         this.wal.truncate(stored.walClient!, 0 as Offset);
@@ -428,7 +430,7 @@ export class LogStore {
 
   /** The `mark` of the write-ahead log for a checkpoint that begins now. It does not cover logs that are being truncated. */
   checkpointMark(): number {
-    return Math.min(this.wal.mark(), ...this.#truncating.values());
+    return Math.min(this.wal.mark(), ...Array.from(this.#truncating.values(), ({ mark }) => mark));
   }
 
   /** Adds an entry to the write-ahead log and resolves once it is durable. Rejects with DiskError. */
@@ -438,6 +440,7 @@ export class LogStore {
       const rejectOffline = (): void =>
         reject(new DiskError('io', this.context.directory, 'the disk is offline'));
       if (this.#state === 'offline') return rejectOffline();
+      if (this.#isClosed) return reject(stopping(this.context.directory));
       this.#offlineWaiters.add(rejectOffline);
       add(() => {
         this.#offlineWaiters.delete(rejectOffline);
@@ -452,6 +455,8 @@ export class LogStore {
    * with the same topic id after `onDurable`. With `keepsFolder`, the folder stays as a stray.
    */
   drop(stored: StoredPartition, onDurable?: () => void, keepsFolder = false): void {
+    // The next start compares the folders with the metadata.
+    if (this.#isClosed) return;
     const { log } = stored;
     this.takeOutOfService(stored);
     if (stored.dirty) {
@@ -474,12 +479,10 @@ export class LogStore {
   }
 
   #giveUpFolder(log: PartitionLog, isKept: boolean): void {
-    const { disk, directory, random, clock } = this.context;
-    const path = `${directory}/${deletedFolderName(log.topic, log.partition, random.uuid())}`;
     try {
-      if (isKept) return this.setAside(log);
-      disk.rename(log.directory, path);
-      this.deletions.addFolders([path], clock.wall() + log.config.fileDeleteDelayMs);
+      if (isKept) return setAside(this.context, log);
+      const path = markAsDeleted(this.context, log);
+      this.deletions.addFolders([path], this.context.clock.wall() + log.config.fileDeleteDelayMs);
     } catch (error) {
       // The deletion is committed: the next start finds the orphaned folder and deletes it.
       if (!(error instanceof DiskError)) throw error;

@@ -423,8 +423,7 @@ export async function closeLogStore(
   brokerEpoch: number,
 ): Promise<void> {
   const { disk, directory } = store.context;
-  store.endOfTurn();
-  await store.wal.close();
+  await store.close();
   assertOnline(store);
   await checkpointer.run(syncsInFlight);
   await processInParallel(

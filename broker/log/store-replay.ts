@@ -21,6 +21,7 @@ import {
   batchProducerId,
 } from '../protocol/record-batch.ts';
 import { CorruptLogError } from './corrupt-log.ts';
+import { ensureFolder } from './folder-changes.ts';
 import type { LoggedTruncations } from './logged-truncations.ts';
 import type { LogStore } from './log-store.ts';
 import type { PartitionLog } from './partition-log.ts';
@@ -109,13 +110,13 @@ export class StoreReplay {
    */
   #advanceStart(log: PartitionLog, offset: Offset): void {
     if (offset <= log.writtenOffset) return log.advanceStart(offset);
-    this.#store.ensureFolder(log);
+    ensureFolder(this.#store.context, log);
     log.truncateFullyTo(offset);
   }
 
   #flush(log: PartitionLog): void {
     if (log.pendingBytes === 0) return;
-    this.#store.ensureFolder(log);
+    ensureFolder(this.#store.context, log);
     try {
       log.write();
     } finally {

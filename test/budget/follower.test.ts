@@ -4,6 +4,7 @@ import { brokerId } from '../../broker/base/brand.ts';
 import { ConfigCache } from '../../broker/core/metadata/config-cache.ts';
 import { emptyImage } from '../../broker/core/metadata/image.ts';
 import { openPartitionLogs } from '../../broker/host/partition-logs.ts';
+import { ensureFolder } from '../../broker/log/folder-changes.ts';
 import { placeBatch } from '../../broker/protocol/record-batch.ts';
 import { plainConfig } from '../log/log-fixture.ts';
 import { SimWorld } from '../sim/sim-world.ts';
@@ -44,7 +45,7 @@ async function costsOfResponse(context: TestContext, isCopy: boolean): Promise<[
     { topic: 't', topicId: ports.random.uuid(), partition: 0 },
     { ...plainConfig, indexIntervalBytes: 4096 },
   );
-  store.ensureFolder(stored.log);
+  ensureFolder(store.context, stored.log);
   if (isCopy) store.beginCopy(stored);
 
   const bytes = batchCount * batch.length;
