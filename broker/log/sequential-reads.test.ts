@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { LogFixture, timedBatch } from '../../test/log/log-fixture.ts';
 import type { Offset } from '../base/brand.ts';
 import { crc32c } from '../base/crc32c.ts';
+import { Prng } from '../base/prng.ts';
 import { ReadPath } from '../host/replication/read-path.ts';
 import { CorruptLogError } from './corrupt-log.ts';
 import type { LogConfig } from './log-config.ts';
@@ -74,6 +75,24 @@ test('a reader that goes on in order gets every batch once, over all segments, w
     const read = await bench.readOn(0, maxBytes);
     assert.ok(read.equals(Buffer.concat(bench.batches)), `${maxBytes} bytes at a time`);
     assert.ok(bench.fileReads <= read.length / 2048 + 10, `${bench.fileReads} reads of ${read.length} bytes`);
+  }
+});
+
+test('readers with any offsets and response sizes get consecutive batches, although their blocks overlap', async () => {
+  for (let seed = 1; seed <= 40; seed++) {
+    const prng = new Prng(seed);
+    const bench = new Bench({ segmentBytes: prng.pick([9_000, 1 << 20]) }, prng.pick([16_384, 1 << 20]));
+    bench.append(200);
+    const readSome = async (): Promise<void> => {
+      let next = prng.between(0, 599);
+      for (let count = prng.between(1, 8); count > 0 && next < 600; count--) {
+        const read = await bench.read(next, prng.pick([1, 700, 3_000, 10_000]));
+        const expected = Buffer.concat(bench.batches.slice(Math.floor(next / 3))).subarray(0, read.length);
+        assert.ok(read.length > 0 && read.equals(expected), `seed ${seed}, offset ${next}`);
+        next = nextOffsetOf([read]);
+      }
+    };
+    for (let round = 0; round < 10; round++) await Promise.all([readSome(), readSome()]);
   }
 });
 

@@ -123,12 +123,15 @@ export class SequentialReads {
     const chunks: Chunk[] = [];
     let bytes = 0;
     let block: Block | undefined = first;
+    // The blocks of different readers overlap, so the next block may begin before this offset.
+    let { offset } = range;
     while (block?.content !== undefined) {
       const { content } = block;
       const { chunk, end } = content;
-      const from = range.offset >= content.resumeOffset ? content.resumeAt : 0;
+      const from = offset >= content.resumeOffset ? content.resumeAt : 0;
       const span = selectBatches(chunk.bytes, from, end, {
-        ...range,
+        offset,
+        limitOffset: range.limitOffset,
         maxBytes: range.maxBytes - bytes,
         minOneBatch: range.minOneBatch && bytes === 0,
       });
@@ -147,7 +150,8 @@ export class SequentialReads {
       }
       if (this.#finished.has(block)) this.#checksSinceShared = 0;
       this.#finished.set(block, log);
-      block = this.#find(log, content.nextOffset);
+      offset = content.nextOffset;
+      block = this.#find(log, offset);
     }
     if (block !== undefined && block.content === undefined) void this.#load(log, block, range.maxBytes);
     return bytes === 0 ? nothingRead : { parts, bytes, chunks };
