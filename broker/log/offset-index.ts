@@ -52,6 +52,11 @@ export class OffsetIndex {
     return rank === 0 ? 0 : this.#positions[rank - 1]!;
   }
 
+  /** Removes the entries from `relativeOffset` on. */
+  truncate(relativeOffset: number): void {
+    this.#count = this.#rank(relativeOffset - 1);
+  }
+
   encode(): Uint8Array {
     const bytes = new Uint8Array(this.#count * offsetIndexEntryBytes);
     const view = new DataView(bytes.buffer);

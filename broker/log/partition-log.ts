@@ -29,7 +29,7 @@ import {
 } from '../protocol/record-batch.ts';
 import type { CorruptLogError } from './corrupt-log.ts';
 import { type LogConfig, segmentAgeMax } from './log-config.ts';
-import { type AppendedBatch, Segment, type SegmentContext } from './segment.ts';
+import { type AppendedBatch, type MaxTimestamp, Segment, type SegmentContext } from './segment.ts';
 import { type TailCache, TailRanges, type TailSlice } from './tail-cache.ts';
 
 export interface PartitionLogOptions {
@@ -452,9 +452,9 @@ export class PartitionLog {
   }
 
   /** Truncates segment `index` at `position`, and removes all later segments. The log then ends at `offset`. */
-  truncateAt(index: number, position: number, offset: Offset): string[] {
+  truncateAt(index: number, position: number, offset: Offset, newest?: MaxTimestamp): string[] {
     const dropped = this.#segments.splice(index + 1);
-    this.#segments[index]!.truncate(position, offset);
+    this.#segments[index]!.truncate(position, offset, newest);
     this.#setEnd(offset);
     return dropped.flatMap((segment) => segment.markDeleted());
   }

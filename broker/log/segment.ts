@@ -231,9 +231,11 @@ export class Segment {
    */
   async rebuildIndexes(indexIntervalBytes: number): Promise<Indexes> {
     const built = newIndexes();
+    const { truncations } = this;
     const end = await this.#scan(0, (batch, position) =>
       this.#index(built, batch, position, indexIntervalBytes),
     );
+    if (truncations !== this.truncations) return this.rebuildIndexes(indexIntervalBytes);
     if (end?.kind === 'invalid') throw new CorruptLogError(this.logPath, end.position, end.reason);
     this.#indexes = built;
     return built;
@@ -316,8 +318,11 @@ export class Segment {
     this.sealed = this.#indexes !== undefined;
   }
 
-  /** Truncates the log file at `position`, the start of the batch whose first offset is `nextOffset`. */
-  truncate(position: number, nextOffset: number): void {
+  /**
+   * Truncates the log file at `position`, the start of the batch whose first offset is `nextOffset`. `newest` covers the batches from
+   * `positionNear(nextOffset - 1)` to there. Without it, the indexes must be rebuilt.
+   */
+  truncate(position: number, nextOffset: number, newest?: MaxTimestamp): void {
     this.#context.files.use(this.logPath).truncate(position);
     this.size = position;
     this.nextOffset = nextOffset;
@@ -326,9 +331,22 @@ export class Segment {
     this.syncedBytes = Math.min(this.syncedBytes, position) - 1;
     this.sealed = false;
     this.transactions.truncate(nextOffset);
-    this.#indexes = position === 0 ? newIndexes() : undefined;
+    this.#indexes = position === 0 ? newIndexes() : newest && this.#truncatedIndexes(newest);
     if (position === 0) this.firstTimestamp = -1;
     this.removeIndexes();
+  }
+
+  #truncatedIndexes(newest: MaxTimestamp): Indexes | undefined {
+    const indexes = this.#indexes;
+    if (indexes === undefined) return undefined;
+    indexes.offsets.truncate(this.nextOffset - this.baseOffset);
+    indexes.times.truncate(this.nextOffset - this.baseOffset);
+    const last = indexes.times.last();
+    indexes.maxTimestamp =
+      last !== undefined && last.timestamp >= newest.timestamp
+        ? { timestamp: last.timestamp, offset: last.relativeOffset + this.baseOffset }
+        : newest;
+    return indexes;
   }
 
   /** Removes stale index files. Returns true if there were any. */
@@ -447,5 +465,5 @@ export class Segment {
 }
 
 /** Timestamp of a batch for the time index; -1 for a batch that compaction has emptied. */
-const indexedTimestamp = (bytes: Uint8Array, start: number): number =>
+export const indexedTimestamp = (bytes: Uint8Array, start: number): number =>
   batchRecordsCount(bytes, start) === 0 ? -1 : batchNewestTime(bytes, start);

@@ -74,6 +74,11 @@ export class TimeIndex {
     return low === this.#count ? undefined : this.#at(low);
   }
 
+  /** Removes the entries from `relativeOffset` on. */
+  truncate(relativeOffset: number): void {
+    while (this.#count > 0 && this.#offsets[this.#count - 1]! >= relativeOffset) this.#count--;
+  }
+
   encode(): Uint8Array {
     const bytes = new Uint8Array(this.#count * timeIndexEntryBytes);
     const view = new DataView(bytes.buffer);

@@ -3,9 +3,10 @@
 import type { Offset } from '../base/brand.ts';
 import { applyToProducers } from '../core/partition/batch-producers.ts';
 import { batchBaseOffset, batchLastOffset } from '../protocol/record-batch.ts';
+import { CorruptLogError } from './corrupt-log.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { batchesOf } from './segment-batches.ts';
-import type { Segment } from './segment.ts';
+import { indexedTimestamp, type MaxTimestamp, noTimestamp, type Segment } from './segment.ts';
 import { fileNames, newestSnapshot, removeSnapshots } from './snapshot-files.ts';
 
 /** The end of a batch, or the start of a segment. */
@@ -13,18 +14,22 @@ interface Place {
   readonly segment: Segment;
   readonly position: number;
   readonly offset: number;
+  /** The newest timestamp of the batches that were read to find this place. */
+  readonly newest: MaxTimestamp;
 }
 
 /** Finds the end of the last batch before `offset` in `segment`. */
 async function placeIn(log: PartitionLog, segment: Segment, offset: Offset): Promise<Place> {
-  let place = { segment, position: 0, offset: Math.min(segment.baseOffset, offset) };
+  let place = { segment, position: 0, offset: Math.min(segment.baseOffset, offset), newest: noTimestamp };
   if (segment.size === 0) return place;
   if (segment.sealed) segment.loadStored();
   const near = segment.positionNear(offset - 1) ?? 0;
   for await (const { bytes, start, length, position } of batchesOf(log, segment, near)) {
     const nextOffset = batchLastOffset(bytes, start) + 1;
     if (nextOffset > offset) break;
-    place = { segment, position: position + length, offset: nextOffset };
+    const timestamp = indexedTimestamp(bytes, start);
+    const newest = timestamp > place.newest.timestamp ? { timestamp, offset: nextOffset - 1 } : place.newest;
+    place = { segment, position: position + length, offset: nextOffset, newest };
   }
   return place;
 }
@@ -51,6 +56,14 @@ const endAfter = ({ logStartOffset }: PartitionLog, offset: Offset, place: Place
 /** Returns the log end after a truncation at `offset`. Rejects with DiskError and CorruptLogError. */
 export async function truncatedEnd(log: PartitionLog, offset: Offset): Promise<Offset> {
   if (offset >= log.logEndOffset) return log.logEndOffset;
+  try {
+    // After a crash, the last segment has no indexes. Each step of the truncation would read all of it.
+    await log.segments[log.segmentIndexFor(offset)]!.indexes(log.config.indexIntervalBytes);
+  } catch (error) {
+    // The truncation may remove the damaged batch.
+    if (!(error instanceof CorruptLogError)) throw error;
+  }
+  if (log.closed) return offset;
   return endAfter(log, offset, await placeOf(log, offset));
 }
 
@@ -72,7 +85,7 @@ export async function truncateLog(
   onTruncated(
     end > place.offset || end < log.segments[0]!.baseOffset
       ? log.truncateFullyTo(end)
-      : log.truncateAt(log.segments.indexOf(place.segment), place.position, end),
+      : log.truncateAt(log.segments.indexOf(place.segment), place.position, end, place.newest),
   );
 }
 

@@ -25,7 +25,7 @@ const limits: Budget = {
   'broker/core': 403_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 204_000,
-  'broker/log': 222_000,
+  'broker/log': 223_500,
   'broker/observe': 36_500,
   'broker/os': 31_000,
   'broker/peer': 15_500,

@@ -245,3 +245,50 @@ test('a partition that left just before a power cut returns without its old reco
   await follower.kill();
   assert.deepEqual(follower.batches, [[0, 1]]);
 });
+
+test('a truncation reads only the end of its segment, and the indexes stay right', async () => {
+  const follower = await Follower.start({ indexIntervalBytes: 2_000 });
+  const times: number[] = [];
+  const grow = async (count: number, epoch: number): Promise<void> => {
+    for (let done = 0; done < count; done++) {
+      const [offset, timestamp] = [times.length, 1_000 + times.length + follower.prng.between(0, 30)];
+      const producer = { producerId: 7, producerEpoch: 0, baseSequence: offset };
+      times.push(timestamp);
+      await follower.copy(offset, epoch, batchOf([record('x'.repeat(500), { timestamp })], producer));
+    }
+  };
+  for (let round = 0; round < 15; round++) {
+    await grow(20, 1);
+    await follower.checkpoint();
+  }
+  let readBytes = 0;
+  follower.disk.wait = async (kind, bytes) => void (readBytes += kind === 'read' ? bytes : 0);
+  for (let epoch = 2; epoch < 30; epoch++) {
+    await follower.checkpoint();
+    await grow(10, epoch);
+    times.length -= follower.prng.between(1, 9);
+    readBytes = 0;
+    await follower.truncate(times.length);
+    const { active, config } = follower.stored.log;
+    assert.ok(readBytes > 0 && readBytes < 30_000, `${readBytes} of ${active.size} bytes were read`);
+    const newest = Math.max(...times);
+    const { maxTimestamp } = await active.timedIndexes(config.indexIntervalBytes);
+    assert.deepEqual(maxTimestamp, { timestamp: newest, offset: times.indexOf(newest) });
+    assert.ok(active.positionNear(Infinity)! < active.size);
+    assert.equal(active.timestampUpTo(times.length), undefined);
+  }
+});
+
+test('indexes that are rebuilt during a truncation have no removed batches', async () => {
+  const follower = await Follower.start({ indexIntervalBytes: 500 });
+  for (let offset = 0; offset < 20; offset++) await follower.copy(offset, 1);
+  await follower.checkpoint();
+  await follower.kill();
+  const { log } = follower.stored;
+  let isFirst = true;
+  const release = follower.hold((kind) => kind === 'read' && isFirst && !(isFirst = false));
+  const rebuilt = log.active.rebuildIndexes(500);
+  log.truncateAt(0, 5 * batchOfBytes(1000).length, 5 as Offset);
+  release();
+  assert.ok((await rebuilt).offsets.lookup(Infinity) < log.active.size);
+});
