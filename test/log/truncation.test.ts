@@ -285,10 +285,14 @@ test('indexes that are rebuilt during a truncation have no removed batches', asy
   await follower.checkpoint();
   await follower.kill();
   const { log } = follower.stored;
-  let isFirst = true;
-  const release = follower.hold((kind) => kind === 'read' && isFirst && !(isFirst = false));
-  const rebuilt = log.active.rebuildIndexes(500);
-  log.truncateAt(0, 5 * batchOfBytes(1000).length, 5 as Offset);
-  release();
-  assert.ok((await rebuilt).offsets.lookup(Infinity) < log.active.size);
+  const file = log.context.files.use(log.active.logPath);
+  const read = file.read.bind(file);
+  file.read = async (into, position) => {
+    const count = await read(into, position);
+    if (log.logEndOffset > 5) log.truncateAt(0, 5 * batchOfBytes(1000).length, 5 as Offset);
+    return count;
+  };
+  const { offsets } = await log.active.rebuildIndexes(500);
+  assert.equal(log.logEndOffset, 5);
+  assert.ok(offsets.lookup(Infinity) < log.active.size);
 });
