@@ -16,11 +16,9 @@ import type { LeaderEpoch, Offset, PartitionId, TopicId } from '../base/brand.ts
 import type { Chunk } from '../base/chunk.ts';
 import type { Crc32c } from '../port/checksum.ts';
 import type { Clock } from '../port/clock.ts';
-import { type Disk, DiskError } from '../port/disk.ts';
-import type { Logger } from '../port/logger.ts';
-import type { Random } from '../port/random.ts';
+import { DiskError } from '../port/disk.ts';
 import type { FilePool } from './file-pool.ts';
-import { ensureFolder, markAsDeleted, setAside } from './folder-changes.ts';
+import { ensureFolder, type FolderContext, markAsDeleted, setAside } from './folder-changes.ts';
 import type { LogConfig } from './log-config.ts';
 import { partitionFolderName } from './partition-folder.ts';
 import { PartitionLog, type PartitionLogState, type PlacedBatch } from './partition-log.ts';
@@ -30,15 +28,11 @@ import type { TailCache } from './tail-cache.ts';
 import { rebuildProducers, restartLog, truncatedEnd, truncateLog } from './truncation.ts';
 import { WalOverflowError, type WriteAheadLog } from './wal/write-ahead-log.ts';
 
-export interface LogStoreContext {
-  readonly disk: Disk;
-  readonly directory: string;
+export interface LogStoreContext extends FolderContext {
   readonly files: FilePool;
   readonly tail: TailCache;
   readonly crc32c: Crc32c;
   readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 /** `full`: appends are rejected until the disk has space. `offline`: no writes until a restart. */
