@@ -10,15 +10,17 @@ import type { TestRun } from './test-run.ts';
 const runner = new URL('test-run.ts', import.meta.url).href;
 
 /** Runs a file in a process of its own: inside of another test run, Node's runner skips all files. */
-async function runOf(folder: string, file: string): Promise<TestRun> {
+async function runOf(folder: string, file: string, exitLimitMs = 60_000): Promise<TestRun> {
   const script = join(folder, 'run.mjs');
   await writeFile(
     script,
     `import { runTests } from ${JSON.stringify(runner)};
-     const job = { files: [${JSON.stringify(file)}], isSimulated: false };
+     const job = { files: [${JSON.stringify(file)}], isSimulated: true };
      console.log(JSON.stringify(await runTests(job, AbortSignal.timeout(60_000))));`,
   );
-  const { stdout } = await mustRun('env', ['-u', 'NODE_TEST_CONTEXT', process.execPath, script]);
+  const { stdout } = await mustRun('env', ['-u', 'NODE_TEST_CONTEXT', process.execPath, script], {
+    env: { TEST_EXIT_LIMIT_MS: String(exitLimitMs) },
+  });
   return JSON.parse(stdout.toString()) as TestRun;
 }
 
@@ -39,6 +41,27 @@ test('a failure in a suite is reported with its error and the output of the file
     const names = failures.map((failure) => failure.test);
     assert.deepEqual([passed, names, skipped], [1, ['bad'], ['left out: no reason']]);
     assert.match(report, /printed[^]*✖ bad \(.*x\.test\.mjs:4\)\nError: broken/);
+  } finally {
+    await removeFolder(folder);
+  }
+});
+
+test('a process that hangs during its exit is killed, and the failure is no violation', async () => {
+  const folder = await temporaryFolder('test-run');
+  try {
+    const file = join(folder, 'x.test.mjs');
+    await writeFile(
+      file,
+      `import { test } from 'node:test';
+       test('good', () => undefined);
+       process.on('SIGTERM', () => undefined);
+       process.on('exit', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120_000));`,
+    );
+    const { passed, failures, hasViolation } = await runOf(folder, file, 200);
+    assert.deepEqual(
+      [passed, failures.map(({ reason }) => reason), hasViolation],
+      [1, ['the process was killed: it did not exit after its last test'], false],
+    );
   } finally {
     await removeFolder(folder);
   }

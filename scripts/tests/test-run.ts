@@ -29,6 +29,8 @@ export interface TestRun {
 const processLimitMs = 1_200_000;
 // The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
 process.env['TEST_FILE_LIMIT_MS'] = String(processLimitMs);
+/** Time for a process to exit, after its last test or after its limit. */
+const exitLimitMs = Number(process.env['TEST_EXIT_LIMIT_MS'] ?? 60_000);
 // Each process would otherwise strip the types of hundreds of files again.
 process.env['NODE_COMPILE_CACHE'] ??= resolve('node_modules/.cache/compiled');
 
@@ -46,6 +48,44 @@ interface TestEvent {
     readonly skip?: string | boolean;
     readonly details?: { readonly type?: string; readonly error?: unknown };
   };
+}
+
+/**
+ * Kills a test process that cannot end by itself: its event loop is blocked, or Node deadlocks during the exit
+ * (https://github.com/nodejs/node/issues/54918). The timeouts inside the process do not fire in these states.
+ */
+class Watchdog {
+  #pid: number | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  /** The reason, if the process was killed. */
+  reason: string | undefined;
+
+  observe({ type, data }: TestEvent): void {
+    // test/env/file-limit.ts prints this line first.
+    const pid = /^test process (\d+)$/m.exec(data.message ?? '')?.[1];
+    if (pid !== undefined && this.#pid === undefined) {
+      this.#pid = Number(pid);
+      this.#killAfter(processLimitMs + exitLimitMs, 'the process was killed: its event loop was blocked');
+    } else if (type === 'test:summary' && data.file !== undefined) {
+      this.#killAfter(exitLimitMs, 'the process was killed: it did not exit after its last test');
+    }
+  }
+
+  #killAfter(delayMs: number, reason: string): void {
+    this.stop();
+    this.#timer = setTimeout(() => {
+      try {
+        process.kill(this.#pid!, 'SIGKILL');
+        this.reason = reason;
+      } catch {
+        // The process has exited in the meantime.
+      }
+    }, delayMs);
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
 }
 
 /** Runs one file, or several in one process. `isSimulated`: the machine cannot cause a failure. */
@@ -67,7 +107,9 @@ export async function runTests(
   const skipped: string[] = [];
   let passed = 0;
   let hasViolation = false;
+  const watchdog = new Watchdog();
   for await (const event of stream) {
+    watchdog.observe(event);
     const { name = '', file, skip, details } = event.data;
     if (event.type === 'test:stdout' || event.type === 'test:stderr') output += event.data.message ?? '';
     if (event.type === 'test:pass') {
@@ -77,16 +119,18 @@ export async function runTests(
     } else if (event.type === 'test:fail' && (details?.type !== 'suite' || isOfHook(details.error))) {
       // The test may be declared in a module that its file imports.
       const testFile = (isOne ? undefined : file) ?? files[0]!;
-      const error = errorText(details?.error);
+      const error = watchdog.reason ?? errorText(details?.error);
       failures.push({
         file: relative(process.cwd(), testFile),
         test: name,
         reason: error.split('\n')[0]!.slice(0, 300),
       });
       output += `\n✖ ${name} (${file}:${event.data.line})\n${error}\n`;
-      hasViolation ||= isViolation(details?.error) || (isSimulated && isThrown(details?.error));
+      if (watchdog.reason === undefined)
+        hasViolation ||= isViolation(details?.error) || (isSimulated && isThrown(details?.error));
     }
   }
+  watchdog.stop();
   const report = failures.length === 0 ? '' : output;
   return { passed, failures, skipped, hasViolation, seconds: (performance.now() - began) / 1000, report };
 }

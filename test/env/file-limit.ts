@@ -2,9 +2,12 @@
  * Loaded into the process of each test file (scripts/run-tests.ts). If the process still runs after `TEST_FILE_LIMIT_MS`, it exits
  * with an error that names its active resources. The timeouts of the tests do not cover this: all of them may have passed, while a
  * resource that one left open keeps the process alive.
+ *
+ * The process also prints its id, so that the runner can kill it if its event loop no longer runs (scripts/tests/test-run.ts).
  */
 const limitMs = Number(process.env['TEST_FILE_LIMIT_MS']);
 
+console.error(`test process ${process.pid}`);
 setTimeout(() => {
   const kept = process.getActiveResourcesInfo().join(', ');
   console.error(`the process did not end in ${limitMs} ms; it waits for: ${kept}`);
