@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { test } from 'node:test';
 
 import { crc32c } from '../base/crc32c.ts';
-import { loadNativeCrc32c, makeCrc32c, nodeCrc32c } from './checksum.ts';
+import { lacksSse42, loadNativeCrc32c, makeCrc32c, nodeCrc32c } from './checksum.ts';
 
 const require = createRequire(import.meta.url);
 const bytes = Uint8Array.from({ length: 1 << 20 }, (_, i) => (i * 2654435761) >>> 24);
@@ -59,4 +59,10 @@ test('the native module is loaded once, when long inputs have added up; without 
     for (let count = 0; count < 1000; count++) checksum(bytes, 0, 1000);
     assert.deepEqual([checksum(bytes, 0, 1000), loads], [native?.() ?? ofTables, 1]);
   }
+});
+
+test('a processor without SSE4.2 is recognized by its flags', () => {
+  const cpuInfo = (flags: string): string => `processor\t: 0\nflags\t\t: ${flags}\nvmx flags\t: vnmi\n`;
+  assert.equal(lacksSse42(cpuInfo('fpu sse sse2 pni cx16')), true);
+  assert.equal(lacksSse42(cpuInfo('fpu sse sse2 sse4_1 sse4_2 popcnt')), false);
 });

@@ -2,6 +2,7 @@
 // cost of about 120 ns, half of it for the view of the bytes, so short inputs are faster in JavaScript. If the native module does
 // not load or fails the check value, the tables are used for all inputs.
 
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
 import { crc32c } from '../base/crc32c.ts';
@@ -41,6 +42,16 @@ export function makeCrc32c(load: () => NativeCrc32c | undefined): Crc32c {
   };
 }
 
+/**
+ * True for an x86 processor without SSE4.2, such as the default model of QEMU. The native module would end the process there with an
+ * illegal instruction. `cpuInfo` is the text of /proc/cpuinfo, which has a line `flags` on x86.
+ */
+export const lacksSse42 = (cpuInfo: string): boolean => /^flags\s*:(?!.* sse4_2\b)/m.test(cpuInfo);
+
 export const nodeCrc32c: Crc32c = makeCrc32c(() =>
-  loadNativeCrc32c(() => createRequire(import.meta.url)('@node-rs/crc32')),
+  loadNativeCrc32c(() => {
+    const isX86Linux = process.platform === 'linux' && process.arch === 'x64';
+    if (isX86Linux && lacksSse42(readFileSync('/proc/cpuinfo', 'latin1'))) return {};
+    return createRequire(import.meta.url)('@node-rs/crc32');
+  }),
 );

@@ -27,7 +27,7 @@ const limits: Budget = {
   'broker/host': 204_000,
   'broker/log': 223_500,
   'broker/observe': 36_500,
-  'broker/os': 31_000,
+  'broker/os': 31_500,
   'broker/peer': 15_500,
   'broker/port': 20_000,
   'broker/process': 12_000,
