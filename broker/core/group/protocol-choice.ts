@@ -4,12 +4,10 @@
 import type { JoinGroupRequestProtocol } from '../../protocol/generated/join-group.ts';
 import type { ClassicGroup } from './classic-group.ts';
 
+type Protocols = readonly JoinGroupRequestProtocol[];
+
 /** True if a member with these protocols can join. An Empty group accepts any member that has protocols. */
-export function supportsProtocols(
-  group: ClassicGroup,
-  protocolType: string,
-  protocols: readonly JoinGroupRequestProtocol[],
-): boolean {
+export function supportsProtocols(group: ClassicGroup, protocolType: string, protocols: Protocols): boolean {
   if (group.state === 'Empty' || group.members.size === 0) return protocolType !== '' && protocols.length > 0;
   if (group.protocolType !== protocolType) return false;
   const common = commonProtocols(group);
@@ -34,9 +32,16 @@ export function chosenProtocol(group: ClassicGroup): string | undefined {
 
 function commonProtocols(group: ClassicGroup): Set<string> {
   let common: Set<string> | undefined;
-  for (const member of group.members.values()) {
-    const names = new Set(member.protocols.map(({ name }) => name));
+  let previous: Protocols | undefined;
+  for (const { protocols } of group.members.values()) {
+    // This runs for each join, and most members of a group have the same protocols.
+    if (previous !== undefined && haveSameNames(previous, protocols)) continue;
+    previous = protocols;
+    const names = new Set(protocols.map(({ name }) => name));
     common = common === undefined ? names : common.intersection(names);
   }
   return common ?? new Set();
 }
+
+const haveSameNames = (one: Protocols, other: Protocols): boolean =>
+  one.length === other.length && one.every(({ name }, at) => name === other[at]!.name);
