@@ -116,13 +116,16 @@ export async function smallLog(server: SmallServer, regime: Durability): Promise
 
 /** NATS does not answer a message that arrives before its stream exists. */
 const answerMsMax = 1_000;
+/** An error of either server, such as `-LOADING` from a Redis that still reads its file. */
+const errorLine = /^-/m;
 
 function succeeds(port: number, [request, response]: Exchange): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: '127.0.0.1', port, timeout: answerMsMax });
     socket.on('data', (bytes) => {
-      if (!response.test(bytes.toString())) return;
-      resolve(true);
+      const text = bytes.toString();
+      if (response.test(text)) resolve(true);
+      else if (!errorLine.test(text)) return;
       socket.destroy();
     });
     socket
