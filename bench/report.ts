@@ -39,7 +39,7 @@ export function renderReport({ machine, floor, results, names, missing = [] }: R
     '- **Depth**: requests in flight on each connection. **Open loop**: requests are sent at scheduled times, from which their',
     '  latency is measured.',
     '',
-    'The machine of the latest measurement is below. Rows of other days (see Methods) ran on other hosts, which were up to three times as fast.',
+    'The machine of the latest measurement is below. Methods has the date, the commit and the steal time of each experiment.',
     '',
     ...machine.map((fact) => `- ${fact}`),
     `- a C server that only sends responses, as the limit of this machine: 1 KB at depth 1 with p50 ${floor.p50Us} us and` +

@@ -31,6 +31,8 @@ export const footprint: readonly Experiment[] = [
         unit: 'MB',
         metric: 'resident memory, loaded',
         target: { ratio: 'at most', value: 0.2 },
+        limit:
+          'Caudal needs about 180 MB on each host, of which about 40 MB are blocks that it reads in advance. The figure of Kafka varies: on a faster host it was 1,008 MB, and the ratio 0.18.',
       },
     ],
     run: async (side, { seconds, bytesMax }) => {
@@ -63,7 +65,7 @@ export const footprint: readonly Experiment[] = [
         unit: 'MB',
         metric: 'installed size',
         target: { ratio: 'at most', value: 0.6 },
-        limit: 'The Node binary alone has 150 of the 168 MB. The code of Caudal and its packages have 18 MB.',
+        limit: 'The Node binary alone has 150 MB. The code of Caudal and its packages have about 20 MB.',
       },
     ],
     run: async (side) => ({ figures: { installed: (await installedBytes(side.kind)) / 1e6 } }),

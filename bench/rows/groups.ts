@@ -56,6 +56,8 @@ const assignment: Experiment = {
     unit: 'ms',
     metric: `start to assignment, ${members} ${members === 1 ? 'member' : 'members'}`,
     target,
+    limit:
+      'The CPU: one event loop handles all members, with three fifths of its time in JavaScript and Node. Members that arrive late start another generation, so 100 members need 4 to 8 of them. On a faster host, the ratio was 0.5 to 0.75.',
   })),
   run: async (side, { share }) => {
     const { broker } = await brokers.of(side, share);

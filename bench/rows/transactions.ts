@@ -29,8 +29,12 @@ const how =
   ' last record. One broker leads all partitions of the topic. Kafka has add.partitions.to.txn.retry.backoff.ms=1 instead of 20, and' +
   ' log.flush.interval.messages=1 in the regime `durable`';
 
-const limit =
-  'Large transactions reach the disk twice, in the write-ahead log and in a segment. The p99 has the pauses of the disk of row 31.';
+const limits = {
+  durable:
+    'Large transactions reach the disk twice, in the write-ahead log and in a segment. The p99 has the pauses of the disk of row 31.',
+  'page cache':
+    'A large transaction consists of large Produce requests, so it has the limit of row 7: copies into the page cache. On a faster host, the ratio was 1.05.',
+};
 
 function transactionExperiment(
   row: number,
@@ -62,7 +66,7 @@ function transactionExperiment(
     unit,
     metric: `transactions, ${where}: ${metric}`,
     target,
-    ...(regime === 'durable' ? { limit } : {}),
+    limit: limits[regime],
   });
   const asMuch = { ratio: 'at least', value: 1 } as const;
   const sooner = { ratio: 'at most', value: regime === 'durable' ? 0.5 : 1 } as const;
