@@ -126,8 +126,8 @@ export async function runTests(
         reason: error.split('\n')[0]!.slice(0, 300),
       });
       output += `\n✖ ${name} (${file}:${event.data.line})\n${error}\n`;
-      if (watchdog.reason === undefined)
-        hasViolation ||= isViolation(details?.error) || (isSimulated && isThrown(details?.error));
+      const isOwnFailure = watchdog.reason === undefined && isThrown(details?.error);
+      hasViolation ||= isViolation(details?.error) || (isSimulated && isOwnFailure);
     }
   }
   watchdog.stop();
