@@ -17,41 +17,55 @@ const grownBytesMin = 16 << 20;
 const setFlag = (flag: string): void => process.getBuiltinModule('node:v8').setFlagsFromString(flag);
 
 export function keepHeapSmall(): void {
+  const startBytes = process.memoryUsage.rss();
   setTimeout(() => {
     // Code that is stored after a change of flags would not fit the next start.
     process.getBuiltinModule('node:module').flushCompileCache();
     // By default, the heap grows to four times its live objects. With very many connections, this flag saves a third of the memory.
     setFlag('--heap-growing-percent=100');
-    // A start leaves about 6 MB of garbage.
-    collectWhenIdle({ waitMs: firstCheckMs, idleMs: 0, collectedAtBytes: 0 });
+    void collectWhenIdle({ isIdleFor, residentBytes: process.memoryUsage.rss, collect }, startBytes);
   }, firstCheckMs / 2).unref();
 }
 
-interface HeapWatch {
-  readonly waitMs: number;
-  readonly idleMs: number;
-  /** Resident memory after the last collection; 0 before the first one. */
-  readonly collectedAtBytes: number;
+export interface WatchedProcess {
+  /** Waits for this time, and tells if the process was idle during it. */
+  isIdleFor(ms: number): Promise<boolean>;
+  residentBytes(): number;
+  collect(): void;
 }
 
-/** V8 would keep garbage, and the buffers that it refers to, for as long as the process allocates little. */
-function collectWhenIdle({ waitMs, idleMs, collectedAtBytes }: HeapWatch): void {
+/** V8 would keep garbage, and the buffers that it refers to, for as long as the process allocates little. Never resolves. */
+export async function collectWhenIdle(watched: WatchedProcess, startBytes: number): Promise<never> {
+  // A start leaves about 6 MB of garbage.
+  for (let waitMs = firstCheckMs; !(await watched.isIdleFor(waitMs)); ) waitMs = checkMs;
+  watched.collect();
+  // A load may have begun with the start. The pools then still have its memory, so the present size is no base for comparisons.
+  let baseBytes = startBytes;
+  for (let idleMs = 0; ; ) {
+    const isDue = (await watched.isIdleFor(checkMs)) && watched.residentBytes() >= baseBytes + grownBytesMin;
+    idleMs = isDue ? idleMs + checkMs : 0;
+    if (idleMs < afterLoadMs) continue;
+    watched.collect();
+    baseBytes = watched.residentBytes();
+    idleMs = 0;
+  }
+}
+
+async function isIdleFor(ms: number): Promise<boolean> {
   const since = performance.eventLoopUtilization();
-  setTimeout(() => {
-    const isIdle = performance.eventLoopUtilization(since).utilization <= idleUtilization;
-    const hasGrown = isIdle && process.memoryUsage.rss() >= collectedAtBytes + grownBytesMin;
-    const next = { waitMs: checkMs, idleMs: hasGrown ? idleMs + waitMs : 0, collectedAtBytes };
-    if (!hasGrown || (next.idleMs < afterLoadMs && collectedAtBytes > 0)) return collectWhenIdle(next);
-    if (process.memoryUsage().heapUsed <= collectedBytesMax) collectGarbage();
-    if (collectedAtBytes > 0) returnFreePages();
-    collectWhenIdle({ waitMs: checkMs, idleMs: 0, collectedAtBytes: process.memoryUsage.rss() });
-  }, waitMs).unref();
+  await new Promise((resolve) => setTimeout(resolve, ms).unref());
+  return performance.eventLoopUtilization(since).utilization <= idleUtilization;
+}
+
+function collect(): void {
+  if (process.memoryUsage().heapUsed <= collectedBytesMax) collectGarbage();
+  returnFreePages();
 }
 
 function collectGarbage(): void {
   setFlag('--expose-gc');
-  const collect = process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
-  collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+  const gc = process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
+  gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
 }
 
 /** glibc keeps the pages of freed buffers that lie between used ones. Other C libraries do not have this function. */
