@@ -10,6 +10,9 @@ type Protocols = readonly JoinGroupRequestProtocol[];
 export function supportsProtocols(group: ClassicGroup, protocolType: string, protocols: Protocols): boolean {
   if (group.state === 'Empty' || group.members.size === 0) return protocolType !== '' && protocols.length > 0;
   if (group.protocolType !== protocolType) return false;
+  // The members have a protocol in common, so the list of any member contains it. Most joins need not look at the others.
+  const leader = group.members.get(group.leader ?? '');
+  if (leader !== undefined && haveSameNames(leader.protocols, protocols)) return true;
   const common = commonProtocols(group);
   return protocols.some(({ name }) => common.has(name));
 }
@@ -34,7 +37,7 @@ function commonProtocols(group: ClassicGroup): Set<string> {
   let common: Set<string> | undefined;
   let previous: Protocols | undefined;
   for (const { protocols } of group.members.values()) {
-    // This runs for each join, and most members of a group have the same protocols.
+    // Most members of a group have the same protocols.
     if (previous !== undefined && haveSameNames(previous, protocols)) continue;
     previous = protocols;
     const names = new Set(protocols.map(({ name }) => name));
