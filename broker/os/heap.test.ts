@@ -8,7 +8,7 @@ const startBytes = 60e6;
 /** The pools keep the memory of a load for at most this time. */
 const pooledSeconds = 40;
 
-/** Runs a process for ten minutes. Each load takes 50 MB. Returns the seconds of the collections, and the memory at the end. */
+/** Runs a process for ten minutes. A load takes 50 MB, of which V8 frees 40 by itself. Returns when it collected, and its last size. */
 function run(...loads: [from: number, to: number][]): Promise<{ seconds: number[]; bytes: number }> {
   const { promise, resolve } = Promise.withResolvers<{ seconds: number[]; bytes: number }>();
   const seconds: number[] = [];
@@ -18,6 +18,7 @@ function run(...loads: [from: number, to: number][]): Promise<{ seconds: number[
   const isIdleFor = async (ms: number): Promise<boolean> => {
     if (now >= 600) return new Promise(() => resolve({ seconds, bytes }));
     now += ms / 1000;
+    if (!wasLoadedSince(now - 25)) bytes = Math.min(bytes, startBytes + 10e6);
     if (!wasLoadedSince(now - ms / 1000)) return true;
     bytes = startBytes + 50e6;
     return false;

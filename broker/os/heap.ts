@@ -5,8 +5,8 @@ import type * as Ffi from 'node:ffi';
 
 const firstCheckMs = 2_000;
 const checkMs = 5_000;
-/** The process counts as idle while its event loop works less than this share of the time. */
-const idleUtilization = 0.02;
+/** The process counts as idle while its event loop works less than this share of the time. V8's own collection takes up to 3 %. */
+const idleUtilization = 0.05;
 /** The pools of a broker have given up their memory after this time without load. */
 const afterLoadMs = 40_000;
 /** A full collection stops the event loop for about 3 ms per MB of live objects. A larger heap is left to V8. */
@@ -37,17 +37,25 @@ export interface WatchedProcess {
 /** V8 would keep garbage, and the buffers that it refers to, for as long as the process allocates little. Never resolves. */
 export async function collectWhenIdle(watched: WatchedProcess, startBytes: number): Promise<never> {
   // A start leaves about 6 MB of garbage.
-  for (let waitMs = firstCheckMs; !(await watched.isIdleFor(waitMs)); ) waitMs = checkMs;
-  watched.collect();
-  // A load may have begun with the start. The pools then still have its memory, so the present size is no base for comparisons.
+  let hasStartGarbage = true;
   let baseBytes = startBytes;
-  for (let idleMs = 0; ; ) {
-    const isDue = (await watched.isIdleFor(checkMs)) && watched.residentBytes() >= baseBytes + grownBytesMin;
-    idleMs = isDue ? idleMs + checkMs : 0;
-    if (idleMs < afterLoadMs) continue;
-    watched.collect();
-    baseBytes = watched.residentBytes();
-    idleMs = 0;
+  // It stays true if V8 frees a part of the memory by itself.
+  let hasGrown = false;
+  let idleMs = 0;
+  for (let waitMs = firstCheckMs; ; waitMs = checkMs) {
+    const isIdle = await watched.isIdleFor(waitMs);
+    hasGrown ||= watched.residentBytes() >= baseBytes + grownBytesMin;
+    idleMs = isIdle && hasGrown ? idleMs + waitMs : 0;
+    if (isIdle && hasStartGarbage) {
+      // The pools may still have the memory of an early load, so this collection does not replace the next one.
+      watched.collect();
+      hasStartGarbage = false;
+    } else if (idleMs >= afterLoadMs) {
+      watched.collect();
+      baseBytes = watched.residentBytes();
+      hasGrown = false;
+      idleMs = 0;
+    }
   }
 }
 
