@@ -15,15 +15,16 @@ const collectedBytesMax = 48 << 20;
 const grownBytesMin = 16 << 20;
 
 const setFlag = (flag: string): void => process.getBuiltinModule('node:v8').setFlagsFromString(flag);
+const residentBytes = (): number => process.memoryUsage.rss();
 
 export function keepHeapSmall(): void {
-  const startBytes = process.memoryUsage.rss();
+  const startBytes = residentBytes();
   setTimeout(() => {
     // Code that is stored after a change of flags would not fit the next start.
     process.getBuiltinModule('node:module').flushCompileCache();
     // By default, the heap grows to four times its live objects. With very many connections, this flag saves a third of the memory.
     setFlag('--heap-growing-percent=100');
-    void collectWhenIdle({ isIdleFor, residentBytes: process.memoryUsage.rss, collect }, startBytes);
+    void collectWhenIdle({ isIdleFor, residentBytes, collect }, startBytes);
   }, firstCheckMs / 2).unref();
 }
 
