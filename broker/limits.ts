@@ -124,6 +124,11 @@ export interface SequentialReadLimits {
   readonly bytesMax: number;
   /** Replaces `bytesMax` while readers share blocks. Slower readers then still find the blocks of faster ones. */
   readonly sharedBytesMax: number;
+  /**
+   * A block that nobody has used during this many reads makes room for others: its reader has probably stopped or moved. With a small
+   * number, many active readers would evict each other's blocks.
+   */
+  readonly abandonedAfterReads: number;
   /** Blocks that nobody uses for this time are dropped. */
   readonly idleMs: number;
 }
@@ -196,6 +201,7 @@ export const storageLimits: StorageLimits = {
     blockBytesMax: 1 * mib,
     bytesMax: 32 * mib,
     sharedBytesMax: 128 * mib,
+    abandonedAfterReads: 256,
     idleMs: 5_000,
   },
   timeLookUpsMax: 2,

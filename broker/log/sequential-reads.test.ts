@@ -12,6 +12,7 @@ import type { LogConfig } from './log-config.ts';
 import { nextOffsetOf, type ReadResult } from './log-reader.ts';
 
 const idleMs = 5_000;
+const abandonedAfterReads = 20;
 
 /** Reads the files of a log with a `ReadPath`, and counts the reads. Nothing is in the cache of the newest records. */
 class Bench {
@@ -33,7 +34,14 @@ class Bench {
       atEndOfTurn: () => assert.fail('not used'),
       afterMicrotasks: () => assert.fail('not used'),
     };
-    const limits = { blockBytesMin: 2048, blockBytesMax: 4096, bytesMax, sharedBytesMax, idleMs };
+    const limits = {
+      blockBytesMin: 2048,
+      blockBytesMax: 4096,
+      bytesMax,
+      sharedBytesMax,
+      abandonedAfterReads,
+      idleMs,
+    };
     this.readPath = new ReadPath({ pool, crc32c, coldReadsMax: 2, inAdvance: { timers, limits } });
     const { files } = this.fixture.log.context;
     const lease = files.lease.bind(files);
@@ -117,6 +125,29 @@ test('readers that have shared a block get more memory, so they may drift apart'
     await bench.readOn(third);
     assert.equal(bench.fileReads === fileReads, isShared);
   }
+});
+
+test('the blocks of readers that have stopped make room for a new reader', async () => {
+  const bench = new Bench({}, 8_192);
+  bench.append(1_000);
+  for (let offset = 0; offset < 900; offset += 150)
+    await bench.read(nextOffsetOf([await bench.read(offset)]));
+  bench.fileReads = 0;
+  const read = await bench.readOn(1_200);
+  assert.ok(read.equals(Buffer.concat(bench.batches.slice(400))));
+  const readsMax = abandonedAfterReads + read.length / 2048 + 10;
+  assert.ok(bench.fileReads <= readsMax, `${bench.fileReads} reads of ${read.length} bytes`);
+});
+
+test('more readers than blocks cause few additional reads from files', async () => {
+  const bench = new Bench({}, 8_192);
+  bench.append(2_000);
+  const rounds = 10;
+  const offsets = Array.from({ length: 2 * abandonedAfterReads }, (_, reader) => reader * 150);
+  for (let round = 0; round < rounds; round++)
+    for (const [reader, offset] of offsets.entries())
+      offsets[reader] = nextOffsetOf([await bench.read(offset)]);
+  assert.ok(bench.fileReads <= 1.25 * rounds * offsets.length, `${bench.fileReads} reads`);
 });
 
 test('records that were truncated are never returned, even if others have their offsets now', async () => {

@@ -58,6 +58,9 @@ export class SequentialReads {
   readonly #blocks = new Map<PartitionLog, Block[]>();
   /** Blocks that a reader has read to their end. They make room for others, the oldest first. */
   readonly #finished = new Map<Block, PartitionLog>();
+  /** Blocks with content, each with the value of `#reads` at its last use. The one that was used longest ago is first. */
+  readonly #lastUse = new Map<Block, { readonly log: PartitionLog; readonly reads: number }>();
+  #reads = 0;
   #bytes = 0;
   #checksIdle = false;
   /** Number of checks for idle blocks since a second reader has finished a block. */
@@ -91,6 +94,7 @@ export class SequentialReads {
 
   /** Returns undefined, possibly later, if the range needs a normal read. */
   read(log: PartitionLog, range: ReadRange): ReadResult | undefined | Promise<ReadResult | undefined> {
+    this.#reads++;
     const block = this.#find(log, range.offset);
     if (block === undefined) return undefined;
     block.isUsed = true;
@@ -141,7 +145,7 @@ export class SequentialReads {
         parts.push(chunk.bytes.subarray(span.start, span.end));
         bytes += span.end - span.start;
       }
-      block.isUsed = true;
+      this.#noteUse(log, block);
       if (span.end < end) {
         content.resumeAt = span.end;
         content.resumeOffset = batchBaseOffset(chunk.bytes, span.end);
@@ -186,7 +190,14 @@ export class SequentialReads {
     if (!isNext || this.#find(log, block.baseOffset) !== block) return chunk.release();
     block.content = { chunk, end, nextOffset, resumeAt: 0, resumeOffset: block.baseOffset };
     this.#bytes += chunk.bytes.length;
+    this.#noteUse(log, block);
     this.expect(log, nextOffset, { ...place, position: place.position + end });
+  }
+
+  #noteUse(log: PartitionLog, block: Block): void {
+    block.isUsed = true;
+    this.#lastUse.delete(block);
+    this.#lastUse.set(block, { log, reads: this.#reads });
   }
 
   #makeRoom(bytes: number): boolean {
@@ -196,11 +207,16 @@ export class SequentialReads {
       if (this.#bytes + bytes <= bytesMax) break;
       this.#drop(log, block);
     }
+    for (const [block, { log, reads }] of this.#lastUse) {
+      if (this.#bytes + bytes <= bytesMax || this.#reads - reads < limits.abandonedAfterReads) break;
+      this.#drop(log, block);
+    }
     return this.#bytes + bytes <= bytesMax;
   }
 
   #drop(log: PartitionLog, block: Block): void {
     this.#finished.delete(block);
+    this.#lastUse.delete(block);
     this.#bytes -= block.content?.chunk.bytes.length ?? 0;
     block.content?.chunk.release();
     block.content = undefined;
