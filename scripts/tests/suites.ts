@@ -34,13 +34,16 @@ export const suites: readonly Suite[] = [
     quick: [
       'test/{contract,sim}/*.test.ts',
       'test/env/planted-bug.test.ts',
-      'test/sim/{groups/groups,brokers/brokers,controller/controller,raft/raft,quorum/quorum,broker-life/broker-life}.test.ts',
-      'test/sim/{cluster/cluster,formation/formation}.test.ts',
-      'test/sim/{balance/random-clusters,rules/*,readers/*,fold/stories,interleavings/*}.test.ts',
+      'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering}.test.ts',
+      'test/sim/{balance/random-clusters,readers/*,fold/stories,interleavings/*}.test.ts',
     ],
   },
   { name: 'budget', files: ['test/budget/**/*.test.ts'], quick: 'all' },
-  { name: 'golden', files: ['test/golden/**/*.test.ts', 'test/metadata/**/*.test.ts'], quick: 'all' },
+  {
+    name: 'golden',
+    files: ['test/golden/**/*.test.ts', 'test/metadata/**/*.test.ts'],
+    quick: ['test/golden/*.test.ts', 'test/metadata/!(kafka-controller).test.ts'],
+  },
   {
     name: 'access',
     files: ['test/access/**/*.test.ts'],
@@ -55,13 +58,13 @@ export const suites: readonly Suite[] = [
   {
     name: 'crash',
     files: ['test/crash/**/*.test.ts', 'test/log/**/*.test.ts'],
-    quick: ['test/crash/store-crash.test.ts'],
+    quick: ['test/crash/store-crash-short.test.ts'],
   },
   {
     name: 'process',
     files: ['test/{process,metrics,admin,cli}/**/*.test.ts'],
     quick: [
-      'test/process/start-stop.test.ts',
+      'test/process/{start-stop,local-cluster}.test.ts',
       'test/metrics/{running-broker,cluster}.test.ts',
       'test/cli/{topic,records}.test.ts',
     ],
@@ -70,12 +73,12 @@ export const suites: readonly Suite[] = [
   {
     name: 'traps',
     files: ['test/traps/**/*.test.ts'],
-    quick: ['test/traps/{fetch,produce-batches,idempotence}.test.ts'],
+    quick: ['test/traps/{fetch,produce-batches,idempotence,transactions,monitoring}.test.ts'],
   },
   {
     name: 'groups',
     files: ['test/groups/**/*.test.ts'],
-    quick: ['test/groups/{real-clients,versions}.test.ts'],
+    quick: ['test/groups/{kafka-comparison,consumer-comparison,versions}.test.ts'],
   },
   {
     name: 'transactions',
@@ -87,9 +90,17 @@ export const suites: readonly Suite[] = [
     files: ['test/conformance/**/*.test.ts'],
     quick: ['test/conformance/clients.test.ts'],
   },
-  { name: 'ecosystem', files: ['test/ecosystem/**/*.test.ts'], quick: ['test/ecosystem/streams.test.ts'] },
-  { name: 'examples', files: ['test/examples/**/*.test.ts'], quick: [] },
-  { name: 'hostile', files: ['test/hostile/**/*.test.ts'], quick: ['test/hostile/bombs.test.ts'] },
+  {
+    name: 'ecosystem',
+    files: ['test/ecosystem/**/*.test.ts'],
+    quick: ['test/ecosystem/streams-join.test.ts'],
+  },
+  {
+    name: 'examples',
+    files: ['test/examples/**/*.test.ts'],
+    quick: ['test/examples/examples-short.test.ts'],
+  },
+  { name: 'hostile', files: ['test/hostile/**/*.test.ts'], quick: ['test/hostile/frames-short.test.ts'] },
   {
     name: 'cluster',
     files: ['test/cluster/**/*.test.ts'],
@@ -107,7 +118,7 @@ export const suites: readonly Suite[] = [
 
 /** Time, disk and network are simulated in these files, so the machine cannot make a test fail. */
 const simulated = [
-  'test/crash/store-crash.test.ts',
+  'test/crash/store-crash{,-short}.test.ts',
   'test/sim/**/!(mutants).test.ts',
   'test/access/{attacks,cluster,coverage}.test.ts',
   'test/log/{wal-power-cuts,compaction-histories}.test.ts',

@@ -1,5 +1,6 @@
 /**
- * Documentation pages only mention existing files, and the import table in ARCHITECTURE.md equals the one that the tests enforce.
+ * Documentation pages only mention existing files, the import table in ARCHITECTURE.md equals the one that the tests enforce, and
+ * `make test` covers the claims of the README.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -8,6 +9,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'node:test';
 
+import { testFiles } from '../../scripts/tests/suites.ts';
 import { layers } from '../tidy/layers.ts';
 import { root } from '../tidy/repository.ts';
 
@@ -47,5 +49,21 @@ test('ARCHITECTURE.md has the import table of test/tidy/layers.ts', async () => 
       ([, name]) => groups[name!] ?? [name!],
     );
     assert.deepEqual(listed.toSorted(), [...mayImport].toSorted(), path);
+  }
+});
+
+test('make test runs a test for each claim of the README that needs no Kubernetes', async () => {
+  const readme = await readFile(join(root, 'README.md'), 'utf8');
+  const table = readme.split('\n\n').find((block) => block.startsWith('| Claim |'));
+  assert.ok(table !== undefined, 'the README has no table of claims');
+  const quick = testFiles().filter(({ isQuick }) => isQuick);
+  for (const row of table.split('\n').slice(2)) {
+    const [claim, , where] = row.split('|').slice(1);
+    const places = namedPaths(where!);
+    if (places.join() === 'test/e2e') continue;
+    assert.ok(
+      quick.some(({ path }) => places.some((place) => path === place || path.startsWith(`${place}/`))),
+      `no quick test for:${claim}`,
+    );
   }
 });
