@@ -149,7 +149,6 @@ interface FailedStart {
   readonly message: RegExp;
   /** Prepares the failure in an empty folder, and returns the options for the broker. */
   readonly make: (context: TestContext, folder: string) => CommandOptions | Promise<CommandOptions>;
-  readonly rootOnly?: boolean;
 }
 
 async function takenPort(context: TestContext): Promise<string> {
@@ -197,10 +196,10 @@ const failedStarts: readonly FailedStart[] = [
   {
     name: 'the data folder is not writable',
     message: /\/mine\/data cannot be used: EACCES/,
-    rootOnly: true,
     make: (_, folder) => {
-      mkdirSync(join(folder, 'mine'), { mode: 0o755 });
-      return { dataDir: join(folder, 'mine', 'data'), uid: 65_534 };
+      mkdirSync(join(folder, 'mine'), { mode: 0o555 });
+      // Root may write to every folder, so it starts the broker as another user.
+      return { dataDir: join(folder, 'mine', 'data'), ...(process.getuid?.() === 0 ? { uid: 65_534 } : {}) };
     },
   },
   {
@@ -229,10 +228,8 @@ const failedStarts: readonly FailedStart[] = [
   },
 ];
 
-for (const { name, message, make, rootOnly } of failedStarts) {
-  const skip =
-    rootOnly === true && process.getuid?.() !== 0 ? 'only root can start a process as another user' : false;
-  test(`the start fails with a message of one line: ${name}`, { skip }, async (context) => {
+for (const { name, message, make } of failedStarts) {
+  test(`the start fails with a message of one line: ${name}`, async (context) => {
     const folder = folderFor(context);
     const command = new BrokerCommand(await make(context, folder));
     context.after(() => command.child.kill('SIGKILL'));
