@@ -62,10 +62,11 @@ test('with several processes, a revocation may arrive late, but within one secon
   assert.deepEqual(owners.violations, twice);
 });
 
-test('a member that left owns no partitions', () => {
+test('a member that is leaving owns no partitions', () => {
   const { owners, one, other } = watched(false);
   one.receive(gain);
   owners.forget(one);
+  one.receive(gain);
   other.receive(gain);
   assert.deepEqual(owners.violations, []);
 });

@@ -17,6 +17,7 @@ interface Overlap {
 export class Owners {
   readonly #slackMs: number;
   readonly #owners = new Map<string, Member>();
+  readonly #leaving = new Set<Member>();
   readonly #violations: string[] = [];
   /** Assignments whose revocation by the previous owner has not arrived yet. */
   #overlaps: Overlap[] = [];
@@ -34,8 +35,12 @@ export class Owners {
     member.watch((event) => this.#follow(member, event));
   }
 
-  /** The member has left the group: its partitions have no owner. */
+  /**
+   * Call it before the member leaves: from then on, it owns no partitions. Some clients report no revocation when they leave, and
+   * another member can get the partitions before the leave call returns.
+   */
   forget(member: Member): void {
+    this.#leaving.add(member);
     for (const [partition, owner] of this.#owners) {
       if (owner === member) this.#owners.delete(partition);
     }
@@ -50,6 +55,7 @@ export class Owners {
   }
 
   #gained(member: Member, partition: string): void {
+    if (this.#leaving.has(member)) return;
     const before = this.#owners.get(partition);
     this.#owners.set(partition, member);
     if (before === undefined || before === member) return;

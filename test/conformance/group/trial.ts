@@ -89,8 +89,8 @@ export class ScenarioRun {
   }
 
   async leave(member: Member): Promise<void> {
-    await member.leave();
     for (const owners of this.#owners.values()) owners.forget(member);
+    await member.leave();
   }
 
   /** Writes to each partition. Returns the positions of the records. */
