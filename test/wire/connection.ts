@@ -35,7 +35,7 @@ export class WireConnection {
   readonly closed: Promise<void>;
   #isClosed = false;
 
-  private constructor(socket: net.Socket) {
+  constructor(socket: net.Socket) {
     this.#socket = socket;
     socket.on('data', (bytes: Buffer) => this.#onData(bytes));
     socket.on('error', () => undefined);

@@ -10,10 +10,13 @@ import {
   consumerGroupHeartbeatApi,
   consumerGroupHeartbeatResponse,
 } from '../../protocol/generated/consumer-group-heartbeat.ts';
+import type { ConnectionInfo } from '../request-context.ts';
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
 export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies): AnyRoute {
+  /** Connections that have had a successful heartbeat. */
+  const known = new WeakSet<ConnectionInfo>();
   return route(consumerGroupHeartbeatApi, {
     async handle(request, { apiVersion, clientId, connection, access }) {
       if (!hasConsumerProtocol(image().features))
@@ -28,6 +31,7 @@ export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies
         clientId: clientId ?? '',
         clientHost: `/${connection.remoteAddress}`,
         uniqueId: groups.uniqueSuffix(),
+        isFirstOnConnection: !known.has(connection),
         visible: access && {
           version: access.rules,
           includes: (name) => access.allows('Describe', 'Topic', name),
@@ -36,6 +40,7 @@ export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies
       if (answer instanceof CoordinatorRefusal) {
         return consumerGroupHeartbeatResponse({ errorCode: answer.errorCode });
       }
+      if (answer.errorCode === errorCode.NONE) known.add(connection);
       return answer;
     },
     failure: (_request, code) => consumerGroupHeartbeatResponse({ errorCode: code }),

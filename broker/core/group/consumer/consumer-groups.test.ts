@@ -73,7 +73,9 @@ test('assignments respect the interval, and waiting members get a shorter heartb
   const two = group.beat({ memberId: 'two' });
   assert.deepEqual([two.epoch, two.assigned, two.heartbeatIntervalMs], [one.epoch, {}, 2_000]);
   assert.equal(stateOf(group), 'Assigning');
-  group.pass(2_000);
+  group.pass(1_999);
+  assert.equal(group.beat({ memberId: 'two', epoch: two.epoch }).heartbeatIntervalMs, 100, 'the minimum');
+  group.pass(1);
   const later = group.beat({ memberId: 'two', epoch: two.epoch });
   assert.deepEqual(
     [later.epoch, later.heartbeatIntervalMs],

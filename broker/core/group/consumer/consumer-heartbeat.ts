@@ -30,12 +30,19 @@ export interface ConsumerHeartbeatCommand {
   readonly clientHost: string;
   /** Member id for a member that has none. */
   readonly uniqueId: string;
+  /**
+   * True for the first heartbeat on a connection. The response to the previous one may be lost: librdkafka closes the
+   * connection when a heartbeat times out, and does not ask for its assignment again.
+   */
+  readonly isFirstOnConnection?: boolean;
   /** Undefined without an authorizer. */
   readonly visible?: TopicVisibility | undefined;
 }
 
 /** Heartbeat interval for a member that waits for partitions of others. */
 const waitingHeartbeatMs = 1_000;
+/** Minimum of a shortened interval. librdkafka uses the interval as the timeout of its next heartbeat. */
+const shortestHeartbeatMs = 100;
 
 export function decideConsumerHeartbeat(
   view: GroupView,
@@ -76,7 +83,7 @@ function decideJoinOrStay(
   const after = progress(draft, { member, metadata, owned, visible: command.visible ?? allVisible });
   draft.expect('session', memberId, view.config.consumerSettings(request.groupId).sessionTimeoutMs);
   if (member.metadata.classicMemberMetadata !== null) forgetClassicWaits(draft, memberId);
-  return draft.decision(answerOf(draft, request, member, after));
+  return draft.decision(answerOf(draft, command, member, after));
 }
 
 function draftFor(
@@ -127,7 +134,7 @@ function forgetClassicWaits(draft: ConsumerDraft, memberId: string): void {
 
 function answerOf(
   draft: ConsumerDraft,
-  request: ConsumerGroupHeartbeatRequest,
+  { request, isFirstOnConnection = false }: ConsumerHeartbeatCommand,
   before: ConsumerMember,
   after: ConsumerMember,
 ): ConsumerGroupHeartbeatResponse {
@@ -137,7 +144,8 @@ function answerOf(
     (request.rebalanceTimeoutMs !== -1 &&
       request.topicPartitions !== null &&
       (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null));
-  const hasAssignment = isFullRequest || !samePartitions(before.current.assigned, current.assigned);
+  const hasAssignment =
+    isFullRequest || isFirstOnConnection || !samePartitions(before.current.assigned, current.assigned);
   return consumerGroupHeartbeatResponse({
     errorCode: errorCode.NONE,
     memberId: after.memberId,
@@ -154,7 +162,7 @@ function answerOf(
 function heartbeatIntervalMs(draft: ConsumerDraft, { current }: ConsumerMember, isJoining: boolean): number {
   const { group, view } = draft;
   const usual = view.config.consumerSettings(group.groupId).heartbeatIntervalMs;
-  if (isAssigning(group)) return Math.min(usual, Math.max(assignmentWaitMs(draft), 1));
+  if (isAssigning(group)) return Math.min(usual, Math.max(assignmentWaitMs(draft), shortestHeartbeatMs));
   // Clients confirm their first assignment at once, and take the interval of that response.
   const isFirst = group.members.size === 1 && (isJoining || assignmentWaitMs(draft) > 0);
   return isFirst || current.state === 'unreleased' ? Math.min(usual, waitingHeartbeatMs) : usual;
