@@ -107,12 +107,13 @@ export const suites: readonly Suite[] = [
     quick: ['test/cluster/failover.test.ts'],
   },
   { name: 'chaos', files: ['test/chaos/**/*.test.ts'], quick: ['test/chaos/{history,two-kills}.test.ts'] },
+  // Not last, because its longest file mostly waits and would leave the processors idle.
+  { name: 'helm', files: ['test/helm/**/*.test.ts'], quick: [] },
   {
     name: 'operator',
     files: ['test/operator/**/*.test.ts'],
     quick: ['test/operator/memory-kubernetes.test.ts'],
   },
-  { name: 'helm', files: ['test/helm/**/*.test.ts'], quick: [] },
   { name: 'image', files: ['test/image/**/*.test.ts'], quick: [] },
 ];
 
