@@ -21,8 +21,6 @@ const settings = {
   'log.retention.check.interval.ms': '1000',
   'log.segment.bytes': '1048576',
   'log.retention.bytes': '4194304',
-  // A flipped bit can give a valid request for thousands of partitions. That delays the event loop (docs/limits-and-differences.md).
-  'max.broker.partitions': '1200',
 };
 
 export async function startTargetBroker(seed: number): Promise<Stage> {
