@@ -107,7 +107,7 @@ export const suites: readonly Suite[] = [
     quick: ['test/cluster/failover.test.ts'],
   },
   { name: 'chaos', files: ['test/chaos/**/*.test.ts'], quick: ['test/chaos/{history,two-kills}.test.ts'] },
-  // Not last, because its longest file mostly waits and would leave the processors idle.
+  // Not last: its longest file uses less than one core, and would run alone at the end.
   { name: 'helm', files: ['test/helm/**/*.test.ts'], quick: [] },
   {
     name: 'operator',
