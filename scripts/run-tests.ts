@@ -5,12 +5,13 @@
  *   node scripts/run-tests.ts NAME...    whole suites by name (scripts/tests/suites.ts)
  *
  * A broken guarantee of the product (test/env/violation.ts) ends the run at once. A file with any other failure runs once more,
- * alone, at the end. If it passes then, its tests are reported as unstable and the run passes.
+ * alone and with the same seed, at the end. If it passes then, its tests are reported as unstable and the run passes.
  *
  * NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed. TEST_TOTALS names a file in which
  * consecutive runs add up their counts.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { freshSeed } from '../test/env/seed.ts';
 import { sideBySide, thisMachine } from './tests/side-by-side.ts';
 import { jobsOf, suites, type TestJob } from './tests/suites.ts';
 import { type Failure, runTests, type TestRun } from './tests/test-run.ts';
@@ -25,6 +26,9 @@ if (asked.length === 0 || unknown.length > 0) {
   console.error(`no such suite: ${unknown.join(', ')}; there are ${names.join(', ')}`);
   process.exit(2);
 }
+
+// A fault of one seed must also fail the second try.
+process.env['TEST_FRESH_SEED'] = String(freshSeed());
 
 const began = performance.now();
 const counts = { passed: 0, skipped: 0 };

@@ -1,7 +1,8 @@
 /** Seeds and lengths of randomised tests. `CAUDAL_SEED=n` repeats a run; each test has its own variable for the length. */
 
-/** CAUDAL_SEED, or a random number. */
-export const freshSeed = (): number => seedOfRun(Math.floor(Math.random() * 2 ** 32));
+/** CAUDAL_SEED, or a random number. The runner draws it for all files, so that the second try of a file has the seed of the first. */
+export const freshSeed = (): number =>
+  seedOfRun(countOfRun('TEST_FRESH_SEED', Math.floor(Math.random() * 2 ** 32)));
 
 /** CAUDAL_SEED, or `fallback`. */
 export const seedOfRun = (fallback: number): number => countOfRun('CAUDAL_SEED', fallback);
