@@ -468,6 +468,7 @@ export class Broker {
     const { logger } = this.#options.ports;
     await this.#membership.shutDown();
     await this.endpoint.stopAccepting();
+    this.replicas.close();
     this.#replication?.close();
     this.partitionVerifier.close();
     this.leaderOffsets.close();

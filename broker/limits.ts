@@ -226,6 +226,13 @@ export const storageLimits: StorageLimits = {
  * memory. A batch larger than `walFileBytes` needs files of its size in the write-ahead log, at most two.
  */
 export const batchBytesMax: number = 100 * mib;
+/** Limits of the replicas of a broker. */
+export const replicaLimits: Readonly<Record<'logChangesPerTurn' | 'newFoldersPerTurn', number>> = {
+  /** Logs that are created or dropped before other requests are served again. A drop renames a folder. */
+  logChangesPerTurn: 100,
+  /** Logs that get their folder, with their first write, before other requests are served again. */
+  newFoldersPerTurn: 32,
+};
 /** Limits of topics that fold. */
 export const foldLimits: Readonly<Record<'forwardedBytesMax' | 'keyMapBytesMax' | 'copiedBytesMax', number>> =
   {

@@ -1,6 +1,6 @@
 // All partition logs of one disk, and the write-ahead log that they share. One turn of the event loop:
 //
-//   1. Place batches in memory: PartitionLog.append, then `touch`.
+//   1. Place batches in memory: `append` or `adopt`.
 //   2. `endOfTurn` copies them into the open write-ahead group and commits it. Then it writes each dirty log into the page cache,
 //      with one write for each log.
 //   3. Later the group is durable, and the listeners are called.
@@ -17,6 +17,7 @@ import type { Chunk } from '../base/chunk.ts';
 import type { Crc32c } from '../port/checksum.ts';
 import type { Clock } from '../port/clock.ts';
 import { DiskError } from '../port/disk.ts';
+import { DirtyLogs } from './dirty-logs.ts';
 import type { FilePool } from './file-pool.ts';
 import { ensureFolder, type FolderContext, markAsDeleted, setAside } from './folder-changes.ts';
 import type { LogConfig } from './log-config.ts';
@@ -64,7 +65,7 @@ export class LogStore {
   readonly wal: WriteAheadLog;
   readonly #partitions = new Map<string, StoredPartition>();
   readonly #byTopicId = new Map<string, StoredPartition>();
-  #dirty: StoredPartition[] = [];
+  readonly #dirty = new DirtyLogs();
   /** Total bytes written to segments of partitions with `flush.mode=durable`. */
   durableBytes = 0;
   /** Requests a checkpoint soon, however little was written, because an operation waits for it. */
@@ -132,17 +133,11 @@ export class LogStore {
     return stored;
   }
 
-  /** Marks `stored` as dirty, so that `endOfTurn` writes its batches. */
-  touch(stored: StoredPartition): void {
-    if (stored.dirty) return;
-    stored.dirty = true;
-    this.#dirty.push(stored);
-  }
-
-  endOfTurn(): void {
-    const dirty = this.#dirty;
-    if (dirty.length === 0) return;
-    this.#dirty = [];
+  /** The first write to a log creates its folder, which is slow. Beyond `newFoldersMax`, such logs wait: the result is then false. */
+  endOfTurn(newFoldersMax: number = Infinity): boolean {
+    const dirty = this.#dirty.take(newFoldersMax);
+    const isComplete = this.#dirty.size === 0;
+    if (dirty.length === 0) return isComplete;
     this.onActivity();
     // All logs go into the write-ahead group first: the device then writes it while the segments are written.
     for (const stored of dirty) stored.logged = this.#logAhead(stored);
@@ -155,6 +150,7 @@ export class LogStore {
       if (stored.acksAfter === 'write') stored.listener.onProgress();
       stored.listener.onWritten();
     }
+    return isComplete;
   }
 
   /** Copies the pending batches into the write-ahead group. Returns false when they do not fit. */
@@ -275,14 +271,14 @@ export class LogStore {
     epoch: LeaderEpoch,
   ): PlacedBatch {
     const placed = stored.log.append(bytes, owner, epoch, this.context.clock.wall());
-    this.touch(stored);
+    this.#dirty.add(stored);
     return placed;
   }
 
   /** Places a copy of the leader's batches in memory, with their offsets and leader epochs. */
   adopt(stored: StoredPartition, bytes: Uint8Array, owner: Chunk | undefined): void {
     const hasGap = stored.log.adopt(bytes, owner, this.context.clock.wall());
-    this.touch(stored);
+    this.#dirty.add(stored);
     if (!hasGap) return;
     stored.skipOffsets();
     this.askForReturn(stored);
@@ -454,7 +450,7 @@ export class LogStore {
     const { log } = stored;
     this.takeOutOfService(stored);
     if (stored.dirty) {
-      this.#dirty = this.#dirty.filter((other) => other !== stored);
+      this.#dirty.remove(stored);
       log.release();
     }
     log.tail.clear();

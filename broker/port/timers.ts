@@ -13,5 +13,9 @@ export interface Timers {
   afterMicrotasks(callback: () => void): void;
 }
 
+/** Resolves after the input that is ready now has been delivered. The end of this turn would be too early for that. */
+export const afterNextTurn = (timers: Pick<Timers, 'atEndOfTurn'>): Promise<void> =>
+  new Promise((resolve) => timers.atEndOfTurn(() => timers.atEndOfTurn(resolve)));
+
 export const sleep = (timers: Pick<Timers, 'after'>, ms: number): Promise<void> =>
   new Promise((resolve) => void timers.after(ms, resolve));

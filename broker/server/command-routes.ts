@@ -1,5 +1,6 @@
 // The requests of administrators that only the active controller executes. Other brokers forward them.
 
+import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import type { AdminDependencies } from './api/admin-dependencies.ts';
 import { alterClientQuotasRoute } from './api/alter-client-quotas.ts';
 import { alterConfigsRoute } from './api/alter-configs.ts';
@@ -46,11 +47,20 @@ export const clusterCommandRoutes = (dependencies: AdminDependencies): AnyRoute[
 ];
 
 /** Holds the response until the other brokers know the change. Otherwise the next request of the client might not find its new topic. */
-const afterNodesKnow = (command: AnyRoute, { untilNodesKnow }: AdminDependencies): AnyRoute => ({
+const afterNodesKnow = (command: AnyRoute, { untilNodesKnow }: AdminDependencies): AnyRoute =>
+  heldUntil(command, () => untilNodesKnow?.());
+
+/** Holds the response until this broker has created and dropped the logs of a large change. */
+export const afterLogsChanged = (
+  command: AnyRoute,
+  replicas: Pick<ReplicaManager, 'untilApplied'>,
+): AnyRoute => heldUntil(command, () => replicas.untilApplied());
+
+const heldUntil = (command: AnyRoute, condition: () => Promise<void> | undefined): AnyRoute => ({
   ...command,
   async handle(request, context) {
     const response = await command.handle(request, context);
-    await untilNodesKnow?.();
+    await condition();
     return response;
   },
 });

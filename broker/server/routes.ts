@@ -85,7 +85,7 @@ import { syncGroupRoute } from './api/sync-group.ts';
 import { txnOffsetCommitRoute } from './api/txn-offset-commit.ts';
 import type { GroupDependencies } from './api/group-dependencies.ts';
 import type { AnyRoute } from './api/route.ts';
-import { commandRoutes } from './command-routes.ts';
+import { afterLogsChanged, commandRoutes } from './command-routes.ts';
 import { FetchSessionCache } from './fetch-session-cache.ts';
 import type { ClientQuotas } from './quota/client-quotas.ts';
 import { withTlsChangeCheck } from './tls-change-check.ts';
@@ -204,11 +204,14 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
     ...commands(dependencies)
       .map((command) => withTlsChangeCheck(command, tls))
       .map((command) =>
-        command.api === createPartitionsApi ? afterGroupsKnow(command, options.readers) : command,
+        command.api === createPartitionsApi
+          ? afterGroupsKnow(command, options.readers, options.ports.timers)
+          : command,
       )
       .map((command) =>
         command.api === foldPartitionsApi ? afterApproval(command, options.readers) : command,
-      ),
+      )
+      .map((command) => afterLogsChanged(command, options.replicas)),
     describeAclsRoute(dependencies),
     describeClientQuotasRoute(dependencies),
     describeClusterRoute(dependencies),

@@ -24,7 +24,7 @@ const limits: Budget = {
   // With the decisions for several brokers: each broker can become the controller of its cluster.
   'broker/core': 403_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 204_000,
+  'broker/host': 207_000,
   'broker/log': 223_500,
   'broker/observe': 36_500,
   'broker/os': 31_500,

@@ -4,18 +4,18 @@
 // While a topic folds, it cannot grow until its closed partitions are gone. They are then reopened, all of them: clients that still use the
 // old count keep their keys in place.
 
-import { leaderEpoch, partitionId, type BrokerId, type WallMs } from '../../base/brand.ts';
+import { partitionId, type BrokerId, type WallMs } from '../../base/brand.ts';
 import type { Decision } from '../../base/machine.ts';
 import { isForwarding, listedCount } from '../metadata/fold.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { recordOfPartition, targetReplicas, type PartitionImage } from '../metadata/partition-image.ts';
+import { recordOfPartition, targetReplicas } from '../metadata/partition-image.ts';
 import type { TopicImage } from '../metadata/topics.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
 import { busy, foldRecords, undone } from './partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
-import { manualAssignmentProblem, newPartition, placeReplicas } from './placement.ts';
+import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { duplicatesOf, partitionsPerRequestMax } from './topic-creation.ts';
 
 export interface PartitionGrowth {
@@ -103,13 +103,8 @@ function grow(
   }
   const placed = placements(view, topic, { ...growth, assignments });
   if ('errorCode' in placed) return placed;
-  const partitions: PartitionImage[] = [];
-  for (const [index, replicas] of placed.entries()) {
-    const partition = newPartition(view.image.brokers, replicas, before + index);
-    if ('errorCode' in partition) return partition;
-    const lastEpoch = fold?.history[before + index]?.leaderEpoch ?? -1;
-    partitions.push({ ...partition, leaderEpoch: leaderEpoch(lastEpoch + 1) });
-  }
+  const partitions = newPartitions(view.image.brokers, placed, before);
+  if ('errorCode' in partitions) return partitions;
   const barrier = startOrderBarrier(view, topic.name, {
     from: listedCount(topic),
     to: growth.count,
@@ -120,6 +115,8 @@ function grow(
   if (noRoom !== undefined) return noRoom;
   const records = partitions.map((partition, index): MetadataRecord => {
     const value = recordOfPartition(topic.id, partitionId(before + index), partition);
+    // An index that a fold has removed continues its leader epochs.
+    value.leaderEpoch = (fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
     return { type: 'PartitionRecord', value };
   });
   return [...(reopens ? foldRecords(topic, undone(fold), now) : []), ...records, ...barrier];

@@ -81,26 +81,26 @@ function placePartition(
   replicationFactor: number,
 ): BrokerId[] {
   const leader = at % live.length;
+  if (replicationFactor === 1) return [live[leader]!.id];
   const others = [...live.slice(leader + 1), ...live.slice(0, leader)];
   const shift = others.length === 0 ? 0 : Math.floor(at / live.length) % others.length;
   const followers = [...others.slice(shift), ...others.slice(0, shift), ...stopped];
   const chosen = [live[leader]!];
-  const copiesInRack = ({ rack }: BrokerImage): number => chosen.filter((one) => one.rack === rack).length;
-  while (chosen.length < replicationFactor) {
-    const expected = followers.filter((broker) => !chosen.includes(broker));
-    const left = expected.length > 0 ? expected : failed.filter((broker) => !chosen.includes(broker));
-    const spread = leastOf(left, copiesInRack);
-    const running = leastOf(spread, (broker) => (stopped.includes(broker) ? 1 : 0));
-    chosen.push(leastOf(running, ({ id }) => held.get(id) ?? 0)[0]!);
-  }
+  const copiesInRack = ({ rack }: BrokerImage): number =>
+    chosen.reduce((copies, one) => copies + Number(one.rack === rack), 0);
+  const compare = (a: BrokerImage, b: BrokerImage): number =>
+    copiesInRack(a) - copiesInRack(b) ||
+    Number(stopped.includes(a)) - Number(stopped.includes(b)) ||
+    (held.get(a.id) ?? 0) - (held.get(b.id) ?? 0);
+  /** Of equal brokers, the first one wins. */
+  const bestOf = (candidates: readonly BrokerImage[]): BrokerImage | undefined => {
+    let best: BrokerImage | undefined;
+    for (const broker of candidates)
+      if (!chosen.includes(broker) && (best === undefined || compare(broker, best) < 0)) best = broker;
+    return best;
+  };
+  while (chosen.length < replicationFactor) chosen.push(bestOf(followers) ?? bestOf(failed)!);
   return chosen.map(({ id }) => id);
-}
-
-/** Returns the items with the lowest cost, in the same order. */
-function leastOf<T>(items: readonly T[], cost: (item: T) => number): readonly T[] {
-  const costs = items.map(cost);
-  const least = Math.min(...costs);
-  return items.filter((_, index) => costs[index] === least);
 }
 
 /** Returns the error in a manual assignment of one partition. `replicationFactor` is that of the partitions before it. */
@@ -133,8 +133,25 @@ export function manualAssignmentProblem(
   return undefined;
 }
 
-/** Creates a partition on `replicas`. Returns an error if none of them can lead. */
-export function newPartition(
+/** Creates partitions from index `first` on. Those with the same replicas share one image. Returns an error if one has no leader. */
+export function newPartitions(
+  brokers: BrokersImage,
+  placed: readonly (readonly BrokerId[])[],
+  first: number,
+): PartitionImage[] | ApiError {
+  const byReplicas = new Map<string | BrokerId, PartitionImage>();
+  const partitions: PartitionImage[] = [];
+  for (const replicas of placed) {
+    const key = replicas.length === 1 ? replicas[0]! : replicas.join();
+    const partition = byReplicas.get(key) ?? newPartition(brokers, replicas, first + partitions.length);
+    if ('errorCode' in partition) return partition;
+    byReplicas.set(key, partition);
+    partitions.push(partition);
+  }
+  return partitions;
+}
+
+function newPartition(
   brokers: BrokersImage,
   replicas: readonly BrokerId[],
   partition: number,

@@ -14,7 +14,7 @@ import { collisionKey, mayCollide, metadataTopicName, topicNameProblem } from '.
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionLimit } from './partition-limit.ts';
-import { manualAssignmentProblem, newPartition, placeReplicas } from './placement.ts';
+import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 
 /** Maximum number of partitions that one request may create. It limits the size of the record batch. */
 export const partitionsPerRequestMax = 10_000;
@@ -198,7 +198,7 @@ function partitionsOf(state: RequestState, topic: NewTopic): readonly PartitionI
     replicationFactor:
       topic.replicationFactor === -1 ? state.defaults.replicationFactor : topic.replicationFactor,
   });
-  return 'errorCode' in placed ? placed : partitionImages(state.view, placed);
+  return 'errorCode' in placed ? placed : newPartitions(image.brokers, placed, 0);
 }
 
 function manualPartitions(state: RequestState, topic: NewTopic): readonly PartitionImage[] | ApiError {
@@ -231,20 +231,7 @@ function manualPartitions(state: RequestState, topic: NewTopic): readonly Partit
     placed[partitionIndex] = brokerIds as BrokerId[];
     replicationFactor = brokerIds.length;
   }
-  return partitionImages(state.view, placed);
-}
-
-function partitionImages(
-  view: ControllerView,
-  placed: readonly BrokerId[][],
-): readonly PartitionImage[] | ApiError {
-  const images: PartitionImage[] = [];
-  for (const [index, replicas] of placed.entries()) {
-    const partition = newPartition(view.image.brokers, replicas, index);
-    if ('errorCode' in partition) return partition;
-    images.push(partition);
-  }
-  return images;
+  return newPartitions(brokers, placed, 0);
 }
 
 function pushRecords(

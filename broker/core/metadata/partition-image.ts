@@ -10,7 +10,7 @@ import {
   type Uuid,
 } from '../../base/brand.ts';
 import type { PartitionChangeRecord } from '../../protocol/generated/record/partition-change-record.ts';
-import { partitionRecord, type PartitionRecord } from '../../protocol/generated/record/partition-record.ts';
+import type { PartitionRecord } from '../../protocol/generated/record/partition-record.ts';
 
 /** The partition has no leader. */
 export const noLeader: BrokerId = -1 as BrokerId;
@@ -99,28 +99,31 @@ export const isReassigning = ({ addingReplicas, removingReplicas }: PartitionIma
 export const minIsrOf = (partition: PartitionImage, minInsyncReplicas: number): number =>
   Math.min(minInsyncReplicas, originalReplicas(partition).length);
 
+/** Records and images never change, so they can have the same lists. */
+const shared = <T>(items: readonly T[]): T[] => items as T[];
+
 /** Returns a record that creates this partition unchanged. */
 export function recordOfPartition(
   topicId: TopicId,
   partition: PartitionId,
   image: PartitionImage,
 ): PartitionRecord {
-  return partitionRecord({
+  return {
     partitionId: partition,
     topicId,
-    replicas: [...image.replicas],
-    directories: [...image.directories],
-    isr: [...image.isr],
-    addingReplicas: [...image.addingReplicas],
-    removingReplicas: [...image.removingReplicas],
+    replicas: shared(image.replicas),
+    directories: shared(image.directories),
+    isr: shared(image.isr),
+    addingReplicas: shared(image.addingReplicas),
+    removingReplicas: shared(image.removingReplicas),
     eligibleLeaderReplicas:
-      image.eligibleLeaderReplicas.length === 0 ? null : [...image.eligibleLeaderReplicas],
-    lastKnownElr: image.lastKnownElr.length === 0 ? null : [...image.lastKnownElr],
+      image.eligibleLeaderReplicas.length === 0 ? null : shared(image.eligibleLeaderReplicas),
+    lastKnownElr: image.lastKnownElr.length === 0 ? null : shared(image.lastKnownElr),
     leader: image.leader,
     leaderEpoch: image.leaderEpoch,
     partitionEpoch: image.partitionEpoch,
     leaderRecoveryState: image.leaderRecoveryState,
-  });
+  };
 }
 
 export function sameItems<T>(a: readonly T[], b: readonly T[]): boolean {

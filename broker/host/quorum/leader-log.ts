@@ -5,8 +5,9 @@ import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import type { Leadership } from '../../core/raft/leadership.ts';
 import type { Crc32c } from '../../port/checksum.ts';
 import type { Clock } from '../../port/clock.ts';
+import type { Timers } from '../../port/timers.ts';
 import type { CommitLog } from './controller-host.ts';
-import { encodeMetadataBatch } from './metadata-batch.ts';
+import { encodeMetadataRecords, metadataBatchOf } from './metadata-batch.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 import type { QuorumNode } from './quorum-node.ts';
 import type { RaftLog } from './raft-log.ts';
@@ -16,6 +17,7 @@ export interface LeaderLogOptions {
   readonly log: RaftLog;
   readonly leadership: Leadership;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly crc32c: Crc32c;
   /** All records below `end` are committed. The controller publishes them next. */
   readonly onCommitted: (end: Offset) => void;
@@ -36,7 +38,8 @@ export class LeaderLog implements CommitLog {
 
   /** Rejects with MetadataLogError. */
   async append(records: readonly MetadataRecord[], at: Offset): Promise<void> {
-    const { node, leadership, crc32c, onCommitted } = this.#options;
+    const { node, leadership, crc32c, timers, onCommitted } = this.#options;
+    const encoded = await encodeMetadataRecords(records, timers);
     if (node.raft.leadership !== leadership)
       throw new MetadataLogError('not-leader', 'another node is the active controller');
     let isTaken = false;
@@ -44,7 +47,7 @@ export class LeaderLog implements CommitLog {
       await node.append((place) => {
         // A change of the voters may have come first.
         isTaken = place.baseOffset !== at;
-        return isTaken ? undefined : encodeMetadataBatch(records, place, crc32c);
+        return isTaken ? undefined : metadataBatchOf(encoded, place, crc32c);
       });
     } catch (error) {
       if (isTaken) throw new MetadataLogError('offset-taken', `offset ${at} was taken`, error);

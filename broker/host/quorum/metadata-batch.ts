@@ -8,6 +8,7 @@ import {
   type MetadataRecord,
 } from '../../core/metadata/metadata-record.ts';
 import type { Crc32c } from '../../port/checksum.ts';
+import { afterNextTurn, type Timers } from '../../port/timers.ts';
 import { batchPayload, decodeRecords, encodeBatch, type KafkaRecord } from '../../protocol/record.ts';
 import {
   attribute,
@@ -23,7 +24,7 @@ import {
   isControlBatch,
   setBatchCrc,
 } from '../../protocol/record-batch.ts';
-import { Writer } from '../../protocol/writer.ts';
+import { wholeRecordBytes, Writer } from '../../protocol/writer.ts';
 
 export interface MetadataBatchStart {
   readonly baseOffset: Offset;
@@ -46,19 +47,50 @@ export interface ControlRecord {
   readonly value: Uint8Array;
 }
 
-export function encodeMetadataBatch(
+/** A record of the log, without its offset and its time. */
+export interface EncodedRecord {
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array;
+}
+
+const usualRecordBytes = 128;
+/** Records that are encoded before other requests are served again. */
+const encodedPerTurnMax = 1_000;
+
+function encodeRecordsNow(records: readonly MetadataRecord[]): EncodedRecord[] {
+  const writer = new Writer(records.length * usualRecordBytes);
+  return records.map((record) => {
+    writeMetadataRecord(writer, record);
+    const parts = writer.take();
+    return { key: null, value: parts.length === 1 ? parts[0]! : wholeRecordBytes(parts) };
+  });
+}
+
+/** With `timers`, many records are encoded over the next turns of the event loop. The present turn has already decided them. */
+export async function encodeMetadataRecords(
+  records: readonly MetadataRecord[],
+  timers: Timers | undefined,
+): Promise<EncodedRecord[]> {
+  if (timers === undefined || records.length <= encodedPerTurnMax) return encodeRecordsNow(records);
+  const encoded: EncodedRecord[] = [];
+  for (let from = 0; from < records.length; from += encodedPerTurnMax) {
+    await afterNextTurn(timers);
+    encoded.push(...encodeRecordsNow(records.slice(from, from + encodedPerTurnMax)));
+  }
+  return encoded;
+}
+
+export const metadataBatchOf = (
+  records: readonly EncodedRecord[],
+  place: MetadataBatchStart,
+  crc32c: Crc32c,
+): Uint8Array => encodeWithCrc(records, place, { crc32c, attributes: 0 });
+
+export const encodeMetadataBatch = (
   records: readonly MetadataRecord[],
   place: MetadataBatchStart,
   crc32c: Crc32c,
-): Uint8Array {
-  const writer = new Writer(512);
-  const values = records.map((record) => {
-    writer.rewind();
-    writeMetadataRecord(writer, record);
-    return { key: null, value: writer.toBytes() };
-  });
-  return encodeWithCrc(values, place, { crc32c, attributes: 0 });
-}
+): Uint8Array => metadataBatchOf(encodeRecordsNow(records), place, crc32c);
 
 export function encodeControlBatch(
   records: readonly ControlRecord[],
@@ -73,7 +105,7 @@ export function encodeControlBatch(
 }
 
 function encodeWithCrc(
-  values: readonly { readonly key: Uint8Array | null; readonly value: Uint8Array }[],
+  values: readonly EncodedRecord[],
   place: MetadataBatchStart,
   options: { readonly crc32c: Crc32c; readonly attributes: number },
 ): Uint8Array {

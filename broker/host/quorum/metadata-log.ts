@@ -8,14 +8,17 @@ import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import type { Clock } from '../../port/clock.ts';
 import { DiskError } from '../../port/disk.ts';
+import type { Timers } from '../../port/timers.ts';
 import type { CommitLog } from './controller-host.ts';
-import { encodeMetadataBatch } from './metadata-batch.ts';
+import { encodeMetadataRecords, metadataBatchOf } from './metadata-batch.ts';
 import { type MetadataFolderOptions, openMetadataFolder } from './metadata-folder.ts';
 import { writeSnapshot, type SnapshotId, type SnapshotTools } from './metadata-snapshot.ts';
 import type { RaftLog } from './raft-log.ts';
 
 export interface MetadataLogOptions extends MetadataFolderOptions {
   readonly clock: Clock;
+  /** Given if the event loop also serves clients. */
+  readonly timers?: Timers;
   /** Bytes of records after a snapshot that trigger the next one (metadata.log.max.record.bytes.between.snapshots). */
   readonly snapshotBytes?: number;
 }
@@ -66,9 +69,10 @@ export class MetadataLog implements CommitLog {
    */
   async append(records: readonly MetadataRecord[]): Promise<Offset> {
     assert(records.length > 0, 'an append has records');
+    const encoded = await encodeMetadataRecords(records, this.#options.timers);
     const baseOffset = this.#log.endOffset;
     const place = { baseOffset, epoch: this.#epoch, timestamp: this.#options.clock.wall() };
-    await this.#log.append(encodeMetadataBatch(records, place, this.#options.crc32c));
+    await this.#log.append(metadataBatchOf(encoded, place, this.#options.crc32c));
     return baseOffset;
   }
 

@@ -1,6 +1,5 @@
 // The committed metadata, as every broker sees it. The publisher passes each committed image to its subscribers, in order and
-// synchronously. When `publish` returns, every subscriber has applied the change. So when CreateTopics is answered afterwards, the new
-// topic is ready.
+// synchronously. When `publish` returns, every subscriber knows the change.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';

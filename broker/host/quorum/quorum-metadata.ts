@@ -261,7 +261,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     if (leadership === undefined || highWatermark <= leadership.startOffset) return;
     if (this.log.endOffset > highWatermark) return;
     const { ports, owner } = this.#options;
-    const { clock, crc32c } = ports;
+    const { clock, timers, crc32c } = ports;
     const onCommitted = (end: Offset): void => {
       this.#next = end;
       this.#epoch = leadership.epoch;
@@ -271,6 +271,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
       log: this.log,
       leadership,
       clock,
+      timers,
       crc32c,
       onCommitted,
       onPublished: () => this.#maybeSnapshot(),

@@ -1,5 +1,7 @@
-// The replicas that this broker hosts, kept up to date with the metadata. A delta creates, changes and removes them before its
-// commit is answered. So when CreateTopics is answered, the partitions are ready.
+// The replicas that this broker hosts, kept up to date with the metadata. Existing replicas get their new roles at once.
+//
+// Creating and dropping a log costs much more, so a large change does that over several turns. Until its turn, a new partition answers
+// NOT_LEADER_OR_FOLLOWER. The order is kept: the logs of a deleted topic are dropped before those of a new topic of its name are created.
 
 import { brokerId, type BrokerId, type Offset, type TopicId } from '../../base/brand.ts';
 import type { Chunk } from '../../base/chunk.ts';
@@ -10,6 +12,7 @@ import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts'
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { TopicConfig } from '../../core/metadata/config-tables.ts';
+import { replicaLimits } from '../../limits.ts';
 import type { DamagedPartitions } from '../../log/damaged-partitions.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import type { PlacedBatch } from '../../log/partition-log.ts';
@@ -26,6 +29,7 @@ import type { FollowerContext } from './partition-follower.ts';
 import type { IsrProposals, LeaderContext, PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
+import { SlicedWork } from './sliced-work.ts';
 import { SyncWindow } from './sync-window.ts';
 
 export interface HostedTopic {
@@ -97,6 +101,8 @@ export class ReplicaManager {
   readonly #followerContext: FollowerContext;
   /** Partitions that leave this broker, until their drop entry in the write-ahead log is durable. */
   readonly #leaving = new Set<string>();
+  /** Creates and drops logs. */
+  readonly #logChanges: SlicedWork;
   #flushScheduled = false;
   #unflushedBytes = 0;
   readonly #window: SyncWindow;
@@ -115,6 +121,7 @@ export class ReplicaManager {
       brokers: peers?.brokers ?? (() => emptyBrokers),
       proposals: peers?.proposals ?? noProposals,
     };
+    this.#logChanges = new SlicedWork(options.timers, replicaLimits.logChangesPerTurn);
     const scheduleFlush = (): void => this.scheduleFlush();
     this.#window = new SyncWindow(options.timers, store.context.clock, scheduleFlush);
     this.#followerContext = {
@@ -215,9 +222,13 @@ export class ReplicaManager {
 
   #flush(): void {
     this.#flushScheduled = false;
+    const bytes = this.#unflushedBytes;
     this.#unflushedBytes = 0;
     this.#window.onFlush();
-    this.store.endOfTurn();
+    if (this.store.endOfTurn(replicaLimits.newFoldersPerTurn)) return;
+    // All bytes count until the last of them is written, so that producers cannot fill the memory meanwhile.
+    this.#unflushedBytes += bytes;
+    this.scheduleFlush();
   }
 
   /** Appended bytes that wait for the disk. */
@@ -229,6 +240,17 @@ export class ReplicaManager {
   load(image: MetadataImage): void {
     for (const topic of image.topics.byName.values()) this.#applyTopic(topic);
     if (this.#options.peers !== undefined) this.#dropMoved();
+    this.#logChanges.finish();
+  }
+
+  /** Resolves when the logs of all changes so far are created or dropped. Undefined if they already are. */
+  untilApplied(): Promise<void> | undefined {
+    return this.#logChanges.untilDone();
+  }
+
+  /** Completes the pending changes. Later ones are completed at once. */
+  close(): void {
+    this.#logChanges.close();
   }
 
   /**
@@ -286,18 +308,32 @@ export class ReplicaManager {
   }
 
   #applyPartition(topic: HostedTopic, index: number): void {
-    const image = topic.image.partitions[index]!;
-    const isDamaged = this.#options.damaged.has(`${topic.name}-${index}`);
-    const isReplica = !isDamaged && image.replicas.includes(this.#brokerId);
+    const isReplica = this.#belongsHere(topic, index);
     const present = topic.replicas[index];
     if (present !== undefined && !isReplica) this.#leave(topic, index, present);
-    topic.replicas[index] = isReplica ? (present ?? this.#host(topic, index)) : undefined;
+    topic.replicas[index] = isReplica ? present : undefined;
+    if (isReplica && present === undefined)
+      return this.#logChanges.run((isLate) => this.#host(topic, index, isLate));
     if (this.#damageOf(topic, index) === 'replaceable') return this.#renew(topic, index);
     this.#applyRole(topic, index);
   }
 
-  #host(topic: HostedTopic, index: number): Replica | undefined {
-    if (this.#leaving.has(`${topic.id}/${index}`)) return undefined;
+  #belongsHere(topic: HostedTopic, index: number): boolean {
+    const { damaged } = this.#options;
+    if (damaged.size > 0 && damaged.has(`${topic.name}-${index}`)) return false;
+    return topic.image.partitions[index]?.replicas.includes(this.#brokerId) === true;
+  }
+
+  /** The metadata may have changed again since this step was queued. */
+  #host(topic: HostedTopic, index: number, isLate: boolean): void {
+    if (this.#byId.get(topic.id) !== topic || topic.replicas[index] !== undefined) return;
+    if (!this.#belongsHere(topic, index) || this.#leaving.has(`${topic.id}/${index}`)) return;
+    topic.replicas[index] = this.#newReplica(topic, index);
+    this.#applyPartition(topic, index);
+    if (isLate) this.onLateLeader(topic);
+  }
+
+  #newReplica(topic: HostedTopic, index: number): Replica {
     const { store } = this.#options;
     const identity = { topic: topic.name, topicId: topic.id, partition: index };
     const stored = store.get(topic.name, index) ?? store.add(identity, topic.config);
@@ -367,7 +403,10 @@ export class ReplicaManager {
     this.#leaving.add(key);
     this.#end(replica);
     // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
-    this.#options.store.drop(replica.stored, () => this.#onLeft(topic, index), replica.stored.log.isDamaged);
+    const { stored } = replica;
+    this.#logChanges.run(() =>
+      this.store.drop(stored, () => this.#onLeft(topic, index), stored.log.isDamaged),
+    );
   }
 
   /** The partition may have returned, or was never meant to leave. */
@@ -431,8 +470,10 @@ export class ReplicaManager {
     if (this.#byName.get(image.name)?.id === id) this.#byName.delete(image.name);
     for (const replica of topic?.replicas ?? []) {
       if (replica === undefined) continue;
-      this.store.drop(replica.stored, undefined, keepsFolders);
-      this.#end(replica);
+      this.#logChanges.run(() => {
+        this.store.drop(replica.stored, undefined, keepsFolders);
+        this.#end(replica);
+      });
     }
   }
 }

@@ -4,6 +4,7 @@
 // Changes by version: v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED
 
 import type { Readers } from '../../host/readers/readers.ts';
+import { afterNextTurn, type Timers } from '../../port/timers.ts';
 import { errorCode as codes } from '../../protocol/error-codes.ts';
 import {
   createPartitionsApi,
@@ -34,7 +35,11 @@ const waitMsOf = ({ timeoutMs }: CreatePartitionsRequest): number =>
   Math.min(10_000, Math.max(1_000, timeoutMs / 2));
 
 /** Passes a request to `command` when the groups of its topics have offsets for the new partitions. */
-export function afterGroupsKnow(command: AnyRoute, readers: Pick<Readers, 'prepareGrowth'>): AnyRoute {
+export function afterGroupsKnow(
+  command: AnyRoute,
+  readers: Pick<Readers, 'prepareGrowth'>,
+  timers: Timers,
+): AnyRoute {
   return route(createPartitionsApi, {
     async handle(request, context) {
       const execute = async (change: Partial<CreatePartitionsRequest>): Promise<CreatePartitionsResponse> =>
@@ -43,6 +48,8 @@ export function afterGroupsKnow(command: AnyRoute, readers: Pick<Readers, 'prepa
       const valid = new Set(checked.results.flatMap((one) => (one.errorCode === codes.NONE ? one.name : [])));
       const topics = request.topics.filter(({ name }) => valid.has(name));
       if (request.validateOnly || topics.length === 0) return checked;
+      // The check has placed all new partitions, and the execution does so again.
+      await afterNextTurn(timers);
       const reason = await readers.prepareGrowth(topics, waitMsOf(request));
       const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
       const { results, throttleTimeMs } =

@@ -173,7 +173,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   {
     name: 'an index returns with an old leader epoch',
     file: 'broker/core/controller/partition-growth.ts',
-    find: 'lastEpoch + 1',
+    find: '(fold?.history[before + index]?.leaderEpoch ?? -1) + 1',
     replace: '0',
     words: ['goneAndBack'],
   },
