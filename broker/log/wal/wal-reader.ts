@@ -4,10 +4,6 @@
 import { assert } from '../../base/assert.ts';
 import { DiskError, type DiskFile } from '../../port/disk.ts';
 
-const pieceBytes = 2 << 20;
-/** Maximum number of bytes that are carried over from one piece to the next. */
-const carriedBytesMax = 1 << 20;
-
 /** Bytes of a file. The byte at `position` is at `memory[at]`. */
 export interface WalBytes {
   readonly memory: Uint8Array;
@@ -17,9 +13,18 @@ export interface WalBytes {
 /** Two buffers, each for one piece and the bytes that are carried over from the other. One reader can use them at a time. */
 export class WalMemory {
   readonly #pieces: (Uint8Array | undefined)[] = [undefined, undefined];
+  readonly pieceBytes: number;
+  /** Maximum number of bytes that are carried over from one piece to the next. */
+  readonly carriedBytesMax: number;
+
+  /** `fileBytesMax` is the size of the largest file to read. */
+  constructor(fileBytesMax: number = Infinity) {
+    this.pieceBytes = Math.min(2 << 20, fileBytesMax);
+    this.carriedBytesMax = Math.min(1 << 20, fileBytesMax);
+  }
 
   piece(index: number): Uint8Array {
-    return (this.#pieces[index] ??= new Uint8Array(carriedBytesMax + pieceBytes));
+    return (this.#pieces[index] ??= new Uint8Array(this.carriedBytesMax + this.pieceBytes));
   }
 }
 
@@ -33,13 +38,14 @@ export class WalReader {
   /** The current piece has the bytes of the file from `#start` to `#end`. In the buffer they begin at `#from`. */
   #start = 0;
   #end = 0;
-  #from = carriedBytesMax;
+  #from: number;
 
   /** Reads up to `size`. The first call of `bytes` sets the start. */
   constructor(file: DiskFile, size: number, memory: WalMemory) {
     this.#file = file;
     this.#size = size;
     this.#memory = memory;
+    this.#from = memory.carriedBytesMax;
   }
 
   /** Returns `length` bytes at `position`, valid until the next call. Positions must not decrease. Rejects with DiskError. */
@@ -48,7 +54,7 @@ export class WalReader {
       position >= this.#start && position + length <= this.#size,
       'positions must not decrease, and must be below the size',
     );
-    if (length > carriedBytesMax) return this.#readAlone(position, length);
+    if (length > this.#memory.carriedBytesMax) return this.#readAlone(position, length);
     if (position > this.#end) await this.#goTo(position);
     while (this.#end < position + length) await this.#advance(position);
     return { memory: this.#memory.piece(this.#index), at: this.#from + position - this.#start };
@@ -70,7 +76,7 @@ export class WalReader {
   async #goTo(position: number): Promise<void> {
     await this.stop();
     this.#start = this.#end = position;
-    this.#from = carriedBytesMax;
+    this.#from = this.#memory.carriedBytesMax;
   }
 
   /** Switches to the next piece, puts the bytes from `position` on before it, and starts to load the piece after it. */
@@ -79,7 +85,7 @@ export class WalReader {
     const count = await (this.#ahead ?? this.#read(next));
     if (count === 0) throw new DiskError('io', this.#file.path, `the file ends before byte ${this.#size}`);
     const [rest, end] = [this.#end - position, this.#from + this.#end - this.#start];
-    this.#from = carriedBytesMax - rest;
+    this.#from = this.#memory.carriedBytesMax - rest;
     next.set(piece.subarray(end - rest, end), this.#from);
     this.#start = position;
     this.#end += count;
@@ -90,6 +96,7 @@ export class WalReader {
   }
 
   #read(piece: Uint8Array): Promise<number> {
+    const { pieceBytes, carriedBytesMax } = this.#memory;
     const length = Math.min(pieceBytes, this.#size - this.#end);
     return this.#file.read(piece.subarray(carriedBytesMax, carriedBytesMax + length), this.#end);
   }

@@ -119,7 +119,7 @@ export class WriteAheadLog {
     const { disk, directory, crc32c, logger } = options;
     const files = await openWalFiles(disk, directory);
     try {
-      const memory = new WalMemory();
+      const memory = new WalMemory(Math.max(0, ...files.map(({ size }) => size)));
       const scan = await scanRing(files, crc32c, memory, options.closedAt);
       const groups = scan.live.reduce((sum, file) => sum + file.groups.length, 0);
       logger.info('write-ahead log scanned', { directory, files: files.length, groups });
