@@ -51,7 +51,8 @@ export async function compileJava(
   return `${classes}:${classPath}`;
 }
 
-/** Flags of short-lived JVMs: a small heap and no second compiler tier make them start sooner. */
+/** Flags of short-lived JVMs: a small heap, no second compiler tier and no verification of classes make them start sooner. */
 export function smallJvm(heapMb = 256): string[] {
-  return [`-Xmx${heapMb}m`, '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto'];
+  const unverified = ['-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote'];
+  return [`-Xmx${heapMb}m`, '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto', ...unverified];
 }
