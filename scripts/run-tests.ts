@@ -12,7 +12,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { freshSeed } from '../test/env/seed.ts';
-import { sideBySide, thisMachine } from './tests/side-by-side.ts';
+import { thisMachine, withFillers } from './tests/side-by-side.ts';
 import { jobsOf, suites, type TestJob } from './tests/suites.ts';
 import { type Failure, runTests, type TestRun } from './tests/test-run.ts';
 
@@ -111,7 +111,10 @@ function total(): Totals {
   return sum;
 }
 
-await sideBySide(jobsOf(asked), thisMachine(), runJob);
+const { jobs = [], fillers = [] } = Object.groupBy(jobsOf(asked), (job) =>
+  job.isFiller ? 'fillers' : 'jobs',
+);
+await withFillers({ jobs, fillers }, thisMachine(), runJob);
 for (const [file, before] of toRepeat) await retryAlone(file, before);
 
 say('');

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { sideBySide } from './side-by-side.ts';
+import { sideBySide, withFillers } from './side-by-side.ts';
 
 /** Returns the largest number of jobs that ran at the same time. */
 async function mostAtOnce(hasRoom: boolean): Promise<number> {
@@ -27,4 +27,22 @@ async function mostAtOnce(hasRoom: boolean): Promise<number> {
 
 test('more jobs start while the processors are idle, up to a limit', async () => {
   assert.deepEqual([await mostAtOnce(false), await mostAtOnce(true)], [2, 4]);
+});
+
+test('one filler runs beside the jobs, and one on each processor after them', async () => {
+  const machine = { least: 3, most: 3, hasRoom: async () => (await turn(), false) };
+  const fillers = Array.from({ length: 10 }, (_, at) => `filler ${at}`);
+  const running = new Set<string>();
+  const started: string[] = [];
+  const most = { beside: 0, after: 0 };
+  await withFillers({ jobs: ['job'], fillers }, machine, async (name) => {
+    running.add(name);
+    started.push(name);
+    for (let at = 0; at < (name === 'job' ? 25 : 10); at++) await turn();
+    if (running.has('job')) most.beside = Math.max(most.beside, running.size - 1);
+    else most.after = Math.max(most.after, running.size);
+    running.delete(name);
+  });
+  assert.deepEqual(most, { beside: 1, after: 3 });
+  assert.deepEqual(started.toSorted(), [...fillers, 'job']);
 });

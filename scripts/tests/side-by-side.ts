@@ -3,7 +3,7 @@ import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** A processor that is idle for this share of the time has room for another job. */
-const idleShare = 0.5;
+const idleShare = 0.6;
 const measureMs = 1_000;
 
 export interface Machine {
@@ -37,6 +37,26 @@ export async function sideBySide<J>(
     running.add(run);
   }
   await Promise.all(running);
+}
+
+/**
+ * Runs `jobs` like `sideBySide`, and one of `fillers` at a time beside them. Fillers only compute, and `work` must give them a low
+ * priority: they use the time in which the other jobs all wait. After the last of `jobs`, a filler runs on each processor.
+ */
+export async function withFillers<J>(
+  { jobs, fillers }: { readonly jobs: readonly J[]; readonly fillers: readonly J[] },
+  machine: Machine,
+  work: (job: J) => Promise<void>,
+): Promise<void> {
+  const left = fillers.values();
+  const fill = async (): Promise<void> => {
+    for (const job of left) await work(job);
+  };
+  const others = async (): Promise<unknown> => {
+    await sideBySide(jobs, machine, work);
+    return Promise.all(Array.from({ length: machine.least - 1 }, fill));
+  };
+  await Promise.all([fill(), others()]);
 }
 
 async function hasRoom(): Promise<boolean> {

@@ -128,10 +128,18 @@ const simulated = [
   'test/operator/faulty/faults.test.ts',
 ];
 
+/** These files only compute, and have no deadline in real time. They run at a low priority, while the others wait. */
+const fillers = [
+  'test/crash/{store-crash,store-crash-short,mutants}.test.ts',
+  'test/log/{wal-power-cuts,compaction-histories}.test.ts',
+  'test/sim/**/*.test.ts',
+];
+
 export interface TestJob {
   readonly suite: string;
   readonly files: readonly string[];
   readonly isSimulated: boolean;
+  readonly isFiller: boolean;
 }
 
 interface TestFile {
@@ -162,6 +170,7 @@ export function jobsOf(asked: readonly string[]): readonly TestJob[] {
     ({ suite, isQuick }) => asked.includes(isQuick ? 'quick' : 'rest') || asked.includes(suite.name),
   );
   const inSimulation = new Set(globSync(simulated));
+  const fillerFiles = new Set(globSync(fillers));
   return suites.flatMap((suite) => {
     const own = files.filter((file) => file.suite === suite).map(({ path }) => path);
     const size = suite.together ?? 1;
@@ -172,6 +181,7 @@ export function jobsOf(asked: readonly string[]): readonly TestJob[] {
       suite: suite.name,
       files: paths,
       isSimulated: paths.every((path) => inSimulation.has(path)),
+      isFiller: paths.every((path) => fillerFiles.has(path)),
     }));
   });
 }

@@ -10,12 +10,16 @@ import type { TestRun } from './test-run.ts';
 const runner = new URL('test-run.ts', import.meta.url).href;
 
 /** Runs a file in a process of its own: inside of another test run, Node's runner skips all files. */
-async function runOf(folder: string, file: string, exitLimitMs = 60_000): Promise<TestRun> {
+async function runOf(
+  folder: string,
+  file: string,
+  { exitLimitMs = 60_000, isFiller = false } = {},
+): Promise<TestRun> {
   const script = join(folder, 'run.mjs');
   await writeFile(
     script,
     `import { runTests } from ${JSON.stringify(runner)};
-     const job = { files: [${JSON.stringify(file)}], isSimulated: true };
+     const job = { files: [${JSON.stringify(file)}], isSimulated: true, isFiller: ${isFiller} };
      console.log(JSON.stringify(await runTests(job, AbortSignal.timeout(60_000))));`,
   );
   const { stdout } = await mustRun('env', ['-u', 'NODE_TEST_CONTEXT', process.execPath, script], {
@@ -57,11 +61,30 @@ test('a process that hangs during its exit is killed, and the failure is no viol
        process.on('SIGTERM', () => undefined);
        process.on('exit', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120_000));`,
     );
-    const { passed, failures, hasViolation } = await runOf(folder, file, 200);
+    const { passed, failures, hasViolation } = await runOf(folder, file, { exitLimitMs: 200 });
     assert.deepEqual(
       [passed, failures.map(({ reason }) => reason), hasViolation],
       [1, ['the process was killed: it did not exit after its last test'], false],
     );
+  } finally {
+    await removeFolder(folder);
+  }
+});
+
+test('a filler runs at a low priority, with a longer time limit', async () => {
+  const folder = await temporaryFolder('test-run');
+  try {
+    const file = join(folder, 'x.test.mjs');
+    await writeFile(
+      file,
+      `import assert from 'node:assert/strict';
+       import { getPriority } from 'node:os';
+       import { test } from 'node:test';
+       test('priority', () => assert.ok(getPriority() >= 10));
+       test('limit', () => assert.equal(process.env.TEST_FILE_LIMIT_MS, '2400000'));`,
+    );
+    const { passed, report } = await runOf(folder, file, { isFiller: true });
+    assert.equal(passed, 2, report);
   } finally {
     await removeFolder(folder);
   }

@@ -27,8 +27,8 @@ export interface TestRun {
 
 /** Time limit of a test, and of the process of a test file, which can run longer than its tests. */
 const processLimitMs = 1_200_000;
-// The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
-process.env['TEST_FILE_LIMIT_MS'] = String(processLimitMs);
+/** The same for a filler, which may get only a tenth of a processor. */
+const fillerLimitMs = 2 * processLimitMs;
 /** Time for a process to exit, after its last test or after its limit. */
 const exitLimitMs = Number(process.env['TEST_EXIT_LIMIT_MS'] ?? 60_000);
 // Each process would otherwise strip the types of hundreds of files again.
@@ -36,6 +36,7 @@ process.env['NODE_COMPILE_CACHE'] ??= resolve('node_modules/.cache/compiled');
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const fileLimit = here('../../test/env/file-limit.ts');
+const lowPriority = here('low-priority.ts');
 const sharedProcess = here('shared-process.ts');
 
 interface TestEvent {
@@ -55,17 +56,22 @@ interface TestEvent {
  * (https://github.com/nodejs/node/issues/54918). The timeouts inside the process do not fire in these states.
  */
 class Watchdog {
+  readonly #limitMs: number;
   #pid: number | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** The reason, if the process was killed. */
   reason: string | undefined;
+
+  constructor(limitMs: number) {
+    this.#limitMs = limitMs;
+  }
 
   observe({ type, data }: TestEvent): void {
     // test/env/file-limit.ts prints this line first.
     const pid = /^test process (\d+)$/m.exec(data.message ?? '')?.[1];
     if (pid !== undefined && this.#pid === undefined) {
       this.#pid = Number(pid);
-      this.#killAfter(processLimitMs + exitLimitMs, 'the process was killed: its event loop was blocked');
+      this.#killAfter(this.#limitMs + exitLimitMs, 'the process was killed: its event loop was blocked');
     } else if (type === 'test:summary' && data.file !== undefined) {
       this.#killAfter(exitLimitMs, 'the process was killed: it did not exit after its last test');
     }
@@ -88,26 +94,37 @@ class Watchdog {
   }
 }
 
-/** Runs one file, or several in one process. `isSimulated`: the machine cannot cause a failure. */
+interface ProcessJob {
+  readonly files: readonly string[];
+  /** The machine cannot cause a failure. */
+  readonly isSimulated: boolean;
+  /** Runs at a low priority. */
+  readonly isFiller?: boolean;
+}
+
+/** Runs one file, or several in one process. */
 export async function runTests(
-  { files, isSimulated }: { readonly files: readonly string[]; readonly isSimulated: boolean },
+  { files, isSimulated, isFiller = false }: ProcessJob,
   signal: AbortSignal,
 ): Promise<TestRun> {
   const began = performance.now();
   const isOne = files.length === 1;
+  const limitMs = isFiller ? fillerLimitMs : processLimitMs;
   const stream = run({
     files: isOne ? [...files] : [sharedProcess],
     argv: isOne ? [] : [...files],
-    timeout: processLimitMs,
+    timeout: limitMs,
     signal,
-    execArgv: ['--import', fileLimit],
+    // The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
+    env: { ...process.env, TEST_FILE_LIMIT_MS: String(limitMs) },
+    execArgv: ['--import', fileLimit, ...(isFiller ? ['--import', lowPriority] : [])],
   }) as AsyncIterable<TestEvent>;
   let output = '';
   const failures: Failure[] = [];
   const skipped: string[] = [];
   let passed = 0;
   let hasViolation = false;
-  const watchdog = new Watchdog();
+  const watchdog = new Watchdog(limitMs);
   for await (const event of stream) {
     watchdog.observe(event);
     const { name = '', file, skip, details } = event.data;

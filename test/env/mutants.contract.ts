@@ -24,7 +24,8 @@ export function findsEachBug(caller: string, bugs: readonly HuntedBug[]): void {
       const hunt = spawnSync(process.execPath, ['--import', plant, huntFile, ...words], {
         env: { ...process.env, CAUDAL_MUTANT: name, CAUDAL_SEED: String(seed) },
         encoding: 'utf8',
-        timeout: 300_000,
+        // A hunt may get only a tenth of a processor.
+        timeout: 900_000,
       });
       t.diagnostic(hunt.stdout.trim());
       assert.equal(hunt.status, 9, `${hunt.stdout}${hunt.stderr}`);
