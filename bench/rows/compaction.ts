@@ -1,7 +1,6 @@
 /** Row 25: speed of the compaction of one partition. */
-import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { segmentSizesIn } from '../../test/env/log-bytes.ts';
 import { partitionFolders } from '../../test/env/peer.ts';
 import type { Experiment } from '../experiment.ts';
 import { produceLoad } from '../load-tools.ts';
@@ -35,11 +34,7 @@ async function segments(broker: Broker, topic: string): Promise<number[]> {
   if (folder === undefined) {
     throw new Error(`${topic} has no folder`);
   }
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.log')).toSorted();
-  // Compaction may delete a file between `readdir` and `stat`.
-  return Promise.all(
-    names.map(async (name) => (await stat(join(folder, name)).catch(() => undefined))?.size ?? 0),
-  );
+  return segmentSizesIn(folder);
 }
 
 const sealedBytes = async (broker: Broker, topic: string): Promise<number> =>

@@ -2,9 +2,10 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-export async function logBytesIn(folder: string): Promise<number> {
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.log'));
-  const sizes = await Promise.all(
+/** The active segment is the last one. A segment that is deleted meanwhile has size 0. */
+export async function segmentSizesIn(folder: string): Promise<number[]> {
+  const names = (await readdir(folder)).filter((name) => name.endsWith('.log')).sort();
+  return Promise.all(
     names.map((name) =>
       stat(join(folder, name)).then(
         ({ size }) => size,
@@ -15,5 +16,7 @@ export async function logBytesIn(folder: string): Promise<number> {
       ),
     ),
   );
-  return sizes.reduce((sum, size) => sum + size, 0);
 }
+
+export const logBytesIn = async (folder: string): Promise<number> =>
+  (await segmentSizesIn(folder)).reduce((sum, size) => sum + size, 0);

@@ -1,11 +1,11 @@
 // Retention also limits the active segment, so a log with large or long-lived segments does not exceed its retention settings.
 
 import assert from 'node:assert/strict';
-import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
 import { type CaudalPeer, startCaudal } from '../env/caudal.ts';
+import { segmentSizesIn } from '../env/log-bytes.ts';
 import { eventually } from '../traps/trial.ts';
 import { batchOfBytes } from '../wire/batch.ts';
 import { WireClient } from '../wire/client.ts';
@@ -26,12 +26,8 @@ after(async () => {
   await broker.remove();
 });
 
-/** Returns the size of each segment in bytes. The active segment is the last one. */
-async function segmentsOf(topic: string): Promise<number[]> {
-  const folder = join(broker.dataFolder, `${topic}-0`);
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.log')).sort();
-  return Promise.all(names.map(async (name) => (await stat(join(folder, name))).size));
-}
+const segmentsOf = (topic: string): Promise<number[]> =>
+  segmentSizesIn(join(broker.dataFolder, `${topic}-0`));
 
 const sum = (bytes: readonly number[]): number => bytes.reduce((total, more) => total + more, 0);
 
