@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { countOfRun } from './seed.ts';
 
 export interface HuntedBug {
   readonly name: string;
@@ -24,8 +25,8 @@ export function findsEachBug(caller: string, bugs: readonly HuntedBug[]): void {
       const hunt = spawnSync(process.execPath, ['--import', plant, huntFile, ...words], {
         env: { ...process.env, CAUDAL_MUTANT: name, CAUDAL_SEED: String(seed) },
         encoding: 'utf8',
-        // A hunt may get only a tenth of a processor.
-        timeout: 900_000,
+        // As a filler, a hunt may wait for a processor for many minutes.
+        timeout: countOfRun('TEST_FILE_LIMIT_MS', 300_000),
       });
       t.diagnostic(hunt.stdout.trim());
       assert.equal(hunt.status, 9, `${hunt.stdout}${hunt.stderr}`);
