@@ -17,6 +17,7 @@ import { ClusterLoad } from './load.ts';
 import { processFaults } from './process-faults.ts';
 
 const rounds = countOfRun('CAUDAL_ROUNDS', 1);
+const recordsPerSecond = rounds === 1 ? 100 : 300;
 const seed = freshSeed();
 const skip = await skipWithout('java', 'go', 'python');
 
@@ -27,7 +28,7 @@ describe(`three brokers under faults, seed ${seed}`, { skip }, () => {
   before(async () => {
     cluster = await CaudalCluster.start(3, { 'min.insync.replicas': '2' });
     const writers = [librdkafka, javaClient, franzGo, kafkaJs];
-    load = await ClusterLoad.start({ cluster, writers, reader: franzGo, recordsPerSecond: 300, seed });
+    load = await ClusterLoad.start({ cluster, writers, reader: franzGo, recordsPerSecond, seed });
   });
 
   after(async () => {

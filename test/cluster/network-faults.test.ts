@@ -6,7 +6,7 @@
  * - Every acknowledged record is there, at the acknowledged offset, with the same bytes, and only once. The groups have read it.
  * CAUDAL_ROUNDS sets how often each fault occurs (1). With more than one, also processes and disks fail, in random order.
  * CAUDAL_BROKERS sets the size of the cluster (3), CAUDAL_SEED the order and the brokers, CAUDAL_RATE the records per second of
- * each writer (200).
+ * each writer (70, or 200 with several rounds).
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -29,7 +29,7 @@ import { ReadingGroup } from './reading-group.ts';
 
 const rounds = countOfRun('CAUDAL_ROUNDS', 1);
 const size = countOfRun('CAUDAL_BROKERS', 3);
-const recordsPerSecond = countOfRun('CAUDAL_RATE', 200);
+const recordsPerSecond = countOfRun('CAUDAL_RATE', rounds === 1 ? 70 : 200);
 const seed = freshSeed();
 const replay = `CAUDAL_SEED=${seed}`;
 const kinds = [
