@@ -12,6 +12,7 @@ import type { KafkaRecord } from '../../broker/protocol/record.ts';
 import { startCaudal } from '../env/caudal.ts';
 import { countOfRun, freshSeed } from '../env/seed.ts';
 import { CompactionModel } from '../log/compaction-model.ts';
+import { eventually } from '../traps/trial.ts';
 import { batchOf, record } from '../wire/batch.ts';
 import { batchesOf, WireClient } from '../wire/client.ts';
 import { recordsOfBatch } from '../log/compaction-fixture.ts';
@@ -117,6 +118,10 @@ test(`a compacted topic survives ${kills} kills of the broker, seed ${seed}`, as
       const clients = await Promise.all(writers.map(() => WireClient.connect(broker.bootstrap)));
       const before = writers.map(({ acknowledged }) => acknowledged);
       const running = writers.map((writer, at) => writer.run(clients[at]!));
+      await eventually(
+        async () => writers.filter(({ acknowledged }, at) => acknowledged === before[at]).length,
+        (withoutAcknowledgement) => withoutAcknowledgement === 0,
+      );
       await sleep(prng.between(lifeMs.min, lifeMs.max));
       removed += await removedRecords(broker.admin);
       await broker.kill();
@@ -124,8 +129,7 @@ test(`a compacted topic survives ${kills} kills of the broker, seed ${seed}`, as
       await Promise.all(clients.map((client) => client.close()));
       await broker.start();
       const client = await WireClient.connect(broker.bootstrap);
-      for (const [at, writer] of writers.entries()) {
-        assert.ok(writer.acknowledged > before[at]!, 'records were acknowledged before the kill');
+      for (const writer of writers) {
         const context = `seed ${seed}, kill ${kill}`;
         await mustHold(context, () => writer.check(client, context));
       }
