@@ -50,6 +50,8 @@ await declareMatrix({
   fixture: () => fixture,
   isEveryday: (column, { title }) => clientOf.get(title) === column,
   clientsAtOnce: isSelected ? 3 : columns.length,
+  // If the coordinator moves right after an assignment, librdkafka never fetches: https://github.com/confluentinc/librdkafka/issues/5586
+  clientBug: /Failed to fetch committed offsets for 0 partition\(s\).*Not coordinator/,
 });
 
 test('each broker was killed, and everything is replicated again', async (t) => {

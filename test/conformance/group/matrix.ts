@@ -45,10 +45,12 @@ interface MatrixOptions {
   readonly isEveryday?: (column: Column, scenario: Scenario) => boolean;
   /** Number of clients that run concurrently. Default: all. */
   readonly clientsAtOnce?: number;
+  /** The error message of a known bug of a client. A scenario that fails with it has a second attempt. */
+  readonly clientBug?: RegExp;
 }
 
 export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> {
-  const { fixture, isEveryday = () => true, clientsAtOnce = columns.length } = options;
+  const { fixture, isEveryday = () => true, clientsAtOnce = columns.length, clientBug } = options;
   const chosen = columns.filter(({ name }) => wantedColumns.test(name));
   const skips = new Map(
     await Promise.all(
@@ -68,12 +70,13 @@ export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> 
 
   async function runWithRetries(column: Column, scenario: Scenario, context: TestContext): Promise<void> {
     outcomes.set(column, scenario.title, 'FAILS');
-    for (let left = column.tries - 1; ; left--) {
+    for (let attempt = 1; ; attempt++) {
       try {
         await runScenario(column, scenario);
         break;
       } catch (error) {
-        if (left === 0) throw error;
+        const tries = clientBug?.test(String(error)) === true ? 2 : column.tries;
+        if (attempt >= tries) throw error;
         context.diagnostic(`${column.name}, ${scenario.title}: retry after ${String(error)}`);
       }
     }
