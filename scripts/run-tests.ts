@@ -85,7 +85,7 @@ async function retryAlone(file: string, before: readonly Failure[]): Promise<voi
     failures.push(...before);
     return;
   }
-  const run = await runTests({ files: [file], isSimulated: false }, signal);
+  const run = await runTests({ files: [file], isSimulated: false, isFiller: false }, signal);
   printResult('second try', [file], run);
   failures.push(...run.failures);
   const passedNow = before.filter(({ test }) => !run.failures.some((failure) => failure.test === test));

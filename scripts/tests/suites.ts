@@ -138,7 +138,9 @@ const fillers = [
 export interface TestJob {
   readonly suite: string;
   readonly files: readonly string[];
+  /** The machine cannot cause a failure. */
   readonly isSimulated: boolean;
+  /** Runs at a low priority. */
   readonly isFiller: boolean;
 }
 

@@ -7,6 +7,7 @@ import { relative, resolve } from 'node:path';
 import { run } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
+import type { TestJob } from './suites.ts';
 
 export interface Failure {
   readonly file: string;
@@ -94,17 +95,9 @@ class Watchdog {
   }
 }
 
-interface ProcessJob {
-  readonly files: readonly string[];
-  /** The machine cannot cause a failure. */
-  readonly isSimulated: boolean;
-  /** Runs at a low priority. */
-  readonly isFiller?: boolean;
-}
-
 /** Runs one file, or several in one process. */
 export async function runTests(
-  { files, isSimulated, isFiller = false }: ProcessJob,
+  { files, isSimulated, isFiller }: Omit<TestJob, 'suite'>,
   signal: AbortSignal,
 ): Promise<TestRun> {
   const began = performance.now();
