@@ -402,8 +402,8 @@ export class ReplicaManager {
     const key = `${topic.id}/${index}`;
     this.#leaving.add(key);
     this.#end(replica);
-    // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
     const { stored } = replica;
+    // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
     this.#logChanges.run(() =>
       this.store.drop(stored, () => this.#onLeft(topic, index), stored.log.isDamaged),
     );

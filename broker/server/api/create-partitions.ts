@@ -48,7 +48,7 @@ export function afterGroupsKnow(
       const valid = new Set(checked.results.flatMap((one) => (one.errorCode === codes.NONE ? one.name : [])));
       const topics = request.topics.filter(({ name }) => valid.has(name));
       if (request.validateOnly || topics.length === 0) return checked;
-      // The check has placed all new partitions, and the execution does so again.
+      // The check and the execution each place all new partitions. Other requests are served between them.
       await afterNextTurn(timers);
       const reason = await readers.prepareGrowth(topics, waitMsOf(request));
       const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
