@@ -140,6 +140,8 @@ export interface StorageLimits {
   /** Cache of the newest record batches, for consumers at the end of the log. */
   readonly tailBytesMax: number;
   readonly tailAppendChunkBytes: number;
+  /** Replaces `tailBytesMax` while all readers keep up. */
+  readonly tailSmallBytesMax: number;
   /** Smaller batches are copied next to each other. Larger ones stay in the memory that they were received in. */
   readonly tailCopyBytesMax: number;
   /** Free memory that the pool keeps for reuse. */
@@ -191,6 +193,7 @@ export const storageLimits: StorageLimits = {
   openFilesMax: 4096,
   tailBytesMax: 32 * mib,
   tailAppendChunkBytes: 256 * kib,
+  tailSmallBytesMax: 4 * mib,
   tailCopyBytesMax: 16 * kib,
   poolFreeBytesMax: 16 * mib,
   poolChunkBytesMin: 4 * kib,

@@ -81,6 +81,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   const tail = new TailCache({
     pool,
     bytesMax: limits.tailBytesMax,
+    smallBytesMax: limits.tailSmallBytesMax,
     copyBytesMax: limits.tailCopyBytesMax,
     appendChunkBytes: limits.tailAppendChunkBytes,
   });

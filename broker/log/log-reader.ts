@@ -100,7 +100,7 @@ export function abortedBetween(log: PartitionLog, from: number, to: number): Abo
 
 /** Reads `range` from memory. Returns undefined when the range starts before the cached tail. */
 export function readTail(log: PartitionLog, range: ReadRange): ReadResult | undefined {
-  let index = log.tail.find(range.offset);
+  let index = log.tail.findForRead(range.offset);
   if (index < 0) return undefined;
   const parts: Uint8Array[] = [];
   const chunks: Chunk[] = [];

@@ -310,6 +310,8 @@ export class LogStore {
   /** Only a checkpoint can bring a log back to the write-ahead log. */
   askForReturn(stored: StoredPartition): void {
     if (!stored.returnsToWal) return;
+    // The checkpoint will read the batches that arrive while it runs.
+    this.context.tail.raiseLimit();
     stored.checkpointDue = true;
     this.#askForCheckpoint();
   }

@@ -72,6 +72,46 @@ test('evicts the oldest chunks above the limit and returns their memory to the p
     assert.deepEqual(kept(one, offset), filled(1000, offset), `offset ${offset}`);
 });
 
+/** A cache with room for 2 batches of 1,000 bytes, and for 8 after its limit was raised. `add` returns the next offset. */
+function growing(): Bench & { add(count: number): number } {
+  const pool = new ChunkPool({ chunkBytesMin: 1024, freeBytesMax: 1 << 20 });
+  const sizes = { bytesMax: 8192, smallBytesMax: 2048, copyBytesMax: 512, appendChunkBytes: 1024 };
+  const cache = new TailCache({ pool, ...sizes });
+  const one = { pool, cache, ranges: new TailRanges(cache) };
+  let next = 0;
+  const add = (count: number): number => {
+    for (let done = 0; done < count; done++) place(one, filled(1000, next), next++);
+    return next;
+  };
+  return { ...one, add };
+}
+
+test('the cache stays small while readers keep up, and grows after a read that it could not serve', () => {
+  const one = growing();
+  for (let round = 0; round < 10; round++) assert.ok(one.ranges.findForRead(one.add(2) - 2) >= 0);
+  assert.equal(one.ranges.find(0), -1);
+  one.add(10);
+  assert.equal(one.cache.bytes, 2048);
+  assert.equal(one.ranges.findForRead(0), -1);
+  one.add(10);
+  assert.equal(one.cache.bytes, 8192);
+});
+
+test('the cache stays large while a reader lags, and shrinks after it has caught up', () => {
+  const one = growing();
+  one.cache.raiseLimit();
+  for (let round = 0; round < 5; round++) {
+    one.cache.trim();
+    assert.ok(one.ranges.findForRead(one.add(10) - 3) >= 0, `round ${round}`);
+  }
+  one.cache.trim();
+  one.ranges.findForRead(one.add(10) - 2);
+  assert.equal(one.cache.bytes, 8192);
+  one.cache.trim();
+  one.add(10);
+  assert.equal(one.cache.bytes, 2048);
+});
+
 test('a gap in the offsets drops all earlier ranges', () => {
   const one = bench(1 << 20);
   place(one, filled(10, 0), 0);

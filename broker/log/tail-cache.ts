@@ -4,6 +4,8 @@
 // All chunks are in one queue with a size limit; the oldest is evicted first. Each partition has a list of ranges in these chunks.
 // A range whose chunk was evicted is stale and is never returned. It may come after valid ranges, when large and small batches
 // alternate. The queue holds one reference to each chunk; code that sends a slice takes another.
+//
+// The size limit is low while all readers keep up. It is raised when a reader needs older records.
 
 import { assert } from '../base/assert.ts';
 import type { Chunk, ChunkPool } from '../base/chunk.ts';
@@ -11,6 +13,8 @@ import type { Chunk, ChunkPool } from '../base/chunk.ts';
 export interface TailCacheOptions {
   readonly pool: ChunkPool;
   readonly bytesMax: number;
+  /** Replaces `bytesMax` while no reader needs older records. Default: `bytesMax`. */
+  readonly smallBytesMax?: number;
   /** Batches smaller than this are copied next to each other; larger ones stay in the chunk they came in. */
   readonly copyBytesMax: number;
   readonly appendChunkBytes: number;
@@ -20,6 +24,8 @@ export interface TailCacheOptions {
 export interface TailChunk {
   readonly chunk: Chunk;
   readonly sequence: number;
+  /** Total size of all chunks that were added before it. */
+  readonly position: number;
 }
 
 export interface TailSlice {
@@ -39,9 +45,17 @@ export class TailCache {
   /** `#sequence` at the last `trim`. */
   #trimmedAt = 0;
   #hasAdmitted = false;
+  /** Total size of all chunks that were ever added. */
+  #position = 0;
+  readonly #smallBytesMax: number;
+  #bytesMax: number;
+  /** Since the last `trim`, a reader has needed more than the small cache holds. */
+  #hasLaggingReader = false;
 
   constructor(options: TailCacheOptions) {
     this.#options = options;
+    this.#smallBytesMax = options.smallBytesMax ?? options.bytesMax;
+    this.#bytesMax = this.#smallBytesMax;
   }
 
   get bytes(): number {
@@ -84,15 +98,32 @@ export class TailCache {
   }
 
   #push(chunk: Chunk): TailChunk {
-    const held = { chunk, sequence: this.#sequence++ };
+    const held = { chunk, sequence: this.#sequence++, position: this.#position };
     this.#queue.push(held);
     this.#bytes += chunk.bytes.length;
-    while (this.#bytes > this.#options.bytesMax && this.#queue.length - this.#head > 1) this.#evict();
+    this.#position += chunk.bytes.length;
+    while (this.#bytes > this.#bytesMax && this.#queue.length - this.#head > 1) this.#evict();
     return held;
   }
 
-  /** Evicts the chunks that were here at the last call, but not the newest one while batches arrive. Returns true if there were any. */
+  /** Call it for each read, with the chunk in which the read begins. Undefined: its records were not in the cache. */
+  noteRead(first: TailChunk | undefined): void {
+    if (first === undefined || this.#position - first.position > this.#smallBytesMax) this.raiseLimit();
+  }
+
+  /** Raises the size limit to `bytesMax`, at least until the second `trim` from now. */
+  raiseLimit(): void {
+    this.#hasLaggingReader = true;
+    this.#bytesMax = this.#options.bytesMax;
+  }
+
+  /**
+   * Evicts the chunks that were here at the last call, but not the newest one while batches arrive. Returns true if there were any.
+   * Lowers the size limit if all readers have kept up since the last call.
+   */
   trim(): boolean {
+    if (!this.#hasLaggingReader) this.#bytesMax = this.#smallBytesMax;
+    this.#hasLaggingReader = false;
     const before = this.oldestSequence;
     const keptFrom = Math.min(this.#trimmedAt, this.#sequence - (this.#hasAdmitted ? 1 : 0));
     while (this.oldestSequence < keptFrom) this.#evict();
@@ -177,6 +208,13 @@ export class TailRanges {
     }
     const range = this.#fresh(low);
     return range !== undefined && range.baseOffset <= offset ? low : -1;
+  }
+
+  /** Like `find`, and tells the cache how far behind the reader is. */
+  findForRead(offset: number): number {
+    const index = this.find(offset);
+    this.#cache.noteRead(index < 0 ? undefined : this.#ranges[index]!.held);
+    return index;
   }
 
   /** Returns the range at an index from `find`, or at a later one. Undefined at the first range that is not cached. */

@@ -113,7 +113,13 @@ export async function boot(disk: SimDisk, topics: Topics, prng: Prng): Promise<L
   await disk.syncDirectory('/');
   const pool = new ChunkPool({ chunkBytesMin: 1024, freeBytesMax: 1 << 20 });
   const files = new FilePool(disk, prng.pick([2, 5, 100]));
-  const tail = new TailCache({ pool, bytesMax: 32_768, copyBytesMax: 1 << 30, appendChunkBytes: 8192 });
+  const tail = new TailCache({
+    pool,
+    bytesMax: 32_768,
+    smallBytesMax: 8192,
+    copyBytesMax: 1 << 30,
+    appendChunkBytes: 8192,
+  });
   const wal = await WriteAheadLog.open({
     disk,
     directory: `${directory}/wal`,

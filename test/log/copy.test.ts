@@ -54,6 +54,21 @@ test('a copied log returns to the write-ahead log at the next checkpoint, while 
   assert.equal(follower.batches.length, 2);
 });
 
+test('a copied log returns at the next checkpoint even if more batches arrive than the small tail cache holds', async () => {
+  const follower = await Follower.start();
+  const { store } = follower.life.opened;
+  store.beginCopy(follower.stored);
+  await follower.copy(0, 1);
+  store.endCopy(follower.stored);
+  const goOn = follower.hold((kind) => kind === 'sync');
+  const checkpoint = follower.checkpoint();
+  await settle();
+  for (let offset = 1; offset <= 12; offset++) await follower.copy(offset, 1);
+  goOn();
+  await checkpoint;
+  assert.equal(follower.stored.acksAfter, 'wal');
+});
+
 test('the listener hears of the return to the write-ahead log, although no record becomes durable', async () => {
   const follower = await Follower.start();
   const { store } = follower.life.opened;

@@ -1,4 +1,4 @@
-/** A broker gives up the memory of its caches and pools when a load has ended. */
+/** A broker keeps memory in its caches and pools only while a load needs it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { storageLimits } from '../../broker/limits.ts';
@@ -19,5 +19,22 @@ test('the tail cache and the pool are empty some time after a load, and the reco
     await world.sleep(3 * storageLimits.unusedMemoryMs + 1_000);
     assert.deepEqual([store.context.tail.bytes, pool.usedBytes, pool.freeBytes], [0, 0, 0]);
     assert.deepEqual(await client.read('large'), values);
+  });
+});
+
+test('the tail cache stays small until a consumer needs older records', async () => {
+  const world = new SimWorld(1);
+  const server = world.machine('10.0.0.1');
+  const { tailSmallBytesMax } = storageLimits;
+  const values = Array.from({ length: 16 }, (_, at) => String(at).padEnd(tailSmallBytesMax / 8, '.'));
+  await world.run(async () => {
+    const { tail } = (await startBroker(server)).storage.store.context;
+    const client = new SimClient(world.machine('10.0.0.2'), server);
+    for (const value of values) await client.produce('large', [value]);
+    assert.ok(tail.bytes <= tailSmallBytesMax, `${tail.bytes} bytes`);
+
+    assert.deepEqual(await client.read('large'), values);
+    for (const value of values) await client.produce('large', [value]);
+    assert.ok(tail.bytes > tailSmallBytesMax, `${tail.bytes} bytes`);
   });
 });
