@@ -12,14 +12,17 @@ export interface Floor {
 }
 
 export async function machineFacts(): Promise<readonly string[]> {
-  const [cpu] = cpus();
   const java = await run('java', ['-version']).catch(() => undefined);
   const system = /^PRETTY_NAME="(.*)"$/m.exec(await readFile('/etc/os-release', 'utf8').catch(() => ''))?.[1];
   return [
-    `${cpus().length} cores, ${cpu?.model.trim() ?? 'of an unknown kind'}, ${(totalmem() / 2 ** 30).toFixed(0)} GiB`,
+    `${cpus().length} cores, ${processorName()}, ${(totalmem() / 2 ** 30).toFixed(0)} GiB`,
     `${system ?? 'Linux'}, kernel ${release()}`,
     `Node ${process.versions.node}; ${java?.stderr.split('\n')[0] ?? 'no Java'}; Apache Kafka ${kafkaVersion}, heap 1 GB`,
   ];
+}
+
+export function processorName(): string {
+  return cpus()[0]?.model.trim() ?? 'an unknown processor';
 }
 
 /** Measures the echo server, which is the lower bound on this machine: 1 KB at depth 1, and 100 B at depth 64. */

@@ -5,6 +5,7 @@
  * these ratios. The data of a pair is deleted only after both sides have run.
  */
 import type { Experiment, Measure, Reading, Size } from './experiment.ts';
+import { processorName } from './machine-facts.ts';
 import { machineCounters } from './process-facts.ts';
 import type { Side } from './side.ts';
 import { type Spread, spreadOf } from './statistics.ts';
@@ -32,6 +33,7 @@ export interface ExperimentResult {
   readonly freeBytesBefore: number;
   readonly freeBytesAfter: number;
   readonly measuredAt: string;
+  readonly processor: string;
   readonly commit: string;
 }
 
@@ -89,6 +91,7 @@ export async function runPairs(experiment: Experiment, options: PairOptions): Pr
     freeBytesBefore: before.freeBytes,
     freeBytesAfter: after.freeBytes,
     measuredAt: new Date().toISOString(),
+    processor: processorName(),
     commit: options.commit,
   };
 }

@@ -39,7 +39,8 @@ export function renderReport({ machine, floor, results, names, missing = [] }: R
     '- **Depth**: requests in flight on each connection. **Open loop**: requests are sent at scheduled times, from which their',
     '  latency is measured.',
     '',
-    'The machine of the latest measurement is below. Methods has the date, the commit and the steal time of each experiment.',
+    'The machine of the latest measurement is below. Other rows may be from another machine: Methods has the processor, the date, the',
+    'commit and the steal time of each experiment.',
     '',
     ...machine.map((fact) => `- ${fact}`),
     `- a C server that only sends responses, as the limit of this machine: 1 KB at depth 1 with p50 ${floor.p50Us} us and` +
@@ -146,7 +147,7 @@ function circumstances(experiment: ExperimentResult): string {
   const load = `load average ${experiment.loadBefore.toFixed(1)} before`;
   const free = `free memory ${gigabytes(freeBytesBefore)} GB before and ${gigabytes(freeBytesAfter)} GB after`;
   const stolen = `steal time ${stealSeconds.toFixed(1)} of ${seconds.toFixed(0)} s`;
-  return `Measured ${experiment.measuredAt.slice(0, 16)}Z at ${experiment.commit}: ${load}, ${free}, ${stolen}.`;
+  return `Measured ${experiment.measuredAt.slice(0, 16)}Z at ${experiment.commit} on ${experiment.processor}: ${load}, ${free}, ${stolen}.`;
 }
 
 function limitLines(results: readonly MeasureResult[]): string[] {

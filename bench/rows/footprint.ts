@@ -32,7 +32,7 @@ export const footprint: readonly Experiment[] = [
         metric: 'resident memory, loaded',
         target: { ratio: 'at most', value: 0.2 },
         limit:
-          'Caudal needs about 180 MB on each host, of which about 40 MB are blocks that it reads in advance. The figure of Kafka varies: on a faster host it was 1,008 MB, and the ratio 0.18.',
+          'Caudal needs about 150 MB, of which about 40 MB are blocks that it reads in advance. If producers write while a consumer lags, the tail cache takes up to 28 MB more. The figure of Kafka varies with the host, from 550 to 1,000 MB.',
       },
     ],
     run: async (side, { seconds, bytesMax }) => {
