@@ -47,7 +47,7 @@ struct load {
   struct connection *connections;
   struct histogram *latencies;
   long sent, done, failed, lastError;
-  double nextDue;
+  double nextDue, end;
 };
 struct outcome {
   double seconds, cpu;
@@ -105,6 +105,8 @@ static bool sendDueRequests(struct load *load, struct connection *connection, bo
     if (connection->sentBytes == 0) {
       if (stopping || connection->inFlight >= pace->depth || isEnough(load, (double)whole)) return false;
       double now = nowSeconds(), due = now;
+      /* The time may have run out since the caller checked it. */
+      if (now > load->end) return false;
       if (pace->rate > 0) {
         if (load->nextDue > now) {
           if (load->nextDue - now < *waitSeconds) *waitSeconds = load->nextDue - now;
@@ -193,6 +195,7 @@ static double exchange(struct load *load) {
   double start = nowSeconds(), end = start + pace->seconds, whole = (double)(headBytes(load) + load->bodyBytes);
   bool stopping = false;
   load->nextDue = start;
+  load->end = end;
   for (;;) {
     double now = nowSeconds(), waitSeconds = 0.1;
     int inFlight = 0;
