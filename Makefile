@@ -139,6 +139,7 @@ fuzz: build
 
 ## chaos: kills a broker 300 times while real clients use it, and runs chaos-cluster
 chaos: chaos-cluster
+	CAUDAL_ROUNDS=2 node --test test/cluster/faults.test.ts
 	CAUDAL_KILLS=300 node --test test/chaos/kill.test.ts
 	CAUDAL_RECOVERY_MB=2048 node --test test/chaos/recovery.test.ts
 	CAUDAL_MINUTES=30 node --test test/cluster/transaction-chain.test.ts
