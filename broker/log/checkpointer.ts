@@ -106,7 +106,7 @@ export class Checkpointer {
     const store = this.#store;
     if (store.state === 'offline') throw new DiskError('io', store.context.directory, 'the disk is offline');
     try {
-      const walMark = store.checkpointMark();
+      const walMark = store.truncator.checkpointMark();
       const due = [...store.partitions()].filter(
         (stored) => stored.checkpointDue || !this.#points.has(stored),
       );
@@ -144,7 +144,7 @@ export class Checkpointer {
     const { disk, crc32c } = this.#store.context;
     // The producer state includes batches that are not written yet; a snapshot must not.
     if (log.pendingBytes > 0) this.#store.endOfTurn();
-    if (this.#store.isTruncating(stored)) return this.#syncIdentity(stored);
+    if (this.#store.truncator.isTruncating(stored)) return this.#syncIdentity(stored);
     stored.checkpointDue = false;
     const { active } = log;
     const mark: Mark = {
@@ -248,7 +248,7 @@ export class Checkpointer {
   #returnToWal(stored: StoredPartition): boolean {
     const { log } = stored;
     // Otherwise the records to be removed would follow their truncation in the write-ahead log.
-    if (this.#store.isTruncating(stored)) return false;
+    if (this.#store.truncator.isTruncating(stored)) return false;
     if (log.pendingBytes > 0) this.#store.endOfTurn();
     const range = { limitOffset: log.writtenOffset, maxBytes: switchBytesMax, minOneBatch: true };
     const read = readTail(log, { offset: log.recoveryPoint, ...range });

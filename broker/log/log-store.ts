@@ -21,12 +21,12 @@ import { DirtyLogs } from './dirty-logs.ts';
 import type { FilePool } from './file-pool.ts';
 import { ensureFolder, type FolderContext, markAsDeleted, setAside } from './folder-changes.ts';
 import type { LogConfig } from './log-config.ts';
+import { LogTruncator } from './log-truncator.ts';
 import { partitionFolderName } from './partition-folder.ts';
 import { PartitionLog, type PartitionLogState, type PlacedBatch } from './partition-log.ts';
 import { ScheduledDeletions } from './scheduled-deletions.ts';
 import { StoredPartition } from './stored-partition.ts';
 import type { TailCache } from './tail-cache.ts';
-import { rebuildProducers, restartLog, truncatedEnd, truncateLog } from './truncation.ts';
 import { WalOverflowError, type WriteAheadLog } from './wal/write-ahead-log.ts';
 
 export interface LogStoreContext extends FolderContext {
@@ -43,12 +43,6 @@ export interface PartitionIdentity {
   readonly topic: string;
   readonly topicId: TopicId;
   readonly partition: number;
-}
-
-interface Truncation {
-  /** The `mark` of the write-ahead log before the truncation entry. */
-  readonly mark: number;
-  readonly ended: Promise<void>;
 }
 
 /** File that tests if a full disk has space again, and its size. */
@@ -73,7 +67,7 @@ export class LogStore {
   #state: DiskState = 'online';
   readonly #offlineWaiters = new Set<() => void>();
   #isClosed = false;
-  readonly #truncating = new Map<StoredPartition, Truncation>();
+  readonly truncator: LogTruncator = new LogTruncator(this);
   readonly deletions: ScheduledDeletions;
   /** Why the state last changed. */
   stateReason = '';
@@ -90,6 +84,10 @@ export class LogStore {
 
   get state(): DiskState {
     return this.#state;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   partitions(): IterableIterator<StoredPartition> {
@@ -161,7 +159,7 @@ export class LogStore {
       this.wal.growAgain();
       return false;
     }
-    if (this.wal.needsRelease(log.pendingBytes)) this.#askForCheckpoint();
+    if (this.wal.needsRelease(log.pendingBytes)) this.askForCheckpoint();
     this.durableBytes += log.pendingBytes;
     for (const run of log.pendingRuns()) this.wal.append(walClient!, run);
     return true;
@@ -254,11 +252,11 @@ export class LogStore {
     await this.wal.close();
     // These entries found no space. Their logs may be half changed, so the next start must recover.
     if (this.#offlineWaiters.size > 0) this.goOffline(noSpaceForWal(this.context.directory));
-    await Promise.all(Array.from(this.#truncating.values(), ({ ended }) => ended));
+    await this.truncator.untilEnded();
   }
 
   /** Throws DiskError if the write-ahead log takes no entries. */
-  #requireWal(): void {
+  requireWal(): void {
     if (this.#isClosed) throw stopping(this.context.directory);
     if (this.wal.isStalled) throw noSpaceForWal(this.context.directory);
   }
@@ -313,10 +311,10 @@ export class LogStore {
     // The checkpoint will read the batches that arrive while it runs.
     this.context.tail.raiseLimit();
     stored.checkpointDue = true;
-    this.#askForCheckpoint();
+    this.askForCheckpoint();
   }
 
-  #askForCheckpoint(): void {
+  askForCheckpoint(): void {
     this.checkpointAsked = true;
     this.onActivity();
   }
@@ -325,10 +323,10 @@ export class LogStore {
   async deleteRecordsBefore(stored: StoredPartition, offset: Offset): Promise<void> {
     const { log } = stored;
     if (offset > log.logStartOffset) {
-      this.#requireWal();
+      this.requireWal();
       log.advanceStart(offset);
       stored.checkpointDue = true;
-      stored.startLogged = this.#untilLogged((onDurable) =>
+      stored.startLogged = this.untilLogged((onDurable) =>
         this.wal.startOffset(stored.walClient!, offset, onDurable),
       );
     }
@@ -336,97 +334,8 @@ export class LogStore {
     stored.listener.onStartMoved();
   }
 
-  /**
-   * Removes the records from `offset` on, because the leader's log differs there. The log then ends with the last batch before it. No
-   * batches may be placed until the promise resolves. Rejects with DiskError and CorruptLogError.
-   */
-  async truncate(stored: StoredPartition, offset: Offset): Promise<void> {
-    const { log } = stored;
-    this.#requireWal();
-    this.endOfTurn();
-    const end = await truncatedEnd(log, offset);
-    if (log.closed || this.#isClosed) return;
-    if (end >= log.logEndOffset) return log.endEpochs();
-    await this.#whileTruncating(stored, async () => {
-      // The entry must be durable before the file is truncated. Otherwise records below the recovery point would seem to be lost.
-      await this.#untilLogged((onDurable) => this.wal.truncate(stored.walClient!, end, onDurable));
-      await truncateLog(log, end, (files) => {
-        this.#deleteLater(log, files);
-        this.#onTruncated(stored);
-      });
-      // A checkpoint must not store a state that is half rebuilt.
-      if (log.producers.size > 0)
-        await rebuildProducers(log, stored.snapshotOffset === -1 ? log.recoveryPoint : undefined);
-    });
-  }
-
-  /** Checkpoints do not cover `stored` until `work` ends. */
-  async #whileTruncating(stored: StoredPartition, work: () => Promise<void>): Promise<void> {
-    const { promise: ended, resolve: onEnd } = Promise.withResolvers<void>();
-    this.#truncating.set(stored, { mark: this.wal.mark(), ended });
-    try {
-      await work();
-    } catch (error) {
-      // The files of a dropped partition are gone.
-      if (error instanceof DiskError && !stored.log.closed) this.onWriteFailure(error);
-      throw error;
-    } finally {
-      this.#truncating.delete(stored);
-      onEnd();
-    }
-  }
-
-  #deleteLater({ config }: PartitionLog, files: readonly string[]): void {
-    this.deletions.addFiles(files, this.context.clock.wall() + config.fileDeleteDelayMs);
-  }
-
-  /**
-   * Removes all records, because the leader no longer has them. The log continues, empty, at `offset`, the start of the leader's log.
-   * No batches may be placed until the promise resolves. Rejects with DiskError.
-   */
-  async restartAt(stored: StoredPartition, offset: Offset): Promise<void> {
-    const { log } = stored;
-    this.#requireWal();
-    this.endOfTurn();
-    await this.#whileTruncating(stored, async () => {
-      // Without a folder, a start would not know the offset.
-      ensureFolder(this.context, log);
-      // If only the first entry is durable, the log is empty and continues at 0.
-      await this.#untilLogged((onDurable) => {
-        this.wal.truncate(stored.walClient!, 0 as Offset);
-        this.wal.startOffset(stored.walClient!, offset, onDurable);
-      });
-      if (log.closed) return;
-      this.#deleteLater(log, restartLog(log, offset));
-      stored.snapshotOffset = undefined;
-      stored.durableOffset = offset;
-      stored.checkpointDue = true;
-      this.#askForCheckpoint();
-      stored.listener.onRefused(0 as Offset);
-    });
-  }
-
-  #onTruncated(stored: StoredPartition): void {
-    const end = stored.log.logEndOffset;
-    stored.durableOffset = Math.min(stored.durableOffset, end) as Offset;
-    if ((stored.snapshotOffset ?? -1) > end) stored.snapshotOffset = undefined;
-    // Until the next checkpoint, a start after a crash scans the whole segment with the log end.
-    stored.checkpointDue = true;
-    this.#askForCheckpoint();
-    stored.listener.onRefused(end);
-  }
-
-  isTruncating(stored: StoredPartition): boolean {
-    return this.#truncating.has(stored);
-  }
-
-  /** The `mark` of the write-ahead log for a checkpoint that begins now. It does not cover logs that are being truncated. */
-  checkpointMark(): number {
-    return Math.min(this.wal.mark(), ...Array.from(this.#truncating.values(), ({ mark }) => mark));
-  }
-
   /** Adds an entry to the write-ahead log and resolves once it is durable. Rejects with DiskError. */
-  #untilLogged(add: (onDurable: () => void) => void): Promise<void> {
+  untilLogged(add: (onDurable: () => void) => void): Promise<void> {
     return new Promise<void>((resolve, reject) => {
       // The write-ahead log does not call back when the disk fails.
       const rejectOffline = (): void =>
@@ -467,7 +376,7 @@ export class LogStore {
   /** Records that this broker does not have the partition any more. Resolves once that is durable. Rejects with DiskError. */
   forget(topicId: TopicId, partition: number): Promise<void> {
     const client = this.wal.client(topicId, partition as PartitionId, () => undefined);
-    return this.#untilLogged((onDurable) => this.wal.drop(client, onDurable));
+    return this.untilLogged((onDurable) => this.wal.drop(client, onDurable));
   }
 
   #giveUpFolder(log: PartitionLog, isKept: boolean): void {

@@ -51,14 +51,14 @@ export const mutants: readonly CrashMutant[] = [
   },
   {
     name: 'the former records of a restarted log return',
-    file: 'broker/log/log-store.ts',
-    find: 'this.wal.truncate(stored.walClient!, 0 as Offset);',
+    file: 'broker/log/log-truncator.ts',
+    find: 'store.wal.truncate(stored.walClient!, 0 as Offset);',
     replace: '',
   },
   {
     name: 'the start of a restarted log is not in the write-ahead log',
-    file: 'broker/log/log-store.ts',
-    find: '0 as Offset);\n        this.wal.startOffset(stored.walClient!, offset, onDurable);',
+    file: 'broker/log/log-truncator.ts',
+    find: '0 as Offset);\n        store.wal.startOffset(stored.walClient!, offset, onDurable);',
     replace: '0 as Offset, onDurable);',
   },
   {
@@ -129,8 +129,8 @@ export const mutants: readonly CrashMutant[] = [
   },
   {
     name: 'a truncation is not in the write-ahead log',
-    file: 'broker/log/log-store.ts',
-    find: 'this.wal.truncate(stored.walClient!, end, onDurable)',
+    file: 'broker/log/log-truncator.ts',
+    find: 'store.wal.truncate(stored.walClient!, end, onDurable)',
     replace: 'onDurable()',
   },
   {

@@ -213,7 +213,7 @@ export class Workload {
     const end = Math.max(log.logStartOffset, keptEnd);
     this.#unacked = this.#unacked.filter((one) => one.topic !== topic || one.end <= end);
     topic.model.truncating(end);
-    await this.#withUpkeep(this.#life.opened.store.truncate(stored, wanted));
+    await this.#withUpkeep(this.#life.opened.store.truncator.truncate(stored, wanted));
     if (this.#life.disk.isDead) return;
     topic.model.truncated(log.logEndOffset);
     topic.model.lastEnd = keptEnd;
@@ -252,7 +252,7 @@ export class Workload {
     ]) as Offset;
     this.#unacked = this.#unacked.filter((one) => one.topic !== topic);
     topic.model.restarting(offset);
-    await this.#withUpkeep(store.restartAt(stored, offset));
+    await this.#withUpkeep(store.truncator.restartAt(stored, offset));
     if (this.#life.disk.isDead) return;
     topic.model.restarted(offset);
     topic.sequences.clear();

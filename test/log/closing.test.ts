@@ -27,9 +27,9 @@ const batchAt = (offset: number): Uint8Array =>
   batchOf([record('x'.repeat(500))], { producerId: 7, producerEpoch: 0, baseSequence: offset });
 
 const changes: Readonly<Record<string, Change>> = {
-  'a truncation': { run: (store, stored) => store.truncate(stored, 5 as Offset), after: '0..5' },
+  'a truncation': { run: (store, stored) => store.truncator.truncate(stored, 5 as Offset), after: '0..5' },
   'a restart at a later offset': {
-    run: (store, stored) => store.restartAt(stored, 20 as Offset),
+    run: (store, stored) => store.truncator.restartAt(stored, 20 as Offset),
     after: '20..20',
   },
   'a deletion of records': {

@@ -12,6 +12,22 @@ import { Follower } from './follower.ts';
 const produced = (baseSequence: number): Uint8Array =>
   batchOf([record('x')], { producerId: 7, producerEpoch: 0, baseSequence });
 
+/** Ends a copy of one batch. The checkpoint that follows waits in its sync while `batches` more arrive. */
+async function endCopyWhileBatchesArrive(batches: number): Promise<Follower> {
+  const follower = await Follower.start();
+  const { store } = follower.life.opened;
+  store.beginCopy(follower.stored);
+  await follower.copy(0, 1);
+  store.endCopy(follower.stored);
+  const goOn = follower.hold((kind) => kind === 'sync');
+  const ended = follower.life.housekeeping.checkpointIfNeeded();
+  await settle();
+  for (let offset = 1; offset <= batches; offset++) await follower.copy(offset, 1);
+  goOn();
+  await ended;
+  return follower;
+}
+
 test('copied records are not in the write-ahead log, and can be acknowledged after a checkpoint', async () => {
   const follower = await Follower.start();
   const { store } = follower.life.opened;
@@ -36,17 +52,7 @@ test('copied records are not in the write-ahead log, and can be acknowledged aft
 });
 
 test('a copied log returns to the write-ahead log at the next checkpoint, while batches arrive', async () => {
-  const follower = await Follower.start();
-  const { store } = follower.life.opened;
-  store.beginCopy(follower.stored);
-  await follower.copy(0, 1);
-  store.endCopy(follower.stored);
-  const goOn = follower.hold((kind) => kind === 'sync');
-  const checkpoint = follower.life.housekeeping.checkpointIfNeeded();
-  await settle();
-  await follower.copy(1, 1);
-  goOn();
-  await checkpoint;
+  const follower = await endCopyWhileBatchesArrive(1);
   assert.equal(follower.stored.acksAfter, 'wal');
   await settle();
   assert.equal(follower.stored.acknowledgeableOffset, 2);
@@ -55,17 +61,7 @@ test('a copied log returns to the write-ahead log at the next checkpoint, while 
 });
 
 test('a copied log returns at the next checkpoint even if more batches arrive than the small tail cache holds', async () => {
-  const follower = await Follower.start();
-  const { store } = follower.life.opened;
-  store.beginCopy(follower.stored);
-  await follower.copy(0, 1);
-  store.endCopy(follower.stored);
-  const goOn = follower.hold((kind) => kind === 'sync');
-  const checkpoint = follower.checkpoint();
-  await settle();
-  for (let offset = 1; offset <= 12; offset++) await follower.copy(offset, 1);
-  goOn();
-  await checkpoint;
+  const follower = await endCopyWhileBatchesArrive(12);
   assert.equal(follower.stored.acksAfter, 'wal');
 });
 
@@ -153,7 +149,7 @@ test('a log that is restarted is empty, without its former producers and leader 
   const { stored, life } = follower;
   for (const offset of [0, 1, 2]) await follower.copy(offset, offset, produced(offset));
   await follower.checkpoint();
-  await life.opened.store.restartAt(stored, 100 as Offset);
+  await life.opened.store.truncator.restartAt(stored, 100 as Offset);
   const { log } = stored;
   assert.deepEqual([log.logStartOffset, log.logEndOffset, stored.acknowledgeableOffset], [100, 100, 100]);
   assert.deepEqual([log.producers.size, log.epochs.starts.length, log.size], [0, 0, 0]);
@@ -167,7 +163,7 @@ test('a log that is restarted is empty, without its former producers and leader 
 
 test('a new log that is restarted keeps its start, also without records', async () => {
   const follower = await Follower.start();
-  await follower.life.opened.store.restartAt(follower.stored, 100 as Offset);
+  await follower.life.opened.store.truncator.restartAt(follower.stored, 100 as Offset);
   await follower.loseUnsynced();
   assert.equal(follower.stored.log.logEndOffset, 100);
   await follower.checkpoint();
@@ -180,9 +176,9 @@ test('a new log that is restarted keeps its start, also without records', async 
 test('an empty log can be restarted below its end', async () => {
   const follower = await Follower.start();
   const { store } = follower.life.opened;
-  await store.restartAt(follower.stored, 100 as Offset);
+  await store.truncator.restartAt(follower.stored, 100 as Offset);
   await follower.checkpoint();
-  await store.restartAt(follower.stored, 50 as Offset);
+  await store.truncator.restartAt(follower.stored, 50 as Offset);
   await follower.copy(50, 2);
   await follower.loseUnsynced();
   assert.deepEqual([follower.stored.log.logStartOffset, follower.batches], [50, [[50, 2]]]);

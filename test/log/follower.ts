@@ -55,7 +55,7 @@ export class Follower {
   }
 
   truncate(offset: number): Promise<void> {
-    return this.life.opened.store.truncate(this.stored, offset as Offset);
+    return this.life.opened.store.truncator.truncate(this.stored, offset as Offset);
   }
 
   checkpoint(): Promise<void> {
@@ -77,7 +77,7 @@ export class Follower {
   /** Starts a truncation that waits after its write-ahead entry is durable. The returned function completes it. */
   async beginTruncation(offset: number): Promise<() => Promise<void>> {
     const { stored, life } = this;
-    const isTruncating = (): boolean => life.opened.store.isTruncating(stored);
+    const isTruncating = (): boolean => life.opened.store.truncator.isTruncating(stored);
     const release = this.hold((kind) => kind === 'read' && isTruncating());
     const truncation = this.truncate(offset);
     await settle();

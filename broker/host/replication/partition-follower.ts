@@ -332,13 +332,15 @@ export class PartitionFollower implements ReadablePartition {
     // All records here are older than the log of the leader, or there are none.
     const isUseless = logStartOffset > log.logEndOffset || log.logStartOffset === log.logEndOffset;
     if (code === errorCode.OFFSET_OUT_OF_RANGE && logStartOffset >= 0 && isUseless)
-      return this.#rewrite('restarted', (store, stored) => store.restartAt(stored, logStartOffset as Offset));
+      return this.#rewrite('restarted', (store, stored) =>
+        store.truncator.restartAt(stored, logStartOffset as Offset),
+      );
     if (electionCodes.has(code)) return 'failed';
     return this.#fail(`the leader answered with error code ${code}`);
   }
 
   #truncate(offset: Offset): Promise<FollowerStep> {
-    return this.#rewrite('truncated', (store, stored) => store.truncate(stored, offset));
+    return this.#rewrite('truncated', (store, stored) => store.truncator.truncate(stored, offset));
   }
 
   async #rewrite(

@@ -381,7 +381,7 @@ export class ReplicaManager {
     const start = startOffsetOf(topic.image, replica.partition) as Offset;
     void replica.rewrite(async () => {
       try {
-        await this.store.restartAt(replica.stored, start);
+        await this.store.truncator.restartAt(replica.stored, start);
         replica.advanceHighWatermark(start);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;

@@ -15,7 +15,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/replication/replica.ts',
     find: 'this.#follower = new PartitionFollower(this, image, context);',
     replace:
-      'this.#follower = new PartitionFollower(this, image, context); void this.rewrite(() => context.store.truncate(this.stored, this.highWatermark)).catch(() => undefined);',
+      'this.#follower = new PartitionFollower(this, image, context); void this.rewrite(() => context.store.truncator.truncate(this.stored, this.highWatermark)).catch(() => undefined);',
   },
   {
     name: 'the controller elects a leader outside the ISR',

@@ -1,0 +1,131 @@
+// Truncates the logs of followers so that a crash at any step is safe. An entry in the write-ahead log must be durable first, and only
+// then do the files change (`truncation.ts`). Until the truncation ends, no checkpoint covers the log or releases that entry.
+
+import type { Offset } from '../base/brand.ts';
+import type { Clock } from '../port/clock.ts';
+import { DiskError } from '../port/disk.ts';
+import { ensureFolder, type FolderContext } from './folder-changes.ts';
+import type { ScheduledDeletions } from './scheduled-deletions.ts';
+import type { StoredPartition } from './stored-partition.ts';
+import { rebuildProducers, restartLog, truncatedEnd, truncateLog } from './truncation.ts';
+import type { WriteAheadLog } from './wal/write-ahead-log.ts';
+
+/** The parts of `LogStore` that a truncation uses. */
+interface TruncatedStore {
+  readonly context: FolderContext & { readonly clock: Clock };
+  readonly wal: WriteAheadLog;
+  readonly deletions: ScheduledDeletions;
+  readonly isClosed: boolean;
+  endOfTurn(): void;
+  requireWal(): void;
+  untilLogged(add: (onDurable: () => void) => void): Promise<void>;
+  askForCheckpoint(): void;
+  onWriteFailure(error: DiskError): void;
+}
+
+interface Truncation {
+  /** The `mark` of the write-ahead log before the truncation entry. */
+  readonly mark: number;
+  readonly ended: Promise<void>;
+}
+
+export class LogTruncator {
+  readonly #store: TruncatedStore;
+  readonly #running = new Map<StoredPartition, Truncation>();
+
+  constructor(store: TruncatedStore) {
+    this.#store = store;
+  }
+
+  /**
+   * Removes the records from `offset` on, because the leader's log differs there. The log then ends with the last batch before it. No
+   * batches may be placed until the promise resolves. Rejects with DiskError and CorruptLogError.
+   */
+  async truncate(stored: StoredPartition, offset: Offset): Promise<void> {
+    const store = this.#store;
+    const { log } = stored;
+    store.requireWal();
+    store.endOfTurn();
+    const end = await truncatedEnd(log, offset);
+    if (log.closed || store.isClosed) return;
+    if (end >= log.logEndOffset) return log.endEpochs();
+    await this.#run(stored, async () => {
+      // The entry must be durable before the file is truncated. Otherwise records below the recovery point would seem to be lost.
+      await store.untilLogged((onDurable) => store.wal.truncate(stored.walClient!, end, onDurable));
+      await truncateLog(log, end, (files) => {
+        const { logEndOffset } = log;
+        stored.durableOffset = Math.min(stored.durableOffset, logEndOffset) as Offset;
+        if ((stored.snapshotOffset ?? -1) > logEndOffset) stored.snapshotOffset = undefined;
+        this.#onRemoved(stored, logEndOffset, files);
+      });
+      // A checkpoint must not store a state that is half rebuilt.
+      if (log.producers.size > 0)
+        await rebuildProducers(log, stored.snapshotOffset === -1 ? log.recoveryPoint : undefined);
+    });
+  }
+
+  /**
+   * Removes all records, because the leader no longer has them. The log continues, empty, at `offset`, the start of the leader's log.
+   * No batches may be placed until the promise resolves. Rejects with DiskError.
+   */
+  async restartAt(stored: StoredPartition, offset: Offset): Promise<void> {
+    const store = this.#store;
+    const { log } = stored;
+    store.requireWal();
+    store.endOfTurn();
+    await this.#run(stored, async () => {
+      // Without a folder, a start would not know the offset.
+      ensureFolder(store.context, log);
+      // If only the first entry is durable, the log is empty and continues at 0.
+      await store.untilLogged((onDurable) => {
+        store.wal.truncate(stored.walClient!, 0 as Offset);
+        store.wal.startOffset(stored.walClient!, offset, onDurable);
+      });
+      if (log.closed) return;
+      const files = restartLog(log, offset);
+      stored.snapshotOffset = undefined;
+      stored.durableOffset = offset;
+      this.#onRemoved(stored, 0 as Offset, files);
+    });
+  }
+
+  isTruncating(stored: StoredPartition): boolean {
+    return this.#running.has(stored);
+  }
+
+  /** The `mark` of the write-ahead log for a checkpoint that begins now. It does not cover logs that are being truncated. */
+  checkpointMark(): number {
+    return Math.min(this.#store.wal.mark(), ...Array.from(this.#running.values(), ({ mark }) => mark));
+  }
+
+  /** Resolves when the truncations that are running now have ended. Never rejects. */
+  async untilEnded(): Promise<void> {
+    await Promise.all(Array.from(this.#running.values(), ({ ended }) => ended));
+  }
+
+  /** Checkpoints do not cover `stored` until `work` ends. */
+  async #run(stored: StoredPartition, work: () => Promise<void>): Promise<void> {
+    const { promise: ended, resolve: onEnd } = Promise.withResolvers<void>();
+    this.#running.set(stored, { mark: this.#store.wal.mark(), ended });
+    try {
+      await work();
+    } catch (error) {
+      // The files of a dropped partition are gone.
+      if (error instanceof DiskError && !stored.log.closed) this.#store.onWriteFailure(error);
+      throw error;
+    } finally {
+      this.#running.delete(stored);
+      onEnd();
+    }
+  }
+
+  /** The records at and after `from` are gone. `files` are their renamed segments. */
+  #onRemoved(stored: StoredPartition, from: Offset, files: readonly string[]): void {
+    const { context, deletions } = this.#store;
+    deletions.addFiles(files, context.clock.wall() + stored.log.config.fileDeleteDelayMs);
+    // Until the next checkpoint, a start after a crash scans the whole segment with the log end.
+    stored.checkpointDue = true;
+    this.#store.askForCheckpoint();
+    stored.listener.onRefused(from);
+  }
+}
