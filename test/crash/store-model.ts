@@ -24,8 +24,8 @@ export class PartitionModel {
   readonly acked: Map<number, string> = new Map();
   /** Every value that was ever placed at an offset. */
   readonly placed: Map<number, Set<string>> = new Map();
-  /** End offset of the last batch in the log. */
-  lastEnd = 0;
+  /** End offsets of the batches in the log, and of deleted ones before them: a recovery may restore those below the log start. */
+  #ends: number[] = [];
   /** Pairs of batches that were written one after the other, as `end-base`. */
   readonly #neighbours = new Set<string>();
   ackedEnd = 0;
@@ -41,8 +41,8 @@ export class PartitionModel {
 
   place(bytes: Uint8Array): void {
     const base = batchBaseOffset(bytes, 0);
-    this.#neighbours.add(`${this.lastEnd}-${base}`);
-    this.lastEnd = batchLastOffset(bytes, 0) + 1;
+    this.#neighbours.add(`${this.#ends.at(-1) ?? 0}-${base}`);
+    this.#ends.push(batchLastOffset(bytes, 0) + 1);
     const values = this.placed.get(base) ?? new Set();
     values.add(keyOf(bytes));
     this.placed.set(base, values);
@@ -66,6 +66,7 @@ export class PartitionModel {
 
   /** The log was truncated at `offset`. With `flush.mode=durable`, no power cut may restore the records from there on. */
   truncated(offset: number): void {
+    this.#ends = this.#ends.filter((end) => end <= offset);
     if (!this.durable) return;
     for (const base of this.placed.keys()) if (base >= offset) this.placed.delete(base);
   }
@@ -73,6 +74,7 @@ export class PartitionModel {
   /** All records were removed, and no power cut may restore them. */
   emptied(): void {
     this.placed.clear();
+    this.#ends = [];
   }
 
   /** The log is about to continue, empty, at `offset`. */
@@ -146,7 +148,9 @@ export class PartitionModel {
       const base = batchBaseOffset(bytes, 0);
       if (!this.acked.has(base)) this.ack(bytes);
     }
-    if (batches.length > 0) this.lastEnd = batchLastOffset(batches.at(-1)!, 0) + 1;
+    const firstBase = batches.length > 0 ? batchBaseOffset(batches[0]!, 0) : logStartOffset;
+    const deleted = this.#ends.filter((end) => end <= firstBase);
+    this.#ends = [...deleted, ...batches.map((bytes) => batchLastOffset(bytes, 0) + 1)];
     this.promisedStart = Math.max(this.promisedStart, logStartOffset);
     this.startMax = Math.max(this.startMax, logStartOffset);
   }

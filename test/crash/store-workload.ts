@@ -216,7 +216,6 @@ export class Workload {
     await this.#withUpkeep(this.#life.opened.store.truncator.truncate(stored, wanted));
     if (this.#life.disk.isDead) return;
     topic.model.truncated(log.logEndOffset);
-    topic.model.lastEnd = keptEnd;
     checkProducers(topic, log, readAll(log), `${topic.name} truncated at ${wanted}`);
     topic.epoch++;
   }
