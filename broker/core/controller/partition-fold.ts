@@ -9,7 +9,7 @@ import type { Fold } from '../../protocol/fold.ts';
 import type { FoldPartitionsRequest } from '../../protocol/generated/fold-partitions.ts';
 import { topicFold, topicFoldIndexHistory } from '../../protocol/generated/record/topic-fold.ts';
 import { foldVersion, levelRecord } from '../metadata/features.ts';
-import { recordWithFold } from '../metadata/fold.ts';
+import { isSource, recordWithFold } from '../metadata/fold.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { isInternalTopic } from '../metadata/topic-name.ts';
 import type { TopicImage } from '../metadata/topics.ts';
@@ -39,9 +39,12 @@ export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): Meta
     revision: (before?.revision ?? 0) + 1,
     sinceMs: before?.phase === changed.phase ? before.sinceMs : now,
     // Clients ignore the metadata of a partition that returns with a lower leader epoch.
-    history: changed.history.map((one, index) =>
-      isRemoval && index < partitions.length ? { ...one, leaderEpoch: partitions[index]!.leaderEpoch } : one,
-    ),
+    history: changed.history.map((one, index) => {
+      if (!isRemoval || index >= partitions.length) return one;
+      const { leaderEpoch } = partitions[index]!;
+      const firstLeaderEpoch = isSource(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
+      return { ...one, leaderEpoch, firstLeaderEpoch };
+    }),
   };
   const value = recordWithFold({ name, topicId }, fold, isRemoval ? fold.to : partitions.length);
   return [{ type: 'TopicRecord', value }];

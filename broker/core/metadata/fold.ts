@@ -85,3 +85,7 @@ export const isRetired = (topic: FoldedTopic, index: number): boolean =>
 /** An index that returns continues at its old end. */
 export const startOffsetOf = ({ fold }: FoldedTopic, index: number): number =>
   fold?.history[index]?.startOffset ?? 0;
+
+/** Earlier leader epochs belong to a removed partition with the same index. */
+export const firstLeaderEpochOf = ({ fold }: FoldedTopic, index: number): number =>
+  fold?.history[index]?.firstLeaderEpoch ?? 0;

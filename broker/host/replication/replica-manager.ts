@@ -6,7 +6,7 @@
 import { brokerId, type BrokerId, type Offset, type TopicId } from '../../base/brand.ts';
 import type { Chunk } from '../../base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import { startOffsetOf } from '../../core/metadata/fold.ts';
+import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
@@ -91,6 +91,11 @@ export interface ReplicaManagerOptions {
 function knownCommitted({ log, highWatermark }: StoredPartition): Offset {
   return Math.max(log.logStartOffset, Math.min(highWatermark, log.writtenOffset)) as Offset;
 }
+
+/** True if the log ends before the start of its partition, or belongs to a partition whose removal this broker has missed. */
+const mustRestart = ({ log }: StoredPartition, topic: TopicImage): boolean =>
+  log.logEndOffset < startOffsetOf(topic, log.partition) ||
+  (log.epochs.latest()?.epoch ?? Infinity) < firstLeaderEpochOf(topic, log.partition);
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
@@ -359,8 +364,7 @@ export class ReplicaManager {
     const { peers } = this.#options;
     const { follower } = replica;
     if (peers?.isRegistered() === false || image.leader === noLeader) replica.resign();
-    else if (replica.stored.log.logEndOffset < startOffsetOf(topic.image, index))
-      this.#skipToStart(topic, replica);
+    else if (mustRestart(replica.stored, topic.image)) this.#skipToStart(topic, replica);
     else if (image.leader !== this.#brokerId) {
       const started = replica.follow(image, this.#followerContext);
       if (started !== undefined) peers?.fetchers.start(started);

@@ -1,6 +1,7 @@
 /** The end of closed partitions, and their return. Partition 1 closes, and partition 0 is its target. */
 import assert from 'node:assert/strict';
 import { foldLimits } from '../../../broker/limits.ts';
+import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
 import { commitOffsets, committedOffsets } from '../../../client/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
@@ -75,6 +76,50 @@ async function restart({ cluster }: Actors, id: number): Promise<void> {
   await cluster.world.sleep(1_000);
   await cluster.untilWhole();
 }
+
+/**
+ * Broker 2 cannot follow partition 1 during the drain. It then gets the removal and the return of the index in one metadata update, and
+ * becomes the leader. Its old log has two deleted records, followed by the `uncommitted` ones.
+ */
+async function missRemoval(actors: Actors, uncommitted: readonly string[]): Promise<void> {
+  const { cluster, client } = actors;
+  const brokerIds = [2, 3, 1];
+  const topic = await FoldingTopic.create(actors, [[1, 3, 2], brokerIds]);
+  await topic.send({ partition: 0, value: 'kept' });
+  for (const value of ['a', 'b']) await topic.send({ partition: 1, value });
+  cluster.cut(2, 1, 3);
+  for (const value of uncommitted) await client.write(2, value, { partition: 1, acks: 1 });
+  await cluster.until(() => topic.leaderOf(1) === 3);
+  cluster.heal();
+  cluster.cut(2, 3);
+  await cluster.until(() => !cluster.isFenced(2));
+  await topic.change(1, 'gone', 0);
+  await cluster.world.sleep(graceMs - 1_000);
+  cluster.cut(1, 2);
+  await topic.until('done', [1]);
+  const topics = [{ name: orders, count: 2, assignments: [{ brokerIds }] }];
+  const request = { topics, timeoutMs: 1_000, validateOnly: false };
+  await client.ask(1, { api: createPartitionsApi, version: 3, request });
+  assert.equal(cluster.log(2, orders, 1).logEndOffset, 2 + uncommitted.length);
+  cluster.heal();
+  await topic.until('done');
+  await cluster.world.sleep(3_000);
+  assert.equal(topic.leaderOf(1), 2);
+  const offset = await topic.send({ partition: 1, value: 'back' });
+  assert.deepEqual([offset, await topic.values(1)], [2, ['back']]);
+  // After a power cut, the new log must not look like the old one. Broker 2 cannot copy it again from the next leader.
+  cluster.cutPower(2);
+  await cluster.until(() => topic.leaderOf(1) === 3);
+  cluster.cut(2, 3);
+  await cluster.start([2]);
+  await cluster.world.sleep(1_000);
+  assert.deepEqual([await cluster.values(2, 0), await cluster.values(2, 1)], [['kept'], ['back']]);
+}
+
+export const missedRemoval = (actors: Actors): Promise<void> => missRemoval(actors, []);
+
+export const missedRemovalAndTruncation = (actors: Actors): Promise<void> =>
+  missRemoval(actors, ['uncommitted']);
 
 export async function growthDuringTheGrace(actors: Actors): Promise<void> {
   const topic = await FoldingTopic.create(actors, apart);

@@ -55,9 +55,16 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   {
     name: 'a removed index returns at offset 0',
     file: 'broker/host/replication/replica-manager.ts',
-    find: 'logEndOffset < startOffsetOf(topic.image, index)',
-    replace: 'logEndOffset < 0',
+    find: 'logEndOffset < startOffsetOf(',
+    replace: 'logEndOffset < 0 * startOffsetOf(',
     words: ['goneAndBack'],
+  },
+  {
+    name: 'a broker keeps the log of a removed index',
+    file: 'broker/host/replication/replica-manager.ts',
+    find: '< firstLeaderEpochOf(',
+    replace: '< 0 * firstLeaderEpochOf(',
+    words: ['missedRemoval'],
   },
   {
     name: 'the copy overwrites a key that an open transaction has written',

@@ -22,6 +22,9 @@ export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>
   'transactions of an old client span the fold and the undo': producers.oldTransactions,
   'transactions of a new client span the fold and the undo': producers.newTransactions,
   'only writers see gone partitions, and a removed index returns at its old end': drains.goneAndBack,
+  'a broker that has missed the removal of an index serves no deleted records': drains.missedRemoval,
+  'a broker that has missed the removal of an index commits no old records':
+    drains.missedRemovalAndTruncation,
   'a growth during the grace period reopens the sources': drains.growthDuringTheGrace,
   'a source shares retention.bytes with the new records of its target': drains.sharedSizeLimit,
   'the drain waits for an open transaction': drains.openTransactionInTheDrain,

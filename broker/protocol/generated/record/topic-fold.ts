@@ -10,29 +10,38 @@ export interface TopicFoldIndexHistory {
   resumeOffset: number;
   /** The end of the partition when it was last gone. */
   startOffset: number;
-  /** The leader epoch when it was last removed. */
+  /** Its leader epoch when a fold last removed partitions, also if the index stayed. */
   leaderEpoch: number;
+  /** Earlier epochs belong to a removed partition with this index. */
+  firstLeaderEpoch: number;
   unknownTags?: UnknownTag[];
 }
 
 export function topicFoldIndexHistory(fields: Partial<TopicFoldIndexHistory> = {}): TopicFoldIndexHistory {
-  return { resumeOffset: -1, startOffset: 0, leaderEpoch: -1, ...fields };
+  return { resumeOffset: -1, startOffset: 0, leaderEpoch: -1, firstLeaderEpoch: 0, ...fields };
 }
 
 export function readTopicFoldIndexHistory(reader: Reader, _version: number): TopicFoldIndexHistory {
   const resumeOffset: number = reader.int64();
   const startOffset: number = reader.int64();
   const leaderEpoch: number = reader.int32();
+  let firstLeaderEpoch: number = 0;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        firstLeaderEpoch = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TopicFoldIndexHistory = { resumeOffset, startOffset, leaderEpoch };
+  const value: TopicFoldIndexHistory = { resumeOffset, startOffset, leaderEpoch, firstLeaderEpoch };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -42,8 +51,15 @@ export function writeTopicFoldIndexHistory(writer: Writer, value: TopicFoldIndex
   writer.int64(value.startOffset);
   writer.int32(value.leaderEpoch);
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.firstLeaderEpoch !== 0;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int32(value.firstLeaderEpoch);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
