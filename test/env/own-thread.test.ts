@@ -11,3 +11,17 @@ test('returns a result for each input, and rejects with the error of one', async
   assert.deepEqual(await read([import.meta.filename, import.meta.filename]), [own, own]);
   await assert.rejects(read([import.meta.filename, 'missing']), { code: 'ENOENT' });
 });
+
+test('an error that nobody awaits is a violation, and names its input', async () => {
+  const source = `export function run(seed) {
+    if (seed === 2) Promise.reject(new Error('lost'));
+    return new Promise((resolve) => setTimeout(resolve));
+  }`;
+  // Only the name of this function is used.
+  const run = (_seed: number): Promise<void> => Promise.resolve();
+  await assert.rejects(mapInOwnThread(`data:text/javascript,${encodeURIComponent(source)}`, run, [1, 2, 3]), {
+    code: 'VIOLATION',
+    message: 'run(2) has crashed',
+    cause: new Error('lost'),
+  });
+});

@@ -2,7 +2,9 @@
  * Calls a function in a worker thread. The test runner tracks each promise of its own thread, which costs a long simulation a third of its
  * time.
  */
+import { inspect } from 'node:util';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
+import { Violation } from './violation.ts';
 
 interface Call {
   readonly module: string;
@@ -29,6 +31,15 @@ if (import.meta.main) {
   const { module, name, inputs } = workerData as Call;
   const exported = (await import(module)) as Record<string, (input: unknown) => unknown>;
   const results: unknown[] = [];
-  for (const input of inputs) results.push(await exported[name]!(input));
+  // An error in a timer or in a promise that nobody awaits bypasses `work`, so it would not name the seed.
+  const onCrash = (cause: unknown): never => {
+    throw new Violation(`${name}(${inspect(inputs[results.length])}) has crashed`, { cause });
+  };
+  process.on('uncaughtException', onCrash);
+  try {
+    for (const input of inputs) results.push(await exported[name]!(input));
+  } finally {
+    process.off('uncaughtException', onCrash);
+  }
   parentPort!.postMessage(results);
 }
