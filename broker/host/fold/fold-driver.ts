@@ -67,7 +67,8 @@ export class FoldDriver {
     const { replicas, controller, isActiveController, ports } = this.#context;
     const topic = replicas.topicById(topicId);
     const fold = topic?.image.fold;
-    if (topic === undefined || fold === undefined || !isActiveController())
+    // The last step of an earlier controller may have been committed since this one was scheduled.
+    if (topic === undefined || fold === undefined || fold.phase === 'done' || !isActiveController())
       return void this.#watches.delete(topicId);
     const next = nextFold(fold, await this.#survey(topic, fold));
     if (next === fold || this.#context.isStopped()) return;

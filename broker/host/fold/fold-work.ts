@@ -44,8 +44,9 @@ export class FoldWork {
     this.forwarded.onNewLeaders();
     for (const { after } of topics.changed.values()) {
       this.#driver.watch(after);
-      // The drain has shortened the retention of the sources.
-      if (before.topics.byId.get(after.id)?.fold?.phase === 'drain' && after.fold?.phase !== 'drain')
+      // The drain has shortened the retention of the sources. One delta may reach into the drain of the next fold.
+      const was = before.topics.byId.get(after.id)?.fold;
+      if (was?.phase === 'drain' && (after.fold?.phase !== 'drain' || after.fold.id !== was.id))
         this.#context.replicas.refreshConfigs([after.name]);
     }
   }

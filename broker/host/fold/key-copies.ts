@@ -93,7 +93,9 @@ export class KeyCopies {
 
   /** Replicas are compacted independently. A copy that mixed two of them could miss a tombstone, so it reads in one leader epoch. */
   #readerOf({ topic, fold }: FoldingLeader, source: number): (offset: number) => Promise<BatchRun> {
-    const { leader, leaderEpoch } = topic.image.partitions[source]!;
+    const partition = topic.image.partitions[source];
+    if (partition === undefined) throw new CopyInterrupted(`partition ${source} was removed`);
+    const { leader, leaderEpoch } = partition;
     return async (offset) => {
       const request = { topicId: topic.id, foldId: fold.id, source, leaderEpoch, offset };
       const response = await this.#context.calls.ask(leader, fetchFoldedApi, request, () =>

@@ -1,6 +1,7 @@
 /** The end of closed partitions, and their return. Partition 1 closes, and partition 0 is its target. */
 import assert from 'node:assert/strict';
 import { foldLimits } from '../../../broker/limits.ts';
+import type { FoldPhase } from '../../../broker/protocol/fold.ts';
 import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
 import { commitOffsets, committedOffsets } from '../../../client/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
@@ -120,6 +121,50 @@ export const missedRemoval = (actors: Actors): Promise<void> => missRemoval(acto
 
 export const missedRemovalAndTruncation = (actors: Actors): Promise<void> =>
   missRemoval(actors, ['uncommitted']);
+
+/** The other brokers have the record of the phase, but learn only from the next controller that it is committed. */
+export async function controllerDiesAfterSteps(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const topic = await FoldingTopic.create(actors, apart);
+  const failOverIn = async (phase: FoldPhase): Promise<void> => {
+    await cluster.until(() => topic.fold?.phase === phase);
+    const { controller } = cluster;
+    cluster.kill(controller);
+    await cluster.until(() => cluster.controller >= 0);
+    await cluster.world.sleep(2_000);
+    await cluster.start([controller]);
+  };
+  await topic.send({ partition: 0, value: 'kept' });
+  await topic.send({ partition: 1, value: 'drained' });
+  await Promise.all([topic.askFold(1), failOverIn('drain')]);
+  await Promise.all([topic.askFold(1, 0), failOverIn('gone')]);
+  await failOverIn('done');
+  await cluster.untilWhole();
+  assert.deepEqual([cluster.partitions().length, await topic.values(0)], [1, ['kept']]);
+}
+
+/** Partition 1 is a source of the first fold and a target of the second. Broker 2 sees only the two drains. */
+export async function missedEndOfDrain(actors: Actors): Promise<void> {
+  const { cluster } = actors;
+  const others = [1, 3];
+  const replicas = [1, 2, 1, 1].map((leader) => [leader, 3 - leader, 3]);
+  const configs = { 'retention.ms': -1, 'retention.bytes': 5_000 };
+  const topic = await FoldingTopic.create(actors, replicas, configs);
+  for (const partition of replicas.keys()) await topic.send({ partition, value: 'x' });
+  await topic.change(1, 'drain');
+  await topic.send({ partition: 0, value: 'x'.repeat(1_000) });
+  const retentionBytes = (): number => cluster.log(2, orders, 1).config.retentionBytes;
+  await cluster.until(() => retentionBytes() < 4_000);
+  cluster.cut(2, ...others);
+  await cluster.until(() => cluster.isFenced(2));
+  assert.equal(await topic.askFold(4), 'NONE');
+  await topic.until('done', others);
+  assert.equal(await topic.askFold(2), 'NONE');
+  await topic.until('drain', others);
+  cluster.heal();
+  await cluster.until(() => !cluster.isFenced(2));
+  assert.equal(retentionBytes(), 5_000);
+}
 
 export async function growthDuringTheGrace(actors: Actors): Promise<void> {
   const topic = await FoldingTopic.create(actors, apart);

@@ -25,6 +25,9 @@ export const stories: Readonly<Record<string, (actors: Actors) => Promise<void>>
   'a broker that has missed the removal of an index serves no deleted records': drains.missedRemoval,
   'a broker that has missed the removal of an index commits no old records':
     drains.missedRemovalAndTruncation,
+  'a new controller continues a fold whose last step it has not seen': drains.controllerDiesAfterSteps,
+  'a broker that has missed the end of a drain restores the retention of its sources':
+    drains.missedEndOfDrain,
   'a growth during the grace period reopens the sources': drains.growthDuringTheGrace,
   'a source shares retention.bytes with the new records of its target': drains.sharedSizeLimit,
   'the drain waits for an open transaction': drains.openTransactionInTheDrain,
