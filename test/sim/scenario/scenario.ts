@@ -5,6 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startOffsetOf } from '../../../broker/core/metadata/fold.ts';
+import { batchBaseOffset, batchBytes, isControlBatch } from '../../../broker/protocol/record-batch.ts';
 import { countOfRun, seedOfRun } from '../../env/seed.ts';
 import { wholeLog } from '../replication/whole-log.ts';
 import { Administrator } from './administrator.ts';
@@ -55,12 +57,23 @@ async function assertRecovers(cluster: ScriptedCluster): Promise<void> {
   for (const [partition, { replicas }] of cluster.partitions().entries()) {
     const logs = replicas.map((id) => cluster.log(id, orders, partition));
     await cluster.until(() => logs.every(({ writtenOffset }) => writtenOffset === logs[0]!.logEndOffset));
-    const copies = await Promise.all(logs.map((log) => wholeLog(log)));
+    const start = startOffsetOf(cluster.image.topics.byName.get(orders)!, partition);
+    const copies = await Promise.all(
+      logs.map(async (log) => withoutMarkersBelow(start, await wholeLog(log))),
+    );
     assert.ok(
       copies.every((copy) => copy.equals(copies[0]!)),
       `the replicas of partition ${partition} differ`,
     );
   }
+}
+
+/** A gone partition has only markers below its start offset. If it reopens, a follower that was behind skips them. */
+function withoutMarkersBelow(offset: number, log: Buffer): Buffer {
+  let at = 0;
+  while (at < log.length && isControlBatch(log, at) && batchBaseOffset(log, at) < offset)
+    at += batchBytes(log, at);
+  return log.subarray(at);
 }
 
 /** Asserts that `work` ends within this simulated time. */
