@@ -70,3 +70,19 @@ function checkTargets(group: ConsumerGroup): void {
     }
   }
 }
+
+/** Call it before a decision is applied, and the result afterwards. A static member keeps its target until new targets are computed. */
+export function watchStaticTargets(groupNow: () => ConsumerGroup | undefined): () => void {
+  const targetsOf = (group: ConsumerGroup | undefined): Map<string, string> =>
+    new Map(
+      Array.from(group?.staticMembers.entries() ?? [], ([instanceId, memberId]) => [
+        `instance ${instanceId} in target epoch ${group!.targetEpoch}`,
+        [...each(group!.targets.get(memberId) ?? new Map())].join(' '),
+      ]),
+    );
+  const before = targetsOf(groupNow());
+  return () => {
+    for (const [name, target] of targetsOf(groupNow()))
+      assert.equal(target, before.get(name) ?? target, `the target of ${name} has changed`);
+  };
+}

@@ -178,9 +178,12 @@ export class SimConsumer extends SimClient {
     const { generation } = this;
     const lost = new Map([...this.owned].filter(([place]) => !this.#target.has(place)));
     for (const place of lost.keys()) this.owned.delete(place);
-    // An application may commit late for a partition that was revoked.
+    // An application may commit late for a partition that was revoked. The protocol rejects that only once the epoch has changed, and a
+    // second revocation delays the change.
     if (this.prng.chance(0.3))
-      this.later(this.prng.between(500, 6_000), () => this.#sendCommit(lost, generation));
+      this.later(this.prng.between(500, 6_000), () => {
+        if (this.generation !== generation) this.#sendCommit(lost, generation);
+      });
     this.#isReconciling = false;
     this.#heartbeat();
   }

@@ -1,5 +1,6 @@
 // Permissions to commit and fetch offsets of a consumer group. A member must send its current epoch. Consumers that are not members
-// (no member id, epoch -1) may commit only while the group has no members.
+// (no member id, epoch -1) may commit only while the group has no members. As in Kafka, a commit with the current epoch is accepted for
+// any partition, even for one that the member has revoked.
 //
 // A commit may have an older epoch if the member has had the partition since that epoch (KIP-1251), because it may commit just
 // before it learns its new epoch. A fetch must have the current epoch, since the member starts to read from the result.
