@@ -147,7 +147,7 @@ export async function controllerDiesAfterSteps(actors: Actors): Promise<void> {
 export async function missedEndOfDrain(actors: Actors): Promise<void> {
   const { cluster } = actors;
   const others = [1, 3];
-  const replicas = [1, 2, 1, 1].map((leader) => [leader, 3 - leader, 3]);
+  const replicas = [...apart, apart[0], apart[0]];
   const configs = { 'retention.ms': -1, 'retention.bytes': 5_000 };
   const topic = await FoldingTopic.create(actors, replicas, configs);
   for (const partition of replicas.keys()) await topic.send({ partition, value: 'x' });

@@ -71,18 +71,23 @@ function checkTargets(group: ConsumerGroup): void {
   }
 }
 
-/** Call it before a decision is applied, and the result afterwards. A static member keeps its target until new targets are computed. */
-export function watchStaticTargets(groupNow: () => ConsumerGroup | undefined): () => void {
-  const targetsOf = (group: ConsumerGroup | undefined): Map<string, string> =>
-    new Map(
-      Array.from(group?.staticMembers.entries() ?? [], ([instanceId, memberId]) => [
-        `instance ${instanceId} in target epoch ${group!.targetEpoch}`,
-        [...each(group!.targets.get(memberId) ?? new Map())].join(' '),
-      ]),
-    );
-  const before = targetsOf(groupNow());
-  return () => {
-    for (const [name, target] of targetsOf(groupNow()))
-      assert.equal(target, before.get(name) ?? target, `the target of ${name} has changed`);
-  };
+/** The target of each static member, by group, instance id and target epoch. */
+export function staticTargets(machine: GroupMachine): ReadonlyMap<string, string> {
+  const found = new Map<string, string>();
+  for (const groupId of machine.groupIds()) {
+    const group = machine.consumerGroup(groupId);
+    if (group === undefined) continue;
+    for (const [instanceId, memberId] of group.staticMembers.entries())
+      found.set(
+        `instance ${instanceId} of ${groupId} in target epoch ${group.targetEpoch}`,
+        [...each(group.targets.get(memberId) ?? new Map())].join(' '),
+      );
+  }
+  return found;
+}
+
+/** A static member keeps its target until new targets are computed. */
+export function checkStaticTargets(machine: GroupMachine, before: ReadonlyMap<string, string>): void {
+  for (const [name, target] of staticTargets(machine))
+    if (before.has(name)) assert.equal(target, before.get(name), `the target of ${name} has changed`);
 }

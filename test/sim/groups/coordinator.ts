@@ -32,7 +32,7 @@ import { Writer } from '../../../broker/protocol/writer.ts';
 import { TopicTable } from '../../groups/topic-table.ts';
 import type { EventQueue } from './event-queue.ts';
 import { Fences } from './fences.ts';
-import { checkConsumerGroup, watchStaticTargets } from './consumer-invariants.ts';
+import { checkConsumerGroup, checkStaticTargets, staticTargets } from './consumer-invariants.ts';
 import { checkGroup } from './group-invariants.ts';
 
 /** `lost`: the coordinator failed before it could answer. */
@@ -128,11 +128,9 @@ export class Coordinator {
         life: this.deletions,
         end: this.#log.length,
       });
-    const targetChecks = Array.from(this.machine.groupIds(), (groupId) =>
-      watchStaticTargets(() => this.machine.consumerGroup(groupId)),
-    );
+    const targetsBefore = staticTargets(this.machine);
     for (const record of records) this.machine.apply(record);
-    for (const check of targetChecks) check();
+    checkStaticTargets(this.machine, targetsBefore);
     if (stored.length > 0) this.#append(stored);
     if (response === undefined && (name === 'join' || name === 'sync')) {
       this.waiting.set((command as { token: AnswerToken }).token, reply as WaitingReply);
