@@ -273,6 +273,7 @@ export class ClusterNode {
           ...identity,
           data,
           registry: controller,
+          active: controller.active,
           controller,
         });
         this.#options.onWait?.(() => life.problem);

@@ -11,6 +11,8 @@ export interface ReplicaProgress {
   /** The replica has all records below it on its disk. */
   readonly offset: Offset;
   readonly fetchedAt: MonotonicMs;
+  /** The replica still followed this leader at this time. */
+  readonly followedAt: number;
   /** The replica had all records of the leader at this time. Undefined if it never had. */
   readonly caughtUpAt: MonotonicMs | undefined;
   /** End of the leader's log at the last fetch. */
@@ -19,6 +21,9 @@ export interface ReplicaProgress {
 
 /** The leader forgets a replica after this time without a fetch: a node gets a new directory id with each new disk. */
 const silentMsMax = 300_000;
+
+/** A replica fetches at least this often. A later fetch may have waited in a socket while this process was paused. */
+const fetchIntervalMs = 500;
 
 const keyOf = ({ id, directoryId }: ReplicaKey): string => `${id} ${directoryId}`;
 
@@ -67,14 +72,15 @@ export class Leadership {
     this.#note({ ...(this.progressOf(replica) ?? unknown), replica, fetchedAt: now });
   }
 
-  #note(progress: ReplicaProgress): void {
+  #note(progress: Omit<ReplicaProgress, 'followedAt'>): void {
     // A consumer has the id -1.
     if (progress.replica.id < 0) return;
     const key = keyOf(progress.replica);
     if (!this.#progress.has(key))
       for (const [other, { fetchedAt }] of this.#progress)
         if (progress.fetchedAt - fetchedAt > silentMsMax) this.#progress.delete(other);
-    this.#progress.set(key, progress);
+    const expectedAt = (this.#progress.get(key)?.fetchedAt ?? this.#since) + fetchIntervalMs;
+    this.#progress.set(key, { ...progress, followedAt: Math.min(progress.fetchedAt, expectedAt) });
   }
 
   /** True if the replica had all records of the leader after `since`, and the node has not fetched with another disk since then. */
@@ -92,13 +98,21 @@ export class Leadership {
 
   /** The offset below which all records are committed. Undefined before the first record of this epoch is. */
   committed(voters: VoterSet, flushedOffset: Offset): Offset | undefined {
-    const offsets = voters.voters
-      .map((voter) =>
-        isSameReplica(voter, this.#self) ? flushedOffset : (this.progressOf(voter)?.offset ?? 0),
-      )
-      .sort((left, right) => right - left);
-    const reached = (offsets[voters.majority - 1] ?? 0) as Offset;
+    const reached = this.#ofMajority(voters, 'offset', flushedOffset) as Offset;
     return reached > this.startOffset ? reached : undefined;
+  }
+
+  /** The last time at which a majority followed this leader. It may have elected another one since. */
+  confirmedAt(voters: VoterSet, now: MonotonicMs): number {
+    return this.#ofMajority(voters, 'followedAt', now);
+  }
+
+  /** The highest value that a majority has reached. `own` is the value of the leader. */
+  #ofMajority(voters: VoterSet, field: 'offset' | 'followedAt', own: number): number {
+    const values = voters.voters
+      .map((voter) => (isSameReplica(voter, this.#self) ? own : (this.progressOf(voter)?.[field] ?? 0)))
+      .sort((left, right) => right - left);
+    return values[voters.majority - 1] ?? 0;
   }
 
   /** The other voters. The one with the longest log comes first. */

@@ -5,6 +5,8 @@ import type { Endpoint } from '../../port/network.ts';
 export interface ActiveController {
   /** True while this node is the active controller. */
   readonly isHere: boolean;
+  /** The last time at which a majority of the voters followed this node; undefined unless `isHere`. */
+  readonly confirmedAt: number | undefined;
   /** Id of the node; undefined during an election. */
   readonly leaderId: number | undefined;
   /** Controller endpoint of the leader; undefined during an election. */

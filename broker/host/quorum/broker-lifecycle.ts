@@ -27,6 +27,7 @@ import {
   areSameEndpoints,
   endpointsText,
 } from './advertised-endpoints.ts';
+import type { ActiveController } from './active-controller.ts';
 import type { BrokerData, BrokerMembership } from './broker-membership.ts';
 import type { BrokerRegistry } from './broker-registry.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
@@ -37,6 +38,7 @@ export interface BrokerLifecycleOptions extends AdvertisedAddresses {
   readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly registry: BrokerRegistry;
+  readonly active: Pick<ActiveController, 'confirmedAt'>;
   readonly controller: ControllerGate;
   readonly brokerId: BrokerId;
   readonly clusterId: string;
@@ -83,7 +85,7 @@ export class BrokerLifecycle implements BrokerMembership {
   /** Time from which on the disk counts as writable. Undefined if it does. */
   #writableAt: number | undefined;
   #answeredAt = 0;
-  /** Time at which the last heartbeat was sent that found this broker active. Its response may have waited during a pause. */
+  /** Last time at which this broker was known to be active. The arrival of a response does not count: it may have waited during a pause. */
   #renewedAt = -Infinity;
   #isUnanswered = false;
   #pause: { readonly timer: TimerHandle; readonly end: () => void } | undefined;
@@ -206,8 +208,9 @@ export class BrokerLifecycle implements BrokerMembership {
 
   async #heartbeat(): Promise<number> {
     await this.#reportDamage();
-    const { registry, metadata, brokerId, config, ports } = this.#options;
-    const sentAt = ports.clock.monotonic();
+    const { registry, active, metadata, brokerId, config, ports } = this.#options;
+    // The controller in this process also answers when it was replaced and does not know it yet.
+    const validAt = active.confirmedAt ?? ports.clock.monotonic();
     const response = await registry.heartbeat(
       brokerHeartbeatRequest({
         brokerId,
@@ -222,7 +225,7 @@ export class BrokerLifecycle implements BrokerMembership {
       this.#isRegistered = false;
       return 0;
     }
-    if (!response.isFenced) this.#renewedAt = sentAt;
+    if (!response.isFenced) this.#renewedAt = Math.max(this.#renewedAt, validAt);
     const before = this.#state;
     this.#state = response.isFenced ? 'fenced' : 'active';
     if (response.shouldShutDown) this.#state = 'may-stop';

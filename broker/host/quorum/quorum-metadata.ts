@@ -140,6 +140,11 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     return this.#controller !== undefined;
   }
 
+  get confirmedAt(): number | undefined {
+    const now = this.#options.ports.clock.monotonic();
+    return this.#controller?.leadership.confirmedAt(this.node.raft.voters, now);
+  }
+
   get leaderId(): number | undefined {
     return this.node.raft.leaderId;
   }

@@ -62,6 +62,7 @@ export class NodeProcess {
       ports,
       metadata,
       registry: this.controller,
+      active: local,
       controller: this.controller,
       brokerId: id,
       clusterId,

@@ -30,6 +30,10 @@ export class SimulatedController implements ActiveController, ControllerGate {
     return this.#host !== undefined;
   }
 
+  get confirmedAt(): number | undefined {
+    return this.isHere ? this.#clock.monotonic() : undefined;
+  }
+
   get leaderId(): number | undefined {
     return this.leader?.id;
   }

@@ -62,6 +62,43 @@ scenario(
 );
 
 scenario(
+  'interleaving 5: a controller that resumes does not renew the session of its own broker',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1, 2, 3]);
+    await client.keepConnection(1);
+    await client.write(1, 'first');
+    // The followers of the metadata quorum send their next fetch, which waits in a socket during the pause.
+    const fetched = (): number => cluster.broker(2).metadata.image().lastContainedOffset;
+    const before = fetched();
+    void client.createTopic(3, 'other');
+    await cluster.until(() => fetched() > before);
+    cluster.machine(1).pause();
+    await cluster.until(() => cluster.partition().leader !== 1);
+    await cluster.world.sleep(1_000);
+
+    cluster.machine(1).resume();
+    await cluster.world.sleep(0);
+    cluster.cut(2, 1);
+    cluster.cut(3, 1);
+    await cluster.world.sleep(600);
+    assert.equal(await client.write(1, 'stale', { acks: 1 }), 'NOT_LEADER_OR_FOLLOWER');
+  },
+);
+
+scenario(
+  'interleaving 5: a controller that is cut off does not renew the session of its own broker',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [1, 2, 3]);
+    await client.write(1, 'first');
+    cluster.cut(1, 2, 3);
+    for (const id of [2, 3]) cluster.cut(id, 1);
+    await cluster.until(() => cluster.partition().leader !== 1);
+    await cluster.world.sleep(1_000);
+    assert.equal(await client.write(1, 'stale', { acks: 1 }), 'NOT_LEADER_OR_FOLLOWER');
+  },
+);
+
+scenario(
   'interleaving 6: the follower leaves a leader that cannot reach the controller',
   async ({ cluster, client }) => {
     await cluster.create(orders, [2, 3]);
