@@ -69,6 +69,12 @@ test('rejects strings and compact strings above 32767 bytes', () => {
   assert.throws(() => new Reader(bytes).compactString(), /too long/);
 });
 
+test('rejects a string that would exceed 32767 bytes after its invalid UTF-8 is replaced', () => {
+  const invalid = (length: number) => of(length >> 8, length & 255, ...Array<number>(length).fill(0xff));
+  assert.equal(invalid(10_922).string(), '\ufffd'.repeat(10_922));
+  assert.throws(() => invalid(10_923).string(), /too long/);
+});
+
 test('returns byte fields as views, and rejects lengths beyond the remaining bytes', () => {
   const bytes = Uint8Array.from([0, 0, 0, 2, 7, 8, 9]);
   const blob = new Reader(bytes).blob();

@@ -31,6 +31,14 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const texts = new RecentNames((bytes) => decoder.decode(bytes));
 const uuids = new RecentNames((bytes) => uuidFromBytes(bytes, 0));
 
+/** An invalid byte becomes a replacement character of three bytes. The string must still fit into a record or a response. */
+function longText(bytes: Uint8Array): string {
+  const text = decoder.decode(bytes);
+  if (text.includes('\ufffd') && new TextEncoder().encode(text).length > stringBytesMax)
+    throw new ProtocolError(`a string of ${bytes.length} bytes with invalid UTF-8 is too long`);
+  return text;
+}
+
 export class Reader {
   bytes: Uint8Array;
   position: number;
@@ -153,7 +161,7 @@ export class Reader {
   }
 
   #text(length: number): string {
-    if (length > nameBytesMax) return decoder.decode(this.#slice(length));
+    if (length > nameBytesMax) return longText(this.#slice(length));
     return texts.of(this.bytes, this.#take(length), length);
   }
 
