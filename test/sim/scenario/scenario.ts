@@ -5,8 +5,13 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startOffsetOf } from '../../../broker/core/metadata/fold.ts';
-import { batchBaseOffset, batchBytes, isControlBatch } from '../../../broker/protocol/record-batch.ts';
+import { firstLeaderEpochOf, type FoldedTopic, startOffsetOf } from '../../../broker/core/metadata/fold.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchLeaderEpoch,
+  isControlBatch,
+} from '../../../broker/protocol/record-batch.ts';
 import { countOfRun, seedOfRun } from '../../env/seed.ts';
 import { wholeLog } from '../replication/whole-log.ts';
 import { Administrator } from './administrator.ts';
@@ -57,9 +62,9 @@ async function assertRecovers(cluster: ScriptedCluster): Promise<void> {
   for (const [partition, { replicas }] of cluster.partitions().entries()) {
     const logs = replicas.map((id) => cluster.log(id, orders, partition));
     await cluster.until(() => logs.every(({ writtenOffset }) => writtenOffset === logs[0]!.logEndOffset));
-    const start = startOffsetOf(cluster.image.topics.byName.get(orders)!, partition);
+    const topic = cluster.image.topics.byName.get(orders)!;
     const copies = await Promise.all(
-      logs.map(async (log) => withoutMarkersBelow(start, await wholeLog(log))),
+      logs.map(async (log) => withoutSkippedMarkers(await wholeLog(log), topic, partition)),
     );
     assert.ok(
       copies.every((copy) => copy.equals(copies[0]!)),
@@ -68,11 +73,17 @@ async function assertRecovers(cluster: ScriptedCluster): Promise<void> {
   }
 }
 
-/** A gone partition has only markers below its start offset. If it reopens, a follower that was behind skips them. */
-function withoutMarkersBelow(offset: number, log: Buffer): Buffer {
+/**
+ * A gone partition has only markers below its start offset. If it reopens, a follower that was behind skips them. The markers of a removed
+ * partition with the same index are kept here, because no replica may still have them.
+ */
+function withoutSkippedMarkers(log: Buffer, topic: FoldedTopic, partition: number): Buffer {
+  const isSkipped = (at: number): boolean =>
+    isControlBatch(log, at) &&
+    batchBaseOffset(log, at) < startOffsetOf(topic, partition) &&
+    batchLeaderEpoch(log, at) >= firstLeaderEpochOf(topic, partition);
   let at = 0;
-  while (at < log.length && isControlBatch(log, at) && batchBaseOffset(log, at) < offset)
-    at += batchBytes(log, at);
+  while (at < log.length && isSkipped(at)) at += batchBytes(log, at);
   return log.subarray(at);
 }
 
