@@ -49,7 +49,7 @@ export function decideOpenPartitions(
   if (typeof transaction === 'number') return { records: [], response: transaction };
   const { foldTarget, topics } = command;
   const before = transaction.partitions;
-  if (foldTarget === undefined || united(before, topics) !== before) return { records: [], response: before };
+  if (foldTarget === undefined || !hasAll(before, topics)) return { records: [], response: before };
   const partitions = united(
     before,
     topics.map(({ topic }) => ({ topic, partitionIds: [foldTarget] })),
@@ -65,6 +65,11 @@ function changeable(view: TxnView, command: PartitionsCommand): Transaction | Er
   if (typeof transaction === 'number') return transaction;
   return isPrepared(transaction) ? errorCode.CONCURRENT_TRANSACTIONS : transaction;
 }
+
+export const hasAll = (
+  partitions: readonly TransactionTopic[],
+  wanted: readonly TransactionTopic[],
+): boolean => united(partitions, wanted) === partitions;
 
 /** Returns `before` itself if it has all partitions of `added`. */
 function united(

@@ -45,6 +45,8 @@ export type TxnCommands = {
   end: { command: EndCommand; response: ProducerResponse };
   /** All partitions of the transaction have the marker with this producer id and epoch. */
   markersWritten: { command: MarkersWrittenCommand; response: void };
+  /** Writes the state of a transactional id again, without a change. */
+  rewrite: { command: string; response: void };
   /** Null: unknown transactional id. */
   describe: { command: string; response: Transaction | null };
   list: { command: undefined; response: readonly Transaction[] };
@@ -66,6 +68,10 @@ const handlers: Handlers = {
   openPartitions: decideOpenPartitions,
   end: decideEnd,
   markersWritten: decideMarkersWritten,
+  rewrite: ({ transactions }, transactionalId) => ({
+    records: [{ transactionalId, transaction: transactions.get(transactionalId) ?? null }],
+    response: undefined,
+  }),
   describe: ({ transactions }, transactionalId) => ({
     records: [],
     response: transactions.get(transactionalId) ?? null,

@@ -7,7 +7,7 @@ import type { BrokerId, ProducerId } from '../../base/brand.ts';
 import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { transactionLevel } from '../../core/metadata/features.ts';
-import type { PartitionsCommand } from '../../core/txn/transaction-partitions.ts';
+import { hasAll, type PartitionsCommand } from '../../core/txn/transaction-partitions.ts';
 import {
   isExhausted,
   noProducerId,
@@ -68,6 +68,13 @@ export interface TransactionCoordinatorOptions {
 const markersTimeoutMs = 30_000;
 /** Maximum number of attempts. Other producers with the same id can cause a conflict each time. */
 const attemptsMax = 3;
+
+/** Errors that depend on the state of the coordinator, and that no producer retries. */
+const fatalErrors: ReadonlySet<number> = new Set([
+  errorCode.PRODUCER_FENCED,
+  errorCode.INVALID_PRODUCER_ID_MAPPING,
+  errorCode.INVALID_TXN_STATE,
+]);
 
 export class TransactionCoordinator {
   readonly #options: TransactionCoordinatorOptions;
@@ -159,11 +166,16 @@ export class TransactionCoordinator {
   }
 
   /** Returns the partitions of the transaction. */
-  openPartitions(
+  async openPartitions(
     command: PartitionsCommand,
   ): Promise<readonly TransactionTopic[] | ErrorCode | CoordinatorRefusal> {
-    const shard = this.#shards.of(command.transactionalId);
-    return shard instanceof TxnShard ? shard.ask('openPartitions', command) : Promise.resolve(shard);
+    const { transactionalId, topics } = command;
+    const shard = this.#shards.of(transactionalId);
+    if (!(shard instanceof TxnShard)) return shard;
+    const answer = await shard.ask('openPartitions', command);
+    if (answer instanceof CoordinatorRefusal) return answer;
+    const isFatal = typeof answer === 'number' ? fatalErrors.has(answer) : !hasAll(answer, topics);
+    return isFatal ? shard.confirmed(transactionalId, answer) : answer;
   }
 
   /** Null: unknown transactional id. */
@@ -190,6 +202,7 @@ export class TransactionCoordinator {
       if (!(shard instanceof TxnShard)) return shard;
       const answer = await ask(shard);
       const code = typeof answer === 'number' ? answer : answer.errorCode;
+      if (fatalErrors.has(code)) return shard.confirmed(transactionalId, answer);
       const leftMs = waitsUntil - clock.monotonic();
       const isFinal = leftMs <= 0 || attempt === attemptsMax;
       if (code !== errorCode.CONCURRENT_TRANSACTIONS || isFinal) return answer;

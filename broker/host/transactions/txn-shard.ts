@@ -23,6 +23,7 @@ import {
   CoordinatorShard,
   type ShardDependencies,
 } from '../coordinator/coordinator-shard.ts';
+import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import type { AckWaiter } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { MarkerSender } from './marker-sender.ts';
@@ -82,9 +83,10 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
 
   protected override apply(
     machine: TxnMachine,
-    _: keyof TxnCommands,
+    name: keyof TxnCommands,
     records: readonly TransactionRecord[],
   ): void {
+    if (name === 'rewrite') return;
     for (const record of records) {
       machine.apply(record);
       const { transaction } = record;
@@ -127,6 +129,19 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
 
   #isCurrent(transaction: Transaction): boolean {
     return this.machine?.transaction(transaction.transactionalId) === transaction;
+  }
+
+  /**
+   * Returns `rejection` once this broker has proved that it is still the coordinator. A replaced one has an old state, and would end a
+   * healthy producer. The proof is a write, because the followers of a replaced leader do not replicate it.
+   */
+  async confirmed<Rejection>(
+    transactionalId: string,
+    rejection: Rejection,
+  ): Promise<Rejection | CoordinatorRefusal> {
+    if (!this.partition.hasFollowers) return rejection;
+    const written = await this.ask('rewrite', transactionalId);
+    return written instanceof CoordinatorRefusal ? written : rejection;
   }
 
   /** Resolves when all markers of the transaction are written, or after `timeoutMs`. */

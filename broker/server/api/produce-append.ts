@@ -157,7 +157,7 @@ export class ProduceAppend {
       return this.#refused(topic, data, refusalAnswer(data.index, changed.refusal, partition));
     const verification = prepared.verified.get(data);
     if (typeof verification === 'number') {
-      // A replaced broker may have asked its own, outdated coordinator, which would fence a newer epoch.
+      // A replaced broker may not find the coordinator. The producer should look for the present leader.
       const code = membership.mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : verification;
       return this.#refused(topic, data, partitionAnswer(data.index, code, unverified));
     }

@@ -73,6 +73,13 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     words: ['isolatedCoordinator'],
   },
   {
+    name: 'a coordinator rejects a producer without the confirmation of its followers',
+    file: 'broker/host/transactions/txn-shard.ts',
+    find: '!this.partition.hasFollowers',
+    replace: 'true',
+    words: ['replacedCoordinator'],
+  },
+  {
     name: 'the coordinator accepts requests of earlier epochs',
     file: 'broker/core/txn/txn-view.ts',
     find: 'known.producerEpoch === producer.producerEpoch',

@@ -1,0 +1,71 @@
+/** A coordinator is cut off and replaced, but clients still reach it. Its old state must not end a healthy producer. */
+import assert from 'node:assert/strict';
+import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
+import { errorName } from '../../../broker/protocol/error-codes.ts';
+import {
+  addPartitionsToTxnApi,
+  addPartitionsToTxnRequest,
+} from '../../../broker/protocol/generated/add-partitions-to-txn.ts';
+import { endTxnApi, endTxnRequest } from '../../../broker/protocol/generated/end-txn.ts';
+import {
+  initProducerIdApi,
+  initProducerIdRequest,
+} from '../../../broker/protocol/generated/init-producer-id.ts';
+import type { Api } from '../../../broker/protocol/schema.ts';
+import type { WireIdentity } from '../../transactions/requests.ts';
+import { askBroker } from '../sim-request.ts';
+import { SimProducer } from './sim-producer.ts';
+import { type Stage, topic } from './stage.ts';
+
+type Named = WireIdentity & { readonly transactionalId: string };
+
+/** Each method sends one request to the broker at `address`, and returns the error code. */
+function requestsTo({ world }: Stage, address: string) {
+  const { ports } = world.machine('10.0.0.8');
+  const ask = <Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> =>
+    askBroker(ports, address, { api, version: api.stableVersion, request, timeoutMs: 20_000 });
+  return {
+    async init(producer: Named): Promise<number> {
+      const request = initProducerIdRequest({ ...producer, transactionTimeoutMs: 60_000 });
+      return (await ask(initProducerIdApi, request)).errorCode;
+    },
+    async add(producer: Named, verifyOnly: boolean): Promise<number> {
+      const transactions = [{ ...producer, verifyOnly, topics: [{ name: topic, partitions: [0] }] }];
+      const response = await ask(addPartitionsToTxnApi, addPartitionsToTxnRequest({ transactions }));
+      return response.resultsByTransaction[0]!.topicResults[0]!.resultsByPartition[0]!.partitionErrorCode;
+    },
+    async commit(producer: Named): Promise<number> {
+      return (await ask(endTxnApi, endTxnRequest({ ...producer, committed: true }))).errorCode;
+    },
+  };
+}
+
+export async function replacedCoordinator(stage: Stage): Promise<void> {
+  const { coordinator, world, machines } = stage;
+  const init = async (transactionalId: string): Promise<Named> => {
+    const producer = new SimProducer(stage.client.cluster, transactionalId);
+    const { producerId, producerEpoch } = await producer.init(60_000);
+    return { transactionalId, producerId, producerEpoch };
+  };
+  const sameEpoch = await init('same-epoch');
+  await init('next-epoch');
+  const { address } = machines[coordinator - 1]!;
+  for (const other of machines) if (other.address !== address) world.network.cut(address, other.address);
+  const successor = (): number => stage.partition(transactionTopicName, (coordinator % 3) + 1).leader;
+  await stage.until(() => successor() !== coordinator);
+
+  // The client may ask the replaced broker for the coordinator, so it must not reach it yet.
+  world.network.cut('10.0.0.9', address);
+  const [nextEpoch, unknown] = [await init('next-epoch'), await init('unknown')];
+  const present = requestsTo(stage, machines[successor() - 1]!.address);
+  for (const one of [sameEpoch, nextEpoch, unknown]) assert.equal(await present.add(one, false), 0);
+
+  const replaced = requestsTo(stage, address);
+  const codes = await Promise.all([
+    replaced.init(nextEpoch),
+    ...[sameEpoch, nextEpoch, unknown].flatMap((one) => [replaced.add(one, true), replaced.commit(one)]),
+    ...[nextEpoch, unknown].map((one) => replaced.add(one, false)),
+  ]);
+  assert.deepEqual(codes.map(errorName), Array(9).fill('COORDINATOR_NOT_AVAILABLE'));
+  for (const one of [sameEpoch, nextEpoch, unknown]) assert.equal(await present.commit(one), 0);
+}
