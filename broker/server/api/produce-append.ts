@@ -171,7 +171,12 @@ export class ProduceAppend {
       sampling,
       verification,
     });
-    if (isRefusal(result)) return this.#refused(topic, data, refusalAnswer(data.index, result, partition));
+    if (isRefusal(result)) {
+      const refused = refusalAnswer(data.index, result, partition);
+      if (isAboutEarlierBatches(result) && membership.mayBeReplaced)
+        refused.errorCode = errorCode.NOT_LEADER_OR_FOLLOWER;
+      return this.#refused(topic, data, refused);
+    }
     observer.onAppended(topic.name, changed?.receivedBytes ?? records.length, batchRecordsCount(records, 0));
     // The log has its own copy. This one is released now, because the response may wait for a long time.
     if (changed !== undefined) data.records = null;
@@ -250,6 +255,10 @@ export class ProduceAppend {
     return answer;
   }
 }
+
+/** A replaced leader cannot judge this: it lacks the batches and markers that its successor has appended. */
+const isAboutEarlierBatches = ({ fault }: AppendRefusal): boolean =>
+  fault === 'out-of-order-sequence' || fault === 'transactional';
 
 function refusalAnswer(
   index: number,

@@ -99,6 +99,19 @@ scenario(
 );
 
 scenario(
+  'interleaving 5: a replaced leader does not take the batches of its successor for a gap',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [2, 3, 1]);
+    await client.write(2, 'first', { sequence: 0 });
+    cluster.cut(2, 1, 3);
+    await cluster.until(() => cluster.partition(orders, 3).leader === 3);
+    assert.equal(await client.write(3, 'second', { sequence: 1 }), 1);
+    assert.equal(await client.write(2, 'third', { sequence: 2 }), 'NOT_LEADER_OR_FOLLOWER');
+    assert.equal(await client.write(3, 'fourth', { sequence: 3 }), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
+  },
+);
+
+scenario(
   'interleaving 6: the follower leaves a leader that cannot reach the controller',
   async ({ cluster, client }) => {
     await cluster.create(orders, [2, 3]);
