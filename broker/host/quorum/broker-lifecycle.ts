@@ -82,8 +82,8 @@ export class BrokerLifecycle implements BrokerMembership {
   #previousEpoch = -1;
   #wantShutDown = false;
   #isStopped = false;
-  /** Time from which on the disk counts as writable. Undefined if it does. */
-  #writableAt: number | undefined;
+  /** Time from which on the disk counts as writable. */
+  #writableAt = -Infinity;
   #answeredAt = 0;
   /** Last time at which this broker was known to be active. The arrival of a response does not count: it may have waited during a pause. */
   #renewedAt = -Infinity;
@@ -238,10 +238,17 @@ export class BrokerLifecycle implements BrokerMembership {
     const { ports, data, directoryId } = this.#options;
     const now = ports.clock.monotonic();
     if (!data.canWrite()) this.#writableAt = now + writableMs;
-    // The controller takes back only an active broker. A fenced one without this information would seem to shut down.
-    else if (this.#writableAt !== undefined && now >= this.#writableAt && this.isActive)
-      this.#writableAt = undefined;
-    return this.#writableAt === undefined ? [] : [directoryId];
+    return now < this.#writableAt || this.#isFencedWithoutDisk ? [directoryId] : [];
+  }
+
+  /**
+   * True if this broker was fenced after it had reported its disk. It must repeat the report until it is active: otherwise the controller
+   * would take it for a broker that shuts down, and keep it fenced.
+   */
+  get #isFencedWithoutDisk(): boolean {
+    const { metadata, brokerId } = this.#options;
+    const own = metadata.image().brokers.get(brokerId);
+    return own?.epoch === this.#epoch && own.fenced && own.inControlledShutdown && !this.#wantShutDown;
   }
 
   /** The disk may have become unwritable. */

@@ -197,6 +197,27 @@ scenario(
 );
 
 scenario(
+  'rule 10: a broker that was paused while it recovered from a full disk becomes active again',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [3, 2, 1]);
+    const { disk } = cluster.machine(3);
+    disk.capacityBytes = disk.usedBytes;
+    while (cluster.partition().leader === 3) {
+      await client.write(3, 'x'.repeat(100_000), { timeoutMs: 1_000 });
+      await cluster.world.sleep(100);
+    }
+    disk.capacityBytes = Infinity;
+    await cluster.until(() => cluster.broker(3).storage.store.state === 'online');
+    cluster.machine(3).pause();
+    await cluster.world.sleep(20_000);
+    assert.ok(cluster.isFenced(3));
+    cluster.machine(3).resume();
+    await cluster.world.sleep(5_000);
+    assert.deepEqual([cluster.isFenced(3), cluster.partition().isr.length], [false, 3]);
+  },
+);
+
+scenario(
   'rule 11, rule 12: leaderships return in small steps, after their broker has been in sync for a while',
   async ({ cluster, client }) => {
     await cluster.create(orders, 24);
