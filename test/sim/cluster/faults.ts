@@ -24,6 +24,7 @@ const diskCheckMs = 100;
 
 const erasedDisk = 'erased disk';
 const bitRot = 'bit rot';
+const wrongChecksum = 'read with a wrong checksum';
 const reassignment = 'reassignment';
 
 type Fault = (cluster: BrokersUnderFaults, durationMs: number) => void | Promise<void>;
@@ -93,7 +94,7 @@ const faults: Readonly<Record<string, Fault>> = {
     cluster.hasDamage = false;
   },
   // The bytes on the disk are intact, so this may hit any number of replicas. With bit rot elsewhere, it could be the last good one.
-  'read with a wrong checksum': (cluster) => {
+  [wrongChecksum]: (cluster) => {
     const replicas = [...(anyServer(cluster).serving?.replicas.replicas() ?? [])];
     if (replicas.length === 0 || cluster.hasDamage) return;
     const { log } = cluster.prng.pick(replicas).stored;
@@ -147,7 +148,7 @@ export const someFaults = ({ prng }: BrokersUnderFaults, kinds: number): readonl
 
 /** False if partitions or the quorum may need a certain broker, because the others have too few copies. */
 export const canLoseBroker = (names: readonly string[]): boolean =>
-  ![erasedDisk, bitRot, reassignment].some((name) => names.includes(name));
+  ![erasedDisk, bitRot, wrongChecksum, reassignment].some((name) => names.includes(name));
 
 /** Injects one of the faults. Returns its name. */
 export function disturb(cluster: BrokersUnderFaults, names: readonly string[]): string {
