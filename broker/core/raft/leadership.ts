@@ -22,8 +22,8 @@ export interface ReplicaProgress {
 /** The leader forgets a replica after this time without a fetch: a node gets a new directory id with each new disk. */
 const silentMsMax = 300_000;
 
-/** A replica fetches at least this often. A later fetch may have waited in a socket while this process was paused. */
-const fetchIntervalMs = 500;
+/** A replica fetches at least this often. */
+export const fetchIntervalMs = 500;
 
 const keyOf = ({ id, directoryId }: ReplicaKey): string => `${id} ${directoryId}`;
 
@@ -79,6 +79,7 @@ export class Leadership {
     if (!this.#progress.has(key))
       for (const [other, { fetchedAt }] of this.#progress)
         if (progress.fetchedAt - fetchedAt > silentMsMax) this.#progress.delete(other);
+    // A later fetch may have waited in a socket while this process was paused.
     const expectedAt = (this.#progress.get(key)?.fetchedAt ?? this.#since) + fetchIntervalMs;
     this.#progress.set(key, { ...progress, followedAt: Math.min(progress.fetchedAt, expectedAt) });
   }

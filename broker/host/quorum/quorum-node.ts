@@ -7,7 +7,7 @@
 import { assert } from '../../base/assert.ts';
 import { type MonotonicMs, type Offset } from '../../base/brand.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { Leadership } from '../../core/raft/leadership.ts';
+import { fetchIntervalMs, type Leadership } from '../../core/raft/leadership.ts';
 import type {
   BeginEpochRequest,
   EndEpochRequest,
@@ -60,8 +60,7 @@ export interface QuorumNodeOptions {
   readonly onFatal: (error: Error) => void;
 }
 
-/** A follower asks for new records again after this time. */
-const fetchTerms: FetchTerms = { maxWaitMs: 500, maxBytes: 1 << 20 };
+const fetchTerms: FetchTerms = { maxWaitMs: fetchIntervalMs, maxBytes: 1 << 20 };
 const snapshotTerms = { maxBytes: 1 << 20 };
 /** A leader that cannot write its first batch resigns after this time. */
 const fullDiskPauseMs = 1_000;
