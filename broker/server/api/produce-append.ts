@@ -156,11 +156,12 @@ export class ProduceAppend {
     if (changed?.refusal !== undefined)
       return this.#refused(topic, data, refusalAnswer(data.index, changed.refusal, partition));
     const verification = prepared.verified.get(data);
-    if (typeof verification === 'number') {
-      // A replaced broker may not find the coordinator. The producer should look for the present leader.
-      const code = membership.mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : verification;
-      return this.#refused(topic, data, partitionAnswer(data.index, code, unverified));
-    }
+    if (typeof verification === 'number')
+      return this.#refused(
+        topic,
+        data,
+        partitionAnswer(data.index, this.#unlessReplaced(verification), unverified),
+      );
     const result = appendPath.append({
       topic,
       partition,
@@ -173,8 +174,7 @@ export class ProduceAppend {
     });
     if (isRefusal(result)) {
       const refused = refusalAnswer(data.index, result, partition);
-      if (isAboutEarlierBatches(result) && membership.mayBeReplaced)
-        refused.errorCode = errorCode.NOT_LEADER_OR_FOLLOWER;
+      if (isAboutEarlierBatches(result)) refused.errorCode = this.#unlessReplaced(codeOf[result.fault]);
       return this.#refused(topic, data, refused);
     }
     observer.onAppended(topic.name, changed?.receivedBytes ?? records.length, batchRecordsCount(records, 0));
@@ -193,6 +193,14 @@ export class ProduceAppend {
         delayed.expect(answer, partition, sequenceOf(records)),
       );
     return answer;
+  }
+
+  /**
+   * A replaced leader lacks the batches and markers of its successor, and may not find the transaction coordinator. Its error could
+   * stop a healthy producer, so it tells the producer to look for the present leader.
+   */
+  #unlessReplaced(code: ErrorCode): ErrorCode {
+    return this.#dependencies.membership.mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : code;
   }
 
   /** Returns undefined if the partition takes the batch itself. */
@@ -256,7 +264,6 @@ export class ProduceAppend {
   }
 }
 
-/** A replaced leader cannot judge this: it lacks the batches and markers that its successor has appended. */
 const isAboutEarlierBatches = ({ fault }: AppendRefusal): boolean =>
   fault === 'out-of-order-sequence' || fault === 'transactional';
 
