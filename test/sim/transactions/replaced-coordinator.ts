@@ -50,7 +50,7 @@ export async function replacedCoordinator(stage: Stage): Promise<void> {
   const sameEpoch = await init('same-epoch');
   await init('next-epoch');
   const { address } = machines[coordinator - 1]!;
-  for (const other of machines) if (other.address !== address) world.network.cut(address, other.address);
+  stage.isolate(coordinator);
   const successor = (): number => stage.partition(transactionTopicName, (coordinator % 3) + 1).leader;
   await stage.until(() => successor() !== coordinator);
 

@@ -131,14 +131,13 @@ async function killedCoordinator(stage: Stage): Promise<void> {
 }
 
 async function isolatedCoordinator(stage: Stage): Promise<void> {
-  const { producer, coordinator, world, machines } = stage;
+  const { producer, coordinator, world } = stage;
   // The coordinator can commit a marker in this partition without the other brokers.
   await stage.create('local', [coordinator]);
   const identity = await producer.init();
   await stage.writeAll(identity, 1);
   await producer.write(identity, { topic: 'local', value: '1' });
-  const { address } = machines[coordinator - 1]!;
-  for (const other of machines) if (other.address !== address) world.network.cut(address, other.address);
+  stage.isolate(coordinator);
   const killClient = beginEnd(stage, identity, true);
   await world.sleep(1_000);
   assert.equal(killClient(), false);

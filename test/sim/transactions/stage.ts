@@ -73,6 +73,13 @@ export class Stage extends ClusterOfThree {
     return stableOffset(this.client.cluster, groupId, topic);
   }
 
+  /** Cuts the links from a broker to the other brokers. Clients still reach it. */
+  isolate(id: number): void {
+    const { address } = this.machines[id - 1]!;
+    for (const other of this.machines)
+      if (other.address !== address) this.world.network.cut(address, other.address);
+  }
+
   /** Kills a broker, and starts it after the others have taken over. Resolves when all replicas are in sync again. */
   async restart(id: number, whileDown?: () => void): Promise<void> {
     this.kill(id);
