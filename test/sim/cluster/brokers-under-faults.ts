@@ -208,9 +208,14 @@ export class BrokersUnderFaults {
     return partitions.every(({ isr, replicas }) => isr.length === replicas.length);
   }
 
-  /**
-   * True if a disk can be lost now: all replicas are in sync and intact, and the quorum has the present disks of all voters.
-   */
+  /** True if all brokers serve, and all replicas are in sync and intact. */
+  get hasAllCopies(): boolean {
+    if (this.brokers.length < this.servers.length || !this.#areReplicasInSync || this.hasDamage) return false;
+    const replicas = this.brokers.flatMap((broker) => [...broker.replicas.replicas()]);
+    return !replicas.some(({ stored }) => stored.log.isDamaged);
+  }
+
+  /** True if a disk can be lost now: no copy is missing, and the quorum has the present disks of all voters. */
   async canLoseDisk(): Promise<boolean> {
     const partitions = [describeQuorumRequestPartition({ partitionIndex: 0 })];
     const topics = [describeQuorumRequestTopic({ topicName: '__cluster_metadata', partitions })];
@@ -219,9 +224,7 @@ export class BrokersUnderFaults {
     const response = await cluster.retry(() => cluster.askAdmin(describeQuorumApi, request));
     const voters = response.topics[0]?.partitions[0]?.currentVoters ?? [];
     const disks = new Set(this.brokers.map(({ storage }) => storage.identity.directoryId));
-    if (disks.size < this.servers.length || !this.#areReplicasInSync || this.hasDamage) return false;
-    const replicas = this.brokers.flatMap((broker) => [...broker.replicas.replicas()]);
-    if (replicas.some(({ stored }) => stored.log.isDamaged)) return false;
+    if (!this.hasAllCopies) return false;
     return voters.length >= 3 && voters.every(({ replicaDirectoryId }) => disks.has(replicaDirectoryId));
   }
 

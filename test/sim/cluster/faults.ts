@@ -147,8 +147,11 @@ export const someFaults = ({ prng }: BrokersUnderFaults, kinds: number): readonl
   prng.shuffle(Object.keys(faults)).slice(0, kinds);
 
 /** False if partitions or the quorum may need a certain broker, because the others have too few copies. */
-export const canLoseBroker = (names: readonly string[]): boolean =>
-  ![erasedDisk, bitRot, wrongChecksum, reassignment].some((name) => names.includes(name));
+export function canLoseBroker(cluster: BrokersUnderFaults, names: readonly string[]): boolean {
+  if ([erasedDisk, bitRot, reassignment].some((name) => names.includes(name))) return false;
+  // A replica with a wrong checksum is deleted and copied again.
+  return !names.includes(wrongChecksum) || cluster.hasAllCopies;
+}
 
 /** Injects one of the faults. Returns its name. */
 export function disturb(cluster: BrokersUnderFaults, names: readonly string[]): string {

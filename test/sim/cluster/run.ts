@@ -36,7 +36,7 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
         await world.sleep(prng.below(pauseMsMax));
         onFault(disturb(cluster, names));
       }
-      const acknowledgements = await cluster.settle(canLoseBroker(names));
+      const acknowledgements = await cluster.settle(canLoseBroker(cluster, names));
       leaderChanges = cluster.agreement.leaderChanges;
       return acknowledgements;
     },
