@@ -21,6 +21,7 @@ import {
   type TlsNetwork,
   type TlsOptions,
 } from '../port/network.ts';
+import { acceptInBatches, type ServerHandle } from './batched-accept.ts';
 import { bind } from './bind.ts';
 import { TcpStream, type SocketHandle } from './tcp-stream.ts';
 
@@ -38,11 +39,6 @@ export interface TcpNetworkOptions {
 }
 
 type Accept = (stream: Stream) => StreamHandler | undefined;
-
-/** The part of Node's private server handle that this file uses. */
-interface ServerHandle {
-  onconnection?: (error: number, handle: SocketHandle | undefined) => void;
-}
 
 const connectErrorCodes: Readonly<Record<string, ConnectErrorCode>> = {
   ECONNREFUSED: 'refused',
@@ -96,8 +92,10 @@ export class TcpNetwork implements Network {
     const address = server.address();
     if (address === null || typeof address === 'string')
       throw new ListenError('other', `${host}:${port} has no address`);
-    const direct = accept !== undefined && this.#options.directReads !== false && this.#hook(server, accept);
+    const handle = (server as { _handle?: ServerHandle })._handle ?? {};
+    const direct = accept !== undefined && this.#options.directReads !== false && this.#hook(handle, accept);
     if (!direct) server.on('connection', onSocket);
+    acceptInBatches(handle);
     return { host: address.address, port: address.port, close: () => closeServer(server, direct) };
   }
 
@@ -141,10 +139,9 @@ export class TcpNetwork implements Network {
     return this.#options.keepAliveDelayMs ?? 60_000;
   }
 
-  /** Creates the accepted sockets of `server` here. Returns false if Node's private hook is missing. */
-  #hook(server: net.Server, accept: Accept): boolean {
-    const handle = (server as unknown as { _handle?: ServerHandle })._handle;
-    if (typeof handle?.onconnection !== 'function') return false;
+  /** Creates the accepted sockets of a server here. Returns false if Node's private hook is missing. */
+  #hook(handle: ServerHandle, accept: Accept): boolean {
+    if (typeof handle.onconnection !== 'function') return false;
     handle.onconnection = (error, accepted): void => {
       if (error !== 0 && error !== undefined) {
         this.#options.onAcceptError?.(new Error(`accept failed with ${error}`));
