@@ -62,6 +62,8 @@ export class CompactionFixture {
   cleaner!: LogCleaner;
   /** Called at every pause of the cleaner. */
   onRest: () => void = () => undefined;
+  /** Called after each checkpoint that the cleaner requests. */
+  onCheckpoint: () => Promise<void> | void = () => undefined;
 
   constructor({ config = {}, mapBytesMax = 1 << 20, seed = 1 }: CompactionOptions = {}) {
     this.#prng = new Prng(seed);
@@ -133,7 +135,7 @@ export class CompactionFixture {
       known: (id) => (id === topicId ? { topic: 't', config: this.config } : undefined),
     });
     const { store, checkpointer } = this.opened;
-    this.stored = store.get('t', 0) ?? store.add({ topic: 't', topicId, partition: 0 }, this.config);
+    this.stored = this.partition(0);
     this.cleaner = new LogCleaner({
       store,
       compression: nodeCompression,
@@ -145,7 +147,7 @@ export class CompactionFixture {
             resolve();
           }),
         ),
-      checkpoint: () => checkpointer.run(),
+      checkpoint: () => checkpointer.run().then(() => this.onCheckpoint()),
       stableOffset: (stored) =>
         Math.min(
           stored.acknowledgeableOffset,
@@ -154,12 +156,18 @@ export class CompactionFixture {
     });
   }
 
-  /** Appends a batch and waits until it is durable. Returns its base offset. */
-  async append(bytes: Uint8Array): Promise<number> {
+  /** Creates the partition if it does not exist. `stored` is partition 0. */
+  partition(partition: number): StoredPartition {
     const { store } = this.opened;
-    const placed = store.append(this.stored, bytes, undefined, 0 as LeaderEpoch);
+    return store.get('t', partition) ?? store.add({ topic: 't', topicId, partition }, this.config);
+  }
+
+  /** Appends a batch and waits until it is durable. Returns its base offset. */
+  async append(bytes: Uint8Array, stored: StoredPartition = this.stored): Promise<number> {
+    const { store } = this.opened;
+    const placed = store.append(stored, bytes, undefined, 0 as LeaderEpoch);
     store.endOfTurn();
-    while (this.stored.acknowledgeableOffset < placed.nextOffset)
+    while (stored.acknowledgeableOffset < placed.nextOffset)
       await new Promise((resolve) => setImmediate(resolve));
     return placed.baseOffset;
   }

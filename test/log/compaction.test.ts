@@ -295,6 +295,27 @@ test('missing offsets at the end of a segment are covered by an empty batch', as
     assert.equal(crc32c(batch, crcStart, batch.length), new DataView(batch.buffer).getUint32(17));
 });
 
+test('a compaction waits for one checkpoint, however many logs roll segments meanwhile', async () => {
+  const fixture = await CompactionFixture.open();
+  const partitions = Array.from({ length: 8 }, (_, at) => fixture.partition(at));
+  const rollAll = async (): Promise<void> => {
+    for (const stored of partitions) {
+      await fixture.append(batchOf([keyed('a', '1')]), stored);
+      stored.log.roll();
+    }
+  };
+  await rollAll();
+  /** For each checkpoint, the number of compactions before it. */
+  const compactions: number[] = [];
+  fixture.onCheckpoint = async () => {
+    compactions.push(fixture.cleaner.statistics.cleanings);
+    if (compactions.length < partitions.length) await rollAll();
+  };
+  await fixture.cleaner.run();
+  assert.deepEqual(compactions.slice(0, partitions.length), [...partitions.keys()]);
+  for (const { log } of partitions) assert.equal(log.cleanedOffset, log.logEndOffset);
+});
+
 test('a stop ends a compaction at its next pause', async () => {
   const fixture = await longHistory();
   let rests = 0;

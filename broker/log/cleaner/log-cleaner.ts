@@ -63,10 +63,8 @@ export interface CleanerStatistics extends CleaningCounts {
   lastMapUtilization: number;
 }
 
-interface Candidate {
-  readonly stored: StoredPartition;
-  readonly range: CleaningRange;
-}
+/** The recovery segment of a log as if a checkpoint had just run: recovery would scan no sealed segment. */
+const afterCheckpoint = Number.POSITIVE_INFINITY;
 
 export class LogCleaner {
   readonly #options: LogCleanerOptions;
@@ -107,8 +105,8 @@ export class LogCleaner {
     const done = new Set<StoredPartition>();
     let count = 0;
     for (let next = await this.#dirtiest(done); next !== undefined; next = await this.#dirtiest(done)) {
-      if (await this.#guarded(next.stored, () => this.#clean(next!))) count++;
-      else done.add(next.stored);
+      if (await this.#guarded(next, () => this.#clean(next!))) count++;
+      else done.add(next);
     }
     return count;
   }
@@ -129,35 +127,50 @@ export class LogCleaner {
   }
 
   /** The log with the largest share of dirty bytes among those that are due. */
-  async #dirtiest(done: ReadonlySet<StoredPartition>): Promise<Candidate | undefined> {
-    let best: Candidate | undefined;
+  async #dirtiest(done: ReadonlySet<StoredPartition>): Promise<StoredPartition | undefined> {
+    let best: StoredPartition | undefined;
+    let bestRatio = 0;
     for (const stored of this.#options.store.partitions()) {
       if (this.#mustStop) return undefined;
       if (done.has(stored) || this.#uncleanable.has(stored) || !isCompacted(stored.log.config)) continue;
-      let range: CleaningRange | undefined;
-      await this.#guarded(stored, async () => {
-        range = await this.#rangeOf(stored);
-        return false;
-      });
-      if (range?.due === true && range.dirtyRatio > (best?.range.dirtyRatio ?? 0)) best = { stored, range };
+      if (!(await this.#guarded(stored, () => this.#prepare(stored)))) continue;
+      const range = this.#dueRange(stored, afterCheckpoint);
+      if (range === undefined || range.dirtyRatio <= bestRatio) continue;
+      best = stored;
+      bestRatio = range.dirtyRatio;
     }
     return best;
   }
 
-  async #rangeOf(stored: StoredPartition): Promise<CleaningRange | undefined> {
-    const { store, stableOffset, checkpoint } = this.#options;
+  /** Applies the compaction lags of a log. Returns false if it cannot be cleaned here. */
+  async #prepare(stored: StoredPartition): Promise<boolean> {
+    const { store, stableOffset } = this.#options;
+    const stable = stableOffset(stored);
+    if (stable === undefined || stored.log.closed) return false;
+    rollOverdue(store, stored, stable, store.context.clock.wall());
+    await learnTimes(stored.log);
+    return true;
+  }
+
+  /** Returns undefined if the log is not due. */
+  #dueRange(stored: StoredPartition, recoverySegment: number): CleaningRange | undefined {
+    const { store, stableOffset } = this.#options;
     const stable = stableOffset(stored);
     if (stable === undefined || stored.log.closed) return undefined;
-    const now = store.context.clock.wall();
-    rollOverdue(store, stored, stable, now);
-    await learnTimes(stored.log);
-    const unchecked = cleaningRange(cleaningFacts(stored, stable, Number.POSITIVE_INFINITY), now);
-    const range = cleaningRange(cleaningFacts(stored, stable, stored.recoverySegment), now);
-    if (!unchecked.due || range.end === unchecked.end) return range;
-    // The range is due, but recovery would still scan part of it: a checkpoint makes it cleanable.
+    const range = cleaningRange(cleaningFacts(stored, stable, recoverySegment), store.context.clock.wall());
+    return range.due ? range : undefined;
+  }
+
+  /**
+   * Runs a checkpoint if recovery would still scan a part of the due range. Only the selected log does this: busy logs roll new
+   * segments during each checkpoint, so a selection would wait for one checkpoint per log.
+   */
+  async #checkpointedRange(stored: StoredPartition): Promise<CleaningRange | undefined> {
+    const range = this.#dueRange(stored, stored.recoverySegment);
+    if (range?.end === this.#dueRange(stored, afterCheckpoint)?.end) return range;
     stored.checkpointDue = true;
-    await checkpoint();
-    return cleaningRange(cleaningFacts(stored, stable, stored.recoverySegment), now);
+    await this.#options.checkpoint();
+    return this.#dueRange(stored, stored.recoverySegment);
   }
 
   /** Runs `work` on a log and handles its errors. Returns false after an error. */
@@ -190,7 +203,9 @@ export class LogCleaner {
   }
 
   /** Cleans one log. Returns false when nothing could be cleaned. */
-  async #clean({ stored, range }: Candidate): Promise<boolean> {
+  async #clean(stored: StoredPartition): Promise<boolean> {
+    const range = await this.#checkpointedRange(stored);
+    if (range === undefined || this.#mustStop) return false;
     const { store } = this.#options;
     const { log } = stored;
     const { clock, logger } = store.context;
