@@ -19,8 +19,8 @@ interface Probe {
 
 const probes: Readonly<Record<Tool, Probe>> = {
   go: {
-    commands: [{ command: ['go', 'version'], version: { pattern: /go1\.(\d+)/, least: 24 } }],
-    wants: 'Go 1.24 or newer',
+    commands: [{ command: ['go', 'version'], version: { pattern: /go1\.(\d+)/, least: 26 } }],
+    wants: 'Go 1.26 or newer',
   },
   java: {
     commands: [

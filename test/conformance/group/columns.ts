@@ -71,13 +71,7 @@ export const columns: readonly Column[] = [
   consumer('java', java),
   consumer('librdkafka', confluent),
   classic('franz-go', franz),
-  consumer('franz-go', franz, {
-    tries: 2,
-    cannot: {
-      'a static member restarts without a rebalance': noReturn,
-      'automatic commits, restart, resume': 'commits automatically only when it loses partitions or leaves',
-    },
-  }),
+  consumer('franz-go', franz),
   classic('sarama', sarama, {
     cannot: {
       'cooperative rebalance': eagerOnly,

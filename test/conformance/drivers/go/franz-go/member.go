@@ -67,14 +67,11 @@ func groupOptions(command *driver.Command) []kgo.Opt {
 	return append(options, protocolOptions(command)...)
 }
 
-// A value in the client's context enables the KIP-848 protocol.
 func protocolOptions(command *driver.Command) []kgo.Opt {
-	ctx := context.Background()
+	var options []kgo.Opt
 	if command.Protocol == "consumer" {
-		//lint:ignore SA1029 the client requires exactly this key
-		ctx = context.WithValue(ctx, "opt_in_kafka_next_gen_balancer_beta", true)
+		options = append(options, kgo.ServerSideBalancer())
 	}
-	options := []kgo.Opt{kgo.WithContext(ctx)}
 	switch command.Assignor {
 	case "range":
 		options = append(options, kgo.Balancers(kgo.RangeBalancer()))
