@@ -3,6 +3,7 @@
  * between the typed commands and JSON.
  */
 import { JsonLines, type JsonObject } from '../env/json-lines.ts';
+import { patienceMs } from '../env/patience.ts';
 import {
   ClientError,
   type Codec,
@@ -24,8 +25,6 @@ import {
   type MemberEvent,
   partitionName,
 } from './group/member.ts';
-
-const commandLimitMs = 45_000;
 
 interface WireRecord {
   readonly offset: number;
@@ -152,7 +151,7 @@ export class DriverClient implements GroupClient {
   }
 
   async #ask(op: string, args: JsonObject): Promise<JsonObject> {
-    const answer = await this.#lines.ask({ op, ...args }, commandLimitMs);
+    const answer = await this.#lines.ask({ op, ...args }, patienceMs);
     const error = answer['error'];
     if (error !== undefined) {
       throw new ClientError(this.name, error as { name?: string; code?: number; message?: string });

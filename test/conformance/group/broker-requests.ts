@@ -15,6 +15,7 @@ import {
 import { createPartitions, createTopics, deleteTopics, type TopicResult } from '../../../client/admin.ts';
 import type { NewRecord } from '../../../client/batch-encoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
+import { alterConfigs } from '../../../client/configs.ts';
 import { PartitionError } from '../../../client/errors.ts';
 import { sendFetch } from '../../../client/fetch-request.ts';
 import { describeGroup } from '../../../client/group-description.ts';
@@ -78,6 +79,11 @@ export class BrokerRequests {
   createPartitions(name: string, count: number): Promise<void> {
     const counts = new Map([[name, count]]);
     return this.#change(() => createPartitions(this.#cluster, counts), errorCode.INVALID_PARTITIONS);
+  }
+
+  setGroupConfig(groupId: string, name: string, value: string): Promise<void> {
+    const change = { set: new Map([[name, value]]), remove: [] };
+    return this.#cluster.retry(() => alterConfigs(this.#cluster, { type: 'group', name: groupId }, change));
   }
 
   /** `doneCode` is the response if an earlier attempt succeeded, but its response was lost. */

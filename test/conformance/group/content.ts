@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { batchBaseOffset, batchRecordsCount } from '../../../broker/protocol/record-batch.ts';
 import { codecs } from '../commands.ts';
 import { assertSame, specimens } from '../specimens.ts';
+import { patienceMs } from '../../env/patience.ts';
 import { record } from '../../wire/batch.ts';
 import type { Scenario } from './scenario.ts';
 import type { ScenarioRun } from './trial.ts';
@@ -71,8 +72,9 @@ async function emptyBatch(trial: ScenarioRun): Promise<void> {
   };
   // A replica may copy several batches into one segment. It compacts them only after later records have begun the next segment.
   const later: string[] = [];
+  const deadline = performance.now() + patienceMs;
   for (let step = 3; !(await isEmpty()); step++) {
-    assert.ok(step < 300, 'compaction must empty the batch');
+    assert.ok(performance.now() < deadline, 'compaction must empty the batch');
     later.push(...(await batch(step, [`later ${step}`])));
     await sleep(200);
   }

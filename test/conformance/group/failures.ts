@@ -2,16 +2,28 @@
 import assert from 'node:assert/strict';
 import type { Member } from './member.ts';
 import type { Scenario } from './scenario.ts';
-import { partitionsOf, type ScenarioRun } from './trial.ts';
+import { partitionsOf, type ScenarioRun, type TrialJoin } from './trial.ts';
 
 const partitions = 4;
 /** The minimum session timeout that a broker allows by default. */
 const shortSessionMs = 6_000;
+export const shortConsumerSessionMs = 12_000;
+
+/** Only scenarios that wait for an expiry use short sessions. In all others, a session must survive a slow machine. */
+async function withShortSession(trial: ScenarioRun, topic: string): Promise<TrialJoin> {
+  if (trial.column.protocol === 'consumer')
+    await trial.requests.setGroupConfig(
+      trial.prefix,
+      'consumer.session.timeout.ms',
+      String(shortConsumerSessionMs),
+    );
+  return { topics: [topic], sessionMs: shortSessionMs };
+}
 
 async function killed(trial: ScenarioRun): Promise<void> {
   const topic = await trial.topic(partitions);
   const all = partitionsOf(topic, partitions);
-  const options = { topics: [topic], sessionMs: shortSessionMs };
+  const options = await withShortSession(trial, topic);
   const victim = await trial.joinApart(options);
   const survivor = await trial.join(options);
   await trial.untilShared([survivor, victim.member], all);
@@ -26,7 +38,7 @@ async function killed(trial: ScenarioRun): Promise<void> {
 async function paused(trial: ScenarioRun): Promise<void> {
   const topic = await trial.topic(partitions);
   const all = partitionsOf(topic, partitions);
-  const options = { topics: [topic], sessionMs: shortSessionMs };
+  const options = await withShortSession(trial, topic);
   const sleeper = await trial.joinApart(options);
   const survivor = await trial.join(options);
   await trial.untilShared([survivor, sleeper.member], all);
@@ -56,6 +68,8 @@ async function staticRestart(trial: ScenarioRun): Promise<void> {
   const eventsBefore = first.history.length;
   const had = second.member.owned;
   const process = await trial.processApart();
+  // The start of the process must not count against the session of the member.
+  await process.describeTopic(topic);
   // With KIP-848, a static member must leave temporarily. Otherwise its instance id stays in use until its session expires.
   if (trial.column.protocol === 'consumer') await second.member.leave();
   await second.client.kill();

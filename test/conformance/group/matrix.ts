@@ -6,6 +6,7 @@ import { describe, test, type TestContext } from 'node:test';
 import { skipWithout } from '../../env/toolchain.ts';
 import type { AnyFixture } from '../fixture.ts';
 import { type Column, columns } from './columns.ts';
+import { shortConsumerSessionMs } from './failures.ts';
 import type { Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
 import { Outcomes } from './table.ts';
@@ -25,11 +26,10 @@ export const brokerSettings = {
   'group.initial.rebalance.delay.ms': '0',
   'auto.create.topics.enable': 'false',
   'log.cleaner.backoff.ms': '100',
-  // The broker sends these intervals to members that use KIP-848.
+  // The broker sends this interval to members that use KIP-848.
   'group.consumer.heartbeat.interval.ms': '500',
   'group.consumer.min.heartbeat.interval.ms': '500',
-  'group.consumer.session.timeout.ms': '12000',
-  'group.consumer.min.session.timeout.ms': '12000',
+  'group.consumer.min.session.timeout.ms': String(shortConsumerSessionMs),
 };
 
 interface MatrixRun {
