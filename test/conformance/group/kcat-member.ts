@@ -7,11 +7,22 @@ import { createInterface } from 'node:readline';
 import { adopt, stopChild } from '../../env/process.ts';
 import { ClientError } from '../commands.ts';
 import { KcatRecords, recordFormat } from '../kcat-records.ts';
-import { type JoinOptions, Member, partitionName } from './member.ts';
+import { type JoinOptions, Member, type MemberEvent, partitionName } from './member.ts';
 
 const leaveLimitMs = 20_000;
 /** `(memberid m): assigned: t [0]`, or `: incremental assignment of 1 partition(s) (memberid m, ...): t [0]` */
-const rebalanced = /^% Group .* rebalanced\b.*\b(assign|revo[kc])[^:]*: ?((?:\S+ \[\d+\](?:, )?)*)$/;
+const rebalanced =
+  /^% Group .* rebalanced\b.*?: (?:incremental )?(assign|revoke)([^:]*): ?((?:\S+ \[\d+\](?:, )?)*)$/;
+
+/** Returns undefined if the line of kcat's stderr reports no change of the assignment. */
+export function assignmentChange(line: string): MemberEvent | undefined {
+  const [, verb, details = '', list = ''] = rebalanced.exec(line) ?? [];
+  if (verb === undefined) return undefined;
+  const pairs = [...list.matchAll(/(\S+) \[(\d+)\]/g)];
+  const partitions = pairs.map(([, topic = '', number]) => partitionName(topic, Number(number)));
+  if (verb === 'assign') return { event: 'assigned', partitions };
+  return { event: details.includes('assignment lost') ? 'lost' : 'revoked', partitions };
+}
 
 function argumentsOf(options: JoinOptions): string[] {
   const { autoCommitMs = 200, sessionMs = 30_000 } = options;
@@ -62,13 +73,8 @@ export class KcatMember extends Member {
   }
 
   #line(line: string): void {
-    const found = rebalanced.exec(line);
-    if (found !== null) {
-      const pairs = [...(found[2] ?? '').matchAll(/(\S+) \[(\d+)\]/g)];
-      const partitions = pairs.map(([, topic = '', number]) => partitionName(topic, Number(number)));
-      this.receive({ event: found[1] === 'assign' ? 'assigned' : 'revoked', partitions });
-    } else if (line.startsWith('% ERROR')) {
-      this.receive({ event: 'failed', message: line });
-    }
+    const change = assignmentChange(line);
+    if (change !== undefined) this.receive(change);
+    else if (line.startsWith('% ERROR')) this.receive({ event: 'failed', message: line });
   }
 }
