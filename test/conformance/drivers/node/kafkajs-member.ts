@@ -6,6 +6,8 @@ import { type DriverMember, Ownership } from './ownership.ts';
 
 const retry = { retries: 50, initialRetryTime: 100, maxRetryTime: 500 };
 const metadataMaxAge = 1_000;
+/** A member that starts no fetch in this time has stopped fetching. */
+const nextFetchMsMax = 5_000;
 
 /** Values of headers with the same name are in one array. */
 function headersOf(headers: Record<string, unknown> | undefined): [string, string | null][] {
@@ -116,8 +118,17 @@ export class KafkajsMember implements DriverMember {
     }
   }
 
-  leave(): Promise<void> {
+  /**
+   * kafkajs replaces its fetchers when the list of brokers changes. A disconnect during that step makes the process loop forever. The
+   * step is not in progress when a fetch starts, so the member disconnects then.
+   */
+  async leave(): Promise<void> {
     this.#left = true;
-    return this.#consumer.disconnect();
+    const consumer = this.#consumer;
+    const fetch = Promise.withResolvers<void>();
+    const stopListening = consumer.on(consumer.events.FETCH_START, () => fetch.resolve());
+    await Promise.race([fetch.promise, sleep(nextFetchMsMax, undefined, { ref: false })]);
+    stopListening();
+    await consumer.disconnect();
   }
 }
