@@ -83,9 +83,9 @@ async function staticRestart(trial: ScenarioRun): Promise<void> {
 
 /** Partitions that were revoked from a member. */
 const revokedFrom = (member: Member): string[] =>
-  member.history.flatMap((event) =>
-    event.event === 'revoked' || event.event === 'lost' ? event.partitions : [],
-  );
+  member.history.flatMap((event) => (event.event === 'revoked' ? event.partitions : []));
+
+export const lostPartitions = 'a member has lost its partitions';
 
 async function cooperative(trial: ScenarioRun): Promise<void> {
   const topic = await trial.topic(partitions);
@@ -96,6 +96,7 @@ async function cooperative(trial: ScenarioRun): Promise<void> {
   await trial.untilShared([first], all);
   const second = await trial.join({ topics: [topic], ...assignor });
   await trial.untilShared([first, second], all);
+  assert.ok(!first.history.some(({ event }) => event === 'lost'), lostPartitions);
   assert.deepEqual(
     revokedFrom(first).toSorted(),
     second.owned,

@@ -45,12 +45,18 @@ interface MatrixOptions {
   readonly isEveryday?: (column: Column, scenario: Scenario) => boolean;
   /** Number of clients that run concurrently. Default: all. */
   readonly clientsAtOnce?: number;
-  /** The error message of a known bug of a client. A scenario that fails with it has a second attempt. */
-  readonly clientBug?: RegExp;
+  /** Errors with a known cause outside the broker. A scenario that fails with one of them has a second attempt. */
+  readonly knownErrors?: readonly RegExp[];
 }
 
+/**
+ * With KIP-848, librdkafka may report that it owns no partitions while it still passes an assignment to the application. The coordinator
+ * then takes these partitions as free, as that of Apache Kafka does.
+ */
+const earlyReport = /confluent-kafka-python m\d+ was given librdkafkaKIP848-/;
+
 export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> {
-  const { fixture, isEveryday = () => true, clientsAtOnce = columns.length, clientBug } = options;
+  const { fixture, isEveryday = () => true, clientsAtOnce = columns.length, knownErrors = [] } = options;
   const chosen = columns.filter(({ name }) => wantedColumns.test(name));
   const skips = new Map(
     await Promise.all(
@@ -75,7 +81,8 @@ export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> 
         await runScenario(column, scenario);
         break;
       } catch (error) {
-        const tries = clientBug?.test(String(error)) === true ? 2 : column.tries;
+        const isKnown = [earlyReport, ...knownErrors].some((known) => known.test(String(error)));
+        const tries = isKnown ? 2 : column.tries;
         if (attempt >= tries) throw error;
         context.diagnostic(`${column.name}, ${scenario.title}: retry after ${String(error)}`);
       }
