@@ -1,5 +1,5 @@
 /**
- * Runs each client through each group scenario, on one broker with all clients in parallel. group/columns.ts lists the scenarios
+ * Runs each client through each group scenario, on one broker with several clients in parallel. group/columns.ts lists the scenarios
  * that a client does not support, with the reasons; all others must pass. The resulting table must equal the committed one.
  * CAUDAL_CLIENT and CAUDAL_SCENARIO select a part by regular expression.
  */
@@ -23,7 +23,7 @@ after(async () => {
   await fixture.close();
 });
 
-const { outcomes, isPartial } = await declareMatrix({ fixture: () => fixture });
+const { outcomes, isPartial } = await declareMatrix({ fixture: () => fixture, clientsAtOnce: 5 });
 
 test('each unsupported scenario in columns.ts exists', () => {
   const titles = new Set(scenarios.map(({ title }) => title));

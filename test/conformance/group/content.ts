@@ -76,7 +76,8 @@ async function emptyBatch(trial: ScenarioRun): Promise<void> {
   for (let step = 3; !(await isEmpty()); step++) {
     assert.ok(performance.now() < deadline, 'compaction must empty the batch');
     later.push(...(await batch(step, [`later ${step}`])));
-    await sleep(200);
+    // Each batch begins a segment, which is more work for a cleaner that is slow already.
+    await sleep(Math.min(step * step * 20, 5_000));
   }
   const member = await trial.join({ topics: [topic] });
   const left = [...first, ...again, ...later];

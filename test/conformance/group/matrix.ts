@@ -1,5 +1,5 @@
 /**
- * Declares a test for each client and each group scenario that it supports. All clients run in parallel, on the brokers of one fixture.
+ * Declares a test for each client and each group scenario that it supports. Clients run in parallel, on the brokers of one fixture.
  * CAUDAL_CLIENT and CAUDAL_SCENARIO select a part by regular expression.
  */
 import { describe, test, type TestContext } from 'node:test';
@@ -43,8 +43,8 @@ interface MatrixOptions {
   readonly fixture: () => AnyFixture;
   /** Selects scenarios when the environment selects none. Default: all that the client supports. */
   readonly isEveryday?: (column: Column, scenario: Scenario) => boolean;
-  /** Number of clients that run concurrently. Default: all. */
-  readonly clientsAtOnce?: number;
+  /** Number of clients that run concurrently. Members poll and commit all the time, so too many of them overload a slow machine. */
+  readonly clientsAtOnce: number;
   /** Errors with a known cause outside the broker. A scenario that fails with one of them has a second attempt. */
   readonly knownErrors?: readonly RegExp[];
 }
@@ -56,7 +56,7 @@ interface MatrixOptions {
 const earlyReport = /confluent-kafka-python m\d+ was given librdkafkaKIP848-/;
 
 export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> {
-  const { fixture, isEveryday = () => true, clientsAtOnce = columns.length, knownErrors = [] } = options;
+  const { fixture, isEveryday = () => true, clientsAtOnce, knownErrors = [] } = options;
   const chosen = columns.filter(({ name }) => wantedColumns.test(name));
   const skips = new Map(
     await Promise.all(
