@@ -22,7 +22,7 @@ const wantedScenarios = new RegExp(scenarioPattern ?? '');
 const wantedColumns = new RegExp(clientPattern ?? '');
 
 /** Settings of the brokers that make the scenarios faster. */
-export const brokerSettings = {
+export const brokerSettings: Readonly<Record<string, string>> = {
   'group.initial.rebalance.delay.ms': '0',
   'auto.create.topics.enable': 'false',
   'log.cleaner.backoff.ms': '100',
