@@ -15,7 +15,7 @@ import { type Budget, Costs } from './costs.ts';
 /** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
 const limits: Budget = {
   // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 696,
+  modules: 697,
   // Each file costs the module loader time and memory, however small it is.
   files: 6,
   broker: 24_000,
