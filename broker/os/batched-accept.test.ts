@@ -1,7 +1,6 @@
 // A listener must empty its backlog in few turns of the event loop. The tests count turns, so the speed of the machine has no effect.
 
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import net from 'node:net';
 import { after, test, type TestContext } from 'node:test';
 import tls from 'node:tls';
@@ -79,9 +78,12 @@ for (const [name, kind] of Object.entries(kinds))
       const echoes = sent.map(async (text) => {
         const socket = kind.connect(listener.port);
         socket.write(text);
-        const [bytes] = (await once(socket, 'data')) as [Buffer];
-        socket.destroy();
-        return bytes.toString();
+        let received = '';
+        for await (const bytes of socket) {
+          received += String(bytes);
+          if (received.length >= text.length) break;
+        }
+        return received;
       });
       assert.deepEqual(await Promise.all(echoes), sent);
       assert.deepEqual([...addresses], [host]);

@@ -16,6 +16,7 @@ export interface ServerHandle {
 interface AcceptedHandle extends SocketHandle {
   readonly constructor: new (type: number) => AcceptedHandle;
   open?(descriptor: number): number;
+  close(): void;
 }
 
 /** Returns the descriptor of the next connection in the backlog, or -1. */
@@ -23,7 +24,7 @@ type AcceptCall = (listening: number) => number;
 
 /** Each connection may cost a TLS handshake in the next turn, and the existing connections wait for that turn. */
 const connectionsPerTurnMax = 32;
-/** A listener with few connections does not load `node:ffi`. */
+/** Batches begin with this connection of a listener. So a broker with few clients does not load `node:ffi` for them. */
 const connectionsUntilLoad = 16;
 const closeOnExec = 0o2_000_000;
 const clientSocketType = 0;
@@ -39,28 +40,30 @@ export function acceptInBatches(handle: ServerHandle): void {
     if (first?.open === undefined) return;
     if (--untilLoad === 0) accept = loadAcceptCall();
     for (let count = 1; count < connectionsPerTurnMax; count++) {
-      // After an error, the connection stays in the backlog. Node gets the same error in the next turn, and reports it.
+      // An error ends the batch, like an empty backlog. Node handles it in the next turn.
       const descriptor = accept?.(handle.fd ?? -1) ?? -1;
       if (descriptor < 0) return;
       const next = new first.constructor(clientSocketType);
       const failure = next.open!(descriptor);
-      if (failure !== 0) closeSync(descriptor);
+      if (failure !== 0) {
+        next.close();
+        closeSync(descriptor);
+      }
       onConnection(failure, failure === 0 ? next : undefined);
     }
   };
 }
 
 function loadAcceptCall(): AcceptCall | undefined {
-  const ffi =
-    process.platform === 'linux' && (process.getBuiltinModule('node:ffi') as typeof Ffi | undefined);
-  if (!ffi) return undefined;
+  if (process.platform !== 'linux') return undefined;
   try {
+    const ffi = process.getBuiltinModule('node:ffi') as typeof Ffi;
     const { accept4 } = ffi.dlopen(null, {
       accept4: { arguments: ['int32', 'int64', 'int64', 'int32'], return: 'int32' },
     }).functions;
     return (listening) => accept4(listening, 0n, 0n, closeOnExec);
   } catch {
-    // The permissions of this process forbid it.
+    // This Node has no `node:ffi`, or the permissions of the process forbid it.
     return undefined;
   }
 }

@@ -34,7 +34,7 @@ export interface TcpNetworkOptions {
   readonly directReads?: boolean;
   /** Time that a client has for its TLS handshake. */
   readonly handshakeMs?: number;
-  /** Called when accepting a connection has failed, for example without free descriptors. The listener continues. */
+  /** Called when accepting a connection has failed. The listener continues. */
   readonly onAcceptError?: (error: Error) => void;
 }
 

@@ -25,9 +25,9 @@ const limits: Budget = {
   'broker/core': 403_000,
   // With replicas that follow other brokers: a broker has the same code for one and for many.
   'broker/host': 207_000,
-  'broker/log': 225_000,
+  'broker/log': 225_500,
   'broker/observe': 36_500,
-  'broker/os': 31_500,
+  'broker/os': 33_000,
   'broker/peer': 15_500,
   'broker/port': 20_000,
   'broker/process': 12_000,

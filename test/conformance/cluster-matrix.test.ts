@@ -52,7 +52,8 @@ await declareMatrix({
   knownErrors: [
     // If the coordinator moves right after an assignment, librdkafka never fetches: https://github.com/confluentinc/librdkafka/issues/5586
     /Failed to fetch committed offsets for 0 partition\(s\).*Not coordinator/,
-    // A generation is stored only with its assignment, as in Apache Kafka. If the coordinator dies earlier, the next one rejects it.
+    // A generation is stored only with its assignment, as in Apache Kafka. If the coordinator dies earlier, its successor
+    // rejects that generation.
     new RegExp(lostPartitions),
   ],
 });

@@ -79,7 +79,7 @@ export class Leadership {
     if (!this.#progress.has(key))
       for (const [other, { fetchedAt }] of this.#progress)
         if (progress.fetchedAt - fetchedAt > silentMsMax) this.#progress.delete(other);
-    // A later fetch may have waited in a socket while this process was paused.
+    // A fetch that arrives after this time may have waited in a socket while this process was paused.
     const expectedAt = (this.#progress.get(key)?.fetchedAt ?? this.#since) + fetchIntervalMs;
     this.#progress.set(key, { ...progress, followedAt: Math.min(progress.fetchedAt, expectedAt) });
   }

@@ -45,7 +45,7 @@ export interface LogCleanerOptions {
   readonly pause: (ms: number) => Promise<void>;
   /** Runs a checkpoint of everything written so far. */
   readonly checkpoint: () => Promise<void>;
-  /** The last stable offset; undefined while this broker does not lead the partition. */
+  /** The last stable offset; undefined if the log belongs to no replica of this broker. */
   readonly stableOffset: (stored: StoredPartition) => Offset | undefined;
 }
 
@@ -64,7 +64,7 @@ export interface CleanerStatistics extends CleaningCounts {
 }
 
 /** The recovery segment of a log as if a checkpoint had just run: recovery would scan no sealed segment. */
-const afterCheckpoint = Number.POSITIVE_INFINITY;
+const beyondAllSegments = Number.POSITIVE_INFINITY;
 
 export class LogCleaner {
   readonly #options: LogCleanerOptions;
@@ -134,7 +134,7 @@ export class LogCleaner {
       if (this.#mustStop) return undefined;
       if (done.has(stored) || this.#uncleanable.has(stored) || !isCompacted(stored.log.config)) continue;
       if (!(await this.#guarded(stored, () => this.#prepare(stored)))) continue;
-      const range = this.#dueRange(stored, afterCheckpoint);
+      const range = this.#dueRange(stored, beyondAllSegments);
       if (range === undefined || range.dirtyRatio <= bestRatio) continue;
       best = stored;
       bestRatio = range.dirtyRatio;
@@ -142,7 +142,7 @@ export class LogCleaner {
     return best;
   }
 
-  /** Applies the compaction lags of a log. Returns false if it cannot be cleaned here. */
+  /** Rolls an overdue active segment, and reads the timestamps that the lags need. Returns false if the log is out of service. */
   async #prepare(stored: StoredPartition): Promise<boolean> {
     const { store, stableOffset } = this.#options;
     const stable = stableOffset(stored);
@@ -162,12 +162,12 @@ export class LogCleaner {
   }
 
   /**
-   * Runs a checkpoint if recovery would still scan a part of the due range. Only the selected log does this: busy logs roll new
-   * segments during each checkpoint, so a selection would wait for one checkpoint per log.
+   * Runs a checkpoint if recovery would still scan a part of the due range. Returns undefined if the log is not due.
+   * Busy logs roll new segments during each checkpoint. If each candidate did this, a selection would take one checkpoint per log.
    */
   async #checkpointedRange(stored: StoredPartition): Promise<CleaningRange | undefined> {
     const range = this.#dueRange(stored, stored.recoverySegment);
-    if (range?.end === this.#dueRange(stored, afterCheckpoint)?.end) return range;
+    if (range?.end === this.#dueRange(stored, beyondAllSegments)?.end) return range;
     stored.checkpointDue = true;
     await this.#options.checkpoint();
     return this.#dueRange(stored, stored.recoverySegment);

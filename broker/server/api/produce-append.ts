@@ -196,8 +196,8 @@ export class ProduceAppend {
   }
 
   /**
-   * A replaced leader lacks the batches and markers of its successor, and may not find the transaction coordinator. Its error could
-   * stop a healthy producer, so it tells the producer to look for the present leader.
+   * Returns NOT_LEADER_OR_FOLLOWER instead of `code` if this broker may be replaced. A replaced leader lacks the batches and markers of
+   * its successor, and may not find the transaction coordinator. So `code` may be wrong, and could stop a healthy producer.
    */
   #unlessReplaced(code: ErrorCode): ErrorCode {
     return this.#dependencies.membership.mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : code;

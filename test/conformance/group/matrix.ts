@@ -45,13 +45,13 @@ interface MatrixOptions {
   readonly isEveryday?: (column: Column, scenario: Scenario) => boolean;
   /** Number of clients that run concurrently. Members poll and commit all the time, so too many of them overload a slow machine. */
   readonly clientsAtOnce: number;
-  /** Errors with a known cause outside the broker. A scenario that fails with one of them has a second attempt. */
+  /** Errors with a known cause that Apache Kafka has too. A scenario that fails with one of them has a second attempt. */
   readonly knownErrors?: readonly RegExp[];
 }
 
 /**
  * With KIP-848, librdkafka may report that it owns no partitions while it still passes an assignment to the application. The coordinator
- * then takes these partitions as free, as that of Apache Kafka does.
+ * then treats these partitions as free, as in Apache Kafka. Java and franz-go check the same rule without a second attempt.
  */
 const earlyReport = /confluent-kafka-python m\d+ was given librdkafkaKIP848-/;
 

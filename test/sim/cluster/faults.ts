@@ -149,7 +149,7 @@ export const someFaults = ({ prng }: BrokersUnderFaults, kinds: number): readonl
 /** False if partitions or the quorum may need a certain broker, because the others have too few copies. */
 export function canLoseBroker(cluster: BrokersUnderFaults, names: readonly string[]): boolean {
   if ([erasedDisk, bitRot, reassignment].some((name) => names.includes(name))) return false;
-  // A replica with a wrong checksum is deleted and copied again.
+  // A replica with a wrong checksum is deleted and copied again. Until then, another broker may have the only copy.
   return !names.includes(wrongChecksum) || cluster.hasAllCopies;
 }
 
