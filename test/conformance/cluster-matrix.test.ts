@@ -31,6 +31,8 @@ before(async () => {
     ...brokerSettings,
     'default.replication.factor': '3',
     'min.insync.replicas': '2',
+    // Time to find the new coordinator, also on a busy machine. A session must expire between two rounds of RollingKills.
+    'group.consumer.session.timeout.ms': '20000',
     // librdkafka ignores a response that takes longer than this interval, and does not ask again for the assignment in it.
     'group.consumer.heartbeat.interval.ms': '2000',
   };
