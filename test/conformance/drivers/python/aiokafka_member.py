@@ -12,6 +12,7 @@ from members import arguments, record, tell_failure, tell_ownership, tell_record
 from security import GIVEN, security_arguments
 
 ASSIGNORS = {"range": RangePartitionAssignor, "roundrobin": RoundRobinPartitionAssignor}
+STOP_LIMIT = 10
 
 
 class GivenToken(AbstractTokenProvider):
@@ -61,8 +62,6 @@ class AiokafkaMember:
         while True:
             try:
                 fetched = await self.consumer.getmany(timeout_ms=100)
-            except asyncio.CancelledError:
-                return
             except Exception as error:
                 tell_failure(self.name, error)
                 await asyncio.sleep(0.1)
@@ -79,6 +78,15 @@ class AiokafkaMember:
                 self.consumer.seek(partition, place.offset)
 
     async def leave(self):
+        """Tolerates two faults of stop() while a broker is down.
+
+        Without a coordinator, it retries its last commit forever and does not look for a new coordinator.
+        During the back-off of a failed fetch, it raises CancelledError.
+        """
         self.reading.cancel()
-        await self.reading
-        await self.consumer.stop()
+        stopping = asyncio.create_task(self.consumer.stop())
+        await asyncio.wait([stopping], timeout=STOP_LIMIT)
+        if stopping.done() and not stopping.cancelled():
+            stopping.result()
+        else:
+            tell_failure(self.name, RuntimeError("stop() did not complete"))

@@ -162,6 +162,9 @@ func (m *member) SeekToTime(at int64) error {
 func (m *member) Leave() error {
 	m.stop()
 	<-m.done
-	err := m.group.Close()
-	return errors.Join(err, m.base.Close())
+	// sarama sends LeaveGroup only once. If the coordinator is down, the session expires instead.
+	if err := m.group.Close(); err != nil {
+		driver.TellFailure(m.command.Member, err)
+	}
+	return m.base.Close()
 }
