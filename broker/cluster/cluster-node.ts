@@ -27,6 +27,7 @@ import { HeldMetadata, type MetadataPublisher } from '../host/quorum/metadata-vi
 import type { NodeMetadata } from '../host/quorum/node-metadata.ts';
 import { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
 import { leaderProblem } from '../host/quorum/quorum-status.ts';
+import { ReadBarrier } from '../host/quorum/read-barrier.ts';
 import { VoterRequests } from '../host/quorum/voter-requests.ts';
 import { VoterUpkeep } from '../host/quorum/voter-upkeep.ts';
 import { Replication } from '../host/replication/replication.ts';
@@ -199,6 +200,7 @@ export class ClusterNode {
       votersMax: () => configs.brokerConfig(publisher.image()).quorumVotersMax,
     });
     const balancer = this.#balancerOf(quorum, publisher, configs);
+    const barrier = new ReadBarrier(this.#networks.toControllers, quorum);
     this.#clusterId = identity.clusterId;
     this.#serve(quorum, controller, { upkeep, clusterId: identity.clusterId });
     await this.#listen();
@@ -207,8 +209,7 @@ export class ClusterNode {
       isClosing = true;
       registrar?.stop();
       upkeep.stop();
-      balancer.close();
-      controller.close();
+      for (const part of [balancer, barrier, controller]) part.close();
       await quorum.close();
       await this.endpoint.close();
     };
@@ -226,7 +227,8 @@ export class ClusterNode {
     isStarting = false;
     this.#options.authorizer?.load(publisher);
     this.#options.onWait?.(() => undefined);
-    return { ...this.#partsForBroker(publisher, controller, identity), removedTopics, close };
+    const parts = this.#partsForBroker(publisher, controller, identity);
+    return { ...parts, removedTopics, catchUp: () => barrier.catchUp(), close };
   }
 
   #balancerOf(
@@ -251,7 +253,7 @@ export class ClusterNode {
     publisher: MetadataPublisher,
     controller: ClusterController,
     { clusterId, directoryId }: LogDirIdentity,
-  ): Omit<NodeMetadata, 'removedTopics' | 'close'> {
+  ): Omit<NodeMetadata, 'removedTopics' | 'catchUp' | 'close'> {
     const { cluster, owner } = this.#options;
     const ports = this.#networks.toBrokers;
     const view = new HeldMetadata(publisher);

@@ -178,7 +178,7 @@ function dataRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRout
       observer,
       maxBytes: () => configs.brokerConfig(metadata.image()).fetchMaxBytes,
     }),
-    listOffsetsRoute({ replicas, lookUps }),
+    listOffsetsRoute({ replicas, lookUps, catchUp: storage.metadata.catchUp }),
     offsetForLeaderEpochRoute(replicas),
     deleteRecordsRoute({
       replicas,
@@ -228,7 +228,7 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
   ];
 }
 
-function groupRoutes({ groups, metadata, readers }: RouteOptions): AnyRoute[] {
+function groupRoutes({ groups, metadata, readers, storage }: RouteOptions): AnyRoute[] {
   const dependencies: GroupDependencies = { groups, image: () => metadata.image() };
   return [
     announceChangesRoute(readers),
@@ -241,7 +241,7 @@ function groupRoutes({ groups, metadata, readers }: RouteOptions): AnyRoute[] {
     deleteGroupsRoute(dependencies),
     describeGroupsRoute(dependencies),
     heartbeatRoute(dependencies),
-    joinGroupRoute(dependencies),
+    joinGroupRoute(dependencies, storage.metadata.catchUp),
     leaveGroupRoute(dependencies),
     listGroupsRoute(dependencies),
     offsetCommitRoute(dependencies),

@@ -57,8 +57,6 @@ await declareMatrix({
     // A generation is stored only with its assignment, as in Apache Kafka. If the coordinator dies earlier, its successor
     // rejects that generation.
     new RegExp(lostPartitions),
-    // One broker may name the leader of a new topic before that leader knows the topic. kcat exits on this temporary error.
-    /kcat .*Failed to query logical offset \w+: Broker: Unknown topic or partition/,
   ],
 });
 

@@ -78,6 +78,11 @@ export class ControllerHost implements ControllerGate {
     this.#nextOffset = options.log.endOffset;
   }
 
+  /** True if no command waits for the log. */
+  get isIdle(): boolean {
+    return this.#flushing === undefined;
+  }
+
   propose<Name extends ControllerCommandName>(
     name: Name,
     command: ControllerCommands[Name]['command'],

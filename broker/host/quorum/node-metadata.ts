@@ -22,6 +22,8 @@ export interface NodeMetadata {
   /** Topics whose deletion is in the log. */
   readonly removedTopics: ReadonlySet<TopicId>;
   readonly controller: ControllerGate;
+  /** Waits for a limited time until `view` has the changes that other brokers have. Undefined if there can be no others. */
+  readonly catchUp?: () => Promise<void>;
   /** Replicates partitions between this broker and others. Undefined if there can be no others. */
   readonly replication?: (own: Pick<ReplicationOptions, 'config' | 'pool'>) => Replication;
   /** Returns new connections to the other brokers, for one purpose. Undefined if there can be no others. */

@@ -140,6 +140,12 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
     return this.#controller !== undefined;
   }
 
+  /** The image has all records below this offset. Unlike the offset in the image, it also counts control records. */
+  get appliedOffset(): Offset {
+    // The active controller does not read its log, so `#next` does not move past a change of the voters.
+    return this.#controller?.host.isIdle === true ? this.log.endOffset : this.#next;
+  }
+
   get confirmedAt(): number | undefined {
     const now = this.#options.ports.clock.monotonic();
     return this.#controller?.leadership.confirmedAt(this.node.raft.voters, now);

@@ -1,10 +1,14 @@
 // JoinGroup (key 11), versions 0-9. The response may wait until all other members have joined. `core/group/classic-join.ts` has the
 // rules.
 //
+// The leader of the group gets its response when this broker has caught up with the metadata. librdkafka rejoins when any broker shows it
+// new partitions, but assigns only those that the coordinator knows. It does not rejoin for the same partitions again.
+//
 // Changes by version: v1 rebalance timeout · v2 throttle time · v4 MEMBER_ID_REQUIRED · v5 static members · v6 flexible · v7
 // protocol type · v8 reason · v9 skipAssignment
 
 import { CoordinatorRefusal } from '../../host/coordinator/held-answers.ts';
+import type { NodeMetadata } from '../../host/quorum/node-metadata.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import {
   joinGroupApi,
@@ -15,7 +19,7 @@ import {
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
-export function joinGroupRoute({ groups }: GroupDependencies): AnyRoute {
+export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMetadata['catchUp']): AnyRoute {
   return route(joinGroupApi, {
     async handle(request, context) {
       if (request.groupId === '') return failure(request, errorCode.INVALID_GROUP_ID);
@@ -35,7 +39,10 @@ export function joinGroupRoute({ groups }: GroupDependencies): AnyRoute {
         }),
         context,
       );
-      return answer instanceof CoordinatorRefusal ? failure(request, answer.errorCode) : answer;
+      if (answer instanceof CoordinatorRefusal) return failure(request, answer.errorCode);
+      // Only the leader gets the list of members.
+      if (answer.members.length > 0) await catchUp?.();
+      return answer;
     },
     failure,
   });

@@ -11,7 +11,11 @@
 //
 // A new leader answers OFFSET_NOT_AVAILABLE until it knows which records of earlier leaders are committed. Otherwise the offset could
 // be lower than one that was returned before. Until version 4, the error is LEADER_NOT_AVAILABLE.
+//
+// Before the broker reports an unknown partition, it catches up with the metadata. Another broker may already have named it as the leader,
+// and librdkafka passes this error to the application.
 
+import type { NodeMetadata } from '../../host/quorum/node-metadata.ts';
 import { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
 import type { TimestampLookups } from '../../host/replication/timestamp-lookups.ts';
@@ -29,6 +33,7 @@ import { type AnyRoute, route } from './route.ts';
 export interface ListOffsetsDependencies {
   readonly replicas: ReplicaManager;
   readonly lookUps: TimestampLookups;
+  readonly catchUp: NodeMetadata['catchUp'];
 }
 
 const leaderEpochVersion = 4;
@@ -72,7 +77,8 @@ class ListOffsetsHandler {
   }
 
   async handle(request: ListOffsetsRequest, version: number): Promise<ListOffsetsResponse> {
-    const { replicas } = this.#dependencies;
+    const { replicas, catchUp } = this.#dependencies;
+    if (catchUp !== undefined && this.#hasUnknownPartition(request)) await catchUp();
     const response = listOffsetsResponse();
     for (const topic of request.topics) {
       const hosted = replicas.topicByName(topic.name);
@@ -90,6 +96,13 @@ class ListOffsetsHandler {
       response.topics.push({ name: topic.name, partitions });
     }
     return response;
+  }
+
+  #hasUnknownPartition({ topics }: ListOffsetsRequest): boolean {
+    return topics.some(({ name, partitions }) => {
+      const count = this.#dependencies.replicas.topicByName(name)?.replicas.length ?? 0;
+      return partitions.some(({ partitionIndex }) => partitionIndex >= count);
+    });
   }
 
   async #lookUp(

@@ -1,0 +1,83 @@
+// Waits until this node has applied all metadata that another node may have shown to a client. It is like Raft's read index: the node
+// asks the leader of the quorum for the end of its log, and waits for that offset.
+//
+// The wait is limited. A broker without a controller must still serve, with the metadata that it has.
+
+import { metadataTopicName } from '../../core/metadata/topic-name.ts';
+import { PeerError } from '../../peer/peer-connection.ts';
+import { sleep } from '../../port/timers.ts';
+import { errorCode } from '../../protocol/error-codes.ts';
+import { describeQuorumApi } from '../../protocol/generated/describe-quorum.ts';
+import { ControllerChannel, type ControllerChannelOptions } from './controller-channel.ts';
+import { ProposalError } from './controller-gate.ts';
+import type { QuorumMetadata } from './quorum-metadata.ts';
+
+/** A third of the shortest session that a group member may have by default. */
+const waitMsMax = 2_000;
+const checkMs = 10;
+
+export class ReadBarrier {
+  readonly #ports: ControllerChannelOptions['ports'];
+  readonly #quorum: QuorumMetadata;
+  readonly #channel: ControllerChannel;
+  #lastRound: Promise<void> = Promise.resolve();
+  /** Callers share a round that has not begun. A running round may have read the offset before their call. */
+  #nextRound: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(ports: ControllerChannelOptions['ports'], quorum: QuorumMetadata) {
+    this.#ports = ports;
+    this.#quorum = quorum;
+    this.#channel = new ControllerChannel({
+      ports,
+      active: quorum,
+      clientId: String(quorum.node.self.id),
+      timeoutMs: waitMsMax,
+      repeatMs: waitMsMax,
+    });
+  }
+
+  /** Resolves when the image has all records that were committed before this call, or after `waitMsMax`. */
+  async catchUp(): Promise<void> {
+    this.#nextRound ??= this.#lastRound.then(() => {
+      this.#nextRound = undefined;
+      return this.#round();
+    });
+    this.#lastRound = this.#nextRound;
+    const timeout = Promise.withResolvers<void>();
+    const timer = this.#ports.timers.after(waitMsMax, timeout.resolve);
+    await Promise.race([this.#nextRound, timeout.promise]);
+    timer.cancel();
+  }
+
+  async #round(): Promise<void> {
+    const { clock, timers } = this.#ports;
+    const deadline = clock.monotonic() + waitMsMax;
+    const endOffset = await this.#leaderEndOffset();
+    while (this.#quorum.appliedOffset < endOffset && clock.monotonic() < deadline && !this.#isClosed)
+      await sleep(timers, checkMs);
+  }
+
+  /** Returns 0 if no leader answers. The high watermark is not enough: that of a new leader may be lower than that of the old one. */
+  async #leaderEndOffset(): Promise<number> {
+    if (this.#quorum.isHere) return this.#quorum.log.endOffset;
+    try {
+      const { topics } = await this.#channel.call(describeQuorumApi, {
+        request: { topics: [{ topicName: metadataTopicName, partitions: [{ partitionIndex: 0 }] }] },
+        codeOf: ({ errorCode: code }) =>
+          code === errorCode.NOT_LEADER_OR_FOLLOWER ? errorCode.NOT_CONTROLLER : code,
+        isRepeatable: true,
+      });
+      const voters = topics[0]?.partitions[0]?.currentVoters ?? [];
+      return Math.max(0, ...voters.map(({ logEndOffset }) => logEndOffset));
+    } catch (error) {
+      if (error instanceof ProposalError || error instanceof PeerError) return 0;
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#channel.close();
+  }
+}
