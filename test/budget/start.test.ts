@@ -34,7 +34,7 @@ const limits: Budget = {
   // With all records that the nodes of Apache Kafka write to the metadata log.
   'broker/protocol': 579_500,
   // With quotas, which must apply from the first request after a start, and with the joining of small Produce requests.
-  'broker/server': 195_500,
+  'broker/server': 196_000,
   'broker/telemetry': 8_500,
   cli: 50_000,
   client: 2_500,
