@@ -31,7 +31,7 @@ export class Ownership {
     );
   }
 
-  /** Like `become`, but only if there is a change. */
+  /** Like `setAssignment`, but only if there is a change. */
   follow(partitions: readonly Partition[]): void {
     if (partitions.map(String).sort().join() !== this.#owned.map(String).sort().join())
       this.setAssignment(partitions);

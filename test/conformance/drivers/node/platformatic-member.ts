@@ -5,6 +5,8 @@ import {
   type ConsumerOptions,
   cooperativeStickyAssigner,
   type MessagesStream,
+  findErrorBy,
+  NetworkError,
 } from '@platformatic/kafka';
 import { type Command, tell, toText } from './json-lines.ts';
 import { type DriverMember, Ownership } from './ownership.ts';
@@ -75,7 +77,7 @@ export class PlatformaticMember implements DriverMember {
       else this.#ownership.revokeAll();
     });
     const { reset } = this.#command;
-    this.#stream = await this.#open({ mode: 'committed', fallbackMode: reset });
+    await this.#open({ mode: 'committed', fallbackMode: reset });
   }
 
   #assigned(): (readonly [string, number])[] {
@@ -83,9 +85,7 @@ export class PlatformaticMember implements DriverMember {
     return assigned.flatMap(({ topic, partitions }) => partitions.map((one) => [topic, one] as const));
   }
 
-  async #open(
-    start: Pick<StreamOptions, 'mode' | 'fallbackMode' | 'offsets'>,
-  ): Promise<MessagesStream<Bytes, Bytes, Bytes, Bytes>> {
+  async #open(start: Pick<StreamOptions, 'mode' | 'fallbackMode' | 'offsets'>): Promise<void> {
     const { topics, autoCommitMs, member } = this.#command;
     const stream = await this.#consumer.consume({
       topics: [...topics],
@@ -94,7 +94,13 @@ export class PlatformaticMember implements DriverMember {
       deserializers: { key: bytes, value: bytes, headerKey: bytes, headerValue: bytes },
       ...start,
     } as StreamOptions);
-    stream.on('error', (error) => tell({ event: 'failed', member, message: String(error) }));
+    const report = (error: unknown): void => tell({ event: 'failed', member, message: String(error) });
+    stream.on('error', (error) => {
+      report(error);
+      // The client does not look for a new leader while it retries, so a stream can end with its broker. Applications open a new one.
+      if (this.#stream === stream && findErrorBy(error, 'code', NetworkError.code) !== null)
+        this.#open(start).catch(report);
+    });
     stream.on('data', ({ topic, partition, offset, timestamp, key, value, headers }) => {
       const record = {
         topic,
@@ -113,7 +119,7 @@ export class PlatformaticMember implements DriverMember {
       });
       tell({ event: 'records', member, records: [record] });
     });
-    return stream;
+    this.#stream = stream;
   }
 
   commit(): Promise<void> {
@@ -132,13 +138,15 @@ export class PlatformaticMember implements DriverMember {
       offset: found.get(topic)?.[partition] ?? 0n,
     }));
     const before = this.#stream;
-    this.#stream = await this.#open({ mode: 'manual', offsets });
+    await this.#open({ mode: 'manual', offsets });
     await before?.close();
   }
 
   async leave(): Promise<void> {
+    const stream = this.#stream;
+    this.#stream = undefined;
     // Closing only the consumer would not commit the records that its stream has read.
-    await this.#stream?.close();
+    await stream?.close();
     await this.#consumer.close(true);
   }
 }
