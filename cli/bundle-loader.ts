@@ -1,7 +1,7 @@
 /**
  * Loads the files of the bundle, and keeps V8's compiled code for the next start. The code is stored after the start, so it includes all
  * functions that have run. Node's compile cache stores it before, with the top level only, and compiling the rest takes a quarter of a
- * broker's start. The first few starts each add their functions, because a start with an empty folder runs others than a restart.
+ * broker's start. The first few starts extend the cache, because a first start and a restart run different functions.
  *
  * The name of a file contains the hash of its content, and the folder of Node's cache depends on the version and flags of V8. So stored
  * code never belongs to another source.
@@ -25,7 +25,7 @@ export class BundleLoader {
   readonly #cacheFolder = getCompileCacheDir();
   readonly #requirePackage: NodeJS.Require;
   readonly #exports = new Map<string, object>();
-  /** By the path of their code. */
+  /** Scripts whose compiled code must be stored, by the path of their cache file. */
   readonly #unstored = new Map<string, { readonly script: Script; readonly starts: number }>();
 
   /** Each `role` has its own stored code, because it runs other functions. */

@@ -10,7 +10,7 @@ import {
 import { abortedBetween, type ReadRange, type ReadResult } from './log-reader.ts';
 import type { PartitionLog } from './partition-log.ts';
 
-/** More markers in a row are not expected. */
+/** Maximum number of offsets that callers scan for markers. A longer range counts as data. */
 export const markersMax = 64;
 const readBytes = 65_536;
 /** A longer run of aborted records counts as data. */

@@ -10,7 +10,7 @@ export interface CopiedPartition {
   readonly partition: number;
 }
 
-/** Tells if the rate of `owner`, which is the leader or the follower itself, holds for the replica on `follower`. */
+/** True if the throttle of broker `owner` applies to the replica on `follower`. `owner` is the leader or that follower. */
 export function isThrottled(
   image: MetadataImage,
   { topicId, partition }: CopiedPartition,

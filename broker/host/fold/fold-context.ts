@@ -37,7 +37,7 @@ export interface FoldingLeader {
   readonly leader: PartitionLeader;
 }
 
-/** Returns undefined unless this broker leads the partition, and knows this fold as the last one of the topic. */
+/** Returns undefined unless this broker leads the partition, and `foldId` is the latest fold of the topic. */
 export function foldingLeader(
   { replicas }: FoldContext,
   { topicId, foldId }: { readonly topicId: TopicId; readonly foldId: number },
