@@ -87,6 +87,7 @@ export class PlatformaticMember implements DriverMember {
 
   async #open(start: Pick<StreamOptions, 'mode' | 'fallbackMode' | 'offsets'>): Promise<void> {
     const { topics, autoCommitMs, member } = this.#command;
+    const replaced = this.#stream;
     const stream = await this.#consumer.consume({
       topics: [...topics],
       autocommit: autoCommitMs ?? false,
@@ -97,7 +98,7 @@ export class PlatformaticMember implements DriverMember {
     const report = (error: unknown): void => tell({ event: 'failed', member, message: String(error) });
     stream.on('error', (error) => {
       report(error);
-      // The client does not look for a new leader while it retries, so a stream can end with its broker. Applications open a new one.
+      // The client does not look for a new leader while it retries, so a stream can fail when its broker stops. Applications open a new one.
       if (this.#stream === stream && findErrorBy(error, 'code', NetworkError.code) !== null)
         this.#open(start).catch(report);
     });
@@ -119,7 +120,9 @@ export class PlatformaticMember implements DriverMember {
       });
       tell({ event: 'records', member, records: [record] });
     });
-    this.#stream = stream;
+    // The member may have left meanwhile, or opened another stream.
+    if (this.#stream === replaced) this.#stream = stream;
+    else await stream.close();
   }
 
   commit(): Promise<void> {

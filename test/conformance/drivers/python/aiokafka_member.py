@@ -85,6 +85,7 @@ class AiokafkaMember:
         """
         self.reading.cancel()
         stopping = asyncio.create_task(self.consumer.stop())
+        # The task is not cancelled: a stop() that is only slow must still end the heartbeats.
         await asyncio.wait([stopping], timeout=STOP_LIMIT)
         if stopping.done() and not stopping.cancelled():
             stopping.result()
