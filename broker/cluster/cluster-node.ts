@@ -228,7 +228,7 @@ export class ClusterNode {
     this.#options.authorizer?.load(publisher);
     this.#options.onWait?.(() => undefined);
     const parts = this.#partsForBroker(publisher, controller, identity);
-    return { ...parts, removedTopics, catchUp: () => barrier.catchUp(), close };
+    return { ...parts, removedTopics, catchUp: (limitMs) => barrier.catchUp(limitMs), close };
   }
 
   #balancerOf(

@@ -31,11 +31,11 @@ async function coordinateAt({ admin }: Actors, id: number): Promise<void> {
   await committedOffsets(admin.client, readers);
 }
 
-async function joinAsLeader({ client }: Actors, id: number): Promise<void> {
+async function joinAsLeader({ client }: Actors, id: number, rebalanceTimeoutMs = 10_000): Promise<void> {
   const request = joinGroupRequest({
     groupId: readers,
     sessionTimeoutMs: 10_000,
-    rebalanceTimeoutMs: 10_000,
+    rebalanceTimeoutMs,
     protocolType: 'consumer',
     protocols: [{ name: 'range', metadata: new Uint8Array() }],
   });
@@ -90,3 +90,12 @@ scenario('no broker waits for a change of the voters at the end of the metadata 
   await cluster.world.sleep(5_000);
   await assertWithin(cluster, 200, Promise.all([1, 2, 3].map((id) => client.latestOffset(id))));
 });
+
+scenario(
+  'a leader with a short rebalance timeout has time left for SyncGroup without a controller',
+  async (actors) => {
+    await coordinateAt(actors, 2);
+    actors.cluster.cut(2, 1, 3);
+    await assertWithin(actors.cluster, 500, joinAsLeader(actors, 2, 1_000));
+  },
+);

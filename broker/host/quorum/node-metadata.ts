@@ -23,7 +23,7 @@ export interface NodeMetadata {
   readonly removedTopics: ReadonlySet<TopicId>;
   readonly controller: ControllerGate;
   /** Waits for a limited time until `view` has the changes that other brokers have. Undefined if there can be no others. */
-  readonly catchUp?: () => Promise<void>;
+  readonly catchUp?: (limitMs?: number) => Promise<void>;
   /** Replicates partitions between this broker and others. Undefined if there can be no others. */
   readonly replication?: (own: Pick<ReplicationOptions, 'config' | 'pool'>) => Replication;
   /** Returns new connections to the other brokers, for one purpose. Undefined if there can be no others. */

@@ -142,7 +142,7 @@ export class QuorumMetadata implements ControllerGate, ActiveController {
 
   /** The image has all records below this offset. Unlike the offset in the image, it also counts control records. */
   get appliedOffset(): Offset {
-    // The active controller does not read its log, so `#next` does not move past a change of the voters.
+    // On the active controller, voter records do not advance `#next`. An idle controller has published all other records.
     return this.#controller?.host.isIdle === true ? this.log.endOffset : this.#next;
   }
 

@@ -12,7 +12,7 @@ import { ControllerChannel, type ControllerChannelOptions } from './controller-c
 import { ProposalError } from './controller-gate.ts';
 import type { QuorumMetadata } from './quorum-metadata.ts';
 
-/** A third of the shortest session that a group member may have by default. */
+/** Longer than a slow sync, and much shorter than the request timeouts of clients. */
 const waitMsMax = 2_000;
 const checkMs = 10;
 
@@ -20,8 +20,9 @@ export class ReadBarrier {
   readonly #ports: ControllerChannelOptions['ports'];
   readonly #quorum: QuorumMetadata;
   readonly #channel: ControllerChannel;
+  /** A round reads the end offset of the leader, and waits for it. Only one runs at a time. */
   #lastRound: Promise<void> = Promise.resolve();
-  /** Callers share a round that has not begun. A running round may have read the offset before their call. */
+  /** New callers share the next round, because the offset of the running one may be stale. */
   #nextRound: Promise<void> | undefined;
   #isClosed = false;
 
@@ -37,17 +38,17 @@ export class ReadBarrier {
     });
   }
 
-  /** Resolves when the image has all records that were committed before this call, or after `waitMsMax`. */
-  async catchUp(): Promise<void> {
+  /** Resolves when the image has all records that were committed before this call. Gives up after `limitMs`, and on `close`. */
+  async catchUp(limitMs: number = waitMsMax): Promise<void> {
     this.#nextRound ??= this.#lastRound.then(() => {
       this.#nextRound = undefined;
       return this.#round();
     });
-    this.#lastRound = this.#nextRound;
+    // An error belongs to the callers of its round, and must not end later rounds.
+    this.#lastRound = this.#nextRound.catch(() => undefined);
     const timeout = Promise.withResolvers<void>();
-    const timer = this.#ports.timers.after(waitMsMax, timeout.resolve);
-    await Promise.race([this.#nextRound, timeout.promise]);
-    timer.cancel();
+    const timer = this.#ports.timers.after(Math.min(limitMs, waitMsMax), timeout.resolve);
+    await Promise.race([this.#nextRound, timeout.promise]).finally(() => timer.cancel());
   }
 
   async #round(): Promise<void> {
@@ -58,7 +59,7 @@ export class ReadBarrier {
       await sleep(timers, checkMs);
   }
 
-  /** Returns 0 if no leader answers. The high watermark is not enough: that of a new leader may be lower than that of the old one. */
+  /** Returns 0 if no leader answers. The high watermark is not used, because it can be stale after an election. */
   async #leaderEndOffset(): Promise<number> {
     if (this.#quorum.isHere) return this.#quorum.log.endOffset;
     try {

@@ -26,12 +26,13 @@ export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMeta
       const { apiVersion, clientId, connection } = context;
       // The receive buffer is used again while the request waits for a coordinator that loads.
       for (const one of request.protocols) one.metadata = one.metadata.slice();
+      const join = withRebalanceTimeout(request);
       const answer = await groups.askAndWait(
         request.groupId,
         'join',
         (token) => ({
           apiVersion,
-          request: withRebalanceTimeout(request, apiVersion),
+          request: join,
           clientId: clientId ?? '',
           clientHost: `/${connection.remoteAddress}`,
           uniqueSuffix: groups.uniqueSuffix(),
@@ -40,17 +41,18 @@ export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMeta
         context,
       );
       if (answer instanceof CoordinatorRefusal) return failure(request, answer.errorCode);
-      // Only the leader gets the list of members.
-      if (answer.members.length > 0) await catchUp?.();
+      // Only the leader gets the list of members. Both of its timeouts run during the wait.
+      if (answer.members.length > 0)
+        await catchUp?.(Math.min(join.sessionTimeoutMs, join.rebalanceTimeoutMs) / 3);
       return answer;
     },
     failure,
   });
 }
 
-/** Version 0 has no rebalance timeout. The session timeout is used for both. */
-const withRebalanceTimeout = (request: JoinGroupRequest, version: number): JoinGroupRequest =>
-  version === 0 ? { ...request, rebalanceTimeoutMs: request.sessionTimeoutMs } : request;
+/** Without a rebalance timeout, as in version 0, the session timeout is used for both. */
+const withRebalanceTimeout = (request: JoinGroupRequest): JoinGroupRequest =>
+  request.rebalanceTimeoutMs < 0 ? { ...request, rebalanceTimeoutMs: request.sessionTimeoutMs } : request;
 
 function failure({ memberId }: JoinGroupRequest, code: number): JoinGroupResponse {
   return joinGroupResponse({ errorCode: code, memberId, protocolName: null });

@@ -12,8 +12,8 @@
 // A new leader answers OFFSET_NOT_AVAILABLE until it knows which records of earlier leaders are committed. Otherwise the offset could
 // be lower than one that was returned before. Until version 4, the error is LEADER_NOT_AVAILABLE.
 //
-// Before the broker reports an unknown partition, it catches up with the metadata. Another broker may already have named it as the leader,
-// and librdkafka passes this error to the application.
+// Before the broker reports an unknown partition, it catches up with the metadata. Other brokers may already list this one as the leader.
+// librdkafka passes UNKNOWN_TOPIC_OR_PARTITION to the application.
 
 import type { NodeMetadata } from '../../host/quorum/node-metadata.ts';
 import { PartitionLeader } from '../../host/replication/partition-leader.ts';
