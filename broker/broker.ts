@@ -211,6 +211,7 @@ export class Broker {
       configs,
       staticConfigs: loaded.static,
       metadata,
+      catchUp: storage.metadata.catchUp,
       controller: this.#controller,
       replicas,
       lookUps,

@@ -11,6 +11,7 @@ import { InternalTopics } from '../host/coordinator/internal-topics.ts';
 import type { Folds } from '../host/fold/folds.ts';
 import type { ControllerGate } from '../host/quorum/controller-gate.ts';
 import type { MetadataView } from '../host/quorum/metadata-view.ts';
+import type { NodeMetadata } from '../host/quorum/node-metadata.ts';
 import type { Readers } from '../host/readers/readers.ts';
 import { AppendPath } from '../host/replication/append-path.ts';
 import type { RequestDeadlines } from '../host/replication/request-deadlines.ts';
@@ -95,6 +96,7 @@ export interface RouteOptions {
   readonly ports: BrokerPorts;
   readonly storage: Storage;
   readonly metadata: MetadataView;
+  readonly catchUp?: NodeMetadata['catchUp'];
   readonly controller: ControllerGate;
   readonly configs: ConfigCache;
   /** Configurations that this broker was started with. */
@@ -178,7 +180,7 @@ function dataRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRout
       observer,
       maxBytes: () => configs.brokerConfig(metadata.image()).fetchMaxBytes,
     }),
-    listOffsetsRoute({ replicas, lookUps, catchUp: storage.metadata.catchUp }),
+    listOffsetsRoute({ replicas, lookUps, catchUp: options.catchUp }),
     offsetForLeaderEpochRoute(replicas),
     deleteRecordsRoute({
       replicas,
@@ -228,7 +230,7 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
   ];
 }
 
-function groupRoutes({ groups, metadata, readers, storage }: RouteOptions): AnyRoute[] {
+function groupRoutes({ groups, metadata, readers, catchUp }: RouteOptions): AnyRoute[] {
   const dependencies: GroupDependencies = { groups, image: () => metadata.image() };
   return [
     announceChangesRoute(readers),
@@ -241,7 +243,7 @@ function groupRoutes({ groups, metadata, readers, storage }: RouteOptions): AnyR
     deleteGroupsRoute(dependencies),
     describeGroupsRoute(dependencies),
     heartbeatRoute(dependencies),
-    joinGroupRoute(dependencies, storage.metadata.catchUp),
+    joinGroupRoute(dependencies, catchUp),
     leaveGroupRoute(dependencies),
     listGroupsRoute(dependencies),
     offsetCommitRoute(dependencies),
