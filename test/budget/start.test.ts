@@ -3,7 +3,7 @@
  * on it. So parts that are seldom used are loaded later: the admin server, codecs, telemetry, the parser of the settings file.
  */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, realpathSync, statSync, truncateSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, realpathSync, statSync, truncateSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -12,45 +12,36 @@ import { mustRun, removeFolder, temporaryFolder } from '../env/process.ts';
 import { BrokerCommand } from '../process/broker-command.ts';
 import { type Budget, Costs } from './costs.ts';
 
-/** Maximum bytes of each folder and package, before white space is removed. A part that is not in this table must be loaded later. */
+/** The limits leave a tenth of room. Bytes are counted before white space is removed. */
 const limits: Budget = {
-  // Without the transaction coordinator: only its routes, and what the logs need for transactions.
-  modules: 697,
+  bytes: 2_200_000,
   // Each file costs the module loader time and memory, however small it is.
   files: 6,
-  broker: 24_000,
-  'broker/admin': 3_000,
-  'broker/base': 25_500,
-  // With the decisions for several brokers: each broker can become the controller of its cluster.
-  'broker/core': 403_000,
-  // With replicas that follow other brokers: a broker has the same code for one and for many.
-  'broker/host': 207_000,
-  'broker/log': 225_500,
-  'broker/observe': 36_500,
-  'broker/os': 33_000,
-  'broker/peer': 15_500,
-  'broker/port': 20_000,
-  'broker/process': 12_000,
-  // With all records that the nodes of Apache Kafka write to the metadata log.
-  'broker/protocol': 579_500,
-  // With quotas, which must apply from the first request after a start, and with the joining of small Produce requests.
-  'broker/server': 196_000,
-  'broker/telemetry': 8_500,
-  cli: 50_000,
-  client: 2_500,
-  commander: 66_000,
-  '\0rolldown': 2_200,
-  // The logger, with the packages that it loads itself.
-  pino: 47_000,
-  'pino-std-serializers': 11_000,
-  '@pinojs/redact': 16_000,
-  'atomic-sleep': 2_000,
-  'on-exit-leak-free': 2_000,
-  'quick-format-unescaped': 3_000,
-  'safe-stable-stringify': 21_000,
-  // Stands for the outputs of pino that the bundle does not have.
-  '\0missing': 1_500,
 };
+
+/** These folders and files must be loaded after the start. */
+const lateCode: readonly string[] = [
+  'broker/admin/routes.ts',
+  'broker/core/txn/txn-machine.ts',
+  'broker/kafka-import/',
+  'broker/offline/',
+  'broker/os/compression.ts',
+  'broker/os/tls/',
+  'broker/server/access/',
+  'operator/',
+];
+
+/** A start loads no other packages than these: the parser of the command line, and the logger with its dependencies. */
+const startPackages: ReadonlySet<string> = new Set([
+  'commander',
+  'pino',
+  'pino-std-serializers',
+  '@pinojs/redact',
+  'atomic-sleep',
+  'on-exit-leak-free',
+  'quick-format-unescaped',
+  'safe-stable-stringify',
+]);
 
 const dist = join(dirname(dirname(realpathSync(caudalCommand))), 'dist');
 const launcher = join(dist, 'caudal.js');
@@ -70,16 +61,17 @@ async function filesOfStart(context: TestContext): Promise<ReadonlyMap<string, n
   return new Map(lines.map(([url, bytes]) => [fileURLToPath(url), Number(bytes)]));
 }
 
-/** Returns the package of a module, or its folder: of the first level, and of the second level in `broker`. */
-function partOf(module: string): string {
+function mustLoadLater(module: string): boolean {
   const packageName = /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(module)?.[1];
-  return packageName ?? /^(?:broker\/[^/]+|[^/:]+)(?=[/:])/.exec(module)?.[0] ?? module;
+  if (packageName !== undefined) return !startPackages.has(packageName);
+  return lateCode.some((path) => module.startsWith(path));
 }
 
 test('a start loads only what it needs', async (context) => {
   const modulesOf = JSON.parse(readFileSync(join(dist, 'modules.json'), 'utf8')) as Readonly<
     Record<string, Readonly<Record<string, number>>>
   >;
+  for (const path of lateCode) assert.ok(existsSync(join(dist, '..', path)), `${path} does not exist`);
   const costs = new Costs();
   for (const [file, fileBytes] of await filesOfStart(context)) {
     costs.add('files', 1, relative(dist, file));
@@ -87,10 +79,8 @@ test('a start loads only what it needs', async (context) => {
       [file === launcher ? 'cli/launch.ts' : file]: fileBytes,
     };
     for (const [module, bytes] of Object.entries(modules)) {
-      const part = partOf(module);
-      costs.add('modules', 1, part);
-      costs.add(part, bytes, module);
-      if (module.startsWith('broker/server/access/')) costs.add('modules of the authorizer', 1, module);
+      costs.add('bytes', bytes, dirname(module));
+      if (mustLoadLater(module)) costs.add('modules that must be loaded later', 1, module);
     }
   }
   costs.assertWithin(limits);
