@@ -364,7 +364,8 @@ spec:
                       advertisedHost:
                         type: string
                         maxLength: 253
-                        description: The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer.
+                        description: The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer. It
+                          has no effect on a listener of type Internal.
                         minLength: 1
                         pattern: ^[a-zA-Z0-9._:-]+$
                       advertisedPort:
@@ -411,7 +412,8 @@ spec:
                           type: string
                           maxLength: 4096
                         maxProperties: 64
-                        description: Annotations of its Service.
+                        description: Annotations of its Service. They have no effect on a listener of type Internal, which has no Service of its
+                          own.
                       networkPolicyPeers:
                         type: array
                         items:
@@ -432,9 +434,8 @@ spec:
                         message: "authentication by certificate needs tls: true"
                       - rule: "!has(self.nodePort) || self.type != 'Internal'"
                         message: nodePort is for listeners of type NodePort or LoadBalancer
-                      - rule: "!(has(self.advertisedHost) || has(self.annotations)) || self.type != 'Internal'"
-                        message: "advertisedHost and annotations are for listeners of type NodePort or LoadBalancer: clients inside the cluster
-                          connect to the names of the pods"
+                      - rule: "!has(self.advertisedPort) || self.type != 'Internal'"
+                        message: advertisedPort is for listeners of type NodePort or LoadBalancer
                       - rule: "!has(self.advertisedPort) || has(self.advertisedHost)"
                         message: advertisedPort needs advertisedHost
                       - rule: "!(has(self.nodeAddressType) || has(self.externalTrafficPolicy)) || self.type == 'NodePort' &&

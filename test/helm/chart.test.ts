@@ -104,6 +104,15 @@ test('invalid values are rejected with their path', options, async () => {
   );
 });
 
+test(
+  'the chart renders without its newer values, as after helm upgrade --reuse-values',
+  options,
+  async () => {
+    const text = await renderText('defaults', ['rollout=null', 'rbac.aggregate=null']);
+    assert.match(text, /--clusters-at-once=1\n/);
+  },
+);
+
 test('the schema has the same top-level values as values.yaml', () => {
   const values = parse(chartFile('values.yaml')) as object;
   const schema = JSON.parse(chartFile('values.schema.json')) as { properties: object };

@@ -62,6 +62,17 @@ test('with nodeAddressType, pods wait for that address of their node, and advert
   await world.assertSteady();
 });
 
+test('advertisedHost and annotations of an Internal listener change no object', async () => {
+  const world = await started();
+  const objects = (): unknown => [services, statefulSets, pods].map((type) => world.kubernetes.all(type));
+  const before = objects();
+  const more = { advertisedHost: 'kafka', annotations: { team: 'x' } };
+  world.edit(({ listeners }) => ({ listeners: listeners.map((listener) => ({ ...listener, ...more })) }));
+  await world.settle();
+  assert.equal(world.condition('Ready'), 'True Serving');
+  assert.deepEqual(objects(), before);
+});
+
 test('a node without an address of that type gives its primary one', async () => {
   const world = await withListener({ type: 'NodePort', nodePort: 30_094, nodeAddressType: 'ExternalDNS' });
   assert.match(bootstrapOf(world), /^10\.0\.0\.1:/);

@@ -36,7 +36,8 @@ spec:
             - operator
             - --admin=0.0.0.0:8080
             - --lease-name=caudal-operator-{{ include "caudal.fullname" . }}
-            - --clusters-at-once={{ .Values.rollout.clustersAtOnce }}
+            {{- /* After `helm upgrade --reuse-values`, values that the former chart did not have are missing. */}}
+            - --clusters-at-once={{ (.Values.rollout).clustersAtOnce | default 1 }}
             {{- with .Values.deletionDeadline }}
             - --deletion-deadline={{ . }}
             {{- end }}

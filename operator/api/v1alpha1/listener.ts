@@ -83,7 +83,7 @@ export const listener: Field<ListenerSpec> = fields<ListenerSpec>(
     advertisedHost: optional(
       text({
         description:
-          'The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer.',
+          'The host that brokers advertise to clients. If omitted, the address of a node or of the load balancer. It has no effect on a listener of type Internal.',
         minLength: 1,
         pattern: '^[a-zA-Z0-9._:-]+$',
       }),
@@ -121,7 +121,12 @@ export const listener: Field<ListenerSpec> = fields<ListenerSpec>(
         maxItems: 64,
       }),
     ),
-    annotations: optional(stringMap({ description: 'Annotations of its Service.' })),
+    annotations: optional(
+      stringMap({
+        description:
+          'Annotations of its Service. They have no effect on a listener of type Internal, which has no Service of its own.',
+      }),
+    ),
     networkPolicyPeers: optional(
       list(jsonObject({ description: 'A peer, such as {namespaceSelector: ..., podSelector: ...}.' }), {
         description:
@@ -143,9 +148,8 @@ export const listener: Field<ListenerSpec> = fields<ListenerSpec>(
         message: 'nodePort is for listeners of type NodePort or LoadBalancer',
       },
       {
-        rule: "!(has(self.advertisedHost) || has(self.annotations)) || self.type != 'Internal'",
-        message:
-          'advertisedHost and annotations are for listeners of type NodePort or LoadBalancer: clients inside the cluster connect to the names of the pods',
+        rule: "!has(self.advertisedPort) || self.type != 'Internal'",
+        message: 'advertisedPort is for listeners of type NodePort or LoadBalancer',
       },
       {
         rule: '!has(self.advertisedPort) || has(self.advertisedHost)',

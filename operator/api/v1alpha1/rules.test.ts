@@ -180,18 +180,20 @@ test('BrokerCluster: rejects listeners with conflicting names, ports or types', 
   );
   refuses(
     brokerClusterKind,
-    [
-      { listeners: [{ ...internal, advertisedHost: 'kafka.example.com' }] },
-      { listeners: [{ ...internal, annotations: { team: 'x' } }] },
-    ],
-    '.listeners[0]',
-    'advertisedHost and annotations are for listeners of type NodePort or LoadBalancer: clients inside the cluster connect to the names of the pods',
-  );
-  refuses(
-    brokerClusterKind,
     [{ listeners: [{ ...internal, name: 'bootstrap' }] }],
     '.listeners[0]',
     'admin, bootstrap and brokers are names of Services and ports that the operator makes',
+  );
+});
+
+test('BrokerCluster: an Internal listener may have advertisedHost and annotations, as in the first release', () => {
+  const internal = { name: 'internal', port: 9092, advertisedHost: 'kafka', annotations: { team: 'x' } };
+  takes(brokerClusterKind, { listeners: [internal] });
+  refuses(
+    brokerClusterKind,
+    [{ listeners: [{ ...internal, advertisedPort: 443 }] }],
+    '.listeners[0]',
+    'advertisedPort is for listeners of type NodePort or LoadBalancer',
   );
 });
 
