@@ -32,8 +32,9 @@ export class AdminListener {
   #closed = false;
 
   private constructor(server: Server, host: string, parts: AdminParts) {
-    this.host = host;
-    this.port = (server.address() as AddressInfo).port;
+    const { address, port } = server.address() as AddressInfo;
+    this.host = host === '' ? address : host;
+    this.port = port;
     this.#server = server;
     this.#view = parts.view;
     this.#logger = parts.logger;
@@ -51,13 +52,12 @@ export class AdminListener {
     logger: Logger,
     security?: () => Promise<AdminSecurity>,
   ): Promise<AdminListener> {
-    const host = address.host === '' ? '::' : address.host;
     const server = createServer({ pauseOnConnect: true });
     server.maxConnections = waitingMax;
-    await bind(server, host, address.port).catch((error: Error) => {
-      throw listenError(`the admin address ${addressOf({ host, port: address.port })}`, error);
+    await bind(server, address.host, address.port).catch((error: Error) => {
+      throw listenError(`the admin address ${addressOf(address)}`, error);
     });
-    return new AdminListener(server, host, { view, logger, security });
+    return new AdminListener(server, address.host, { view, logger, security });
   }
 
   #onConnection(socket: Socket): void {

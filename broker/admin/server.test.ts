@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { withoutIpv6 } from '../../test/env/without-ipv6.ts';
 import { MetricRegistry } from '../base/metrics.ts';
 import { partitionMetrics, topicMetrics } from '../port/broker-metrics.ts';
 import { prometheusText } from '../telemetry/prometheus.ts';
@@ -223,6 +224,14 @@ test('open rejects with address-in-use when the port is taken', async () => {
     (error: ListenError) => error instanceof ListenError && error.code === 'address-in-use',
   );
   await server.close();
+});
+
+test('an empty host means all IPv4 addresses on a kernel without IPv6', async (context) => {
+  const bound = await withoutIpv6(context);
+  const server = await AdminListener.open(viewOf({}), { host: '', port: 0 }, silentLogger);
+  context.after(() => server.close());
+  assert.deepEqual(bound, ['0.0.0.0']);
+  assert.equal((await fetch(`http://${server.host}:${server.port}/livez`)).status, 200);
 });
 
 test('an absence is reported with its reason; unknown reasons and brokers are refused', async () => {

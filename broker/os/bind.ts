@@ -9,7 +9,7 @@ interface BindingServer {
   readonly _listen2?: (address: string, port: number, family: 4, backlog: number) => void;
 }
 
-/** Port 0 binds any free port. Rejects with the error of Node. */
+/** An empty host binds `::`, or `0.0.0.0` on a kernel without IPv6. Port 0 binds any free port. Rejects with the error of Node. */
 export function bind(server: Server, host: string, port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject).once('listening', () => {

@@ -6,6 +6,7 @@ import { test, type TestContext } from 'node:test';
 
 import type { HealthCheck } from '../../broker/port/broker-view.ts';
 import { silentLogger } from '../../broker/port/logger.ts';
+import { withoutIpv6 } from '../../test/env/without-ipv6.ts';
 import { type HttpEndpoint, openEndpoint, type OperatorView } from './http-endpoint.ts';
 
 const view: OperatorView = {
@@ -78,6 +79,14 @@ test('rejects with ListenError when the port is taken', async (context) => {
     code: 'address-in-use',
     message: `cannot listen on the admin address ${host}:${port}: EADDRINUSE`,
   });
+});
+
+test('an empty host means all IPv4 addresses on a kernel without IPv6', async (context) => {
+  const bound = await withoutIpv6(context);
+  const endpoint = await openEndpoint(view, { host: '', port: 0 }, silentLogger);
+  context.after(() => endpoint.close());
+  assert.deepEqual(bound, ['0.0.0.0']);
+  assert.match(await answerTo(endpoint, 'GET /livez HTTP/1.1'), /^HTTP\/1\.1 200 /);
 });
 
 test('closes the connection of a client that does not read its response', {

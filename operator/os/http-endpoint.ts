@@ -125,6 +125,7 @@ function listen(
     server.once('error', (error) =>
       reject(listenError(`the admin address ${addressOf({ host, port })}`, error)),
     );
-    server.listen({ host: host === '' ? '::' : host, port }, resolve);
+    // For an empty host, Node takes `::`, or `0.0.0.0` on a kernel without IPv6.
+    server.listen({ host, port }, resolve);
   });
 }
