@@ -4,9 +4,9 @@
 // ones must not outlive an attempt to revoke them. Messages never contain a part of a line.
 
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 
 import { userPrincipal } from '../base/principal.ts';
+import { readTextFile } from '../os/text-file.ts';
 import type { Logger } from '../port/logger.ts';
 import type { AdminCaller } from './callers.ts';
 
@@ -66,7 +66,7 @@ export class TokenFile {
     const before = this.#text;
     this.#text = undefined;
     try {
-      this.#text = readFileSync(this.#path, 'utf8');
+      this.#text = readTextFile(this.#path);
     } catch (error) {
       return `cannot be read (${(error as NodeJS.ErrnoException).code})`;
     }

@@ -2,11 +2,10 @@
 // keys. A file is read as properties if its name ends in .properties, or if its first setting is `name=value`, which is not a YAML
 // setting.
 
-import { readFileSync } from 'node:fs';
-
 import { parseDocument } from 'yaml';
 
 import { parseJavaProperties, PropertiesError } from './java-properties.ts';
+import { readTextFile } from './text-file.ts';
 
 /** The file cannot be read or is in neither format; the message names the file and the line. */
 export class ConfigFileError extends Error {
@@ -31,7 +30,7 @@ export function parseConfigFile(text: string, path: string): unknown {
 }
 
 const isProperties = (text: string, path: string): boolean =>
-  /\.properties$/i.test(path) || /^(?:[ \t\f]*(?:[#!].*)?\r?\n)*[ \t\f]*[\w.-]+[ \t]*=/.test(text);
+  /\.properties$/i.test(path) || /^(?:[ \t\f]*(?:[#!].*)?\n)*[ \t\f]*[\w.-]+[ \t]*=/.test(text);
 
 function parseProperties(text: string, path: string): unknown {
   try {
@@ -43,16 +42,12 @@ function parseProperties(text: string, path: string): unknown {
 }
 
 export function readConfigFile(path: string): unknown {
-  let bytes: Buffer;
+  let text: string;
   try {
-    bytes = readFileSync(path);
+    text = readTextFile(path);
   } catch (error) {
     throw new ConfigFileError(error instanceof Error ? error.message : String(error));
   }
-  if (bytes.length > fileBytesMax) throw new ConfigFileError(`${path}: larger than ${fileBytesMax} bytes`);
-  const text = bytes.toString('utf8');
-  // Java reads properties as ISO 8859-1.
-  return isProperties(text, path)
-    ? parseProperties(bytes.toString('latin1'), path)
-    : parseConfigFile(text, path);
+  if (text.length > fileBytesMax) throw new ConfigFileError(`${path}: larger than ${fileBytesMax} bytes`);
+  return isProperties(text, path) ? parseProperties(text, path) : parseConfigFile(text, path);
 }

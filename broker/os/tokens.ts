@@ -10,6 +10,7 @@ import {
   type Tokens,
   type VerifiedToken,
 } from '../port/tokens.ts';
+import { decodeText } from './text-file.ts';
 
 const timeoutMs = 5_000;
 /** Any client can name an unknown key. So the keys are loaded at most once in this time. */
@@ -22,7 +23,7 @@ const isFile = (url: string): boolean => url.startsWith('file:');
 /** Rejects with TokenError. */
 async function textAt(url: string, request: RequestInit = {}): Promise<string> {
   try {
-    if (isFile(url)) return await readFile(new URL(url), 'utf8');
+    if (isFile(url)) return decodeText(await readFile(new URL(url)));
     const response = await fetch(url, {
       ...request,
       redirect: 'error',

@@ -1,10 +1,10 @@
 // Reads the environment of Kafka's container images (apache/kafka, confluentinc/cp-kafka), so that a compose file only needs another image.
 // As in Kafka, a variable that is no setting is ignored: these files have variables for the JVM and for other products.
 
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ConfigError, keyOfVariable, type Setting } from '../config.ts';
 import { brokerConfigDefinition } from '../core/metadata/config-tables.ts';
+import { readPasswordFile } from '../os/text-file.ts';
 
 export interface KafkaImage {
   readonly settings: readonly Setting[];
@@ -27,7 +27,7 @@ const secretFiles: Readonly<Record<string, string>> = {
 
 function passwordIn(path: string, variable: string): string {
   try {
-    return readFileSync(path, 'utf8').replace(/\n+$/, '');
+    return readPasswordFile(path);
   } catch (error) {
     throw new ConfigError([`environment ${variable}: ${(error as Error).message}`]);
   }

@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { nodeCryptography } from '../os/cryptography.ts';
+import { decodeText } from '../os/text-file.ts';
 import { isEntryFor, jaasLine, jaasSections } from '../peer/sasl/jaas.ts';
 import { saslMechanisms, SaslSettingsError } from '../peer/sasl/mechanisms.ts';
 import { saltPassword } from '../peer/sasl/scram.ts';
@@ -65,10 +66,10 @@ export async function settingsOfJaasFile(
   path: string,
   listeners: readonly string[],
 ): Promise<Map<string, string>> {
-  const text = await readFile(path, 'utf8').catch((error: Error) => {
+  const bytes = await readFile(path).catch((error: Error) => {
     throw new SaslSettingsError(`java.security.auth.login.config: ${error.message}`);
   });
-  const sections = jaasSections(path, text, /(^|\.)KafkaServer$/);
+  const sections = jaasSections(path, decodeText(bytes), /(^|\.)KafkaServer$/);
   const settings = new Map<string, string>();
   for (const listener of listeners.map((name) => name.toLowerCase())) {
     const entries = sections.get(`${listener}.KafkaServer`) ?? sections.get('KafkaServer') ?? [];

@@ -1,13 +1,12 @@
-/** Reads the file of `--command-config`: a client.properties of Kafka. Java reads it as ISO 8859-1. */
-import { readFile } from 'node:fs/promises';
-
+/** Reads the file of `--command-config`: a client.properties of Kafka. */
 import type { SecuritySettings } from '../../broker/base/security-protocol.ts';
 import { parseJavaProperties, PropertiesError } from '../../broker/os/java-properties.ts';
+import { readTextFile } from '../../broker/os/text-file.ts';
 import { UsageError } from '../terminal/failure.ts';
 
-export async function readCommandConfig(path: string): Promise<SecuritySettings> {
+export function readCommandConfig(path: string): SecuritySettings {
   try {
-    return new Map(Object.entries(parseJavaProperties(await readFile(path, 'latin1'))));
+    return new Map(Object.entries(parseJavaProperties(readTextFile(path))));
   } catch (error) {
     throw error instanceof PropertiesError ? new UsageError(`${path}: ${error.message}`) : error;
   }

@@ -6,6 +6,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import type { SecuritySettings } from '../../broker/base/security-protocol.ts';
+import { decodeText } from '../../broker/os/text-file.ts';
 import { CommandError } from '../terminal/failure.ts';
 
 export interface Profiles {
@@ -24,7 +25,7 @@ const profilesFile = (): string =>
 
 export async function readProfiles(): Promise<Profiles> {
   const path = profilesFile();
-  const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+  const text = await readFile(path).then(decodeText, (error: NodeJS.ErrnoException) => {
     // In a container, the home folder often does not exist.
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return '{"profiles":{}}';
     throw error;

@@ -9,7 +9,9 @@
  */
 import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
+import { delimiter, dirname } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
+import { readTextFile } from '../../broker/os/text-file.ts';
 import { type PluginBounds, startPlugin } from './exec-plugin.ts';
 
 /** The kubeconfig cannot be read, or has no usable server. */
@@ -51,12 +53,27 @@ function limitPlugins(config: KubeConfig, bounds: () => PluginBounds): void {
   }
 }
 
+/** The library reads only UTF-8. But `kubectl config view > FILE` writes UTF-16 in PowerShell, and kubectl reads that. */
+class TextKubeConfig extends KubeConfig {
+  override loadFromFile(file: string): void {
+    this.loadFromString(readTextFile(file));
+    this.makePathsAbsolute(dirname(file));
+  }
+}
+
 /** Loads the kubeconfig. Throws KubeConfigError. */
 function load({ file, context }: KubeConfigChoice, bounds: () => PluginBounds): KubeConfig {
-  const config = new KubeConfig();
+  const config = new TextKubeConfig();
+  const [first, ...others] =
+    file === undefined ? (process.env['KUBECONFIG'] ?? '').split(delimiter).filter(Boolean) : [file];
   try {
-    if (file === undefined) config.loadFromDefault();
-    else config.loadFromFile(file);
+    if (first === undefined) config.loadFromDefault();
+    else config.loadFromFile(first);
+    for (const path of others) {
+      const other = new TextKubeConfig();
+      other.loadFromFile(path);
+      config.mergeConfig(other);
+    }
   } catch (error) {
     const where = file ?? process.env['KUBECONFIG'] ?? 'the default kubeconfig';
     throw new KubeConfigError(`${where} cannot be read: ${(error as Error).message}`);

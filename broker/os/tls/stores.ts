@@ -5,6 +5,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { SecuritySettings } from '../../base/security-protocol.ts';
 import { TlsError } from '../../port/network.ts';
+import { decodeText } from '../text-file.ts';
 import { isJks, readJks } from './jks.ts';
 import { isPem, readPem } from './pem.ts';
 import { isPkcs12, readPkcs12 } from './pkcs12.ts';
@@ -76,7 +77,8 @@ function readText(bytes: Buffer): StoreContent {
 function readFileContent(bytes: Buffer, password: string | undefined): StoreContent {
   if (isJks(bytes)) return readJks(bytes, password);
   if (isPkcs12(bytes)) return readPkcs12(bytes, password);
-  if (isPem(bytes)) return readPem(bytes.toString('latin1'));
+  const text = decodeText(bytes);
+  if (isPem(Buffer.from(text))) return readPem(text);
   throw new Error('it is not in the format PEM, PKCS12 or JKS');
 }
 
