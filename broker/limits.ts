@@ -225,7 +225,7 @@ export const storageLimits: StorageLimits = {
 };
 
 /**
- * Largest value of `max.message.bytes`, and the largest batch. While a batch is written, it uses up to three times its size in
+ * Largest batch, also if `max.message.bytes` is higher. While a batch is written, it uses up to three times its size in
  * memory. A batch larger than `walFileBytes` needs files of its size in the write-ahead log, at most two.
  */
 export const batchBytesMax: number = 100 * mib;

@@ -40,6 +40,7 @@ import { portsFor } from './adaptors.ts';
 import type { Addresses } from './ready-message.ts';
 import type { ShutdownRequest } from '../os/shutdown.ts';
 import { settingsProblems } from './settings.ts';
+import { warnOfIdleValues } from './idle-values.ts';
 
 export interface ProcessOptions {
   readonly loaded: LoadedConfig;
@@ -101,6 +102,7 @@ export class BrokerProcess {
     });
     this.#broker = broker;
     warnOfMissingUsers(broker.metadata.image(), this.#options);
+    warnOfIdleValues(broker.metadata.image().configs, broker.config, ports.logger);
     this.#groups = groupStatuses(broker, ports);
     observeBroker(broker, { registry: this.#metrics, traffic, disk: ports.disk, clock: ports.clock });
     this.#health.serves(broker.storage, await this.#clusterChecks(broker, ports.clock));

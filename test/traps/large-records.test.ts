@@ -1,17 +1,16 @@
 /**
  * Records of 50 MB in a topic that allows them: produce, fetch with smaller limits, recovery after a crash, and compaction. A topic
- * cannot be configured with a size that the broker would reject later.
+ * may allow more than the largest batch.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { batchBytesMax } from '../../broker/limits.ts';
 import { compressionCodec } from '../../broker/port/compression.ts';
 import { errorCode } from '../../broker/protocol/error-codes.ts';
 import { batchCodec } from '../../broker/protocol/record-batch.ts';
 import { batchOf, batchOfBytes, record } from '../wire/batch.ts';
 import { batchesOf } from '../wire/client.ts';
-import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
+import { assertError, brokerOfFile, eventually } from './trial.ts';
 
 const broker = brokerOfFile({ 'log.cleaner.backoff.ms': '100' });
 const valueBytes = 50 << 20;
@@ -67,12 +66,13 @@ test('recompresses a batch of 40 MB with the codec of the topic', async () => {
   assert.equal(batchCodec(stored!.bytes, 0), compressionCodec.lz4);
 });
 
-test('rejects max.message.bytes above the supported maximum, and names the maximum', {
-  skip: onKafka,
-}, async () => {
+test('accepts the largest max.message.bytes, and a batch above the default with it', async () => {
   const { client } = broker();
-  const topic = await broker().topic({ configs: { 'max.message.bytes': String(batchBytesMax) } });
-  const above = { 'max.message.bytes': String(batchBytesMax + 1) };
-  assertError(await client.alterTopic(topic, above), errorCode.INVALID_CONFIG);
-  await assert.rejects(broker().topic({ configs: above }), /no more than 104857600/);
+  const largest = { 'max.message.bytes': String(2 ** 31 - 1) };
+  const altered = await broker().topic();
+  assertError(await client.alterTopic(altered, largest), errorCode.NONE);
+  for (const topic of [altered, await broker().topic({ configs: largest })]) {
+    await client.append(topic, batchOfBytes(2 << 20));
+    assert.equal(await client.highWatermark(topic), 1);
+  }
 });

@@ -223,11 +223,11 @@ function valuesError(
   { resource, before, after }: ResourceValues,
 ): ApiError | undefined {
   if (resource.type === configResourceType.topic) {
-    const problem = topicConfigsProblem(after, view.configs.layers(view.image));
+    const problem = topicConfigsProblem(after, view.configs.layers(view.image), before);
     return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
   }
   if (resource.type === configResourceType.group) {
-    const problem = groupConfigsProblem(after, view.configs.layers(view.image));
+    const problem = groupConfigsProblem(after, view.configs.layers(view.image), before);
     return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
   }
   for (const name of new Set([...before.keys(), ...after.keys()])) {

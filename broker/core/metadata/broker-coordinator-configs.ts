@@ -16,10 +16,10 @@ export const brokerCoordinatorConfigDefinitions = [
     name: 'group.consumer.assignors',
     type: 'list',
     default: 'uniform,range',
-    valid: { oneOf: ['uniform', 'range'], notEmpty: true },
     importance: 'medium',
     scope: 'read-only',
-    documentation: 'Assignors that consumer groups may use, the default one first.',
+    documentation:
+      'Assignors that consumer groups may use, the default one first: uniform and range, or the names of their classes in Kafka. Other names are skipped with a warning. Without a known name, the default applies.',
   },
   {
     name: 'group.consumer.heartbeat.interval.ms',

@@ -371,7 +371,7 @@ export const brokerLogConfigDefinitions = [
     name: 'message.max.bytes',
     type: 'int',
     default: '1048588',
-    valid: { min: 0, max: 104857600 },
+    valid: { min: 0 },
     importance: 'high',
     scope: 'cluster-wide',
     documentation: 'Default of max.message.bytes for topics.',

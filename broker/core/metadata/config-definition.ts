@@ -41,8 +41,6 @@ export interface ValidChoice {
   readonly oneOf: readonly string[];
   /** Ignores upper and lower case. */
   readonly anyCase?: boolean;
-  /** A list needs at least one item. */
-  readonly notEmpty?: boolean;
 }
 
 /** `*`, or partition:broker pairs. */

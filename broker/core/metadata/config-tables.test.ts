@@ -5,7 +5,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
-import { batchBytesMax } from '../../limits.ts';
 import { type ConfigDefinition, meaningOf } from './config-definition.ts';
 import { brokerConfigs, brokerFieldConfigs, fieldName, topicConfigs } from './config-tables.ts';
 import { defaultText, parseConfigValue } from './config-value.ts';
@@ -53,9 +52,7 @@ const listenerScopes = new Set([
   'sasl.mechanism.inter.broker.protocol',
 ]);
 /** Kafka also accepts the names of Java classes. */
-const classesInKafka = new Set(['group.consumer.assignors', 'authorizer.class.name']);
-/** Kafka has no upper bound for these; Caudal's is `batchBytesMax`. */
-const boundedBatches = new Set(['max.message.bytes', 'message.max.bytes']);
+const classesInKafka = new Set(['authorizer.class.name']);
 const ownTopicConfigs = [
   'caudal.fold.grace.ms',
   'caudal.ordering',
@@ -116,10 +113,6 @@ function compare(ours: ConfigDefinition, expected: KafkaConfig): void {
   assert.equal(ours.importance, expected.importance, `importance of ${expected.name}`);
   if (!otherDefaults.has(expected.name))
     assert.equal(ours.default, expected.default, `default of ${expected.name}`);
-  if (boundedBatches.has(expected.name)) {
-    assert.deepEqual(ours.valid, { min: 0, max: batchBytesMax }, `bounds of ${expected.name}`);
-    return;
-  }
   // Kafka requires a non-empty text for some class names. Caudal accepts an empty one.
   const isText = expected.valid?.endsWith(' string') ?? false;
   const anyCase = ours.valid !== undefined && 'anyCase' in ours.valid;

@@ -134,17 +134,15 @@ for (const [name, text, problem] of bad) {
   });
 }
 
-test('group.consumer.assignors needs at least one assignor, and rejects unknown ones', () => {
+test('group.consumer.assignors accepts any list, and only at the start', () => {
   const name = 'group.consumer.assignors';
-  assert.equal(brokerConfigProblem(name, 'range'), undefined);
-  assert.equal(
-    brokerConfigProblem(name, ''),
-    "Configuration 'group.consumer.assignors' must not be empty. Valid values include: [uniform, range]",
-  );
-  assert.equal(
-    brokerConfigProblem(name, 'uniform,sticky'),
-    'Invalid value sticky for configuration group.consumer.assignors: String must be one of: uniform, range',
-  );
+  for (const text of [
+    'range',
+    '',
+    'uniform,sticky',
+    'org.apache.kafka.coordinator.group.assignor.RangeAssignor',
+  ])
+    assert.equal(brokerConfigProblem(name, text), undefined);
   assert.match(brokerAlterProblem(name, '', true) ?? '', /^Cannot update these configs dynamically/);
 });
 

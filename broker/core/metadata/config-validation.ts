@@ -6,6 +6,7 @@ import type { ConfigDefinition } from './config-definition.ts';
 import { brokerConfigDefinition, brokerConfigs, groupConfigs, topicConfigs } from './config-tables.ts';
 import type { BrokerConfig } from './config-tables.ts';
 import { parseConfigValue } from './config-value.ts';
+import type { ConfigValues } from './configs.ts';
 import type { BrokerConfigLayers } from './effective-config.ts';
 import { effectiveBrokerConfig, effectiveTopicConfig, ownGroupConfigs } from './effective-config.ts';
 import { advertisedProblem, parseListeners } from './listener-config.ts';
@@ -39,15 +40,29 @@ export function topicConfigProblem(name: string, text: string | null): string | 
   return definition === undefined ? unknownName('topic', name) : valueProblem(definition, text);
 }
 
-/** Validates all overrides of a topic, alone and in combination. */
+/** Validates one configuration of a group on its own. */
+export function groupConfigProblem(name: string, text: string): string | undefined {
+  const definition = groupConfigs.get(name);
+  return definition === undefined ? unknownName('group', name) : valueProblem(definition, text);
+}
+
+/** Names whose values differ from the stored ones. Only these are validated, because the others may come from another release. */
+const changedNames = (overrides: ConfigValues, stored: ConfigValues): ReadonlySet<string> =>
+  new Set([...overrides.keys(), ...stored.keys()].filter((name) => overrides.get(name) !== stored.get(name)));
+
+/** Validates the changed overrides of a topic, alone and in combination. */
 export function topicConfigsProblem(
-  overrides: ReadonlyMap<string, string>,
+  overrides: ConfigValues,
   layers: BrokerConfigLayers,
+  stored: ConfigValues = new Map(),
 ): string | undefined {
+  const changed = changedNames(overrides, stored);
   for (const [name, text] of overrides) {
-    const problem = topicConfigProblem(name, text);
+    const problem = changed.has(name) ? topicConfigProblem(name, text) : undefined;
     if (problem !== undefined) return problem;
   }
+  if (stored.size > 0 && !changed.has('min.compaction.lag.ms') && !changed.has('max.compaction.lag.ms'))
+    return undefined;
   const { minCompactionLagMs, maxCompactionLagMs } = effectiveTopicConfig(overrides, layers);
   if (minCompactionLagMs > maxCompactionLagMs) {
     const [min, max] = [
@@ -59,14 +74,15 @@ export function topicConfigsProblem(
   return undefined;
 }
 
-/** Validates all overrides of a group: alone, against the limits of the broker, and in combination. */
+/** Validates the changed overrides of a group: alone, against the limits of the broker, and in combination. */
 export function groupConfigsProblem(
-  overrides: ReadonlyMap<string, string>,
+  overrides: ConfigValues,
   layers: BrokerConfigLayers,
+  stored: ConfigValues = new Map(),
 ): string | undefined {
+  const changed = changedNames(overrides, stored);
   for (const [name, text] of overrides) {
-    const definition = groupConfigs.get(name);
-    const problem = definition === undefined ? unknownName('group', name) : valueProblem(definition, text);
+    const problem = changed.has(name) ? groupConfigProblem(name, text) : undefined;
     if (problem !== undefined) return problem;
   }
   const broker = effectiveBrokerConfig(layers);
@@ -92,10 +108,12 @@ export function groupConfigsProblem(
     ],
   ];
   for (const [what, value, min, max] of bounds) {
-    if (value === undefined) continue;
+    if (value === undefined || !changed.has(`consumer.${what}.ms`)) continue;
     if (value < min || value > max)
       return `consumer.${what}.ms must be in the range ${min} to ${max} inclusive.`;
   }
+  if (!changed.has('consumer.session.timeout.ms') && !changed.has('consumer.heartbeat.interval.ms'))
+    return undefined;
   const sessionMs = own.consumerSessionTimeoutMs ?? broker.groupConsumerSessionTimeoutMs;
   const heartbeatMs = own.consumerHeartbeatIntervalMs ?? broker.groupConsumerHeartbeatIntervalMs;
   return sessionMs > heartbeatMs

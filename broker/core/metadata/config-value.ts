@@ -6,7 +6,7 @@
 // rounded above 2^53, which is harmless: such values only mean "unlimited".
 
 import { assertNever } from '../../base/assert.ts';
-import type { ConfigDefinition, ConfigType } from './config-definition.ts';
+import type { ConfigDefinition, ConfigType, ValidRange } from './config-definition.ts';
 
 export type ConfigValue = boolean | number | string | readonly string[] | null;
 
@@ -132,10 +132,6 @@ function choiceProblem(choices: readonly string[], value: string | readonly stri
     : `String must be one of: ${choices.filter((choice) => choice !== '').join(', ')}`;
 }
 
-const emptyProblem = (name: string, choices: readonly string[]): ConfigProblem => ({
-  problem: `Configuration '${name}' must not be empty. Valid values include: [${choices.join(', ')}]`,
-});
-
 function throttledReplicasProblem(name: string, items: readonly string[]): string | undefined {
   if (items.length === 1 && items[0] === '*') return undefined;
   if (items.every((item) => /^\d+:\d+$/.test(item))) return undefined;
@@ -155,7 +151,6 @@ function boundProblem(definition: ConfigDefinition, parsed: ParsedConfig): Confi
     if (typeof value === 'string') why = choiceProblem(valid.oneOf, value);
     else if (Array.isArray(value)) {
       const items: readonly string[] = value;
-      if (items.length === 0 && valid.notEmpty === true) return emptyProblem(name, valid.oneOf);
       why = choiceProblem(valid.oneOf, items);
       shown = items.find((item) => !valid.oneOf.includes(item)) ?? shown;
     }
@@ -192,6 +187,23 @@ export function parseConfigValue(
     return invalid(name, shown, `Not supported by Caudal: ${definition.unsupported}`);
   }
   return parsed;
+}
+
+/** A value that is stored. `value` is undefined if it has no effect. */
+export interface StoredConfig {
+  readonly value: ConfigValue | undefined;
+  readonly text: string | null;
+}
+
+/** Keeps the text of a value that another release has accepted. A number out of range has the effect of the nearest valid one. */
+export function parseStoredValue(definition: ConfigDefinition, text: string): StoredConfig {
+  const valid = parseConfigValue(definition, text);
+  if (!('problem' in valid)) return valid;
+  const parsed = parseText(definition, text);
+  if ('problem' in parsed || typeof parsed.value !== 'number' || definition.unsupported !== undefined)
+    return { value: undefined, text };
+  const { min = -Infinity, max = Infinity } = definition.valid as ValidRange;
+  return { value: Math.min(Math.max(parsed.value, min), max), text: parsed.text };
 }
 
 /** Returns the default in canonical form. */

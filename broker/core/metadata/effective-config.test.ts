@@ -122,11 +122,31 @@ test('the broker configurations that tools read exist', () => {
   }
 });
 
-test('a stored value that is no longer valid is ignored', () => {
+test('a stored number out of range is described as stored, and has the effect of the nearest valid one', () => {
+  const overrides = new Map([['segment.bytes', '14']]);
+  const layers = layersOf({ cluster: [['compression.zstd.level', '99']] });
+  const { segmentBytes, compressionZstdLevel } = effectiveTopicConfig(overrides, layers);
+  assert.deepEqual([segmentBytes, compressionZstdLevel], [1_048_576, 22]);
+  const entries = topicConfigEntries(overrides, layers);
+  const { value, source } = entry(entries, 'segment.bytes');
+  assert.deepEqual([value, source], ['14', configSource.dynamicTopic]);
+  assert.equal(entry(entries, 'compression.zstd.level').value, '99');
+});
+
+test('any other stored value that is not valid is described as stored, and the next layer takes effect', () => {
   const overrides = new Map([
     ['retention.ms', 'soon'],
     ['gone.setting', '1'],
   ]);
-  const config = effectiveTopicConfig(overrides, layersOf({ static: [['log.retention.ms', '5']] }));
-  assert.equal(config.retentionMs, 5);
+  const layers = layersOf({
+    cluster: [['compression.type', 'brotli']],
+    static: [
+      ['log.retention.ms', '5'],
+      ['compression.type', 'lz4'],
+    ],
+  });
+  const { retentionMs, compressionType } = effectiveTopicConfig(overrides, layers);
+  assert.deepEqual([retentionMs, compressionType], [5, 'lz4']);
+  assert.equal(entry(topicConfigEntries(overrides, layers), 'retention.ms').value, 'soon');
+  assert.equal(entry(brokerConfigEntries(layers), 'compression.type').value, 'brotli');
 });

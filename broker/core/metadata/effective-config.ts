@@ -8,7 +8,8 @@
 // example of `log.retention.ms`. So a topic with retention from `log.retention.hours` has no synonyms, and its source is the default.
 // Otherwise tools would take the value for an override.
 //
-// A stored text that is no longer valid, for example from another version, is ignored.
+// Another release may have stored a value that this one rejects. It is still described, so that a tool which writes all values back
+// keeps it. If it has no effect (`parseStoredValue`), the next layer applies.
 
 import type {
   BrokerConfigDefinition,
@@ -25,8 +26,8 @@ import {
   groupConfigs,
   topicConfigs,
 } from './config-tables.ts';
-import type { ConfigValue, ParsedConfig } from './config-value.ts';
-import { defaultText, isSensitive, parseConfigValue } from './config-value.ts';
+import type { ConfigValue, StoredConfig } from './config-value.ts';
+import { defaultText, isSensitive, parseStoredValue } from './config-value.ts';
 
 /** Source codes of DescribeConfigs. */
 export const configSource = {
@@ -77,20 +78,17 @@ export interface ConfigEntry {
 interface LayerValue {
   readonly name: string;
   /** Value in the unit of the requested configuration. */
-  readonly parsed: ParsedConfig;
+  readonly parsed: StoredConfig;
   /** Text in the unit of `name`. */
   readonly text: string | null;
   readonly source: ConfigSource;
 }
 
-function parsedOrUnset(definition: ConfigDefinition, text: string | null): ParsedConfig | undefined {
-  if (text === null) return undefined;
-  const parsed = parseConfigValue(definition, text);
-  return 'problem' in parsed ? undefined : parsed;
-}
+const parsedOrUnset = (definition: ConfigDefinition, text: string | null): StoredConfig | undefined =>
+  text === null ? undefined : parseStoredValue(definition, text);
 
 /** Converts hours or minutes to milliseconds. As in Kafka, every negative value means "unlimited". */
-function scaled(parsed: ParsedConfig, scale: number): ParsedConfig {
+function scaled(parsed: StoredConfig, scale: number): StoredConfig {
   if (scale === 1 || typeof parsed.value !== 'number') return parsed;
   const value = parsed.value < 0 ? -1 : parsed.value * scale;
   return { value, text: String(value) };
@@ -211,7 +209,7 @@ function ownValues(
   for (const [name, text] of overrides) {
     const definition = definitions.get(name);
     const own = definition === undefined ? undefined : parsedOrUnset(definition, text);
-    if (own !== undefined) values.push([name, own.value]);
+    if (own?.value !== undefined) values.push([name, own.value]);
   }
   return typed(values);
 }
@@ -230,8 +228,8 @@ export function brokerConfigEntries(layers: BrokerConfigLayers): ConfigEntry[] {
 }
 
 function effectiveValue(definition: ConfigDefinition, found: readonly LayerValue[]): ConfigValue {
-  const parsed = found[0]?.parsed ?? parsedOrUnset(definition, definition.default);
-  return parsed?.value ?? null;
+  const effective = found.find(({ parsed }) => parsed.value !== undefined);
+  return (effective?.parsed ?? parsedOrUnset(definition, definition.default))?.value ?? null;
 }
 
 function typed(values: Iterable<readonly [string, ConfigValue]>): Record<string, ConfigValue> {

@@ -2,7 +2,6 @@
 // `noEffect` is accepted and stored, but does nothing; the text is the reason.
 //
 // Defaults that differ from Kafka's: `retention.ms` is two weeks, and `max.decompressed.message.bytes` is 16 MiB instead of 2 GiB.
-// The maximum of `max.message.bytes` is `batchBytesMax`.
 
 import { performanceNames } from '../../base/performance-level.ts';
 
@@ -304,9 +303,10 @@ export const topicConfigDefinitions = [
     name: 'max.message.bytes',
     type: 'int',
     default: '1048588',
-    valid: { min: 0, max: 104857600 },
+    valid: { min: 0 },
     importance: 'medium',
-    documentation: 'Maximum size of a batch that the broker accepts, after compression by the producer.',
+    documentation:
+      'Maximum size of a batch that the broker accepts, after compression by the producer. A value above 100 MiB has the effect of 100 MiB.',
     synonyms: [{ name: 'message.max.bytes', scale: 1 }],
   },
   {

@@ -1,5 +1,6 @@
 // Settings of the group coordinator: those of the broker, and those that were set for a single group.
 
+import { assignorsNamed } from '../../core/group/assignors/assignors.ts';
 import type { ConsumerGroupSettings, GroupConfig } from '../../core/group/group-config.ts';
 import { groupOverridesOf } from '../../core/metadata/config-layers.ts';
 import type { BrokerConfig, TopicConfig } from '../../core/metadata/config-tables.ts';
@@ -22,7 +23,7 @@ export function groupConfigOf(
     offsetsRetentionMs: config.offsetsRetentionMinutes * 60_000,
     offsetsCommitTimeoutMs: config.offsetsCommitTimeoutMs,
     groupConsumerMaxSize: config.groupConsumerMaxSize,
-    groupConsumerAssignors: config.groupConsumerAssignors,
+    groupConsumerAssignors: assignorsNamed(config.groupConsumerAssignors),
     groupConsumerMigrationPolicy: config.groupConsumerMigrationPolicy,
     consumerSettings: (groupId) => settingsOf(configOf(), groupOverridesOf(image(), groupId)),
     holdsRetention: (groupId, topic) =>

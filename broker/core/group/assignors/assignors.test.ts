@@ -6,6 +6,7 @@ import test from 'node:test';
 import type { TopicId } from '../../../base/brand.ts';
 import { Prng } from '../../../base/prng.ts';
 import type { Assignment, AssignorInput, AssignorMember } from './assignment.ts';
+import { assignorsNamed } from './assignors.ts';
 import { assignRange } from './range.ts';
 import { assignUniform } from './uniform.ts';
 
@@ -125,4 +126,11 @@ test('assignments are complete, balanced and stable for random groups', () => {
       }
     }
   }
+});
+
+test("group.consumer.assignors takes Kafka's class names, skips unknown ones, and never leaves a broker without an assignor", () => {
+  const ofKafka = (name: string): string => `org.apache.kafka.coordinator.group.assignor.${name}Assignor`;
+  assert.deepEqual(assignorsNamed([ofKafka('Range'), ofKafka('Uniform'), 'range']), ['range', 'uniform']);
+  assert.deepEqual(assignorsNamed(['com.example.Own', 'range']), ['range']);
+  for (const none of [[], ['com.example.Own']]) assert.deepEqual(assignorsNamed(none), ['uniform', 'range']);
 });
