@@ -170,6 +170,14 @@ test('imports the log start offset and the log end offset', async () => {
   assert.deepEqual([kept?.['logStartOffset'], kept?.['offset']], [2, 4]);
 });
 
+test('the target does not become a data folder if Apache Kafka starts during the import', async () => {
+  const disk = kafkaFolder();
+  const imported = importOn(disk);
+  disk.remove(`${source}/.kafka_cleanshutdown`);
+  await assert.rejects(imported, { name: 'KafkaImportError', message: /was started during the import/ });
+  assert.equal(disk.exists(`${target}/meta.properties`), false);
+});
+
 test('rejects metadata that is damaged or of a newer release, before it creates the target', async () => {
   const metadata = `${source}/__cluster_metadata-0/00000000000000000000.log`;
   const newer = kafkaFolder();

@@ -69,6 +69,11 @@ export async function importKafkaFolder(options: KafkaImportOptions): Promise<Ka
       nextProducerId: image.nextProducerId,
     });
     const bytes = await copyTopics(options, accepted);
+    // The source cannot be locked without a change of it. Kafka removes this file when it starts.
+    if (!disk.exists(`${source}/${cleanShutdownName}`))
+      throw new KafkaImportError(
+        `Apache Kafka was started during the import: stop it, empty ${options.target}, and import again`,
+      );
     await replaceCheckpoints(options, identity.nodeId, newImage);
     // The target may be new, so its directory entry is synced too.
     await disk.syncDirectory(parentOf(options.target));

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { lockDirectory } from './directory-lock.ts';
+import { type KernelLocks, openKernelLocks } from './kernel-locks.ts';
 
 function makeFolder(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'caudal-lock-'));
@@ -16,42 +17,95 @@ function makeFolder(context: TestContext): string {
   return folder;
 }
 
-test('another process holds the lock until it is killed', async (context) => {
-  const folder = makeFolder(context);
+/** Starts a process that holds the lock. Its child outlives it, until the test ends. */
+async function startHolder(context: TestContext, folder: string, flags: readonly string[]) {
   const script = `
     const { lockDirectory } = await import(process.argv[1]);
-    console.log(lockDirectory(process.argv[2]) !== undefined);
-    setInterval(() => {}, 1000);`;
+    const isLocked = lockDirectory(process.argv[2]) !== undefined;
+    (await import('node:child_process')).spawn('cat', { stdio: [3, 'ignore', 'ignore'] });
+    console.log(isLocked);`;
   const module = new URL('./directory-lock.ts', import.meta.url).href;
-  const holder = spawn(process.execPath, ['--input-type=module', '-e', script, module, folder], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  try {
-    for await (const said of holder.stdout) {
-      assert.equal(String(said), 'true\n');
-      break;
-    }
+  const args = [...flags, '--no-warnings', '--input-type=module', '-e', script, module, folder];
+  const holder = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit', 'pipe'] });
+  context.after(() => holder.stdio[3]!.destroy());
+  assert.equal(String(await once(holder.stdout!, 'data')), 'true\n');
+  return holder;
+}
+
+for (const [kind, flags] of [
+  ['with', []],
+  ['without', ['--no-experimental-ffi']],
+] as const)
+  test(`another process ${kind} kernel locks holds the lock until it is killed, even if its child lives on`, async (context) => {
+    const folder = makeFolder(context);
+    const holder = await startHolder(context, folder, flags);
     assert.equal(lockDirectory(folder), undefined);
-  } finally {
     holder.kill('SIGKILL');
     await once(holder, 'exit');
+    const lock = lockDirectory(folder, { onFallback: (reason) => assert.fail(reason) });
+    assert.ok(lock !== undefined);
+    assert.deepEqual(readdirSync(folder), ['.lock']);
+    lock.release();
+    assert.deepEqual(readdirSync(folder), []);
+  });
+
+test('the folder stays locked when its lock file is overwritten, removed or replaced', (context) => {
+  const folder = makeFolder(context);
+  const path = join(folder, '.lock');
+  const lock = lockDirectory(folder)!;
+  for (const change of [() => writeFileSync(path, 'x'), () => rmSync(path), () => writeFileSync(path, '')]) {
+    change();
+    assert.equal(lockDirectory(folder), undefined);
   }
-  const lock = lockDirectory(folder);
-  assert.ok(lock !== undefined);
-  assert.deepEqual(readdirSync(folder), ['.lock']);
   lock.release();
-  assert.deepEqual(readdirSync(folder), []);
+  lock.release();
+  lockDirectory(folder)!.release();
 });
+
+test('the lock of the file is enough if that of the folder does not reach the holder, as on NFS', (context) => {
+  const folder = makeFolder(context);
+  const kernel: KernelLocks = { ...openKernelLocks(), lockFolder: () => 'locked' };
+  const lock = lockDirectory(folder, { kernel })!;
+  writeFileSync(join(folder, '.lock'), '1 1 boot-of-another-machine\n');
+  assert.equal(lockDirectory(folder, { kernel }), undefined);
+  lock.release();
+  lockDirectory(folder, { kernel })!.release();
+});
+
+test('on a file system without locks, the file locks the folder, and the caller gets the reason', (context) => {
+  const folder = makeFolder(context);
+  const real = openKernelLocks();
+  // The kernel refuses this descriptor with one of the errors that such file systems have.
+  const kernel: KernelLocks = {
+    lockFolder: () => real.lockFolder(-1),
+    lockFile: (_, mode) => real.lockFile(-1, mode),
+  };
+  const reasons: string[] = [];
+  const options = { kernel, onFallback: (reason: string) => void reasons.push(reason) };
+  const lock = lockDirectory(folder, options)!;
+  assert.equal(lockDirectory(folder, options), undefined);
+  assert.deepEqual(reasons, ['the file system has no locks (EBADF)']);
+  lock.release();
+  lockDirectory(folder, options)!.release();
+});
+
+/** Returns the text that this process writes into a lock file. */
+function ownText(folder: string): string {
+  const lock = lockDirectory(folder)!;
+  const text = readFileSync(join(folder, '.lock'), 'latin1');
+  lock.release();
+  return text;
+}
 
 test('ignores a lock file with a reused process id, from an earlier boot, or with invalid content', (context) => {
   const folder = makeFolder(context);
-  lockDirectory(folder);
-  const [pid, startTime, boot] = readFileSync(join(folder, '.lock'), 'latin1').trim().split(' ');
+  const [pid, startTime, boot] = ownText(folder).trim().split(' ');
   assert.equal(Number(pid), process.pid);
   for (const stale of [
     `${pid} ${Number(startTime) - 1} ${boot}\n`,
     `${pid} ${startTime} 00000000-0000-0000-0000-000000000000\n`,
     `4194304 ${startTime} ${boot}\n`,
+    `${pid} ${startTime} ${boot}\n`,
     '',
     'garbage',
   ]) {
@@ -66,8 +120,7 @@ test('ignores a lock file with a reused process id, from an earlier boot, or wit
 
 test('a lock file that was written without /proc is ignored once its process has ended', (context) => {
   const folder = makeFolder(context);
-  lockDirectory(folder);
-  const boot = readFileSync(join(folder, '.lock'), 'latin1').trim().split(' ')[2];
+  const boot = ownText(folder).trim().split(' ')[2];
   writeFileSync(join(folder, '.lock'), `4194304 0 ${boot}\n`);
   assert.ok(lockDirectory(folder) !== undefined);
 });

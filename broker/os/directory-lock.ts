@@ -1,11 +1,16 @@
-// Locks a folder for one process. Node has no flock, so the file `.lock` names the holder: process id, its start time (field 22 of
-// /proc/<pid>/stat, proc(5)) and the boot id. If these show that the holder is dead, the lock is free. So a crash needs no manual
-// cleanup.
+// Locks a folder for one process, in three ways. Each of them ends with the process, so a crash needs no manual cleanup.
 //
-// The file is created by `link`, with its content. So nobody sees an empty file, and only one of two processes gets the lock.
+//   Lock                    Also keeps out
+//   kernel, on the folder   brokers in other containers, even if `.lock` was removed or replaced
+//   kernel, on `.lock`      Apache Kafka, and brokers on other machines that share the file system
+//   the text of `.lock`     brokers without kernel locks, if they are in the same pid namespace
 //
-// Limit: a holder in another pid namespace is not visible, and counts as dead. Otherwise a restarted container would be locked out
-// of its volume by its previous run. The orchestrator must prevent two pods on one volume.
+// The text names the holder: process id, its start time (field 22 of /proc/<pid>/stat, proc(5)) and the boot id. Older releases read
+// only this text, so its format must stay. The file is created by `link`, with its content. So nobody sees an empty file, and only one
+// of two processes gets it.
+//
+// A holder without kernel locks counts as dead if it is in another pid namespace. Otherwise a restarted container would be locked out
+// of its volume by its previous run.
 //
 // Without /proc (macOS), only the process id shows if the holder is alive. If another process has got the same id after a crash, the
 // folder stays locked until that process ends.
@@ -14,25 +19,72 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import type { DirectoryLock } from '../port/disk.ts';
 import { errnoOf } from './disk-errors.ts';
+import { type KernelLocks, openKernelLocks } from './kernel-locks.ts';
+
+export interface LockOptions {
+  readonly kernel?: KernelLocks;
+  /** Called if the folder was locked, but `.lock` has no lock of the kernel. */
+  readonly onFallback?: (reason: string) => void;
+}
 
 const attemptsMax = 8;
-let count = 0;
+let systemLocks: KernelLocks | undefined;
 
 /** Returns undefined when the folder is locked, also by this process itself. Throws the errors of node:fs. */
-export function lockDirectory(directory: string): DirectoryLock | undefined {
+export function lockDirectory(directory: string, options: LockOptions = {}): DirectoryLock | undefined {
+  const { kernel = (systemLocks ??= openKernelLocks()), onFallback } = options;
   const path = join(directory, '.lock');
-  const temporary = join(directory, `.lock.${process.pid}.${count++}`);
   const mine = `${process.pid} ${startTimeOf(process.pid)} ${bootId()}\n`;
-  fs.writeFileSync(temporary, mine);
-  try {
-    for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      if (tryLink(temporary, path)) return { release: () => release(path, mine) };
-      const holder = tryRead(path);
-      if (holder === undefined) continue;
-      if (isAlive(holder)) return undefined;
-      removeDeadLock(path, holder, `${temporary}.dead`);
+  const descriptors = [fs.openSync(directory, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY)];
+  const close = (): void => {
+    for (const descriptor of descriptors.splice(0).reverse()) fs.closeSync(descriptor);
+  };
+  const release = (): void => {
+    try {
+      if (descriptors.length > 0 && tryRead(path) === mine) fs.rmSync(path, { force: true });
+    } finally {
+      close();
     }
-    return undefined;
+  };
+  let lock: DirectoryLock | undefined;
+  try {
+    if (kernel.lockFolder(descriptors[0]!) === 'taken' || !createLockFile(path, mine, kernel))
+      return undefined;
+    descriptors.push(fs.openSync(path, 'r+'));
+    const result = kernel.lockFile(descriptors[1]!, 'exclusive');
+    // Until now, a process on another machine could take the new file for that of a dead holder.
+    if (result === 'taken' || tryRead(path) !== mine) return undefined;
+    if (result !== 'locked') onFallback?.(result.unsupported);
+    lock = { release };
+    return lock;
+  } finally {
+    if (lock === undefined) close();
+  }
+}
+
+/** Returns false if the file exists and its holder is alive. */
+function createLockFile(path: string, mine: string, kernel: KernelLocks): boolean {
+  // Processes in different containers often have the same id.
+  const temporary = `${path}.${Math.random().toString(36).slice(2)}`;
+  try {
+    fs.writeFileSync(temporary, mine);
+    for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      if (tryLink(temporary, path)) return true;
+      const descriptor = ifExists(() => fs.openSync(path, 'r'));
+      if (descriptor === undefined) continue;
+      try {
+        const result = kernel.lockFile(descriptor, 'shared');
+        if (result === 'taken') return false;
+        const holder = fs.readFileSync(descriptor, 'latin1');
+        // Without start times, a restarted container finds its own text. The kernel has shown that this process is not the holder.
+        const isEarlierRun = result === 'locked' && holder === mine;
+        if (!isEarlierRun && isAlive(holder)) return false;
+        removeDeadLock(path, holder, `${temporary}.dead`);
+      } finally {
+        fs.closeSync(descriptor);
+      }
+    }
+    return false;
   } finally {
     fs.rmSync(temporary, { force: true });
   }
@@ -48,10 +100,6 @@ function removeDeadLock(path: string, holder: string, moved: string): void {
   }
   if (tryRead(moved) !== holder) tryLink(moved, path);
   fs.rmSync(moved, { force: true });
-}
-
-function release(path: string, mine: string): void {
-  if (tryRead(path) === mine) fs.rmSync(path, { force: true });
 }
 
 function tryLink(from: string, to: string): boolean {
@@ -77,9 +125,11 @@ function tryCopy(from: string, to: string): boolean {
   }
 }
 
-function tryRead(path: string): string | undefined {
+const tryRead = (path: string): string | undefined => ifExists(() => fs.readFileSync(path, 'latin1'));
+
+function ifExists<Result>(call: () => Result): Result | undefined {
   try {
-    return fs.readFileSync(path, 'latin1');
+    return call();
   } catch (error) {
     if (errnoOf(error) === 'ENOENT') return undefined;
     throw error;

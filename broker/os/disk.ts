@@ -15,6 +15,7 @@ import {
   type DiskSpace,
   type OpenMode,
 } from '../port/disk.ts';
+import type { Logger } from '../port/logger.ts';
 import { allocateAligned } from './aligned-memory.ts';
 import { deviceWaits } from './device-waits.ts';
 import { lockDirectory } from './directory-lock.ts';
@@ -89,6 +90,16 @@ export const nodeDisk: Disk = {
     return { totalBytes: stats.blocks * stats.bsize, freeBytes: stats.bavail * stats.bsize };
   },
 };
+
+/** Like `nodeDisk`, but warns if it locks a folder without the kernel. */
+export const nodeDiskWith = (logger: Logger): Disk => ({
+  ...nodeDisk,
+  lockDirectory(directory: string): DirectoryLock | undefined {
+    const message = 'the data folder has no kernel lock; a broker in another container could damage it';
+    const onFallback = (reason: string): void => logger.warn(message, { directory, reason });
+    return withDiskErrors(directory, () => lockDirectory(directory, { onFallback }));
+  },
+});
 
 /**
  * Opens or creates a file of `size` bytes. A file of that size is complete, since it was renamed only after its sync. A file of

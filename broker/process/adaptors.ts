@@ -4,7 +4,7 @@ import { receiveBufferBytes, tlsHandshakeMs } from '../limits.ts';
 import { nodeCrc32c } from '../os/checksum.ts';
 import { systemClock } from '../os/clock.ts';
 import { nodeCryptography } from '../os/cryptography.ts';
-import { nodeDisk } from '../os/disk.ts';
+import { nodeDiskWith } from '../os/disk.ts';
 import { systemRandom } from '../os/random.ts';
 import { TcpNetwork } from '../os/tcp.ts';
 import { systemTimers } from '../os/timers.ts';
@@ -25,7 +25,7 @@ export function portsFor(logger: Logger): BrokerPorts {
     clock: systemClock,
     timers: systemTimers,
     random: systemRandom,
-    disk: nodeDisk,
+    disk: nodeDiskWith(logger),
     network: new TcpNetwork({
       receiveBufferBytes,
       handshakeMs: tlsHandshakeMs,
