@@ -23,6 +23,7 @@ import { cordonedNodeOf } from './lost-volumes.ts';
 import type { ClusterPlan } from './plan.ts';
 import { allMigrationWords } from './pool-volumes.ts';
 import { classWords, isUnbound, type RefusedVolumeChange } from './storage-plan.ts';
+import { wrongRackWords, zoneSummary } from './zone-summary.ts';
 
 /** Problems of the executed steps. */
 export interface StepProblems {
@@ -331,6 +332,7 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     input.plan.prerequisite ??
     lossSummary(input) ??
     lostVolumeSummary(input) ??
+    zoneSummary(cluster, facts) ??
     serviceSummary(input) ??
     settingsSummary(input) ??
     conflictSummary(input) ??
@@ -359,11 +361,13 @@ export function summaryOf(input: SummaryInput): Summary {
     const update = updatesWaitFor === '' ? '' : ` An update waits for ${updatesWaitFor}.`;
     return ready(
       'Serving',
-      `${replicas} of ${replicas} brokers are ready.${update}${unreplicatedWords(facts)}`,
+      `${replicas} of ${replicas} brokers are ready.${update}${wrongRackWords(facts)}${unreplicatedWords(facts)}`,
     );
   }
   if (found.kind !== 'working') return found;
-  const message = [found.message, allMigrationWords(cluster, facts)].join(' ').trimEnd();
+  const message = [found.message + wrongRackWords(facts), allMigrationWords(cluster, facts)]
+    .join(' ')
+    .trimEnd();
   // While paused, the operator does not continue this work.
   return paused
     ? stalled('Paused', `${message} The operator does nothing while spec.paused is true.`)

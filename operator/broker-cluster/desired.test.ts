@@ -257,3 +257,21 @@ test('a broker has default resource requests, but never above its limits', () =>
     limits: { cpu: '50m' },
   });
 });
+
+// Each other fingerprint restarts all brokers at an upgrade of the operator, also those with an image in their spec.
+test('the fingerprint of a pod template is that of the last release', () => {
+  const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
+  const template = { spec: { affinity: { nodeAffinity, podAntiAffinity: {} } } };
+  const fingerprintOf = (
+    zone: string | undefined,
+    spec: Partial<BrokerCluster['spec']>,
+  ): string | undefined => {
+    const options = { defaultImage: 'caudal:1', advertisedOf: () => 'INTERNAL://a:1' };
+    const { statefulSets } = desiredFor(cluster(spec), { ...options, members: [{ ...member, zone }] });
+    return statefulSets.get(member.id)?.spec.template.metadata.annotations[templateAnnotation];
+  };
+  assert.equal(fingerprintOf(undefined, {}), 'f4e44d22ee');
+  assert.equal(fingerprintOf(undefined, { zones: ['a', 'b'] }), '1d934e1853');
+  assert.equal(fingerprintOf('a', {}), 'be3222526f');
+  assert.equal(fingerprintOf('a', { template }), 'e62478a459');
+});

@@ -107,7 +107,11 @@ export class FactGatherer {
     const brokers = await this.#brokers(cluster);
     const objects = this.#objectsOfBrokers(cluster);
     const overview = await this.#overview(cluster, brokers, objects);
-    const present = { brokers, ...objects, overview, pools, nodes: this.#byName<Node>(nodes) };
+    const places = {
+      nodes: this.#byName<Node>(nodes),
+      volumes: this.#byName<PersistentVolume>(persistentVolumes),
+    };
+    const present = { brokers, ...objects, overview, pools, ...places };
     const members = membersOf(cluster, present);
     const nodeTls = wantedNodeTls(cluster, { ...present, members });
     const settings = settingsOf(
@@ -120,7 +124,6 @@ export class FactGatherer {
       nodeTls,
       brokers: members.some(({ isLeaving }) => isLeaving) ? await this.#withDisks(cluster, brokers) : brokers,
       members,
-      volumes: this.#byName<PersistentVolume>(persistentVolumes),
       backup: this.#stores
         .of<BrokerBackup>(brokerBackups)
         .get({ namespace, name: cluster.spec.restoreFrom ?? '' }),

@@ -9,6 +9,7 @@ import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 import { type BrokerFacts, type ClusterFacts, failureOf, isTerminating } from './facts.ts';
 import { hostLabel } from './names.ts';
+import { nameField, requirementsOf } from './node-affinity.ts';
 import type { Node, PersistentVolume, Pod, PersistentVolumeClaim } from './objects.ts';
 
 export interface LostVolume {
@@ -21,25 +22,45 @@ export interface LostVolume {
   readonly isDue: boolean;
 }
 
-/** Returns the only nodes on which a volume exists, by their host names. Undefined if it has no such limit. */
-function hostsOf({ spec }: PersistentVolume): readonly string[] | undefined {
-  const terms = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
-  const hosts = terms.map(
-    ({ matchExpressions = [] }) =>
-      matchExpressions.find(({ key, operator }) => key === hostLabel && operator === 'In')?.values,
-  );
-  return hosts.length === 0 || hosts.includes(undefined)
-    ? undefined
-    : hosts.flatMap((values) => values ?? []);
+/**
+ * Keys whose value is one node. Other keys may stand for a zone or a rack, whose volumes return with a new node. The two cannot be told
+ * apart once the node is gone, so this is a list: Kubernetes, TopoLVM, OpenEBS and DirectPV.
+ */
+const nodeKeys: ReadonlySet<string> = new Set([
+  hostLabel,
+  nameField,
+  'topology.topolvm.io/node',
+  'topology.topolvm.cybozu.com/node',
+  'openebs.io/nodename',
+  'openebs.io/nodeid',
+  'directpv.min.io/node',
+]);
+
+interface Host {
+  readonly key: string;
+  readonly name: string;
 }
 
-const hostOf = ({ metadata }: Node): string => metadata.labels?.[hostLabel] ?? metadata.name;
+/** Returns the only nodes on which a volume exists. Empty if it has no such limit. */
+function hostsOf({ spec }: PersistentVolume): readonly Host[] {
+  const terms = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
+  const limits = terms.flatMap(
+    (term) => requirementsOf(term).find(({ key, operator }) => nodeKeys.has(key) && operator === 'In') ?? [],
+  );
+  if (limits.length < terms.length) return [];
+  return limits.flatMap(({ key, values = [] }) => values.map((name) => ({ key, name })));
+}
+
+/** A node that has joined again lacks the label of a CSI driver until the driver has started, so its name counts too. */
+const nodesOf = (hosts: readonly Host[], { nodes }: ClusterFacts): readonly Node[] =>
+  [...nodes.values()].filter(({ metadata }) =>
+    hosts.some(({ key, name }) => (metadata.labels?.[key] ?? metadata.name) === name),
+  );
 
 /** Returns the name of a cordoned node, if the volume of a broker exists only there. */
-export function cordonedNodeOf(id: number, { claims, volumes, nodes }: ClusterFacts): string | undefined {
-  const volume = volumes.get(claims.get(id)?.spec.volumeName ?? '');
-  const hosts = (volume && hostsOf(volume)) ?? [];
-  const possible = [...nodes.values()].filter((node) => hosts.includes(hostOf(node)));
+export function cordonedNodeOf(id: number, facts: ClusterFacts): string | undefined {
+  const volume = facts.volumes.get(facts.claims.get(id)?.spec.volumeName ?? '');
+  const possible = volume === undefined ? [] : nodesOf(hostsOf(volume), facts);
   return possible.every(({ spec }) => spec?.unschedulable === true) ? possible[0]?.metadata.name : undefined;
 }
 
@@ -48,10 +69,10 @@ function lostVolumeOf({ id, pod }: BrokerFacts, facts: ClusterFacts): Omit<LostV
   const volume = facts.volumes.get(claim?.spec.volumeName ?? '');
   if (claim === undefined || volume === undefined || isTerminating(pod)) return undefined;
   if (failureOf(pod)?.kind !== 'unschedulable') return undefined;
-  const [host, ...others] = hostsOf(volume) ?? [];
-  const existing = new Set(Array.from(facts.nodes.values(), hostOf));
-  if (host === undefined || [host, ...others].some((name) => existing.has(name))) return undefined;
-  return { id, pod, claim, node: host };
+  const hosts = hostsOf(volume);
+  const [host] = hosts;
+  if (host === undefined || nodesOf(hosts, facts).length > 0) return undefined;
+  return { id, pod, claim, node: host.name };
 }
 
 /** Returns true if the other brokers have all records of this one. */

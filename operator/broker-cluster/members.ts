@@ -1,6 +1,6 @@
 /**
- * Decides which brokers a cluster has. Each broker keeps its id, its volume and its zone until it is removed. The ids are unique in the
- * cluster, also with pools.
+ * Decides which brokers a cluster has. Each broker keeps its id and its volume until it is removed. The ids are unique in the cluster, also
+ * with pools.
  *
  * If no broker is wanted, the cluster is off, and nobody leaves.
  */
@@ -10,10 +10,9 @@ import { type ClusterFacts, hasAnnotation, isTerminating, lastingCount, type Mem
 import * as names from './names.ts';
 import type { StatefulSet } from './objects.ts';
 import { clusterFor, deletedPool, replicasOutside } from './pools.ts';
-import { isUnbound } from './storage-plan.ts';
-import { leastUsedZone, zoneOfNode } from './zones.ts';
+import { type ZoneFacts, zonesOf } from './zones.ts';
 
-type MemberFacts = Pick<ClusterFacts, 'statefulSets' | 'brokers' | 'claims' | 'nodes' | 'overview' | 'pools'>;
+type MemberFacts = ZoneFacts & Pick<ClusterFacts, 'pools'>;
 
 const isDeleted = ({ metadata }: StatefulSet): boolean => metadata.deletionTimestamp !== undefined;
 const ascending = (left: number, right: number): number => left - right;
@@ -22,7 +21,8 @@ const ascending = (left: number, right: number): number => left - right;
 export function membersOf(cluster: BrokerCluster, facts: MemberFacts): readonly Member[] {
   const { metadata } = cluster;
   const chosen = chosenMembers(cluster, facts);
-  // A single broker that is replaced counts as one, so that it does not restart for a zone.
+  // A single broker may run in any zone, so that it can follow a volume that several zones can use. While it is replaced, it counts as
+  // one, so that it does not restart for a zone.
   const zones = lastingCount(chosen) < 2 ? undefined : zonesOf(cluster, chosen, facts);
   const isFromFirstRelease =
     facts.statefulSets.get(1)?.metadata.name === metadata.name ||
@@ -87,35 +87,4 @@ function groupsOf(
       returning: idsIn(returning).toSorted(ascending),
     };
   });
-}
-
-/** A single broker may run in any zone, so that it can follow a volume that several zones can use. */
-function zonesOf(
-  cluster: BrokerCluster,
-  members: readonly ChosenMember[],
-  facts: MemberFacts,
-): ReadonlyMap<number, string> {
-  const zones = new Map<number, string>();
-  for (const { id } of members) {
-    const zone = presentZone(id, facts);
-    if (zone !== undefined) zones.set(id, zone);
-  }
-  for (const { id, pool } of members) {
-    const claim = facts.claims.get(id);
-    // The scheduler knows the zone of an existing volume. The next reconciliation sees it at the pod.
-    if (zones.has(id) || (claim !== undefined && !isUnbound(claim))) continue;
-    const zone = leastUsedZone(clusterFor(cluster, pool), facts.nodes, [...zones.values()]);
-    if (zone !== undefined) zones.set(id, zone);
-  }
-  return zones;
-}
-
-/** Returns the zone that was chosen before, or else the one in which the pod runs. */
-function presentZone(id: number, { statefulSets, brokers, nodes }: MemberFacts): string | undefined {
-  const pod = brokers.find((broker) => broker.id === id)?.pod;
-  // The StatefulSet is missing for a moment when its volume template changes.
-  const chosen = [statefulSets.get(id)?.spec.template, pod]
-    .map((object) => object?.metadata.annotations?.[names.zoneAnnotation])
-    .find((zone) => zone !== undefined);
-  return chosen ?? zoneOfNode(nodes.get(pod?.spec?.nodeName ?? ''));
 }

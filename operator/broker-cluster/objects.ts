@@ -165,20 +165,23 @@ export interface PersistentVolumeClaim extends KubeObject {
   };
 }
 
+export interface NodeRequirement {
+  readonly key: string;
+  readonly operator: string;
+  readonly values?: readonly string[];
+}
+
+export interface NodeSelectorTerm {
+  readonly matchExpressions?: readonly NodeRequirement[];
+  readonly matchFields?: readonly NodeRequirement[];
+}
+
+export interface NodeSelector {
+  readonly nodeSelectorTerms: readonly NodeSelectorTerm[];
+}
+
 export interface PersistentVolume extends KubeObject {
-  readonly spec: {
-    readonly nodeAffinity?: {
-      readonly required?: {
-        readonly nodeSelectorTerms: readonly {
-          readonly matchExpressions?: readonly {
-            readonly key: string;
-            readonly operator: string;
-            readonly values?: readonly string[];
-          }[];
-        }[];
-      };
-    };
-  };
+  readonly spec: { readonly nodeAffinity?: { readonly required?: NodeSelector } };
 }
 
 export interface Node extends KubeObject {

@@ -14,6 +14,7 @@ import { mergeOver } from './merge.ts';
 import type { Member } from './facts.ts';
 import * as names from './names.ts';
 import { nodeAddressVariables, withNodeAddressWait } from './node-addresses.ts';
+import { withRequirement } from './node-affinity.ts';
 import { nodeTlsIn } from './node-tls.ts';
 import type { PodContainer, PodTemplate } from './objects.ts';
 
@@ -140,20 +141,14 @@ function withRequests(spec: JsonObject): JsonObject {
   return { ...spec, containers };
 }
 
-function affinityOf(zones: readonly string[]): JsonObject {
-  const expressions = [{ key: names.zoneLabel, operator: 'In', values: zones }];
-  return {
-    nodeAffinity: {
-      requiredDuringSchedulingIgnoredDuringExecution: {
-        nodeSelectorTerms: [{ matchExpressions: expressions }],
-      },
-    },
-  };
+/** The zone is added after the merge, since a node affinity in spec.template would replace it. */
+function withZones(spec: JsonObject, cluster: BrokerCluster, { zone }: Member): JsonObject {
+  const values = zone === undefined ? (cluster.spec.zones ?? []) : [zone];
+  return values.length === 0 ? spec : withRequirement(spec, { key: names.zoneLabel, operator: 'In', values });
 }
 
 function podSpec(cluster: BrokerCluster, member: Member, options: TemplateOptions): JsonObject {
   const { metadata, spec } = cluster;
-  const zones = member.zone === undefined ? spec.zones : [member.zone];
   const labelSelector = { matchLabels: names.selectorLabels(metadata.name) };
   const spread = (topologyKey: string): JsonObject => ({
     maxSkew: 1,
@@ -176,7 +171,6 @@ function podSpec(cluster: BrokerCluster, member: Member, options: TemplateOption
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },
     },
-    ...(zones === undefined || zones.length === 0 ? {} : { affinity: affinityOf(zones) }),
     topologySpreadConstraints: [spread(names.zoneLabel), spread(names.hostLabel)],
     containers: [brokerContainer(cluster, member, options)],
     volumes: [
@@ -193,6 +187,8 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
   const { metadata, spec } = cluster;
   const { labels = {}, annotations = {} } = spec.template?.metadata ?? {};
   const restart = metadata.annotations?.[restartAnnotation];
+  const mergedWith = (settings: string): JsonObject =>
+    mergeOver(podSpec(cluster, member, { ...options, settings }), spec.template?.spec);
   const templateWith = (settings: string): PodTemplate => ({
     metadata: {
       labels: {
@@ -209,10 +205,7 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
         [names.settingsAnnotation]: settings,
       },
     },
-    spec: withNodeAddressWait(
-      cluster,
-      withRequests(mergeOver(podSpec(cluster, member, { ...options, settings }), spec.template?.spec)),
-    ),
+    spec: withNodeAddressWait(cluster, withRequests(withZones(mergedWith(settings), cluster, member))),
   });
   const template = templateWith(options.settings);
   // The settings have their own fingerprint, since most of them change without a restart.

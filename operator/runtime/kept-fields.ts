@@ -77,7 +77,7 @@ const keptFields: ReadonlyMap<string, FieldNames> = new Map([
   // The workload that a ConsumerGroup scales.
   ['Deployment', { spec: ['replicas'], status: [] }],
   ['StatefulSet', { spec: ['replicas'], status: [] }],
-  // To find volumes that were lost with their node.
+  // To find the zones of volumes, and those that were lost with their node.
   ['PersistentVolume', { spec: ['nodeAffinity'], status: [] }],
   // A claim that a user created in advance, with the name that the claim of a broker will have.
   [

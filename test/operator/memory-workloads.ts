@@ -167,15 +167,26 @@ export class MemoryWorkloads {
   #makePod(set: StatefulSet, name: string): void {
     const { namespace = '' } = set.metadata;
     const { metadata, spec } = set.spec.template;
-    const nodeName = nodeNames[this.#addresses % nodeNames.length] ?? '';
     const labels = { ...metadata.labels, 'statefulset.kubernetes.io/pod-name': name };
     const pod: ObjectMeta = { ...metadata, name, namespace, labels, ownerReferences: [ownerOf(set)] };
     this.#kubernetes.create<Pod>(pods, {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: pod,
-      spec: { ...(spec as unknown as PodSpec), nodeName },
+      spec: spec as unknown as PodSpec,
     });
+  }
+
+  /** Gives the pod a node in one of the zones that it requires. Tests use `unschedulable` if there is none. */
+  #schedule(pod: Pod): Pod {
+    const terms = JSON.stringify(requiredTermsOf(pod));
+    const inZone = nodeNames.filter((_, index) => terms.includes(`"zone-${index}"`));
+    const possible = inZone.length > 0 ? inZone : nodeNames;
+    const nodeName = possible[this.#addresses % possible.length] ?? '';
+    return this.#kubernetes.edit<Pod>(pods, keyOf(pod), (object) => ({
+      ...object,
+      spec: { ...object.spec!, nodeName },
+    }));
   }
 
   #provision(claim: PersistentVolumeClaim): void {
@@ -266,6 +277,9 @@ export class MemoryWorkloads {
   #start(pod: Pod, crashesBefore = 0): void {
     const { uid = '' } = pod.metadata;
     const obstacle = this.#obstacle(pod);
+    const isSchedulable = obstacle?.conditions?.[0]?.reason !== 'Unschedulable';
+    if (isSchedulable && pod.spec?.nodeName === undefined && !isPreflight(pod))
+      return this.#start(this.#schedule(pod), crashesBefore);
     if (obstacle !== undefined) {
       if (!isDeepStrictEqual(obstacle, pod.status))
         this.#kubernetes.edit<Pod>(pods, keyOf(pod), (object) => ({ ...object, status: obstacle }));
@@ -336,6 +350,19 @@ export const isPreflight = ({ metadata }: Pod): boolean =>
 
 const containersOf = ({ spec }: Pod): readonly Container[] =>
   (spec?.containers ?? []) as unknown as Container[];
+
+interface Affinity {
+  readonly nodeAffinity?: {
+    readonly requiredDuringSchedulingIgnoredDuringExecution?: {
+      readonly nodeSelectorTerms: readonly object[];
+    };
+  };
+}
+
+/** The terms of the node affinity that a pod requires. */
+export const requiredTermsOf = ({ spec }: Pod): readonly object[] =>
+  (spec as { readonly affinity?: Affinity }).affinity?.nodeAffinity
+    ?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
 
 /** The ConfigMap with the settings file of a pod. */
 export const settingsKeyOf = ({ metadata: { namespace = '' }, spec }: Pod): ObjectKey => ({
