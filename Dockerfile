@@ -27,4 +27,4 @@ EXPOSE 9092 9644
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/opt/caudal/bin/caudal"]
 # No flag for the listeners and for log.dirs, so that the environment can set them. The default listener is port 9092.
-CMD ["broker", "--set", "log.dir=/var/lib/caudal", "--admin", "0.0.0.0:9644"]
+CMD ["broker", "--set", "log.dir=/var/lib/caudal", "--admin", ":9644"]

@@ -466,6 +466,12 @@ spec:
                       message: port 9644 is that of the admin endpoint
                     - rule: self.all(l, l.port != 9642 && l.port != 9643)
                       message: ports 9642 and 9643 are for the brokers themselves
+                clusterDomain:
+                  type: string
+                  maxLength: 128
+                  description: The DNS domain of the Kubernetes cluster, such as cluster.local. With it, listeners of type Internal
+                    advertise full names, and their certificate has these names. If omitted, the names end in .svc.
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                 security:
                   type: object
                   properties:

@@ -16,7 +16,6 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: consumer

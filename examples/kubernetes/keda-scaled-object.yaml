@@ -11,11 +11,12 @@ spec:
   triggers:
     - type: kafka
       metadata:
-        bootstrapServers: main-bootstrap:9092
+        # KEDA resolves the name in its own namespace. Replace default with the namespace of the BrokerCluster.
+        bootstrapServers: main-bootstrap.default.svc:9092
         consumerGroup: billing
         topic: orders
         lagThreshold: "500"
         # Never start more consumers than partitions.
         allowIdleConsumers: "false"
-        # A group without committed offsets has no lag, so it does not start the maximum number of consumers.
+        # Each partition without a committed offset counts as a lag of 1. So a new group gets a consumer, also with minReplicaCount: 0.
         scaleToZeroOnInvalidOffset: "false"

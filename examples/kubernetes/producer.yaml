@@ -15,7 +15,6 @@ spec:
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: producer

@@ -38,6 +38,11 @@ rollout:
   # no image. The next cluster begins when another one is ready again, has failed, or takes more than 10 minutes.
   clustersAtOnce: 1
 
+brokers:
+  # -- Give the pods of brokers 1000 as runAsUser, runAsGroup and fsGroup. Without an fsGroup, a broker cannot write to most volumes. Set
+  # it to false on OpenShift, which assigns all three itself. A change restarts all brokers.
+  fixedUser: true
+
 crds:
   # -- Run a Job at each install and upgrade that updates the custom resource definitions (CRDs) to the version of this chart. Helm
   # itself installs missing CRDs but never updates them. The chart never deletes CRDs. Set it to false if you apply crds/ yourself.
@@ -68,11 +73,10 @@ rbac:
 # -- Labels and annotations of all pods of the chart, including the pods of Jobs and tests.
 podLabels: {}
 podAnnotations: {}
-# -- Security context of the pods of the chart. The default meets the restricted Pod Security Standard.
+# -- Security context of the pods of the chart. The default meets the restricted Pod Security Standard. The pods run as the user of the
+# image, 1000, unless the platform assigns another one.
 podSecurityContext:
   runAsNonRoot: true
-  runAsUser: 1000
-  runAsGroup: 1000
   seccompProfile:
     type: RuntimeDefault
 securityContext:

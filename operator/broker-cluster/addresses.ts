@@ -68,7 +68,7 @@ export function advertisedListeners(
     const service = serviceOf(cluster, listener, services);
     const address =
       listener.type === 'Internal'
-        ? addressOf({ host, port: listener.port })
+        ? addressOf({ host: names.withDomain(cluster, host), port: listener.port })
         : externalAddress(listener, service, {
             port: portOf(listener, service, id),
             node: nodeAddressReference(listener),
@@ -113,9 +113,8 @@ function bootstrapServers(cluster: BrokerCluster, listener: ListenerSpec, facts:
   const { name, namespace = '' } = cluster.metadata;
   if (listener.type === 'Internal') {
     const exists = facts.services.some(({ metadata }) => metadata.name === names.bootstrapName(name));
-    return exists
-      ? addressOf({ host: `${names.bootstrapName(name)}.${namespace}.svc`, port: listener.port })
-      : '';
+    const host = names.withDomain(cluster, `${names.bootstrapName(name)}.${namespace}.svc`);
+    return exists ? addressOf({ host, port: listener.port }) : '';
   }
   const service = serviceOf(cluster, listener, facts.services);
   const [port] = service?.spec.ports ?? [];

@@ -46,7 +46,9 @@ function namesOfListener(
   const { type, advertisedHost, nodeAddressType = 'InternalIP' } = listener;
   if (type === 'Internal') {
     const endings = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`];
-    return [...endings.map((ending) => names.bootstrapName(name) + ending), ...podNames(cluster)];
+    const hosts = [...endings.map((ending) => names.bootstrapName(name) + ending), ...podNames(cluster)];
+    const full = hosts.filter((host) => host.endsWith('.svc')).map((host) => names.withDomain(cluster, host));
+    return [...hosts, ...full];
   }
   if (advertisedHost !== undefined) return [advertisedHost];
   if (type === 'LoadBalancer') {

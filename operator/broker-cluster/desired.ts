@@ -47,7 +47,7 @@ export interface Desired {
 }
 
 /** What the installation of the operator gives to all clusters. */
-export interface ClusterDefaults extends Pick<TemplateOptions, 'defaultImage'> {
+export interface ClusterDefaults extends Pick<TemplateOptions, 'defaultImage' | 'hasFixedUser'> {
   /** If omitted, the clusters have no NetworkPolicy. */
   readonly adminClients?: AdminClients | undefined;
 }

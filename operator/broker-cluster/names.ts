@@ -171,6 +171,10 @@ export const preflightName = (cluster: string): string => `${cluster}-preflight`
 export const podHost = (cluster: string, pod: string, namespace: string): string =>
   `${pod}.${headlessName(cluster)}.${namespace}.svc`;
 
+/** Completes a name that ends in `.svc` for clients, if the spec has the domain. Not all resolvers try their search domains for it. */
+export const withDomain = ({ spec }: BrokerCluster, host: string): string =>
+  spec.clusterDomain === undefined ? host : `${host}.${spec.clusterDomain}`;
+
 /** Labels that select the pods of a cluster. */
 export const selectorLabels = (cluster: string): Readonly<Record<string, string>> => ({
   'app.kubernetes.io/name': 'caudal',

@@ -274,12 +274,13 @@ function takenNames({ around, statefulSets: sets }: Desired, { members, foreign 
 function desiredObjects(
   cluster: BrokerCluster,
   facts: ClusterFacts,
-  { defaultImage, adminClients }: ClusterDefaults,
+  { defaultImage, hasFixedUser, adminClients }: ClusterDefaults,
 ): Desired {
   const keepSettings = keptSettings(cluster, facts);
   const inUse = keepSettings === undefined ? facts.nodeTls : nodeTlsIn(keepSettings);
   return desiredFor(cluster, {
     defaultImage,
+    hasFixedUser,
     adminClients,
     members: facts.members,
     clusterId: clusterIdOf(cluster, facts),

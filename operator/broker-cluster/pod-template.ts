@@ -18,8 +18,8 @@ import { withRequirement } from './node-affinity.ts';
 import { nodeTlsIn } from './node-tls.ts';
 import type { PodContainer, PodTemplate } from './objects.ts';
 
-/** User id of the image. */
-const userId = 1000;
+/** The user of the image. Containers from spec.template get it too, so their images may have root as their user. */
+const fixedUser = { runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 };
 /** Maximum time until a process has opened its admin port. */
 const startTimeoutSeconds = 120;
 /** Time until all nodes route new connections to other pods. kube-proxy updates its rules once a second. */
@@ -28,6 +28,8 @@ const drainSeconds = 3;
 export interface TemplateOptions {
   /** The image if the spec has none. */
   readonly defaultImage: string;
+  /** False if the platform assigns the user and the groups of pods, as OpenShift does. */
+  readonly hasFixedUser?: boolean | undefined;
   /** Fingerprint of the settings, which is part of the name of their ConfigMap. */
   readonly settings: string;
   /** Returns `advertised.listeners` of a broker, with references to POD_NAME and HOST_IP. */
@@ -164,9 +166,7 @@ function podSpec(cluster: BrokerCluster, member: Member, options: TemplateOption
     terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
     securityContext: {
       runAsNonRoot: true,
-      runAsUser: userId,
-      runAsGroup: userId,
-      fsGroup: userId,
+      ...(options.hasFixedUser === false ? {} : fixedUser),
       // Otherwise Kubernetes changes the group of all files on the volume at each start.
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },

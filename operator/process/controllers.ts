@@ -51,6 +51,7 @@ export function createControllers(
       cryptography: operatorCryptography,
       admin: new KafkaBrokerAdmin(cache),
       defaultImage: brokerImage(),
+      hasFixedUser: process.env['CAUDAL_BROKER_FIXED_USER'] !== 'false',
       pullSecrets: pullSecrets(),
       adminClients: adminClients(),
       operatorVersion: version,

@@ -77,7 +77,7 @@ test('pods follow the restricted Pod Security Standard and have a memory limit',
     assert.equal(spec.automountServiceAccountToken, false, file);
     assert.deepEqual(
       spec.securityContext,
-      { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: 'RuntimeDefault' } },
+      { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
       file,
     );
     for (const { securityContext, resources } of spec.containers) {
@@ -89,6 +89,15 @@ test('pods follow the restricted Pod Security Standard and have a memory limit',
       assert.deepEqual(securityContext, restricted, file);
       assert.ok('memory' in resources.limits, file);
     }
+  }
+});
+
+test('the addresses for KEDA name their namespace, because KEDA resolves them in its own', () => {
+  for (const file of ['examples/kubernetes/keda-scaled-object.yaml', 'docs/metrics.md']) {
+    const text = readFileSync(join(root, file), 'utf8');
+    const addresses = text.match(/(?<=(?:bootstrapServers|serverAddress): "?)[^\s",]+/g) ?? [];
+    assert.notEqual(addresses.length, 0, file);
+    for (const address of addresses) assert.match(address, /\.[\w-]+\.svc:\d+$/, file);
   }
 });
 

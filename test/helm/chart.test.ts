@@ -165,6 +165,22 @@ test('every pod meets the restricted Pod Security Standard and sets its resource
   }
 });
 
+test('no pod of the chart has a fixed user or group, which OpenShift would reject', options, async () => {
+  assert.doesNotMatch(await renderText('everything'), /runAsUser|runAsGroup|fsGroup/);
+  const variable = /name: CAUDAL_BROKER_FIXED_USER\s+value: "false"/;
+  assert.doesNotMatch(await renderText('defaults', ['brokers=null']), variable);
+  assert.match(await renderText('defaults', ['brokers.fixedUser=false']), variable);
+});
+
+test(
+  'the admin addresses of the chart and the image have no host, so that probes reach them by IPv6 too',
+  options,
+  async () => {
+    assert.match(await renderText('defaults'), /- --admin=:8080\n/);
+    assert.match(readFileSync(join(root, 'Dockerfile'), 'utf8'), /"--admin", ":9644"/);
+  },
+);
+
 test('every object has the recommended labels and those of commonLabels', options, async () => {
   const objects = await render('everything');
   const recommended = ['name', 'instance', 'version', 'component', 'part-of', 'managed-by'];

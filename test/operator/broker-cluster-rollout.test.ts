@@ -30,6 +30,7 @@ class World {
   /** Namespaces whose broker exits at each start. */
   readonly failing = new Set<string>();
   adminClients: AdminClients | undefined;
+  hasFixedUser = true;
   /** Maximum number of clusters that had no serving broker at the same time. */
   awayMax = 0;
   readonly #brokers = new MemoryBrokers();
@@ -67,6 +68,7 @@ class World {
         clustersAtOnce,
         pullSecrets: ['registry'],
         adminClients: this.adminClients,
+        hasFixedUser: this.hasFixedUser,
       }),
     );
     this.#driver = driver;
@@ -174,4 +176,17 @@ test('the upgrade continues after a while when the broker of one cluster does no
   assert.equal(world.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
   assert.match(world.messages()[0] ?? '', /it is broken/);
   assert.equal(world.messages().filter((text) => /brokers are ready/.test(text)).length, 3);
+});
+
+test('without a fixed user, the pods of brokers leave user and groups to the platform', async () => {
+  const world = new World();
+  world.hasFixedUser = false;
+  world.install('caudal:1');
+  await world.run(1);
+  const [pod] = world.kubernetes.all<Pod>(pods);
+  assert.deepEqual((pod?.spec as { securityContext?: object }).securityContext, {
+    runAsNonRoot: true,
+    fsGroupChangePolicy: 'OnRootMismatch',
+    seccompProfile: { type: 'RuntimeDefault' },
+  });
 });

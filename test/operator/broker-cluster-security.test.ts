@@ -354,3 +354,19 @@ test('without cert-manager, the condition says so, and the brokers start', async
   await world.settle();
   assert.deepEqual([world.condition('Stalled'), world.brokers.starts], ['True NoCertManager', 1]);
 });
+
+test('with clusterDomain, clients get full names that the certificate has, and the quorum keeps its addresses', async () => {
+  const world = await started({ replicas: 3, listeners: [secure] });
+  world.edit(() => ({ clusterDomain: 'k8s.example.org' }));
+  await world.settle();
+  assert.equal(world.condition('Ready'), 'True Serving');
+  const bootstrap = 'orders-bootstrap.a.svc.k8s.example.org';
+  const host = `${world.pod.metadata.name}.orders-brokers.a.svc`;
+  assert.equal(world.cluster.status?.listeners?.[0]?.bootstrapServers, `${bootstrap}:9093`);
+  assert.equal(
+    world.inForce('advertised.listeners'),
+    `SECURE://${host}.k8s.example.org:9093,INTER_BROKER://${host}:9642,METADATA_QUORUM://${host}:9643`,
+  );
+  const served = new X509Certificate(filesOf(world)['listeners.crt']!);
+  for (const name of [bootstrap, `${host}.k8s.example.org`, host]) assert.ok(served.checkHost(name), name);
+});

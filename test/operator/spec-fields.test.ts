@@ -63,6 +63,7 @@ const full: BrokerClusterSpec = {
     deletionPolicy: 'Delete',
   },
   zones: ['zone-0', 'zone-1'],
+  clusterDomain: 'cluster.local',
   replaceLostAfterSeconds: 60,
   resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
   config: { 'num.partitions': 2 },

@@ -34,7 +34,7 @@ spec:
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - operator
-            - --admin=0.0.0.0:8080
+            - --admin=:8080
             - --lease-name=caudal-operator-{{ include "caudal.fullname" . }}
             {{- /* After `helm upgrade --reuse-values`, values that the former chart did not have are missing. */}}
             - --clusters-at-once={{ (.Values.rollout).clustersAtOnce | default 1 }}
@@ -55,6 +55,10 @@ spec:
             {{- range . }}{{ $names = append $names .name }}{{ end }}
             - name: CAUDAL_BROKER_PULL_SECRETS
               value: {{ join "," $names }}
+            {{- end }}
+            {{- if eq (toString (.Values.brokers).fixedUser) "false" }}
+            - name: CAUDAL_BROKER_FIXED_USER
+              value: "false"
             {{- end }}
             {{- if .Values.networkPolicy.enabled }}
             {{- $pods := dict "matchLabels" (include "caudal.selectorLabels" . | fromYaml) }}

@@ -64,6 +64,7 @@ export interface BrokerClusterSpec {
   readonly resources?: ResourcesSpec;
   readonly config?: Settings;
   readonly listeners: readonly ListenerSpec[];
+  readonly clusterDomain?: string;
   readonly security?: SecuritySpec;
   readonly template?: TemplateSpec;
   readonly terminationGracePeriodSeconds: number;
@@ -290,6 +291,14 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         },
       ],
     }),
+    clusterDomain: optional(
+      text({
+        description:
+          'The DNS domain of the Kubernetes cluster, such as cluster.local. With it, listeners of type Internal advertise full names, and their certificate has these names. If omitted, the names end in .svc.',
+        maxLength: 128,
+        pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$',
+      }),
+    ),
     security: optional(securitySpec),
     template: optional(template),
     terminationGracePeriodSeconds: int32({

@@ -60,9 +60,7 @@ spec:
     spec:
       serviceAccountName: given
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
@@ -72,7 +70,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - operator
-            - --admin=0.0.0.0:8080
+            - --admin=:8080
             - --lease-name=caudal-operator-caudal-test
             - --clusters-at-once=1
           env:

@@ -436,9 +436,7 @@ spec:
     spec:
       serviceAccountName: caudal-test
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
@@ -448,7 +446,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - operator
-            - --admin=0.0.0.0:8080
+            - --admin=:8080
             - --lease-name=caudal-operator-caudal-test
             - --clusters-at-once=1
           env:
@@ -828,9 +826,7 @@ metadata:
 spec:
   restartPolicy: Never
   securityContext:
-    runAsGroup: 1000
     runAsNonRoot: true
-    runAsUser: 1000
     seccompProfile:
       type: RuntimeDefault
   automountServiceAccountToken: false
@@ -877,9 +873,7 @@ metadata:
 spec:
   restartPolicy: Never
   securityContext:
-    runAsGroup: 1000
     runAsNonRoot: true
-    runAsUser: 1000
     seccompProfile:
       type: RuntimeDefault
   automountServiceAccountToken: false
@@ -967,9 +961,7 @@ spec:
     spec:
       restartPolicy: Never
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: caudal-test-crds
@@ -1027,9 +1019,7 @@ spec:
     spec:
       restartPolicy: Never
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       automountServiceAccountToken: false
@@ -1086,9 +1076,7 @@ spec:
     spec:
       restartPolicy: Never
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: caudal-test-release

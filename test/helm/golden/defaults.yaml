@@ -436,9 +436,7 @@ spec:
     spec:
       serviceAccountName: caudal-test
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
@@ -448,7 +446,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - operator
-            - --admin=0.0.0.0:8080
+            - --admin=:8080
             - --lease-name=caudal-operator-caudal-test
             - --clusters-at-once=1
           env:
@@ -769,9 +767,7 @@ metadata:
 spec:
   restartPolicy: Never
   securityContext:
-    runAsGroup: 1000
     runAsNonRoot: true
-    runAsUser: 1000
     seccompProfile:
       type: RuntimeDefault
   automountServiceAccountToken: false
@@ -832,9 +828,7 @@ spec:
     spec:
       restartPolicy: Never
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: caudal-test-crds
@@ -892,9 +886,7 @@ spec:
     spec:
       restartPolicy: Never
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       automountServiceAccountToken: false
@@ -951,9 +943,7 @@ spec:
     spec:
       restartPolicy: Never
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: caudal-test-release

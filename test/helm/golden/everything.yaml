@@ -696,9 +696,7 @@ spec:
       imagePullSecrets:
         - name: pull
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       priorityClassName: system-cluster-critical
@@ -709,7 +707,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - operator
-            - --admin=0.0.0.0:8080
+            - --admin=:8080
             - --lease-name=caudal-operator-caudal
             - --clusters-at-once=1
             - --deletion-deadline=30m
@@ -1693,9 +1691,7 @@ spec:
   imagePullSecrets:
     - name: pull
   securityContext:
-    runAsGroup: 1000
     runAsNonRoot: true
-    runAsUser: 1000
     seccompProfile:
       type: RuntimeDefault
   nodeSelector:
@@ -1753,9 +1749,7 @@ spec:
   imagePullSecrets:
     - name: pull
   securityContext:
-    runAsGroup: 1000
     runAsNonRoot: true
-    runAsUser: 1000
     seccompProfile:
       type: RuntimeDefault
   nodeSelector:
@@ -1856,9 +1850,7 @@ spec:
       imagePullSecrets:
         - name: pull
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       nodeSelector:
@@ -1929,9 +1921,7 @@ spec:
       imagePullSecrets:
         - name: pull
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       nodeSelector:
@@ -2001,9 +1991,7 @@ spec:
       imagePullSecrets:
         - name: pull
       securityContext:
-        runAsGroup: 1000
         runAsNonRoot: true
-        runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
       nodeSelector:
