@@ -184,7 +184,7 @@ test('without a fixed user, the pods of brokers leave user and groups to the pla
   world.install('caudal:1');
   await world.run(1);
   const [pod] = world.kubernetes.all<Pod>(pods);
-  assert.deepEqual((pod?.spec as { securityContext?: object }).securityContext, {
+  assert.deepEqual((pod!.spec as { securityContext?: object }).securityContext, {
     runAsNonRoot: true,
     fsGroupChangePolicy: 'OnRootMismatch',
     seccompProfile: { type: 'RuntimeDefault' },
