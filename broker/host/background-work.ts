@@ -3,6 +3,7 @@
 import type { Offset } from '../base/brand.ts';
 import type { BrokerConfig } from '../core/metadata/config-tables.ts';
 import type { StoredPartition } from '../log/stored-partition.ts';
+import { CompactionProgress } from './replication/compaction-progress.ts';
 import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';
@@ -16,8 +17,8 @@ export interface UpkeepOptions {
   readonly ports: BrokerPorts;
   readonly storage: Storage;
   readonly replicas: ReplicaManager;
-  /** Without it, no records expire. */
-  readonly readers?: Pick<Readers, 'decisions' | 'watch'>;
+  /** Without it, no records expire, and compaction does not wait for other replicas. */
+  readonly readers?: Pick<Readers, 'decisions' | 'watch' | 'dependencies'>;
   readonly config: () => BrokerConfig;
 }
 
@@ -44,7 +45,7 @@ export class BackgroundWork {
   #running: Promise<void>[] = [];
 
   constructor(options: UpkeepOptions) {
-    const { ports, storage, replicas, config } = options;
+    const { ports, storage, replicas, readers, config } = options;
     const { timers } = ports;
     this.#options = options;
     this.housekeeping = new Housekeeping(storage.store, storage.checkpointer, {
@@ -53,6 +54,8 @@ export class BackgroundWork {
       walShareMax: limits.walShareMax,
       producerIdExpirationMs: () => config().producerIdExpirationMs,
     });
+    const progress =
+      readers && new CompactionProgress(storage.identity.nodeId, replicas, readers.dependencies.calls);
     this.cleaner = new LogCleaner({
       store: storage.store,
       compression: ports.compression,
@@ -61,6 +64,7 @@ export class BackgroundWork {
         new Promise((resolve) => void (ms > 0 ? timers.after(ms, resolve) : timers.atEndOfTurn(resolve))),
       checkpoint: () => this.housekeeping.checkpoint(),
       stableOffset: (stored) => cleanableEnd(replicas, stored),
+      otherReplicas: progress,
     });
   }
 

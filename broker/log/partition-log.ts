@@ -231,6 +231,9 @@ export class PartitionLog {
       const skipped = batchBaseOffset(memory, at) - this.logEndOffset;
       assert(skipped >= 0, 'a batch was adopted below the log end');
       if (skipped > 0) hasGap = true;
+      // Without this, a returning replica could keep records of an older epoch at the missing offsets.
+      if (this.epochs.latest() === undefined)
+        this.#assignEpoch(batchLeaderEpoch(memory, at), this.logEndOffset);
       this.#add({ held, start: at, end: next }, now);
       at = next;
     }
@@ -244,8 +247,7 @@ export class PartitionLog {
     held.chunk.retain();
     const baseOffset = batchBaseOffset(memory, start) as Offset;
     const lastOffset = batchLastOffset(memory, start);
-    if (this.epochs.assign(batchLeaderEpoch(memory, start) as LeaderEpoch, baseOffset))
-      this.epochsDirty = true;
+    this.#assignEpoch(batchLeaderEpoch(memory, start), baseOffset);
     const aborted = applyToProducers(this.producers, memory, start);
     const maxTimestamp = batchNewestTime(memory, start);
     const time = maxTimestamp < 0 ? (now ?? -1) : maxTimestamp;
@@ -253,6 +255,10 @@ export class PartitionLog {
     this.#pendingBytes += end - start;
     this.tail.add(slice, baseOffset, lastOffset + 1);
     this.logEndOffset = (lastOffset + 1) as Offset;
+  }
+
+  #assignEpoch(epoch: number, startOffset: Offset): void {
+    if (this.epochs.assign(epoch as LeaderEpoch, startOffset)) this.epochsDirty = true;
   }
 
   /** The pending batches, for the write-ahead log. */
@@ -335,8 +341,7 @@ export class PartitionLog {
   beginEpoch(epoch: LeaderEpoch): void {
     const latest = this.epochs.latest();
     if (latest !== undefined && latest.epoch >= epoch) return;
-    this.epochs.assign(epoch, this.logEndOffset);
-    this.epochsDirty = true;
+    this.#assignEpoch(epoch, this.logEndOffset);
   }
 
   /** Rolls the active segment unless it is empty. Returns true if it did. */

@@ -67,6 +67,8 @@ export class StoredPartition {
   snapshotOffset: number | undefined;
   /** Base offset of the segment where a recovery starts to scan, according to the last durable checkpoint. */
   recoverySegment = 0;
+  /** Highest end of a cleaning that this process has begun. It may not have finished. */
+  cleaningEnd = 0;
 
   constructor(log: PartitionLog, durable: boolean) {
     this.log = log;

@@ -38,6 +38,7 @@ import { addPartitionsToTxnRoute } from './api/add-partitions-to-txn.ts';
 import { announceChangesRoute } from './api/announce-changes.ts';
 import { afterGroupsKnow } from './api/create-partitions.ts';
 import { describeBacklogsRoute } from './api/describe-backlogs.ts';
+import { describeCompactionRoute } from './api/describe-compaction.ts';
 import { describeFoldsRoute } from './api/describe-folds.ts';
 import { describeGroupRetentionRoute } from './api/describe-group-retention.ts';
 import { describeTopicReadersRoute } from './api/describe-topic-readers.ts';
@@ -190,6 +191,7 @@ function dataRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRout
         await housekeeping.retainOne(partition.stored, partition.stored.log.logStartOffset);
       },
     }),
+    describeCompactionRoute(replicas),
     describeProducersRoute(replicas),
     writeTxnMarkersRoute(markers),
     describeLogDirsRoute({ replicas, logDir, space: () => disk.space(logDir) }),

@@ -42,7 +42,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
   range(quorumVersion, 0, kRaftVersion),
 ];
 
-/** Level 1 serves Caudal's own APIs between brokers. It is never finalized, so nodes without it can always join. */
+/** Level 1 serves Caudal's own APIs between brokers, level 2 also DescribeCompaction. It is never finalized, so nodes without it can always join. */
 export const ownApisVersion = 'caudal.api.version';
 
 /** Level 1 has topics with fewer partitions than before (`fold.ts`). The first fold finalizes it. */
@@ -51,7 +51,7 @@ export const foldVersion = 'caudal.fold.version';
 /** The features in the registration of a broker. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
-  range(ownApisVersion, 0, 1),
+  range(ownApisVersion, 0, 2),
   range(foldVersion, 0, 1),
 ];
 

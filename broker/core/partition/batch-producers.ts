@@ -3,8 +3,6 @@
 import type { Offset } from '../../base/brand.ts';
 import type { AbortedTxn } from '../../protocol/generated/record/aborted-txn.ts';
 import {
-  attribute,
-  batchAttributes,
   batchBaseOffset,
   batchBaseSequence,
   batchLastOffset,
@@ -13,7 +11,9 @@ import {
   batchNewestTime,
   batchProducerEpoch,
   batchProducerId,
+  batchRecordsCount,
   isControlBatch,
+  isTransactionalBatch,
 } from '../../protocol/record-batch.ts';
 import { markerIn } from '../../protocol/transaction-marker.ts';
 import type { ProducerState } from './producer-state.ts';
@@ -39,7 +39,8 @@ export function applyToProducers(
     baseSequence: batchBaseSequence(bytes, start),
     // Not the number of records: compaction may have removed some, but the sequence numbers stay.
     recordsCount: batchLastOffsetDelta(bytes, start) + 1,
-    transactional: (batchAttributes(bytes, start) & attribute.transactional) !== 0,
+    // A batch that compaction has emptied opens no transaction: the next leader may have removed its marker.
+    transactional: isTransactionalBatch(bytes, start) && batchRecordsCount(bytes, start) > 0,
   };
   producers.enterLeaderEpoch(batchLeaderEpoch(bytes, start), baseOffset);
   producers.apply(batch, baseOffset as Offset, lastOffset as Offset, timestamp);

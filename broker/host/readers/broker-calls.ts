@@ -24,9 +24,9 @@ export class BrokerCalls {
   }
 
   /** True for a broker of Apache Kafka, or of an older release. */
-  lacksOwnApis(id: BrokerId): boolean {
+  lacksOwnApis(id: BrokerId, level = 1): boolean {
     const broker = this.#options.metadata.image().brokers.get(id);
-    return broker !== undefined && maxLevelOf(broker.features, ownApisVersion) < 1;
+    return broker !== undefined && maxLevelOf(broker.features, ownApisVersion) < level;
   }
 
   /** Resolves to undefined if the broker does not respond. `here` answers for this broker. */

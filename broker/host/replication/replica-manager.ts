@@ -6,7 +6,7 @@
 import { brokerId, type BrokerId, type Offset, type TopicId } from '../../base/brand.ts';
 import type { Chunk } from '../../base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/fold.ts';
+import { startOffsetOf } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
@@ -30,6 +30,7 @@ import type { IsrProposals, LeaderContext, PartitionLeader } from './partition-l
 import { Replica } from './replica.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import { SlicedWork } from './sliced-work.ts';
+import { StaleLogs } from './stale-logs.ts';
 import { SyncWindow } from './sync-window.ts';
 
 export interface HostedTopic {
@@ -92,11 +93,6 @@ function knownCommitted({ log, highWatermark }: StoredPartition): Offset {
   return Math.max(log.logStartOffset, Math.min(highWatermark, log.writtenOffset)) as Offset;
 }
 
-/** True if the log ends before the start of its partition, or belongs to a partition whose removal this broker has missed. */
-const mustRestart = ({ log }: StoredPartition, topic: TopicImage): boolean =>
-  log.logEndOffset < startOffsetOf(topic, log.partition) ||
-  (log.epochs.latest()?.epoch ?? Infinity) < firstLeaderEpochOf(topic, log.partition);
-
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
   readonly #brokerId: BrokerId;
@@ -108,6 +104,7 @@ export class ReplicaManager {
   readonly #leaving = new Set<string>();
   /** Creates and drops logs. */
   readonly #logChanges: SlicedWork;
+  readonly #staleLogs: StaleLogs;
   #flushScheduled = false;
   #unflushedBytes = 0;
   readonly #window: SyncWindow;
@@ -119,6 +116,7 @@ export class ReplicaManager {
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
     this.#brokerId = brokerId(options.brokerId);
+    this.#staleLogs = new StaleLogs(this.#brokerId);
     const { store, peers, logger } = options;
     this.#leaderContext = {
       brokerId: this.#brokerId,
@@ -364,7 +362,7 @@ export class ReplicaManager {
     const { peers } = this.#options;
     const { follower } = replica;
     if (peers?.isRegistered() === false || image.leader === noLeader) replica.resign();
-    else if (mustRestart(replica.stored, topic.image)) this.#skipToStart(topic, replica);
+    else if (this.#staleLogs.mustRestart(replica, topic.image)) this.#skipToStart(topic, replica);
     else if (image.leader !== this.#brokerId) {
       const started = replica.follow(image, this.#followerContext);
       if (started !== undefined) peers?.fetchers.start(started);
@@ -378,7 +376,7 @@ export class ReplicaManager {
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
   }
 
-  /** An index that a fold has removed continues at its old end. The replica has no role until then. */
+  /** Empties the log. An index that a fold has removed continues at its old end. The replica has no role until then. */
   #skipToStart(topic: HostedTopic, replica: Replica): void {
     replica.resign();
     if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;

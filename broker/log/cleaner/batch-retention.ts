@@ -2,7 +2,7 @@
 //
 // A record stays while no newer record with its key is known. A tombstone also stays until its deletion time. That time is set when
 // the tombstone is first copied as the newest record of its key: from then on nothing older of the key is left. A reader that
-// started earlier has delete.retention.ms to read the tombstone.
+// started earlier has delete.retention.ms to read the tombstone. Other replicas can delay the removal (`RemovalLimits`).
 //
 // The deletion time replaces the base timestamp of the batch, marked by an attribute. The mark is trusted only in the cleaned part
 // of the log, since a producer could write it too.
@@ -21,7 +21,15 @@ import type { RecordCursor } from '../../protocol/record-cursor.ts';
 import { Writer } from '../../protocol/writer.ts';
 import type { NewestOffsets } from './newest-offsets.ts';
 
-export interface RetentionRules {
+/** Other replicas may still need tombstones and transaction markers whose deletion time has passed. */
+export interface RemovalLimits {
+  readonly tombstonesBelow: number;
+  readonly removesMarkers: boolean;
+}
+
+export const noRemovalLimits: RemovalLimits = { tombstonesBelow: Infinity, removesMarkers: true };
+
+export interface RetentionRules extends RemovalLimits {
   readonly newest: NewestOffsets;
   /** Everything below was cleaned earlier. */
   readonly cleanedOffset: number;
@@ -42,13 +50,13 @@ export function recordStays(
   cursor: RecordCursor,
   offset: number,
   deletesAt: number | undefined,
-  { newest, now }: RetentionRules,
+  { newest, now, tombstonesBelow }: RetentionRules,
 ): boolean {
   if (offset > newest.latestOffset) return true;
   // Compaction needs a key: records without one are removed.
   if (cursor.keyStart < 0) return false;
   if (!newest.has(cursor, offset)) return false;
-  return cursor.hasValue || deletesAt === undefined || now < deletesAt;
+  return cursor.hasValue || deletesAt === undefined || now < deletesAt || offset >= tombstonesBelow;
 }
 
 /** The header of a batch without records: offsets, producer and sequence stay. */

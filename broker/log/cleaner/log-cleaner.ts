@@ -18,6 +18,7 @@ import { sealedSegments } from '../sealed-segments.ts';
 import { Segment } from '../segment.ts';
 import { swapSegments } from '../segment-swap.ts';
 import type { StoredPartition } from '../stored-partition.ts';
+import { noRemovalLimits, type RemovalLimits } from './batch-retention.ts';
 import { type CleaningRange, cleaningRange, segmentGroups } from './cleaning-plan.ts';
 import type { CleaningCounts, CleaningPass } from './cleaning-pass.ts';
 import { cleaningFacts, learnTimes, rollOverdue } from './cleaning-facts.ts';
@@ -47,6 +48,8 @@ export interface LogCleanerOptions {
   readonly checkpoint: () => Promise<void>;
   /** The last stable offset; undefined if the log belongs to no replica of this broker. */
   readonly stableOffset: (stored: StoredPartition) => Offset | undefined;
+  /** Without it, tombstones and markers wait only for their deletion time. */
+  readonly otherReplicas?: { removalLimits(stored: StoredPartition): Promise<RemovalLimits> } | undefined;
 }
 
 /** Counters since the start. */
@@ -204,6 +207,7 @@ export class LogCleaner {
 
   /** Cleans one log. Returns false when nothing could be cleaned. */
   async #clean(stored: StoredPartition): Promise<boolean> {
+    const limits = (await this.#options.otherReplicas?.removalLimits(stored)) ?? noRemovalLimits;
     const range = await this.#checkpointedRange(stored);
     if (range === undefined || this.#mustStop) return false;
     const { store } = this.#options;
@@ -220,9 +224,10 @@ export class LogCleaner {
       const transactions = new CleanedTransactions(abortedBetween(log, log.logStartOffset, range.end));
       const end = await buildOffsetMap({ ...range, segments }, map, transactions, pass);
       if (end <= range.start) return false;
+      stored.cleaningEnd = Math.max(stored.cleaningEnd, end);
       const newest = new NewestOffsets(map, range.start);
       for (const _ of newest.learn()) if (pass.pacer.isDue) await pass.pacer.rest();
-      await this.#copy(stored, pass, this.#rulesFor(stored, newest, transactions));
+      await this.#copy(stored, pass, this.#rulesFor(stored, newest, transactions, limits));
       log.cleanedOffset = end as Offset;
       stored.checkpointDue = true;
     } finally {
@@ -267,8 +272,14 @@ export class LogCleaner {
     });
   }
 
-  #rulesFor({ log }: StoredPartition, newest: NewestOffsets, transactions: CleanedTransactions): CopyRules {
+  #rulesFor(
+    { log }: StoredPartition,
+    newest: NewestOffsets,
+    transactions: CleanedTransactions,
+    limits: RemovalLimits,
+  ): CopyRules {
     return {
+      ...limits,
       newest,
       cleanedOffset: log.cleanedOffset,
       now: this.#options.store.context.clock.wall(),

@@ -1,9 +1,12 @@
 // Second step of a cleaning: copies the records that stay from adjacent segments into one. A batch that loses no record is copied
 // byte for byte; others are rewritten with their codec.
 //
-// Two kinds of batches stay even when they are empty. The last batch of the last segment stays, so that no offsets are missing
-// between two segments. The last batch of each producer stays, because it carries the producer's sequence.
+// Three kinds of batches stay even when they are empty:
+// - The last batch of the last segment, so that no offsets are missing between two segments.
+// - The last batch of each producer, because it carries the producer's sequence.
+// - The first batch of a leader epoch. A replica that copies the log learns from it where the epoch before has ended.
 
+import type { Offset } from '../../base/brand.ts';
 import { compressionCodec } from '../../port/compression.ts';
 import {
   attribute,
@@ -109,10 +112,12 @@ export class SegmentCopy {
       ? await this.#copyControl(batch, deletesAt)
       : await this.#copyData(batch, deletesAt);
     if (outcome !== 'none') return outcome;
-    return ends || this.#isLastOfProducer(batch) ? this.#emptyOf(batch) : undefined;
+    return ends || this.#isLastOfProducer(batch) || this.#beginsEpoch(batch)
+      ? this.#emptyOf(batch)
+      : undefined;
   }
 
-  /** A marker is removed when all records of its transaction are gone and its deletion time has passed. */
+  /** A marker is removed when all records of its transaction are gone, its deletion time has passed, and no replica needs it. */
   async #copyControl(
     batch: ScannedBatch,
     deletesAt: number | undefined,
@@ -124,7 +129,7 @@ export class SegmentCopy {
       const { bytes: payload } = await recordsOf(batch, this.#pass);
       return this.#rewrite({ batch, payload }, () => true, this.#newDeletionTime());
     }
-    return this.#rules.now < deletesAt ? this.#asItIs(batch) : 'none';
+    return this.#rules.now < deletesAt || !this.#rules.removesMarkers ? this.#asItIs(batch) : 'none';
   }
 
   async #copyData(batch: ScannedBatch, deletesAt: number | undefined): Promise<Uint8Array | 'none'> {
@@ -223,6 +228,11 @@ export class SegmentCopy {
     const last = entry.batches.at(-1);
     if (last !== undefined) return batchLastOffset(bytes, start) === last.lastOffset;
     return isControlBatch(bytes, start) && batchProducerEpoch(bytes, start) === entry.producerEpoch;
+  }
+
+  #beginsEpoch({ bytes, start }: ScannedBatch): boolean {
+    const before = this.#pass.log.epochs.epochFor((batchBaseOffset(bytes, start) - 1) as Offset);
+    return (before ?? 0) !== batchLeaderEpoch(bytes, start);
   }
 
   async #put(bytes: Uint8Array): Promise<void> {

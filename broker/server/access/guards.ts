@@ -88,6 +88,7 @@ export const brokerGuards: GuardTable = {
 
   AnnounceChanges: betweenNodes,
   DescribeBacklogs: betweenNodes,
+  DescribeCompaction: betweenNodes,
   FindUnreadRecords: betweenNodes,
   DescribeTopicReaders: groups.describeTopicReaders,
   DescribeGroupRetention: groups.describeGroupRetention,

@@ -4,6 +4,7 @@ import { apiKey } from '../../protocol/api-keys.ts';
 import { announceChangesApi } from '../../protocol/generated/announce-changes.ts';
 import { appendFoldedApi } from '../../protocol/generated/append-folded.ts';
 import { describeBacklogsApi } from '../../protocol/generated/describe-backlogs.ts';
+import { describeCompactionApi } from '../../protocol/generated/describe-compaction.ts';
 import { fetchFoldedApi } from '../../protocol/generated/fetch-folded.ts';
 import type { FetchRequest } from '../../protocol/generated/fetch.ts';
 import type { OffsetForLeaderEpochRequest } from '../../protocol/generated/offset-for-leader-epoch.ts';
@@ -25,6 +26,7 @@ const betweenBrokers: ReadonlySet<number> = new Set([
   ...[
     announceChangesApi,
     describeBacklogsApi,
+    describeCompactionApi,
     appendFoldedApi,
     surveyFoldApi,
     returnProducersApi,

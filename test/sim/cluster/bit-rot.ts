@@ -4,15 +4,12 @@
  */
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
 import { batchBytes, batchLastOffset, crcStart } from '../../../broker/protocol/record-batch.ts';
-import { type BrokersUnderFaults, orders } from './brokers-under-faults.ts';
+import { type FaultyCluster, orders } from './faulty-cluster.ts';
 
 const readEveryMs = 500;
 
 /** Resolves when the damaged byte is gone. */
-export async function invertBit(
-  { world, prng, servers }: BrokersUnderFaults,
-  unnoticedMs: number,
-): Promise<void> {
+export async function invertBit({ world, prng, servers }: FaultyCluster, unnoticedMs: number): Promise<void> {
   const server = prng.pick(servers);
   const { machine } = server;
   const partition = prng.below(orders.partitions);

@@ -10,7 +10,7 @@ import { electLeadersApi, electLeadersRequest } from '../../../broker/protocol/g
 import { KafkaClientError } from '../../../client/errors.ts';
 import type { SimServer } from '../brokers/sim-server.ts';
 import { invertBit } from './bit-rot.ts';
-import { type BrokersUnderFaults, orders } from './brokers-under-faults.ts';
+import { type FaultyCluster, orders } from './faulty-cluster.ts';
 
 /** Faults are shorter or longer than the session of a broker, which takes 4 seconds. */
 const faultMsMax = 10_000;
@@ -27,11 +27,11 @@ const bitRot = 'bit rot';
 const wrongChecksum = 'read with a wrong checksum';
 const reassignment = 'reassignment';
 
-type Fault = (cluster: BrokersUnderFaults, durationMs: number) => void | Promise<void>;
+type Fault = (cluster: FaultyCluster, durationMs: number) => void | Promise<void>;
 
 type Link = readonly [from: string, to: string];
 
-function cut({ world }: BrokersUnderFaults, links: readonly Link[], durationMs: number): void {
+function cut({ world }: FaultyCluster, links: readonly Link[], durationMs: number): void {
   const { network, timers } = world;
   for (const [from, to] of links) network.cut(from, to);
   timers.after(durationMs, () => {
@@ -39,10 +39,10 @@ function cut({ world }: BrokersUnderFaults, links: readonly Link[], durationMs: 
   });
 }
 
-const anyServer = ({ prng, servers }: BrokersUnderFaults): SimServer => prng.pick(servers);
+const anyServer = ({ prng, servers }: FaultyCluster): SimServer => prng.pick(servers);
 
 /** Waits until the cluster can afford the loss of a copy. Returns false if the time of faults has ended. */
-async function untilCanLoseDisk(cluster: BrokersUnderFaults): Promise<boolean> {
+async function untilCanLoseDisk(cluster: FaultyCluster): Promise<boolean> {
   while (!cluster.isSettling && !(await cluster.canLoseDisk())) await cluster.world.sleep(diskCheckMs);
   return !cluster.isSettling;
 }
@@ -143,18 +143,18 @@ const faults: Readonly<Record<string, Fault>> = {
 };
 
 /** Selects the kinds of faults for a run. */
-export const someFaults = ({ prng }: BrokersUnderFaults, kinds: number): readonly string[] =>
+export const someFaults = ({ prng }: Pick<FaultyCluster, 'prng'>, kinds: number): readonly string[] =>
   prng.shuffle(Object.keys(faults)).slice(0, kinds);
 
 /** False if partitions or the quorum may need a certain broker, because the others have too few copies. */
-export function canLoseBroker(cluster: BrokersUnderFaults, names: readonly string[]): boolean {
+export function canLoseBroker(cluster: FaultyCluster, names: readonly string[]): boolean {
   if ([erasedDisk, bitRot, reassignment].some((name) => names.includes(name))) return false;
   // A replica with a wrong checksum is deleted and copied again. Until then, another broker may have the only copy.
   return !names.includes(wrongChecksum) || cluster.hasAllCopies;
 }
 
 /** Injects one of the faults. Returns its name. */
-export function disturb(cluster: BrokersUnderFaults, names: readonly string[]): string {
+export function disturb(cluster: FaultyCluster, names: readonly string[]): string {
   const { prng, world } = cluster;
   const name = prng.pick(names);
   const durationMs = prng.below(prng.chance(0.5) ? shortFaultMsMax : faultMsMax);

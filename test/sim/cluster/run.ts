@@ -1,14 +1,18 @@
 /** Runs a cluster of whole brokers, under faults that the seed determines. */
 import type { Prng } from '../../../broker/base/prng.ts';
 import { type Run, runUnderFaults } from '../run-under-faults.ts';
-import { BrokersUnderFaults, type ClientPace } from './brokers-under-faults.ts';
+import type { SimWorld } from '../sim-world.ts';
+import { BrokersUnderFaults } from './brokers-under-faults.ts';
+import { CompactedCluster } from './compacted-cluster.ts';
 import { canLoseBroker, disturb, someFaults } from './faults.ts';
+import type { FaultyCluster } from './faulty-cluster.ts';
 
 export interface ClusterRun extends Run {
   readonly leaderChanges: number;
 }
 
-interface Pace extends ClientPace {
+interface Pace {
+  readonly clusterOf: (world: SimWorld, brokers: number) => FaultyCluster;
   /** The kinds of faults, or their number. */
   readonly kinds: readonly string[] | number;
   readonly faults: number;
@@ -28,8 +32,8 @@ async function runAt(seed: number, testFile: string, paceOf: (prng: Prng) => Pac
     async (world, onFault) => {
       const { prng } = world;
       const brokers = prng.chance(0.2) ? 5 : 3;
-      const { kinds, faults, pauseMsMax, durationMsMin = 0, ...clients } = paceOf(prng);
-      const cluster = new BrokersUnderFaults(world, brokers, clients);
+      const { kinds, faults, pauseMsMax, durationMsMin = 0, clusterOf } = paceOf(prng);
+      const cluster = clusterOf(world, brokers);
       await cluster.begin();
       const names = typeof kinds === 'number' ? someFaults(cluster, kinds) : kinds;
       for (let count = faults; count > 0 || world.timers.nowMs < durationMsMin; count--) {
@@ -51,9 +55,17 @@ export const run = (seed: number, kinds: readonly string[] = []): Promise<Cluste
     kinds: kinds.length > 0 ? kinds : prng.between(1, 6),
     faults: prng.between(3, 15),
     pauseMsMax: prng.pick([300, 1_000, 3_000]),
-    writePauseMsMax: 500,
-    calmness: 1,
-    patience: 1,
+    clusterOf: (world, brokers) =>
+      new BrokersUnderFaults(world, brokers, { writePauseMsMax: 500, calmness: 1, patience: 1 }),
+  }));
+
+/** A run with a compacted topic. Three kinds of faults keep replicas away, and the seed selects two more. */
+export const runCompacted = (seed: number): Promise<ClusterRun> =>
+  runAt(seed, 'test/sim/cluster/compaction.test.ts', (prng) => ({
+    kinds: ['kill', 'stop', 'isolated broker', ...someFaults({ prng }, 2)],
+    faults: prng.between(4, 10),
+    pauseMsMax: 6_000,
+    clusterOf: (world, brokers) => new CompactedCluster(world, brokers),
   }));
 
 /** One hour. The cluster recovers from most faults before the next one. */
@@ -63,7 +75,6 @@ export const runHour = (seed: number): Promise<ClusterRun> =>
     faults: 100,
     durationMsMin: 3_600_000,
     pauseMsMax: 60_000,
-    writePauseMsMax: 6_000,
-    calmness: 40,
-    patience: 3,
+    clusterOf: (world, brokers) =>
+      new BrokersUnderFaults(world, brokers, { writePauseMsMax: 6_000, calmness: 40, patience: 3 }),
   }));

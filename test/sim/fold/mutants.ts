@@ -61,7 +61,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
   },
   {
     name: 'a broker keeps the log of a removed index',
-    file: 'broker/host/replication/replica-manager.ts',
+    file: 'broker/host/replication/stale-logs.ts',
     find: '< firstLeaderEpochOf(',
     replace: '< 0 * firstLeaderEpochOf(',
     words: ['missedRemoval'],

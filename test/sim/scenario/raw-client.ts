@@ -35,6 +35,7 @@ import {
 import { wholeRecordBytes } from '../../../broker/protocol/writer.ts';
 import { latestTimestamp } from '../../../client/offsets.ts';
 import { batchOf, record } from '../../wire/batch.ts';
+import { type ServedRecord, servedRecords } from '../replication/served-records.ts';
 import { brokerPort } from '../sim-broker.ts';
 import { askBroker, askOn, type SingleRequest } from '../sim-request.ts';
 import { SimTransactions, valuesIn } from '../sim-transactions.ts';
@@ -91,8 +92,14 @@ export class RawClient {
     this.#kept.set(id, await PeerConnection.open(this.#ports, target, 'client'));
   }
 
-  produce(id: number, value: string, options: RawWrite = {}): Promise<ProduceResponse> {
-    const { acks = -1, partition = 0, key = value.slice(0, 10), sequence, timeoutMs = patienceMs } = options;
+  produce(id: number, value: string | null, options: RawWrite = {}): Promise<ProduceResponse> {
+    const {
+      acks = -1,
+      partition = 0,
+      key = value?.slice(0, 10) ?? '',
+      sequence,
+      timeoutMs = patienceMs,
+    } = options;
     const producer =
       sequence === undefined ? {} : { producerId: 999_999, producerEpoch: 0, baseSequence: sequence };
     const timestamp = this.#cluster.machine(id).clock.wall();
@@ -105,7 +112,7 @@ export class RawClient {
   }
 
   /** Like `produce`, but returns only the offset of the record. */
-  write(id: number, value: string, options?: RawWrite): Promise<OffsetOrError> {
+  write(id: number, value: string | null, options?: RawWrite): Promise<OffsetOrError> {
     return this.produce(id, value, options).then(({ responses }) => {
       const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
       return offsetOr(errorCode, baseOffset);
@@ -123,6 +130,11 @@ export class RawClient {
   async read(id: number, position?: Position): Promise<readonly string[] | string> {
     const { errorCode, records } = await this.fetch(id, position);
     return errorCode === 0 ? valuesIn(wholeRecordBytes(records)) : errorName(errorCode);
+  }
+
+  /** All records that a replica serves to consumers with read_committed. */
+  served(id: number): Promise<ServedRecord[]> {
+    return servedRecords(this.#ports, this.#cluster.machine(id).address, this.#cluster.replica(id));
   }
 
   async latestOffset(id: number): Promise<OffsetOrError> {

@@ -1,0 +1,45 @@
+// Recognizes a log that a replica must empty before it leads or follows.
+
+import type { BrokerId } from '../../base/brand.ts';
+import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/fold.ts';
+import type { PartitionImage } from '../../core/metadata/partition-image.ts';
+import type { TopicImage } from '../../core/metadata/topics.ts';
+import { isCompacted } from '../../log/log-config.ts';
+import type { Replica } from './replica.ts';
+
+export class StaleLogs {
+  readonly #brokerId: BrokerId;
+  /** Replicas that a reassignment adds, and whose records this process has copied since the reassignment began. */
+  readonly #newCopies = new WeakSet<Replica>();
+
+  constructor(brokerId: BrokerId) {
+    this.#brokerId = brokerId;
+  }
+
+  /** Must be called for each change of the partition. `topic` must not be older than the registration of this process. */
+  mustRestart(replica: Replica, topic: TopicImage): boolean {
+    const { logEndOffset, epochs, partition } = replica.stored.log;
+    // The log ends before the start of its partition, or belongs to a partition whose removal this broker has missed.
+    if (logEndOffset < startOffsetOf(topic, partition)) return true;
+    if ((epochs.latest()?.epoch ?? Infinity) < firstLeaderEpochOf(topic, partition)) return true;
+    return this.#mayLackTombstones(replica, topic.partitions[partition]!);
+  }
+
+  /**
+   * A replica can be removed and added again while its broker is down. The others keep no tombstones for it meanwhile. So a compacted log
+   * that is older than its reassignment is not trusted.
+   */
+  #mayLackTombstones(
+    replica: Replica,
+    { addingReplicas, isr, eligibleLeaderReplicas }: PartitionImage,
+  ): boolean {
+    const { log } = replica.stored;
+    if (!addingReplicas.includes(this.#brokerId)) {
+      this.#newCopies.delete(replica);
+      return false;
+    }
+    const isComplete = isr.includes(this.#brokerId) || eligibleLeaderReplicas.includes(this.#brokerId);
+    if (isComplete || log.logStartOffset === log.logEndOffset) this.#newCopies.add(replica);
+    return isCompacted(log.config) && !this.#newCopies.has(replica);
+  }
+}

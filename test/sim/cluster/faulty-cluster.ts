@@ -1,0 +1,174 @@
+/** Whole brokers that `faults.ts` can disturb, and the checks that all of them recover. Subclasses add the clients. */
+import assert from 'node:assert/strict';
+import type { Broker } from '../../../broker/broker.ts';
+import type { Prng } from '../../../broker/base/prng.ts';
+import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
+import {
+  describeQuorumApi,
+  describeQuorumRequest,
+  describeQuorumRequestPartition,
+  describeQuorumRequestTopic,
+} from '../../../broker/protocol/generated/describe-quorum.ts';
+import type { AuditedTopic } from '../../chaos/auditor.ts';
+import { Violation } from '../../env/violation.ts';
+import { contentOf } from '../../metadata/images.ts';
+import { SimServer } from '../brokers/sim-server.ts';
+import { SimClient } from '../sim-client.ts';
+import type { SimMachine } from '../sim-machine.ts';
+import type { SimWorld } from '../sim-world.ts';
+import { BrokerAgreement } from './broker-agreement.ts';
+
+/** The topic that faults move and damage. */
+export const orders: AuditedTopic = { topic: 'orders', partitions: 3 };
+const healingMsMax = 90_000;
+
+const settingsOf = (id: number, brokers: number, patience: number): readonly string[] => [
+  `node.id=${id}`,
+  `listeners=PLAINTEXT://10.0.0.${id}:9092,CONTROLLER://10.0.0.${id}:9093`,
+  'controller.listener.names=CONTROLLER',
+  `controller.quorum.bootstrap.servers=${Array.from({ length: brokers }, (_, at) => `10.0.0.${at + 1}:9093`).join()}`,
+  'default.replication.factor=3',
+  'min.insync.replicas=2',
+  'auto.create.topics.enable=false',
+  'broker.gone.grace.ms=3000',
+  'metadata.log.max.record.bytes.between.snapshots=5000',
+  `replica.fetch.wait.max.ms=${500 * patience}`,
+  `replica.lag.time.max.ms=${2_000 * patience}`,
+  'offsets.topic.num.partitions=2',
+  'transaction.state.log.num.partitions=2',
+  'group.consumer.min.session.timeout.ms=6000',
+  `group.consumer.session.timeout.ms=${6_000 * patience}`,
+];
+
+export abstract class FaultyCluster {
+  readonly world: SimWorld;
+  readonly prng: Prng;
+  readonly servers: readonly SimServer[];
+  readonly admin: SimClient;
+  readonly agreement: BrokerAgreement;
+  /** Addresses of the clients. */
+  readonly #clients: string[] = [];
+  /** No new fault may begin. */
+  isSettling = false;
+  /** A replica has a damaged byte. */
+  hasDamage = false;
+
+  /** `patience` is a factor for polls and timeouts. `settings` are for all brokers, each as `name=value`. */
+  constructor(world: SimWorld, brokers: number, patience: number, settings: readonly string[] = []) {
+    this.world = world;
+    this.prng = world.prng.fork();
+    this.servers = Array.from(
+      { length: brokers },
+      (_, at) =>
+        new SimServer(world, `10.0.0.${at + 1}`, [...settingsOf(at + 1, brokers, patience), ...settings]),
+    );
+    this.agreement = new BrokerAgreement(this.servers);
+    world.afterEachEvent = () => this.agreement.check();
+    this.admin = this.client(10);
+  }
+
+  /** Creates the topics, and starts the clients. */
+  abstract begin(): Promise<void>;
+
+  /** Ends all faults, and checks the result. Returns the number of acknowledged records. */
+  abstract settle(mayBeWithoutOne: boolean): Promise<number>;
+
+  /** Kills a member of a consumer group, if there is one. */
+  replaceMember(): void {}
+
+  get machines(): readonly SimMachine[] {
+    return this.servers.map(({ machine }) => machine);
+  }
+
+  get brokers(): readonly Broker[] {
+    return this.servers.flatMap(({ serving }) => serving ?? []);
+  }
+
+  /** Both directions between a broker and any other machine, in random order. */
+  anyLink(): readonly (readonly [from: string, to: string])[] {
+    const { prng } = this;
+    const [first, ...others] = prng.shuffle(this.machines.map(({ address }) => address));
+    const second = prng.pick([...others, ...this.#clients]);
+    return prng.shuffle([[first!, second] as const, [second, first!] as const]);
+  }
+
+  protected clientMachine(host: number): SimMachine {
+    const machine = this.world.machine(`10.0.0.${host}`);
+    this.#clients.push(machine.address);
+    return machine;
+  }
+
+  protected client(host: number): SimClient {
+    return new SimClient(this.clientMachine(host), this.machines);
+  }
+
+  async until(what: string, isTrue: () => boolean, timeoutMs: number = healingMsMax): Promise<void> {
+    const endMs = this.world.timers.nowMs + timeoutMs;
+    while (!isTrue()) {
+      if (this.world.timers.nowMs > endMs) throw new Violation(`not within ${timeoutMs} ms: ${what}`);
+      await this.world.sleep(20);
+    }
+  }
+
+  /** The topics in the newest metadata. */
+  protected get topics(): readonly TopicImage[] {
+    const images = this.brokers.map(({ metadata }) => metadata.image());
+    const [newest] = images.toSorted((left, right) => right.lastContainedOffset - left.lastContainedOffset);
+    return [...(newest?.topics.byName.values() ?? [])];
+  }
+
+  get #areReplicasInSync(): boolean {
+    const partitions = this.topics.flatMap((topic) => topic.partitions);
+    return partitions.every(({ isr, replicas }) => isr.length === replicas.length);
+  }
+
+  /** True if all brokers serve, and all replicas are in sync and intact. */
+  get hasAllCopies(): boolean {
+    if (this.brokers.length < this.servers.length || !this.#areReplicasInSync || this.hasDamage) return false;
+    const replicas = this.brokers.flatMap((broker) => [...broker.replicas.replicas()]);
+    return !replicas.some(({ stored }) => stored.log.isDamaged);
+  }
+
+  /** True if a disk can be lost now: no copy is missing, and the quorum has the present disks of all voters. */
+  async canLoseDisk(): Promise<boolean> {
+    const partitions = [describeQuorumRequestPartition({ partitionIndex: 0 })];
+    const topics = [describeQuorumRequestTopic({ topicName: '__cluster_metadata', partitions })];
+    const { cluster } = this.admin;
+    const request = describeQuorumRequest({ topics });
+    const response = await cluster.retry(() => cluster.askAdmin(describeQuorumApi, request));
+    const voters = response.topics[0]?.partitions[0]?.currentVoters ?? [];
+    const disks = new Set(this.brokers.map(({ storage }) => storage.identity.directoryId));
+    if (!this.hasAllCopies) return false;
+    return voters.length >= 3 && voters.every(({ replicaDirectoryId }) => disks.has(replicaDirectoryId));
+  }
+
+  protected async untilFormed(): Promise<void> {
+    for (const server of this.servers) await server.untilItServes();
+    while (!(await this.canLoseDisk())) await this.world.sleep(100);
+  }
+
+  protected endFaults(): void {
+    this.isSettling = true;
+    for (const { machine } of this.servers) {
+      machine.resume();
+      machine.disk.capacityBytes = Infinity;
+      machine.diskSlowness = 1;
+    }
+    this.world.network.heal();
+  }
+
+  protected async untilWhole(): Promise<void> {
+    await this.until('damaged bytes are replaced', () => !this.hasDamage);
+    await this.until('all replicas are in sync', () => this.#areReplicasInSync);
+    await this.#checkMetadata();
+  }
+
+  /** All brokers have the same metadata. */
+  async #checkMetadata(): Promise<void> {
+    const offsets = (): ReadonlySet<number> =>
+      new Set(this.brokers.map(({ metadata }) => metadata.image().lastContainedOffset));
+    await this.until('all brokers have the newest metadata', () => offsets().size === 1);
+    const [first, ...others] = this.brokers.map(({ metadata }) => contentOf(metadata.image()));
+    for (const other of others) assert.deepEqual(other, first);
+  }
+}
