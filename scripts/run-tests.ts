@@ -3,38 +3,43 @@
  *
  *   node scripts/run-tests.ts quick      what `make test` runs; `rest`: all other tests
  *   node scripts/run-tests.ts NAME...    whole suites by name (scripts/tests/suites.ts)
+ *   node scripts/run-tests.ts FILE...    single test files
  *
- * A broken guarantee of the product (test/env/violation.ts) ends the run at once. A file with any other failure runs once more,
- * alone and with the same seed, at the end. If it passes then, its tests are reported as unstable and the run passes.
+ * A failed test fails the run, and a broken guarantee of the product (test/env/violation.ts) ends it at once. A file runs a second time
+ * only if each of its failures is a named fault of the machine (test/env/machine-fault.ts). It then runs alone and with the same seed,
+ * at the end, and the summary names the fault.
  *
  * NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed. TEST_TOTALS names a file in which
  * consecutive runs add up their counts.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { freshSeed } from '../test/env/seed.ts';
+import { loadPerProcessor, overloadPerProcessor } from '../test/env/machine-fault.ts';
+import { freshSeed, propertySeed } from '../test/env/seed.ts';
 import { thisMachine, withFillers } from './tests/side-by-side.ts';
 import { jobsOf, suites, type TestJob } from './tests/suites.ts';
-import { type Failure, runTests, type TestRun } from './tests/test-run.ts';
+import { type Failure, mayRepeat } from './tests/test-results.ts';
+import { runTests, type TestRun } from './tests/test-run.ts';
 
 /** Time limit of the run. Tests that have not ended by then fail, so that the counts are still printed. */
 const runLimitMs = 60 * 60_000;
 
 const asked = process.argv.slice(2);
 const names = ['quick', 'rest', ...suites.map(({ name }) => name)];
-const unknown = asked.filter((name) => !names.includes(name));
+const askedFiles = asked.filter((name) => /\.test\.\w+$/.test(name) && existsSync(name));
+const unknown = asked.filter((name) => !names.includes(name) && !askedFiles.includes(name));
 if (asked.length === 0 || unknown.length > 0) {
-  console.error(`no such suite: ${unknown.join(', ')}; there are ${names.join(', ')}`);
+  console.error(`no such suite or file: ${unknown.join(', ')}; the suites are ${names.join(', ')}`);
   process.exit(2);
 }
 
-// A fault of one seed must also fail the second try.
+// A fault of one seed must also fail the repeat.
 process.env['TEST_FRESH_SEED'] = String(freshSeed());
 
 const began = performance.now();
 const counts = { passed: 0, skipped: 0 };
 const secondsOf = new Map<string, number>();
-const toRepeat = new Map<string, readonly Failure[]>();
-const unstable: Failure[] = [];
+const toRepeat = new Map<TestJob, TestRun>();
+const repeats: string[] = [];
 const failures: Failure[] = [];
 const ended = new AbortController();
 const signal = AbortSignal.any([ended.signal, AbortSignal.timeout(runLimitMs)]);
@@ -53,6 +58,16 @@ function printResult(suite: string, files: readonly string[], run: TestRun): voi
   secondsOf.set(suite, (secondsOf.get(suite) ?? 0) + run.seconds);
 }
 
+/** Counts the final result of a job. */
+function count(run: TestRun): void {
+  counts.passed += run.passed;
+  counts.skipped += run.skipped.length;
+  failures.push(...run.failures);
+  if (!run.hasViolation) return;
+  say('A guarantee of the product is broken: the run ends here.');
+  ended.abort();
+}
+
 async function runJob(job: TestJob): Promise<void> {
   if (signal.aborted) {
     failures.push(...job.files.map((file) => ({ file, test: 'not run' })));
@@ -60,37 +75,17 @@ async function runJob(job: TestJob): Promise<void> {
   }
   const run = await runTests(job, signal);
   printResult(job.suite, job.files, run);
-  counts.passed += run.passed;
-  counts.skipped += run.skipped.length;
-  if (run.hasViolation) {
-    failures.push(...run.failures);
-    say('A guarantee of the product is broken: the run ends here.');
-    ended.abort();
-    return;
-  }
-  const own = run.failures.filter(({ file }) => job.files.includes(file));
-  // The process failed, but none of its tests. Each of its files may be the cause.
-  if (own.length < run.failures.length)
-    for (const file of job.files) toRepeat.set(file, [{ file, test: 'its process' }]);
-  for (const file of new Set(own.map((failure) => failure.file)))
-    toRepeat.set(
-      file,
-      own.filter((failure) => failure.file === file),
-    );
+  if (mayRepeat(run)) toRepeat.set(job, run);
+  else count(run);
 }
 
-/** Runs a file for the second time, alone. */
-async function retryAlone(file: string, before: readonly Failure[]): Promise<void> {
-  if (signal.aborted) {
-    failures.push(...before);
-    return;
-  }
-  const run = await runTests({ files: [file], isSimulated: false, isFiller: false }, signal);
-  printResult('second try', [file], run);
-  failures.push(...run.failures);
-  const passedNow = before.filter(({ test }) => !run.failures.some((failure) => failure.test === test));
-  counts.passed += passedNow.length;
-  if (run.failures.length === 0) unstable.push(...passedNow);
+/** Runs a job for the second and last time, alone. */
+async function repeat(job: TestJob, first: TestRun): Promise<void> {
+  if (signal.aborted) return count(first);
+  repeats.push(...first.failures.map((failure) => `repeated after ${failure.fault}: ${titled(failure)}`));
+  const run = await runTests({ ...job, isFiller: false }, signal);
+  printResult('repeat', job.files, run);
+  count(run);
 }
 
 type Totals = typeof counts & { readonly failed: number };
@@ -111,18 +106,34 @@ function total(): Totals {
   return sum;
 }
 
-const { jobs = [], fillers = [] } = Object.groupBy(jobsOf(asked), (job) =>
+const loads = [loadPerProcessor()];
+setInterval(() => loads.push(loadPerProcessor()), 5_000).unref();
+
+const jobOfFile = (file: string): TestJob => ({
+  suite: 'files',
+  files: [file],
+  isSimulated: false,
+  isFiller: false,
+});
+const { jobs = [], fillers = [] } = Object.groupBy([...jobsOf(asked), ...askedFiles.map(jobOfFile)], (job) =>
   job.isFiller ? 'fillers' : 'jobs',
 );
 await withFillers({ jobs, fillers }, thisMachine(), runJob);
-for (const [file, before] of toRepeat) await retryAlone(file, before);
+for (const [job, first] of toRepeat) await repeat(job, first);
 
 say('');
 for (const [suite, seconds] of secondsOf) say(`${seconds.toFixed(0).padStart(5)} s  ${suite}`);
 say(
   `${((performance.now() - began) / 1000).toFixed(0).padStart(5)} s  in total; the suites ran concurrently`,
 );
-for (const failure of unstable) say(`unstable: ${titled(failure)}`);
+const overloaded = (100 * loads.filter((load) => load >= overloadPerProcessor).length) / loads.length;
+say(
+  `the load was at most ${Math.max(...loads).toFixed(1)} per processor; overloaded for ${overloaded.toFixed(0)} % of the time`,
+);
+say(
+  `the seed of the property tests was ${propertySeed()}, that of the other randomised tests ${freshSeed()}`,
+);
+for (const line of repeats) say(line);
 for (const failure of failures) say(`failed: ${titled(failure)}`);
 const { passed, failed, skipped } = total();
 say(`${passed} passed, ${failed} failed, ${skipped} skipped`);

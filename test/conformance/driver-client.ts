@@ -2,8 +2,10 @@
  * A client that runs in a driver process of its own language (drivers/) and receives commands as JSON lines. This file converts
  * between the typed commands and JSON.
  */
-import { JsonLines, type JsonObject } from '../env/json-lines.ts';
-import { patienceMs } from '../env/patience.ts';
+import { JsonLines, type JsonObject, NoResponse } from '../env/json-lines.ts';
+import { MachineFault } from '../env/machine-fault.ts';
+import { longWaitMs, patienceMs } from '../env/patience.ts';
+import { Violation } from '../env/violation.ts';
 import {
   ClientError,
   type Codec,
@@ -101,7 +103,7 @@ export class DriverClient implements GroupClient {
   }
 
   async read(options: ReadOptions): Promise<readonly RecordRead[]> {
-    const result = await this.#ask('read', { partition: 0, timeoutMs: 15_000, ...options });
+    const result = await this.#ask('read', { partition: 0, timeoutMs: longWaitMs, ...options });
     return (result['records'] as WireRecord[]).map(fromWire);
   }
 
@@ -151,7 +153,11 @@ export class DriverClient implements GroupClient {
   }
 
   async #ask(op: string, args: JsonObject): Promise<JsonObject> {
-    const answer = await this.#lines.ask({ op, ...args }, patienceMs);
+    const answer = await this.#lines.ask({ op, ...args }, patienceMs).catch((cause: unknown) => {
+      if (!(cause instanceof NoResponse)) throw cause;
+      // `read` waits for acknowledged records.
+      throw op === 'read' ? new Violation(cause.message) : new MachineFault('timeout', cause.message);
+    });
     const error = answer['error'];
     if (error !== undefined) {
       throw new ClientError(this.name, error as { name?: string; code?: number; message?: string });

@@ -8,6 +8,7 @@ import type { ApiClient } from '../../operator/kube/api-client.ts';
 import { objectPath } from '../../operator/kube/resource-path.ts';
 import { KubeError, type ResourceType } from '../../operator/runtime/kubernetes.ts';
 import { helm, kubectl } from '../env/kubernetes/tools.ts';
+import { MachineFault } from '../env/machine-fault.ts';
 import { clientOf } from '../operator/administrator.ts';
 
 const chart = fileURLToPath(new URL('../../helm/caudal', import.meta.url));
@@ -104,7 +105,13 @@ export class Kube {
     try {
       await this.kubectl(['wait', `--for=${what}`, ...resources, `--timeout=${waitSeconds}s`]);
     } catch (error) {
-      throw new Error(`${what} of ${resources.join(', ')}\n${await this.describe()}`, { cause: error });
+      const message = `${what} of ${resources.join(', ')}\n${await this.describe()}`;
+      // Other waits may be for a program that reads records.
+      const isSlow =
+        /^(condition=(Ready|Available)|delete)$/.test(what) && String(error).includes('timed out waiting');
+      throw isSlow
+        ? new MachineFault('timeout', message, { cause: error })
+        : new Error(message, { cause: error });
     }
   }
 

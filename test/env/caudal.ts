@@ -8,6 +8,7 @@ import { mkdir, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { MachineFault } from './machine-fault.ts';
 import { patienceMs } from './patience.ts';
 import { adopt, removeFolder, startedOrRemoved, stopChild, tailOf, temporaryFolder } from './process.ts';
 import { Violation } from './violation.ts';
@@ -110,11 +111,22 @@ export class CaudalPeer {
     const env = brokerEnvironment();
     const [command = '', ...args] = this.#launch.command;
     const child = adopt(spawn(command, args, { stdio: ['ignore', 'pipe', log.fd], env }));
+    const isFirst = this.#child === undefined;
     this.#child = child;
     await log.close();
-    const timer = setTimeout(() => child.kill('SIGKILL'), patienceMs);
+    let isLate = false;
+    const timer = setTimeout(() => {
+      isLate = child.kill('SIGKILL');
+    }, patienceMs);
     try {
       await this.#untilReady(child);
+    } catch (cause) {
+      if (isLate)
+        throw new MachineFault('timeout', `the broker was not ready within ${patienceMs} ms`, { cause });
+      // No other test takes a reserved port, but a program outside the tests can. A port of this broker's last life is no such case.
+      if (isFirst && String(cause).includes('EADDRINUSE'))
+        throw new MachineFault('port in use', String(cause), { cause });
+      throw cause;
     } finally {
       clearTimeout(timer);
     }

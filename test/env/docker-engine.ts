@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cacheRoot, lock } from './cache.ts';
 import { commandProbe, has, installPackage } from './debian-package.ts';
+import { MachineFault } from './machine-fault.ts';
 import { patienceMs } from './patience.ts';
 import { adopt, mustRun, type Output, run, type RunOptions, stopChild, tailOf } from './process.ts';
 
@@ -94,7 +95,10 @@ async function waitUntilItAnswers(engine: ChildProcess, logFile: string): Promis
   while (!(await dockerAnswers())) {
     if (engine.exitCode !== null || performance.now() > until) {
       await stopChild(engine, 'SIGTERM');
-      throw new Error(`dockerd does not answer:\n${await tailOf(logFile)}`);
+      throw new MachineFault(
+        'foreign program did not start',
+        `dockerd does not answer:\n${await tailOf(logFile)}`,
+      );
     }
     await sleep(200);
   }

@@ -12,6 +12,9 @@ export type JsonObject = Readonly<Record<string, unknown>>;
 
 const stderrCharsMax = 8_000;
 
+/** Only the caller knows whether that is a timeout or a wrong result. */
+export class NoResponse extends Error {}
+
 interface Waiter {
   readonly resolve: (answer: JsonObject) => void;
   readonly reject: (error: Error) => void;
@@ -55,9 +58,8 @@ export class JsonLines {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.#waiters.delete(id);
-        reject(
-          this.#failure(`sent no response within ${limitMs} ms to ${JSON.stringify(question).slice(0, 300)}`),
-        );
+        const what = `sent no response within ${limitMs} ms to ${JSON.stringify(question).slice(0, 300)}`;
+        reject(new NoResponse(this.#failure(what).message));
       }, limitMs);
       this.#waiters.set(id, { resolve, reject, timer });
       this.#child.stdin?.write(`${JSON.stringify({ id, ...question })}\n`);

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached, stampOf } from './cache.ts';
 import { kafkaClassPath, kafkaVersion, smallJvm } from './java.ts';
+import { MachineFault } from './machine-fault.ts';
 import { patienceMs } from './patience.ts';
 import {
   adopt,
@@ -57,7 +58,11 @@ export async function startKafka(options: KafkaOptions = {}): Promise<KafkaPeer>
   await writeFile(join(workFolder, 'server.properties'), properties);
   const jvmFlags = options.jvmFlags ?? smallJvm(options.heapMb ?? 512);
   const node = new KafkaPeer({ workFolder, dataFolder, ports, jvmFlags });
-  return startedOrRemoved(node);
+  return startedOrRemoved(node).catch((cause: unknown) => {
+    // Caudal may have written a given folder. If Kafka rejects it, that is a result.
+    if (options.dataFolder !== undefined) throw cause;
+    throw new MachineFault('foreign program did not start', String(cause), { cause });
+  });
 }
 
 export interface KafkaNodeOptions {

@@ -8,6 +8,7 @@ import { closeSync, globSync, openSync } from 'node:fs';
 import { chown } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MachineFault } from './machine-fault.ts';
 import { patienceMs } from './patience.ts';
 import { adopt, mustRun, removeFolder, run, stopChild, tailOf, temporaryFolder } from './process.ts';
 import { reservePort } from './reserved-port.ts';
@@ -106,7 +107,7 @@ async function untilReady(
     if (server.exitCode !== null || server.signalCode !== null || performance.now() > until) {
       const logTail = await tailOf(log);
       await remove();
-      throw new Error(`PostgreSQL did not start:\n${logTail}`);
+      throw new MachineFault('foreign program did not start', `PostgreSQL did not start:\n${logTail}`);
     }
     await sleep(50);
   }

@@ -1,14 +1,25 @@
-/**
- * A broken guarantee of the product: a lost, duplicated or reordered record, a broken invariant, or a crash. It ends the whole test
- * run at once. Other failures are retried, but a fault that appears once in a thousand runs would pass the retry.
- */
+/** Wrong results. Each of them ends the whole test run at once, because a fault that appears once in a thousand runs must be seen. */
+import { type Channel, channel } from 'node:diagnostics_channel';
+
+/** Gets each Violation when it is created. Node reports only one error of a test, so a later or earlier one could hide it. */
+export const violations: Channel = channel('caudal:violation');
+
+/** A broken guarantee of the product: a lost, duplicated or reordered record, a broken invariant, or a crash. */
 export class Violation extends Error {
   override readonly name = 'Violation';
   /** Errors lose their class between the process of a test and the runner, but keep their code. */
   readonly code = 'VIOLATION';
+
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
+    violations.publish(this);
+  }
 }
 
-/** Runs checks of a guarantee and turns a failure into a Violation. `replay` says how to repeat the run, for instance its seed. */
+/**
+ * Runs checks of a guarantee and turns a failure into a Violation. A wait for acknowledged records is such a check. `replay` says how
+ * to repeat the run, for instance its seed.
+ */
 export async function mustHold<T>(replay: string, check: () => T | Promise<T>): Promise<T> {
   try {
     return await check();

@@ -5,6 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MachineFault } from '../machine-fault.ts';
 import { adopt, stopChild, tailOf } from '../process.ts';
 
 const pollMs = 200;
@@ -55,7 +56,10 @@ export class Daemon {
     while (!(await ready())) {
       if (!this.running || performance.now() > end) {
         const why = this.running ? `is not ready within ${limitMs} ms` : 'has ended';
-        throw new Error(`${this.name} ${why}:\n${await tailOf(this.#log)}`);
+        throw new MachineFault(
+          'foreign program did not start',
+          `${this.name} ${why}:\n${await tailOf(this.#log)}`,
+        );
       }
       await sleep(pollMs);
     }

@@ -1,0 +1,139 @@
+/** Collects the events that Node's runner sends for one process: counts, failures with their causes, and the output. */
+import { relative } from 'node:path';
+import { inspect } from 'node:util';
+import { type MachineFault, overloadPerProcessor } from '../../test/env/machine-fault.ts';
+
+export interface Failure {
+  readonly file: string;
+  readonly test: string;
+  /** The first line of the error. */
+  readonly reason?: string;
+  /** The name of the machine's fault that has caused it. */
+  readonly fault?: string | undefined;
+}
+
+export interface TestResults {
+  readonly passed: number;
+  readonly failures: readonly Failure[];
+  readonly skipped: readonly string[];
+  /** True if an error has the code `VIOLATION` (test/env/violation.ts), or if a simulated test has thrown one. */
+  readonly hasViolation: boolean;
+  /** True if something went wrong that `failures` may not show. Node reports only the first error of a test or a process. */
+  readonly hasHiddenError: boolean;
+  /** Output of the failed tests and of the process; empty when all passed. */
+  readonly report: string;
+}
+
+export interface TestEvent {
+  readonly type: string;
+  readonly data: {
+    readonly name?: string;
+    readonly file?: string;
+    readonly line?: number;
+    readonly nesting?: number;
+    readonly message?: string;
+    readonly skip?: string | boolean;
+    readonly details?: { readonly type?: string; readonly error?: unknown };
+  };
+}
+
+/** The reason why the runner has killed a process. */
+export type Kill = Pick<Failure, 'fault'> & { readonly reason: string };
+
+/** True for the last event of a process that has run all its tests. */
+export const isSummary = ({ type, data }: TestEvent): boolean =>
+  type === 'test:summary' && data.file !== undefined;
+
+/** Node's words for an error after the end of its test or hook, such as the crash of a broker that `before` has started. */
+const lateError = /generated asynchronous activity after the test ended/;
+/** test/env/file-limit.ts prints this line. */
+const seenViolation = /test process saw a Violation/;
+
+export class ResultCollector {
+  readonly #files: readonly string[];
+  readonly #isSimulated: boolean;
+  readonly #skipped: string[] = [];
+  readonly #failures: Failure[] = [];
+  /** The depth of each test that its suite has cancelled. */
+  readonly #cancelledAt = new Map<Failure | undefined, number>();
+  #passed = 0;
+  #output = '';
+  #hasViolation = false;
+  #isComplete = false;
+
+  constructor(files: readonly string[], isSimulated: boolean) {
+    this.#files = files;
+    this.#isSimulated = isSimulated;
+  }
+
+  observe(event: TestEvent, kill: Kill | undefined): void {
+    const { type, data } = event;
+    const { name = '', skip = false, details, message = '' } = data;
+    this.#isComplete ||= isSummary(event);
+    if (type === 'test:stdout' || type === 'test:stderr') this.#output += message;
+    else if (type === 'test:diagnostic' && lateError.test(message)) this.#output += `\n${message}\n`;
+    else if (type === 'test:fail') this.#fail(data, kill);
+    // A skipped suite does not report its tests, so it counts as one.
+    else if (type === 'test:pass' && skip !== false) this.#skipped.push(`${name}: ${skip}`);
+    else if (type === 'test:pass' && details?.type !== 'suite') this.#passed++;
+  }
+
+  #fail({ name = '', file, line, nesting = 0, details }: TestEvent['data'], kill: Kill | undefined): void {
+    const error = details?.error;
+    const type = error instanceof Error && 'failureType' in error ? error.failureType : undefined;
+    // Its tests have reported their own errors.
+    if (type === 'subtestsFailed' && this.#failures.length > 0) return;
+    // The failure of a `before` hook stands for the tests that it has kept from running.
+    if (type === 'hookFailed')
+      while ((this.#cancelledAt.get(this.#failures.at(-1)) ?? -1) > nesting) this.#failures.pop();
+    // Node wraps the error of a test in another one.
+    const thrown = (error instanceof Error ? error.cause : undefined) ?? error;
+    const text = kill?.reason ?? inspect(thrown, { depth: 4 });
+    const failure = {
+      // The test may be declared in a module that its file imports.
+      file: relative(process.cwd(), (this.#files.length === 1 ? undefined : file) ?? this.#files[0]!),
+      test: name,
+      reason: text.split('\n')[0]!.slice(0, 300),
+      fault: kill === undefined ? faultOf(thrown) : kill.fault,
+    };
+    this.#failures.push(failure);
+    if (type === 'cancelledByParent') this.#cancelledAt.set(failure, nesting);
+    this.#output += `\n✖ ${name} (${file}:${line})\n${text}\n`;
+    const isThrown = kill === undefined && type !== undefined && !outOfTime.includes(type);
+    this.#hasViolation ||= isViolation(error) || (this.#isSimulated && isThrown);
+  }
+
+  get results(): TestResults {
+    return {
+      passed: this.#passed,
+      failures: this.#failures,
+      skipped: this.#skipped,
+      hasViolation: this.#hasViolation,
+      hasHiddenError: !this.#isComplete || lateError.test(this.#output) || seenViolation.test(this.#output),
+      report: this.#failures.length === 0 ? '' : this.#output,
+    };
+  }
+}
+
+/** True if the files may run a second time: the machine has caused each of their failures. */
+export function mayRepeat({ failures, hasViolation, hasHiddenError }: TestResults): boolean {
+  if (hasViolation || hasHiddenError) return false;
+  return failures.length > 0 && failures.every(({ fault }) => fault !== undefined);
+}
+
+/** The name of the machine's fault that a test has thrown, or undefined. A timeout is one only on an overloaded machine. */
+function faultOf(error: unknown): string | undefined {
+  if (!(error instanceof Error && 'code' in error && error.code === 'MACHINE_FAULT')) return undefined;
+  const { fault, loadPerProcessor } = error as MachineFault;
+  if (fault !== 'timeout') return fault;
+  if (loadPerProcessor < overloadPerProcessor) return undefined;
+  return `timeout on an overloaded machine (load ${loadPerProcessor.toFixed(1)} per processor)`;
+}
+
+const outOfTime: readonly unknown[] = ['testTimeoutFailure', 'cancelledByParent', 'testAborted'];
+
+function isViolation(error: unknown): boolean {
+  for (let at = error; at instanceof Error; at = at.cause)
+    if ('code' in at && at.code === 'VIOLATION') return true;
+  return false;
+}
