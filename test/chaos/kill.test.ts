@@ -18,6 +18,7 @@ import { patienceMs } from '../env/patience.ts';
 import { countOfRun, freshSeed } from '../env/seed.ts';
 import { skipWithout } from '../env/toolchain.ts';
 import { mustHold } from '../env/violation.ts';
+import { eventually } from '../traps/trial.ts';
 import { Auditor, type AuditedTopic } from './auditor.ts';
 import { clusterAt } from './chaos-cluster.ts';
 import {
@@ -124,7 +125,7 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
   });
 
   async function untilAllWrite(): Promise<void> {
-    const deadline = performance.now() + 30_000;
+    const deadline = performance.now() + patienceMs;
     while (
       writers.some(({ acknowledged }) => acknowledged === 0) ||
       readers.some(({ polled }) => polled === 0)
@@ -139,7 +140,7 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
   }
 
   async function audit(reader: string): Promise<number> {
-    const cluster = clusterAt(broker.bootstrap, 5_000);
+    const cluster = clusterAt(broker.bootstrap, patienceMs);
     try {
       return await auditor.read(cluster, reader);
     } finally {
@@ -153,7 +154,7 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
   }
 
   test('the broker starts after each kill, and all clients continue', {
-    timeout: 60_000 + kills * 15_000,
+    timeout: 2 * patienceMs + kills * 15_000,
   }, async () => {
     for (let round = 1; restarts.kills < kills; round++) {
       await sleep(random.between(lifeMs.min, lifeMs.max));
@@ -164,7 +165,7 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
       await restarts.start();
       assertAllRunning();
       if (round % auditEvery === 0) await audit('auditor');
-      assert.deepEqual(history.found, []);
+      await mustHold(`CAUDAL_SEED=${seed}`, () => assert.deepEqual(history.found, []));
     }
     assert.deepEqual(await restarts.complaints(), []);
   });
@@ -180,15 +181,18 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
     }
   });
 
-  test('readers reach the end of each log', { timeout: patienceMs }, async () => {
+  test('readers reach the end of each log', { timeout: 3 * patienceMs }, async () => {
     await audit('auditor');
     for (const target of [...durable, ...replicated]) {
       const name = partitionName(target);
       const end = history.lastPolled('auditor', name);
-      while (history.lastPolled('franz-go reader', name) < end) await sleep(50);
+      const polled = async (): Promise<number> => history.lastPolled('franz-go reader', name);
+      await mustHold(`the reader reaches ${end} in ${name}, CAUDAL_SEED=${seed}`, () =>
+        eventually(polled, (offset) => offset >= end),
+      );
     }
     for (const reader of readers) {
-      await reader.finish(10_000);
+      await reader.finish(patienceMs);
       assert.equal(reader.failures, 0, `${reader.name}:\n${reader.words}`);
     }
   });

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { DriverClient } from '../conformance/driver-client.ts';
 import type { GroupRecord, JoinOptions, Member } from '../conformance/group/member.ts';
 import { patienceMs } from '../env/patience.ts';
+import { mustHold } from '../env/violation.ts';
 
 const roundMs = 400;
 
@@ -120,10 +121,12 @@ export class KeyedGroup {
     let missing = writers.flatMap(({ keys, rounds }) =>
       keys.flatMap((key) => Array.from({ length: rounds }, (_, round) => `${key}:${round}`)),
     );
-    return until(
-      () =>
-        `${this.options.groupId} lacks ${missing.length}, such as ${missing[0]}; ${this.#members.join('; ')}`,
-      () => (missing = missing.filter((value) => !this.places.has(value))).length === 0,
+    const { groupId } = this.options;
+    return mustHold(`${groupId} reads each acknowledged record`, () =>
+      until(
+        () => `it lacks ${missing.length}, such as ${missing[0]}; ${this.#members.join('; ')}`,
+        () => (missing = missing.filter((value) => !this.places.has(value))).length === 0,
+      ),
     );
   }
 }

@@ -8,10 +8,12 @@ import { createTopics } from '../../client/admin.ts';
 import { openBatch } from '../../client/batch-decoder.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { Consumer } from '../../client/consumer.ts';
+import { latestTimestamp, listOffsets } from '../../client/offsets.ts';
 import { Producer } from '../../client/producer.ts';
 import { describeTopics, type PartitionDescription } from '../../client/topics.ts';
 import { ownClient } from '../env/own-client.ts';
 import { patienceMs } from '../env/patience.ts';
+import { mustHold } from '../env/violation.ts';
 
 export const topic = 'orders';
 
@@ -50,9 +52,19 @@ export class Orders {
     await producer.flush();
   }
 
-  /** Reads the records until `end` of them are there, and checks that they are the numbers in order. */
-  async assertNumbers(end: number): Promise<void> {
+  /** Checks that the partition has exactly the numbers below `end`, in order. All of them must have been acknowledged. */
+  assertNumbers(end: number): Promise<void> {
+    return mustHold('each acknowledged record is there once', async () => {
+      const expected = Array.from({ length: end }, (_, number) => number);
+      assert.deepEqual(await this.#numbers(), expected);
+    });
+  }
+
+  /** Reads to the end of the log. A read up to an expected offset would hang after a loss, and miss a duplicate at the end. */
+  async #numbers(): Promise<number[]> {
     const { client } = this;
+    const ends = await listOffsets(client, { topic, partitions: [0], timestamp: latestTimestamp });
+    const end = ends.get(0) ?? 0;
     const route = await client.routeWhenReady(topic);
     const consumer = new Consumer(client, route, {
       crc32c: nodeCrc32c,
@@ -63,10 +75,7 @@ export class Orders {
     for await (const { batch } of consumer.batches([{ partition: 0, start: 0, end }]))
       for (const { value } of await openBatch(batch, topic, nodeCompression))
         values.push(Number(Buffer.from(value ?? []).toString()));
-    assert.deepEqual(
-      values,
-      Array.from({ length: end }, (_, number) => number),
-    );
+    return values;
   }
 
   async partition(): Promise<PartitionDescription> {

@@ -24,6 +24,7 @@ import { brokerSettings } from '../conformance/group/matrix.ts';
 import { CaudalCluster } from '../env/caudal-cluster.ts';
 import { patienceMs } from '../env/patience.ts';
 import { skipWithout } from '../env/toolchain.ts';
+import { mustHold } from '../env/violation.ts';
 import { KeyedGroup, KeyedWriter, until } from './keyed-clients.ts';
 
 const form = process.env['CAUDAL_PARTITIONS'];
@@ -205,7 +206,7 @@ async function closedFolders(): Promise<string[]> {
   return names.flat().filter((name) => name.startsWith(topic) && !/^keyed-[0-3]$/.test(name));
 }
 
-test('real clients lose and reorder nothing while a topic grows and folds', { skip }, async (t) => {
+test('real clients lose nothing while a topic grows and folds', { skip }, async (t) => {
   await begin();
   await grow();
   if (isFull) await foldAndUndo();
@@ -234,10 +235,8 @@ test('real clients lose and reorder nothing while a topic grows and folds', { sk
   await Promise.all(writers.map((writer) => writer.stop()));
   await untilRead();
 
-  for (const { options, duplicates } of all()) {
-    assert.deepEqual(duplicates, [], options.groupId);
+  for (const { options } of all())
     assert.equal((await committedOffsets(admin, options.groupId)).length, 4, options.groupId);
-  }
   const { places } = steady[0]!;
   for (const [value, { partition, offset }] of places) {
     assert.equal(partition % 4, places.get(value.replace(/:\d+$/, ':0'))!.partition, value);
@@ -247,12 +246,19 @@ test('real clients lose and reorder nothing while a topic grows and folds', { sk
     assert.ok(
       places.entries().some(([value, { partition }]) => value.startsWith(`${name}/`) && partition >= 4),
     );
+  t.diagnostic(`${places.size} records, ${all().length} groups, ${kills} kills`);
+});
+
+// A test of its own, so that it also judges the records that were read before a failure of the first one.
+test('no group has read a record at two places, or out of the order of its key', { skip }, async (t) => {
+  const duplicates = all().flatMap((group) =>
+    group.duplicates.map((value) => `${group.options.groupId} ${value}`),
+  );
+  await mustHold('each record is stored once', () => assert.deepEqual(duplicates, []));
   const inversions = all().flatMap((group) =>
     group.inversions.map((value) => `${group.options.groupId} ${value}`),
   );
-  t.diagnostic(
-    `${places.size} records, ${all().length} groups, ${kills} kills, ${inversions.length} inversions`,
-  );
-  if (isStrict) assert.deepEqual(inversions, []);
+  t.diagnostic(`${inversions.length} inversions`);
+  if (isStrict) await mustHold('each key stays in order', () => assert.deepEqual(inversions, []));
   else assert.notDeepEqual(inversions, []);
 });

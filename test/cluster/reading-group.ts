@@ -80,8 +80,8 @@ export class ReadingGroup {
 
   /** Resolves when the member has read each record below these offsets, and has committed them. */
   async untilRead(ends: ReadonlyMap<number, number>): Promise<void> {
-    await this.#until(() =>
-      [...ends].every(([partition, end]) => (this.#highest.get(partition) ?? 0) >= end),
+    await mustHold(this.name, () =>
+      this.#until(() => [...ends].every(([partition, end]) => (this.#highest.get(partition) ?? 0) >= end)),
     );
     const read = new Set(this.#member.records);
     const missing = [...ends].flatMap(([partition, end]) =>

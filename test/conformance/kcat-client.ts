@@ -4,6 +4,7 @@
  * their lengths, so they may contain any bytes.
  */
 import { kcat } from '../env/kcat.ts';
+import { longWaitMs } from '../env/patience.ts';
 import type { Output } from '../env/process.ts';
 import {
   ClientError,
@@ -81,7 +82,7 @@ export class KcatClient implements GroupClient {
   }
 
   async read(options: ReadOptions): Promise<readonly RecordRead[]> {
-    const { topic, partition = 0, offset, count, timeoutMs = 15_000 } = options;
+    const { topic, partition = 0, offset, count, timeoutMs = longWaitMs } = options;
     const where = ['-C', '-q', '-t', topic, '-p', String(partition), '-o', String(offset)];
     const args = [...where, '-c', String(count), '-f', recordFormat, '-X', 'topic.auto.offset.reset=error'];
     const output = await kcat([...this.#connection, ...args], { timeoutMs });

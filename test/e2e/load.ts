@@ -18,11 +18,11 @@ import {
   type Target,
 } from '../chaos/fleet.ts';
 import { History } from '../chaos/history.ts';
+import { patienceMs } from '../env/patience.ts';
+import { mustHold } from '../env/violation.ts';
 
 const writers: readonly EnduranceClient[] = [librdkafka, javaClient];
 const recordsPerSecond = 5;
-const goOnLimitMs = 90_000;
-const finishLimitMs = 60_000;
 const pollMs = 100;
 
 export interface LoadOptions {
@@ -70,7 +70,7 @@ export class Load {
   async goesOn(): Promise<void> {
     const progress = (member: Member): number => member.acknowledged + member.polled;
     const before = new Map(this.#members.map((member) => [member, progress(member)]));
-    const end = performance.now() + goOnLimitMs;
+    const end = performance.now() + patienceMs;
     for (const [member, count] of before) {
       while (progress(member) === count) {
         assert.ok(member.running, `${member.name} ended:\n${member.words}`);
@@ -82,7 +82,7 @@ export class Load {
 
   /** Lets the clients finish, reads all records and checks them. Returns the number of acknowledged records. */
   async verify(): Promise<number> {
-    await Promise.all(this.#writers.map((writer) => writer.finish(finishLimitMs)));
+    await Promise.all(this.#writers.map((writer) => writer.finish(patienceMs)));
     for (const { name, failures, words } of this.#writers) {
       assert.equal(failures, 0, `${name}:\n${words}`);
     }
@@ -106,14 +106,16 @@ export class Load {
   }
 
   async #readAs(reader: string, bootstrap: string): Promise<number> {
-    const cluster = clusterAt(bootstrap, 5_000);
+    const cluster = clusterAt(bootstrap, patienceMs);
     let records = 0;
     try {
       records = await this.#auditor.read(cluster, reader);
     } finally {
       cluster.close();
     }
-    assert.deepEqual(this.#history.check(), []);
+    await mustHold('each acknowledged record is there once', () =>
+      assert.deepEqual(this.#history.check(), []),
+    );
     return records;
   }
 

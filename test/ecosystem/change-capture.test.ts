@@ -124,7 +124,7 @@ async function untilSame(worker: DistributedWorker): Promise<readonly string[]> 
   const rows = await postgres.sql('select id, name, visits from customers order by id');
   const table = new Set(rows.split('\n'));
   const isSame = ({ missing, outdated }: Comparison): boolean => missing.length + outdated.length === 0;
-  return (await worker.jvm.until(() => compareWith(table), isSame, limitMs)).kinds;
+  return (await worker.jvm.untilRecords(() => compareWith(table), isSame, limitMs)).kinds;
 }
 
 describe('changes of a table', { skip }, () => {

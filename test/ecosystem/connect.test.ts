@@ -79,7 +79,7 @@ class Pipe {
       const there = new Set(await this.lines());
       return this.expected().filter((line) => !there.has(line));
     };
-    await jvm.until(missing, (lines) => lines.length === 0, limitMs);
+    await jvm.untilRecords(missing, (lines) => lines.length === 0, limitMs);
   }
 }
 

@@ -56,7 +56,7 @@ test(`each line of a file arrives exactly once, although the worker is killed ${
   let seen = 0;
   const untilCommitted = async (count: number): Promise<void> => {
     const committed = (): Promise<number> => committedValues(cluster, topic, 0).then(({ length }) => length);
-    seen = await worker.jvm.until(committed, (found) => found >= count);
+    seen = await worker.jvm.untilRecords(committed, (found) => found >= count);
   };
   for (let kill = 1; kill <= kills; kill++) {
     await untilCommitted(seen + progress);

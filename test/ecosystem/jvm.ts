@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { classPathOf, mavenJars, smallJvm } from '../env/java.ts';
 import { adopt, stopChild, tailOf } from '../env/process.ts';
+import { mustHold } from '../env/violation.ts';
 
 const pom = join(dirname(fileURLToPath(import.meta.url)), 'pom.xml');
 const pollMs = 100;
@@ -77,6 +78,11 @@ export class Jvm {
       }
       await sleep(pollMs);
     }
+  }
+
+  /** Like `until`, for acknowledged records that must arrive. Without them the result is wrong, however slow the machine is. */
+  untilRecords<T>(ask: () => Promise<T>, holds: (answer: T) => boolean, limitMs?: number): Promise<T> {
+    return mustHold('the acknowledged records arrive', () => this.until(ask, holds, limitMs));
   }
 }
 

@@ -64,7 +64,7 @@ export class Pipeline {
   /** Waits until this value is committed, and returns all committed values. */
   outputUpTo(last: string): Promise<string[]> {
     const cluster = clusterAt(this.broker.peer.bootstrap, patienceMs);
-    return this.#processor!.until(
+    return this.#processor!.untilRecords(
       () => committedValues(cluster, 'output', 0),
       (found) => found.includes(last),
     ).finally(() => cluster.close());

@@ -111,7 +111,7 @@ async function untilCounted(instance: Jvm): Promise<void> {
   const rightCounts = (counts: Record<string, number>): boolean =>
     expectedCounts.size === Object.keys(counts).length &&
     [...expectedCounts].every(([word, count]) => counts[word] === count);
-  await instance.until(outputCounts, rightCounts, limitMs);
+  await instance.untilRecords(outputCounts, rightCounts, limitMs);
 }
 
 interface PartitionOffsets {

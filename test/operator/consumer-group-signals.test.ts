@@ -17,6 +17,7 @@ import { startPeer } from '../env/peer.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../env/process.ts';
 import { skipWithout } from '../env/toolchain.ts';
 import { ownClient } from '../env/own-client.ts';
+import { patienceMs } from '../env/patience.ts';
 import { batchOf, record } from '../wire/batch.ts';
 import { WireClient } from '../wire/client.ts';
 import { GroupCluster, ready } from './group-cluster.ts';
@@ -188,7 +189,7 @@ describe('a workload that is scaled by the lag of its group', { skip }, () => {
 });
 
 async function untilRead(members: readonly Member[], count: number): Promise<void> {
-  const deadline = performance.now() + 30_000;
+  const deadline = performance.now() + patienceMs;
   const read = (): number => new Set(members.flatMap(({ places }) => places)).size;
   while (read() < count) {
     assert.ok(performance.now() < deadline, `${read()} of ${count} records were read`);

@@ -11,6 +11,7 @@ import { Producer } from '../../client/producer.ts';
 import { ownClient } from '../env/own-client.ts';
 import { patienceMs } from '../env/patience.ts';
 import type { Tool } from '../env/toolchain.ts';
+import { mustHold } from '../env/violation.ts';
 import { eventually } from '../traps/trial.ts';
 import { committedValues } from './committed-values.ts';
 import { Processor, processorKinds } from './processor.ts';
@@ -98,14 +99,16 @@ export class Chain {
     const numbers = Array.from({ length: count }, (_, number) => number);
     for (let partition = 0; partition < partitions; partition++) {
       const expected = numbers.filter((number) => (number % keys) % partitions === partition);
-      const copied = await eventually(
-        () => committedValues(this.#client, topics.at(-1)!, partition),
-        (values) => values.length >= expected.length,
-      );
-      assert.deepEqual(
-        copied,
-        expected.map((number) => `${'done:'.repeat(links.length)}${number}`),
-      );
+      await mustHold('each record is copied once', async () => {
+        const copied = await eventually(
+          () => committedValues(this.#client, topics.at(-1)!, partition),
+          (values) => values.length >= expected.length,
+        );
+        assert.deepEqual(
+          copied,
+          expected.map((number) => `${'done:'.repeat(links.length)}${number}`),
+        );
+      });
     }
     return count;
   }

@@ -11,6 +11,7 @@ import { startCaudal } from '../env/caudal.ts';
 import { patienceMs } from '../env/patience.ts';
 import { countOfRun, freshSeed } from '../env/seed.ts';
 import { skipWithout } from '../env/toolchain.ts';
+import { mustHold } from '../env/violation.ts';
 import { eventually } from '../traps/trial.ts';
 import { batchOf, record } from '../wire/batch.ts';
 import { WireClient } from '../wire/client.ts';
@@ -36,10 +37,13 @@ for (const kind of processorKinds) {
     const processor = await Processor.start(kind, [broker.bootstrap, 'chain', 'source', 'target']);
     context.after(() => processor.stop());
     let written = 0;
+    const acknowledged = Array.from({ length: partitions }, (): string[] => []);
     for (let round = 0; round <= kills; round++) {
       for (let count = 0; count < recordsPerRound; count += 10) {
-        const batch = batchOf(Array.from({ length: 10 }, () => record(`${written++}`)));
-        await client.append('source', batch, prng.below(partitions));
+        const values = Array.from({ length: 10 }, () => `${written++}`);
+        const partition = prng.below(partitions);
+        await client.append('source', batchOf(values.map((value) => record(value))), partition);
+        acknowledged[partition]!.push(...values);
       }
       if (round === kills) break;
       const before = processor.processed;
@@ -59,19 +63,20 @@ for (const kind of processorKinds) {
     }
     const cluster = clusterAt(broker.bootstrap, patienceMs);
     context.after(() => cluster.close());
-    for (let partition = 0; partition < partitions; partition++) {
-      const source = await committedValues(cluster, 'source', partition);
-      const target = await eventually(
-        () => committedValues(cluster, 'target', partition),
-        (read) => read.length >= source.length,
-      ).catch((error: unknown) => {
-        throw new Error(`${(error as Error).message}\n${processor.errors.join('\n')}`);
+    for (const [partition, source] of acknowledged.entries())
+      await mustHold(`CAUDAL_SEED=${seed}`, async () => {
+        assert.deepEqual(await committedValues(cluster, 'source', partition), source);
+        const target = await eventually(
+          () => committedValues(cluster, 'target', partition),
+          (read) => read.length >= source.length,
+        ).catch((error: unknown) => {
+          throw new Error(`${(error as Error).message}\n${processor.errors.join('\n')}`);
+        });
+        assert.deepEqual(
+          target,
+          source.map((value) => `done:${value}`),
+        );
       });
-      assert.deepEqual(
-        target,
-        source.map((value) => `done:${value}`),
-      );
-    }
     await client.close();
   });
 }
