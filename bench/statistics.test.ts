@@ -11,6 +11,6 @@ test('the median of an odd count is the middle value, and of an even count the m
 });
 
 test('spreadOf throws without figures and for NaN', () => {
-  assert.throws(() => spreadOf([]));
-  assert.throws(() => spreadOf([1, Number.NaN]));
+  assert.throws(() => spreadOf([]), /cannot compute a median of \[\]/);
+  assert.throws(() => spreadOf([1, Number.NaN]), /cannot compute a median of \[1,NaN\]/);
 });

@@ -8,6 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
+import { acceptsAnyError, withoutFixedSeed } from './tidy/assertions.ts';
 import { importCycles, layers, layerViolations } from './tidy/layers.ts';
 import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from './tidy/repository.ts';
 import * as shape from './tidy/shape.ts';
@@ -163,6 +164,22 @@ test('every test file has assertions, and every skip has a reason', () => {
     "test('x', { skip: reason }, () => assert(true));",
   );
   assertClean(check);
+});
+
+test('`rejects` and `throws` name their error', () => {
+  const finds = (bad: string, good: string): void => assertFinds(acceptsAnyError, 'a.ts', bad, good);
+  finds('assert.throws(() => f(a, b));', 'assert.throws(() => f(a, b), RangeError);');
+  finds("await assert.rejects(f(')'),\n);", "await assert.rejects(f(')'), { code: 'ENOENT' });");
+  finds("assert.throws(f, 'a message');", "assert.throws(f, /too long/, 'a message');");
+  finds('assert.throws(f, Error);', 'assert.throws(f, KafkaError);');
+  finds('assert.throws(f, () => true);', 'assert.throws(f, (error) => error === mine);');
+  assertClean(acceptsAnyError);
+});
+
+test('property tests have a fixed seed', () => {
+  const imports = "import fc from 'fast-check';";
+  assertFinds(withoutFixedSeed, 'a.ts', `${imports} fc.assert(p);`, `${imports} assertProperty(p);`);
+  assertClean(withoutFixedSeed);
 });
 
 test('no test waits for a single output event, which may have passed already', () => {

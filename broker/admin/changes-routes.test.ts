@@ -87,7 +87,7 @@ test('stops waiting when the client disconnects', async () => {
   const asked = fetch(`${url}?after=${cursor}&timeoutMs=60000`, { signal: gone.signal });
   while (feed.waiting === 0) await nextTurn();
   gone.abort();
-  await assert.rejects(asked);
+  await assert.rejects(asked, { name: 'AbortError' });
   while (feed.waiting > 0) await nextTurn();
   await server.close();
 });

@@ -214,7 +214,7 @@ test('serves the metrics of 10,000 partitions over a socket, and the event loop 
   assert.match(text, /^kafka_topic_partition_current_offset\{topic="orders",partition="9999"\} 9999$/m);
   assert.ok(turns > 10, `${turns} turns`);
   await server.close();
-  await assert.rejects(fetch(`http://127.0.0.1:${server.port}/livez`));
+  await assert.rejects(fetch(`http://127.0.0.1:${server.port}/livez`), { message: 'fetch failed' });
 });
 
 test('open rejects with address-in-use when the port is taken', async () => {

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
+import { assertProperty } from '../../test/env/property.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { attribute, batchBytes, batchHeader, batchRecordsCount } from './record-batch.ts';
 import {
@@ -47,7 +48,7 @@ const decodeAll = (bytes: Uint8Array): KafkaRecord[] => [
 ];
 
 test('decodes the same records that were encoded', () => {
-  fc.assert(
+  assertProperty(
     fc.property(records, (list) => {
       const bytes = encodeBatch(list);
       assert.equal(batchRecordsCount(bytes, 0), list.length);
@@ -72,7 +73,7 @@ test('gives each record the timestamp of the batch when the type is LogAppendTim
 });
 
 test('rejects a corrupt payload with ProtocolError', () => {
-  fc.assert(
+  assertProperty(
     fc.property(
       records,
       fc.nat(),

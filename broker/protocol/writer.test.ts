@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
+import { assertProperty } from '../../test/env/property.ts';
 import { Reader } from './reader.ts';
 import { recordBytesLength, Writer } from './writer.ts';
 
@@ -41,7 +42,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 test('the reader decodes what the writer encodes, for any buffer size', () => {
-  fc.assert(
+  assertProperty(
     fc.property(
       fc.array(step, { maxLength: 40 }),
       fc.constantFrom(1, 16, 300, 4096),

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { assertProperty } from '../../test/env/property.ts';
 
 import type { GroupFacts, GroupPartition } from './admin.ts';
 import {
@@ -49,7 +50,7 @@ test('a lag is rounded up to two significant digits', () => {
 });
 
 test('rounding keeps zero and non-zero values apart, never rounds down, and keeps the order', () => {
-  fc.assert(
+  assertProperty(
     fc.property(fc.maxSafeNat(), fc.maxSafeNat(), (left, right) => {
       assert.equal(roundedLag(left) === 0, left === 0);
       assert.ok(roundedLag(left) >= left && roundedLag(left) <= left * 1.1 + 1);

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { assertProperty } from '../../test/env/property.ts';
 
 import type { ConsumerGroupSpec, ResetSpec, ResetStatus } from '../api/v1alpha1/consumer-group.ts';
 import { type ConsumerGroup, consumerGroups } from '../runtime/resources.ts';
@@ -50,7 +51,7 @@ test('after a change is applied, no difference remains', () => {
   const maps = fc
     .dictionary(fc.constantFrom('a', 'b', 'c'), fc.constantFrom('1', '2'))
     .map((o) => new Map(Object.entries(o)));
-  fc.assert(
+  assertProperty(
     fc.property(maps, maps, fc.subarray(['a', 'b', 'c']), (wanted, present, owned) => {
       const change = settingsChange(wanted, present, owned);
       const after = new Map([...present, ...(change?.set ?? [])]);

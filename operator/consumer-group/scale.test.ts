@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 
 import { wallMs } from '../../broker/base/brand.ts';
+import { assertProperty } from '../../test/env/property.ts';
 import type { ScaleSpec, ScaleStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { GroupFacts, GroupPartition } from './admin.ts';
 import { decideScale, demandOf, partitionsRead, type ScaleDecision, sizeFor, usefulCounts } from './scale.ts';
@@ -253,7 +254,7 @@ const specs = fc
   .map(({ above, ...rest }): ScaleSpec => ({ ...spec, ...rest, maxReplicas: rest.minReplicas + above }));
 
 test('for random lags, no size exceeds partitions or limits or changes within its window, and unknown values do not scale', () => {
-  fc.assert(
+  assertProperty(
     fc.property(specs, steps, (limits, run) => {
       let [replicas, nowMs, status]: [number, number, ScaleStatus | undefined] = [
         limits.minReplicas,
@@ -294,12 +295,12 @@ test('for random lags, no size exceeds partitions or limits or changes within it
         [replicas, moreSince, fewerSince] = [next, undefined, undefined];
       }
     }),
-    { numRuns: 2000 },
+    2000,
   );
 });
 
 test('a constant lag leads to one change to the needed size after its window', () => {
-  fc.assert(
+  assertProperty(
     fc.property(
       specs,
       fc.array(fc.integer({ min: 0, max: 400 }), { minLength: 1, maxLength: 24 }),

@@ -222,7 +222,7 @@ for (const { kind, skip } of clients) {
       test('creates a topic when it writes to it', async () => {
         const topic = topicName(kind.name);
         const helper = await fixture.helper();
-        await assert.rejects(helper.describeTopic(topic));
+        await assert.rejects(helper.describeTopic(topic), /Unknown topic/);
         // acks=0, because the adapter would otherwise ask for the offsets of a topic that does not exist yet.
         await client.produce({ topic, acks: '0', records: records(1) });
         await expectPartitions(helper, topic, 1);

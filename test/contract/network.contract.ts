@@ -426,7 +426,7 @@ function listenContract(name: string, make: () => NetworkHarness, features: Netw
     accepted(make, async ({ harness, listener, peer, recorder }) => {
       await listener.close();
       await listener.close();
-      await assert.rejects(harness.connect(listener.port));
+      await assert.rejects(harness.connect(listener.port), /refused/i);
       peer.write(pattern(5));
       await harness.until(() => recorder.length === 5, 'bytes on the old stream');
     }));

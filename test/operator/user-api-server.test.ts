@@ -107,6 +107,6 @@ test('kubectl applies Users of both types, reads their Secrets and deletes them'
       async () => connection.isOpen,
       (isOpen) => !isOpen,
     );
-    await assert.rejects(client.metadata(null));
+    await assert.rejects(client.metadata(null), { name: 'ConnectionError' });
   }
 });

@@ -104,9 +104,11 @@ test('unknown keys cause few requests, redirects are not followed, and known key
   const [token, unknown] = [await provider.token({ sub: 'alice' }), await other.token({ sub: 'alice' })];
   const errors: string[] = [];
   const verify = await verifierOf(`${served.url}/keys`, errors, 1);
-  await Promise.all(Array.from({ length: 50 }, () => assert.rejects(verify(unknown))));
+  await Promise.all(
+    Array.from({ length: 50 }, () => assert.rejects(verify(unknown), { name: 'TokenError' })),
+  );
   assert.ok(served.requests.length < 10);
-  await assert.rejects((await verifierOf(`${served.url}/moved`))(token));
+  await assert.rejects((await verifierOf(`${served.url}/moved`))(token), { name: 'TokenError' });
   served.close();
   while (errors.length === 0) assert.equal((await sleep(100).then(() => verify(token))).subject, 'alice');
 });

@@ -211,7 +211,7 @@ test('close() waits for running requests up to the grace period and refuses new 
   const began = performance.now();
   const closing = live.close(3_000);
   await until(() => idle.isClosed, 'the idle connection to close');
-  await assert.rejects(RawClient.connect(port));
+  await assert.rejects(RawClient.connect(port), { code: 'ECONNREFUSED' });
   gate.resolve(undefined);
   await until(() => answered.isClosed, 'the connection with a response to close');
   assert.deepEqual(correlationIds(answered.received()), [1]);

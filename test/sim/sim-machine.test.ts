@@ -82,7 +82,7 @@ test('a killed process stops for good, its connections are reset, and the page c
     near.say('hello');
     await world.sleep(1_000);
     assert.deepEqual([rings, far.received, far.closes, near.closes], [0, '', 0, 1]);
-    assert.throws(() => dead.disk.exists('/file'));
+    assert.throws(() => dead.disk.exists('/file'), /no power/);
     assert.deepEqual([...server.ports.disk.readFile('/file')], [1, 2]);
     await assert.rejects(connect(), refusal('refused'));
   }));

@@ -193,7 +193,10 @@ test('processes form a cluster over mutual TLS, refuse other nodes, and notice a
   await untilVoters(client, ids.length, patienceMs);
   for (const stranger of [{}, { 'security.protocol': 'SSL', ...pemSettings(first) }]) {
     const refused = await clientWith(controllers.join(), stranger);
-    await assert.rejects(refused.any().finally(() => refused.close()));
+    await assert.rejects(
+      refused.any().finally(() => refused.close()),
+      { name: 'ConnectionError' },
+    );
   }
   const metrics = await (await fetch(`http://${peers[0]!.admin}/metrics`)).text();
   assert.match(

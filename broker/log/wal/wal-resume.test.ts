@@ -122,5 +122,5 @@ test('without a free file, canResume is false and resume rejects', async () => {
   const full = await open(disk.survivor(new Prng(5)));
   assert.equal(full.entries.length, 11);
   assert.ok(!full.wal.canResume, 'all three files are live');
-  await assert.rejects(full.wal.resume());
+  await assert.rejects(full.wal.resume(), /a ring needs a free file/);
 });

@@ -30,5 +30,9 @@ test('invalid rules, and patterns that JavaScript would misread, are refused', (
     'RULE:[^],]/b/',
     String.raw`RULE:\x{41}/b/`,
   ])
-    assert.throws(() => parsePrincipalRules(rules), Error, rules);
+    assert.throws(
+      () => parsePrincipalRules(rules),
+      /must look like RULE|in a pattern is not supported|Invalid regular expression/,
+      rules,
+    );
 });

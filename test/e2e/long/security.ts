@@ -93,7 +93,7 @@ describe('from an open cluster to a secured one', { skip }, () => {
     await kube.wait('condition=Ready', 'topic/private', ...Object.keys(users).map((name) => `user/${name}`));
     await kube.patch(brokers, { listeners: secure, security: { superUsers: null } });
     context.diagnostic(`${await sendingDuring(untilWhole(kube), 20)} rounds`);
-    await assert.rejects(bootstrapOf(kube, 'outside'));
+    await assert.rejects(bootstrapOf(kube, 'outside'), /the listener outside has no address/);
   });
 
   test('the authorities are replaced without a restart, and no client needs a second attempt', async (context) => {
@@ -108,7 +108,10 @@ describe('from an open cluster to a secured one', { skip }, () => {
     context.diagnostic(`${await sendingDuring(phases(), 0)} rounds`);
     const current = await secretOf(kube, 'certificate');
     const client = { bootstrap: current['bootstrap.servers'] ?? '', topic: 'private' };
-    await assert.rejects(sendSecurely({ ...client, secret: { ...old, 'ca.crt': current['ca.crt'] ?? '' } }));
+    await assert.rejects(sendSecurely({ ...client, secret: { ...old, 'ca.crt': current['ca.crt'] ?? '' } }), {
+      name: /^KafkaJS/,
+      message: /alert|[Cc]losed connection|ECONNRESET|EPIPE/,
+    });
     assert.deepEqual(await cluster.podUids(), pods);
   });
 
