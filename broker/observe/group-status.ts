@@ -59,8 +59,8 @@ export class GroupStatuses implements GroupStatusView {
     const { groups } = this.#dependencies;
     // While `__consumer_offsets` does not exist, there are no groups.
     if (groups.partitionOf(groupId) === undefined) return { groupId, found: false, available: true };
-    const machine = groups.machineOf(groupId);
-    if (machine === undefined) return { groupId, found: false, available: false };
+    if (groups.refusalOf(groupId) !== undefined) return { groupId, found: false, available: false };
+    const machine = groups.machineOf(groupId)!;
     const group = machine.consumerGroup(groupId) ?? machine.group(groupId);
     return group === undefined ? { groupId, found: false, available: true } : this.#known(machine, group);
   }

@@ -216,7 +216,7 @@ function warnOfMissingUsers({ keyed, brokers }: MetadataImage, { loaded, logger 
       logger.warn('--add-scram has no effect, because the cluster existed already', { user: name });
 }
 
-function groupStatuses(
+export function groupStatuses(
   broker: Broker,
   { clock, crc32c }: Pick<BrokerPorts, 'clock' | 'crc32c'>,
 ): GroupStatusView {

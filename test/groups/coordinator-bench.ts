@@ -38,6 +38,7 @@ export class CoordinatorBench {
       readPath: new ReadPath({ pool, crc32c, coldReadsMax: 2 }),
       logger: silentLogger,
       time: new DeadlineClock(this.clock, this.timers, () => [shard()]),
+      membership: { mayBeReplaced: false },
       batchBytesMax: 1 << 20,
     };
   }

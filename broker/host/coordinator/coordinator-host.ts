@@ -13,6 +13,7 @@ import type { Random } from '../../port/random.ts';
 import { sleep, type Timers } from '../../port/timers.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
+import type { BrokerMembership } from '../quorum/broker-membership.ts';
 import type { ControllerGate } from '../quorum/controller-gate.ts';
 import type { MetadataView } from '../quorum/metadata-view.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
@@ -23,7 +24,7 @@ import { CoordinatorShards } from './coordinator-shards.ts';
 import { DeadlineClock } from './deadline-clock.ts';
 import type { GroupObserver } from './group-observer.ts';
 import { type CommitInTransaction, GroupShard } from './group-shard.ts';
-import type { CoordinatorRefusal } from './held-answers.ts';
+import { CoordinatorRefusal } from './held-answers.ts';
 import { groupConfigOf } from './group-settings.ts';
 import { MetadataCatalog } from './metadata-catalog.ts';
 import type { PartitionVerifier } from './partition-verifier.ts';
@@ -32,6 +33,7 @@ import { offsetsTopicName } from './internal-topics.ts';
 export interface CoordinatorHostOptions {
   readonly metadata: MetadataView;
   readonly controller: ControllerGate;
+  readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
   readonly replicas: ReplicaManager;
   readonly readPath: ReadPath;
   readonly config: () => BrokerConfig;
@@ -232,10 +234,11 @@ export class CoordinatorHost {
     return shard instanceof GroupShard ? shard.machine : undefined;
   }
 
-  /** Returns the reason why `machineOf` is undefined. */
+  /** Returns the reason why `machineOf` is undefined, or may be too old for a response. */
   refusalOf(groupId: string): CoordinatorRefusal | undefined {
     const shard = this.#shards.of(groupId);
-    return shard instanceof GroupShard ? shard.refusal : shard;
+    if (!(shard instanceof GroupShard)) return shard;
+    return shard.mayBeReplaced ? new CoordinatorRefusal(errorCode.COORDINATOR_NOT_AVAILABLE) : shard.refusal;
   }
 
   /** For metrics and tests. */

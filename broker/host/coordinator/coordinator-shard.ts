@@ -8,6 +8,9 @@
 //   failed    COORDINATOR_NOT_AVAILABLE; the log is loaded again after a back-off
 //   closed    NOT_COORDINATOR
 //
+// Without a session at the controller, this broker may have been replaced, and its machine may be old. A response that has no records of
+// its own then waits for a *probe*: a record without effect. The followers of a replaced leader do not replicate it.
+//
 // If the disk rejects records that were already appended, the machine is ahead of its log. It is dropped, all pending requests get
 // NOT_COORDINATOR, and the log is loaded again.
 
@@ -20,6 +23,7 @@ import type { Compression } from '../../port/compression.ts';
 import type { Logger } from '../../port/logger.ts';
 import type { Timers } from '../../port/timers.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { BrokerMembership } from '../quorum/broker-membership.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReadPath } from '../replication/read-path.ts';
 import type { DeadlineClock, Timed } from './deadline-clock.ts';
@@ -38,6 +42,7 @@ export interface ShardDependencies {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly time: DeadlineClock;
+  readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
   /** Largest batch that fits into the write-ahead log. */
   readonly batchBytesMax: number;
 }
@@ -102,6 +107,8 @@ export abstract class CoordinatorShard<
     });
   }
 
+  /** A record that changes nothing when it is replayed. */
+  protected abstract readonly probe: Rec;
   protected abstract newMachine(): Machine;
   protected abstract replayInto(machine: Machine): BatchReplay;
   /** The machine was loaded and is active. */
@@ -122,6 +129,11 @@ export abstract class CoordinatorShard<
   /** The response to all commands; undefined while the shard is active. */
   get refusal(): CoordinatorRefusal | undefined {
     return this.#state === 'active' ? undefined : new CoordinatorRefusal(refusalIn[this.#state]);
+  }
+
+  /** True if another broker may be the coordinator by now. */
+  get mayBeReplaced(): boolean {
+    return this.partition.hasFollowers && this.#dependencies.membership.mayBeReplaced;
   }
 
   /** Does not reject when the load fails, but schedules another load. */
@@ -187,7 +199,7 @@ export abstract class CoordinatorShard<
     }
     const now = this.#dependencies.time.now();
     const decision = this.#machine!.decide(name, command, now);
-    const failure = this.#store(name, decision.records, now, asked !== undefined);
+    const failure = this.#store(name, decision, now, asked !== undefined);
     if (failure !== undefined) {
       asked?.sink(new CoordinatorRefusal(failure) as never);
       // An internal command has no client that would retry it, so the log is loaded again.
@@ -201,14 +213,18 @@ export abstract class CoordinatorShard<
   /** Applies and appends the records. If they cannot be appended, does neither and returns the error code. */
   #store(
     name: keyof Commands,
-    records: readonly Rec[],
+    { records, released = [] }: Decision<Rec, unknown>,
     now: WallMs,
     isAsked: boolean,
   ): ErrorCode | undefined {
     const { store, scheduleFlush, batchBytesMax } = this.#dependencies;
     const { partition } = this;
-    const batches = this.encode(records, now);
-    if (batches.length > 0) {
+    let batches = this.encode(records, now);
+    if (batches.length === 0 && (isAsked || released.length > 0) && this.mayBeReplaced) {
+      if (!partition.isWritable) return errorCode.COORDINATOR_NOT_AVAILABLE;
+      // An earlier write proves nothing: its followers may have confirmed it before the failover.
+      batches = this.encode([this.probe], now);
+    } else if (batches.length > 0) {
       // A client can retry. Other decisions, such as the end of a session, are appended, and committed when enough replicas are in sync.
       if (!partition.isWritable || (isAsked && partition.isUnderMinIsr()))
         return errorCode.COORDINATOR_NOT_AVAILABLE;

@@ -41,8 +41,9 @@ export class CoordinatorControl implements GroupControl {
   #find(groupId: string): Found | ControlRefusal {
     const { groups } = this.#options;
     if (groups.partitionOf(groupId) === undefined) return unknownGroup(groupId);
-    const machine = groups.machineOf(groupId);
-    if (machine === undefined) return unavailable(errorName(groups.refusalOf(groupId)!.errorCode));
+    const refusal = groups.refusalOf(groupId);
+    if (refusal !== undefined) return unavailable(errorName(refusal.errorCode));
+    const machine = groups.machineOf(groupId)!;
     const group = machine.consumerGroup(groupId) ?? machine.group(groupId);
     return group === undefined ? unknownGroup(groupId) : { machine, group };
   }

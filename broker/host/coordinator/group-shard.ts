@@ -1,6 +1,7 @@
 // The groups of one partition of `__consumer_offsets` that this broker leads.
 
 import type { WallMs } from '../../base/brand.ts';
+import { offsetTombstone } from '../../core/group/committed-offsets.ts';
 import type { GroupConfig } from '../../core/group/group-config.ts';
 import { GroupMachine, type GroupCommandName, type GroupCommands } from '../../core/group/group-machine.ts';
 import type { CommittingProducer } from '../../core/group/offset-commit.ts';
@@ -44,6 +45,8 @@ const sweptGroups = 100;
 const deletedTopicsKept = 10_000;
 
 export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, GroupRecord> {
+  /** No topic has an empty name. */
+  protected override readonly probe: GroupRecord = offsetTombstone('', '', 0);
   readonly #dependencies: GroupShardDependencies;
   /** Buffer for the encoding of records. */
   readonly #writer = new Writer(512);

@@ -37,6 +37,7 @@ import { CoordinatorShards } from '../coordinator/coordinator-shards.ts';
 import { DeadlineClock } from '../coordinator/deadline-clock.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { transactionTopicName } from '../coordinator/internal-topics.ts';
+import type { BrokerMembership } from '../quorum/broker-membership.ts';
 import type { MetadataView } from '../quorum/metadata-view.ts';
 import type { ProducerIdAllocator } from '../quorum/producer-id-allocator.ts';
 import type { ReadPath } from '../replication/read-path.ts';
@@ -48,6 +49,7 @@ import { TxnShard } from './txn-shard.ts';
 export interface TransactionCoordinatorOptions {
   readonly brokerId: BrokerId;
   readonly metadata: MetadataView;
+  readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
   readonly replicas: ReplicaManager;
   readonly readPath: ReadPath;
   readonly producerIds: Pick<ProducerIdAllocator, 'next'>;

@@ -39,6 +39,8 @@ const commitTimeoutMs = 5_000;
 const idsPerPortion = 1_000;
 
 export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, TransactionRecord> {
+  /** No producer has an empty transactional id. */
+  protected override readonly probe: TransactionRecord = { transactionalId: '', transaction: null };
   readonly #dependencies: TxnShardDependencies;
   readonly #format: RecordFormat<TransactionRecord>;
   readonly #writer = new Writer(512);
@@ -133,7 +135,8 @@ export class TxnShard extends CoordinatorShard<TxnMachine, TxnCommands, Transact
 
   /**
    * Returns `rejection` once this broker has proved that it is still the coordinator. A replaced one has an old state, and would end a
-   * healthy producer. The proof is a write, because the followers of a replaced leader do not replicate it.
+   * healthy producer. The proof is a write, because the followers of a replaced leader do not replicate it. A session is no proof: the
+   * controller may have moved the partition, or fenced this broker early.
    */
   async confirmed<Rejection>(
     transactionalId: string,

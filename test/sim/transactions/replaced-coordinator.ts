@@ -1,4 +1,4 @@
-/** A coordinator is cut off and replaced, but clients still reach it. Its old state must not end a healthy producer. */
+/** A coordinator is cut off and replaced, but clients still reach it. Its old state must not end a healthy producer, or confirm a late batch. */
 import assert from 'node:assert/strict';
 import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { errorName } from '../../../broker/protocol/error-codes.ts';
@@ -6,6 +6,7 @@ import {
   addPartitionsToTxnApi,
   addPartitionsToTxnRequest,
 } from '../../../broker/protocol/generated/add-partitions-to-txn.ts';
+import { describeTransactionsApi } from '../../../broker/protocol/generated/describe-transactions.ts';
 import { endTxnApi, endTxnRequest } from '../../../broker/protocol/generated/end-txn.ts';
 import {
   initProducerIdApi,
@@ -34,6 +35,10 @@ function requestsTo({ world }: Stage, address: string) {
       const response = await ask(addPartitionsToTxnApi, addPartitionsToTxnRequest({ transactions }));
       return response.resultsByTransaction[0]!.topicResults[0]!.resultsByPartition[0]!.partitionErrorCode;
     },
+    async describe({ transactionalId }: Named): Promise<number> {
+      const response = await ask(describeTransactionsApi, { transactionalIds: [transactionalId] });
+      return response.transactionStates[0]!.errorCode;
+    },
     async commit(producer: Named): Promise<number> {
       return (await ask(endTxnApi, endTxnRequest({ ...producer, committed: true }))).errorCode;
     },
@@ -50,6 +55,9 @@ export async function replacedCoordinator(stage: Stage): Promise<void> {
   const sameEpoch = await init('same-epoch');
   await init('next-epoch');
   const { address } = machines[coordinator - 1]!;
+  // The broker trusts its session throughout, as it does for some seconds after the controller has moved its partition.
+  for (const shard of stage.broker(coordinator).transactions.loaded!.shards())
+    Object.defineProperty(shard, 'mayBeReplaced', { value: false });
   stage.isolate(coordinator);
   const successor = (): number => stage.partition(transactionTopicName, (coordinator % 3) + 1).leader;
   await stage.until(() => successor() !== coordinator);
@@ -68,4 +76,20 @@ export async function replacedCoordinator(stage: Stage): Promise<void> {
   ]);
   assert.deepEqual(codes.map(errorName), Array(9).fill('COORDINATOR_NOT_AVAILABLE'));
   for (const one of [sameEpoch, nextEpoch, unknown]) assert.equal(await present.commit(one), 0);
+}
+
+export async function endedElsewhere(stage: Stage): Promise<void> {
+  const { coordinator, machines, producer } = stage;
+  const { producerId, producerEpoch } = await producer.init(60_000);
+  const open = { transactionalId: producer.transactionalId, producerId, producerEpoch };
+  const replaced = requestsTo(stage, machines[coordinator - 1]!.address);
+  assert.deepEqual([await replaced.add(open, false), await replaced.add(open, true)], [0, 0]);
+  stage.isolate(coordinator);
+  const successor = (): number => stage.partition(transactionTopicName, (coordinator % 3) + 1).leader;
+  await stage.until(() => successor() !== coordinator);
+  stage.world.network.cut('10.0.0.9', machines[coordinator - 1]!.address);
+  await producer.end(open, false);
+
+  const codes = await Promise.all([replaced.add(open, true), replaced.add(open, false), replaced.describe(open)]);
+  assert.deepEqual(codes.map(errorName), Array(3).fill('COORDINATOR_NOT_AVAILABLE'));
 }

@@ -5,7 +5,7 @@ import { describeTransaction } from '../../../client/transactions.ts';
 import type { WireIdentity } from '../../transactions/requests.ts';
 import { SimClient } from '../sim-client.ts';
 import { copiedRecords } from './copied-records.ts';
-import { replacedCoordinator } from './replaced-coordinator.ts';
+import { endedElsewhere, replacedCoordinator } from './replaced-coordinator.ts';
 import { rewrittenLog } from './rewritten-log.ts';
 import { SimProducer } from './sim-producer.ts';
 import { groupId, type Stage, topic } from './stage.ts';
@@ -161,6 +161,7 @@ export const scenarios: Readonly<Record<string, (stage: Stage) => Promise<void>>
     killedCoordinator,
   'a commit that an isolated coordinator could not replicate reaches no partition': isolatedCoordinator,
   'a coordinator that does not know of its successor gives no fatal error to a producer': replacedCoordinator,
+  'a replaced coordinator confirms no batch of a transaction that its successor has ended': endedElsewhere,
   'a group copies each record once and in order, while its members are killed and paused, and brokers are killed':
     copiedRecords,
   'compaction, retention, lost indexes and new leaders show no aborted record, and hide no committed one':
