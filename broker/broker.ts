@@ -20,7 +20,6 @@ import { ChangeFeed } from './host/changes/change-feed.ts';
 import { groupChangesTo, reportMetadataChanges } from './host/changes/change-sources.ts';
 import { CoordinatorControl } from './host/coordinator/group-control.ts';
 import { observedByBoth } from './host/coordinator/group-observer.ts';
-import { MetadataCatalog } from './host/coordinator/metadata-catalog.ts';
 import { PartitionVerifier } from './host/coordinator/partition-verifier.ts';
 import { TransactionMarkers } from './host/coordinator/transaction-markers.ts';
 import { RebalanceHistory } from './host/coordinator/rebalance-history.ts';
@@ -154,7 +153,7 @@ export class Broker {
       crc32c: ports.crc32c,
       coldReadsMax: storageLimits.coordinatorLoadsMax,
     });
-    this.groups = this.#groupCoordinator(readPath);
+    this.groups = this.#groupCoordinator(readPath, parts.authorizer);
     this.readers = this.#newReaders();
     this.folds = this.#newFolds();
     this.#backgroundWork = new BackgroundWork({ ports, storage, replicas, readers: this.readers, config });
@@ -235,7 +234,7 @@ export class Broker {
     });
   }
 
-  #groupCoordinator(readPath: ReadPath): CoordinatorHost {
+  #groupCoordinator(readPath: ReadPath, authorizer: Authorizer | undefined): CoordinatorHost {
     const { ports, traffic } = this.#options;
     const isLoading = (): boolean => [...this.groups.shards()].some(({ state }) => state === 'loading');
     const own = observedByBoth(groupChangesTo(this.changes, isLoading), this.rebalances.observer);
@@ -248,6 +247,7 @@ export class Broker {
       readPath,
       config: () => this.config,
       observer: observedByBoth(traffic.groups, own),
+      rights: authorizer?.readRights(this.metadata),
       partitionVerifier: this.partitionVerifier,
       batchBytesMax,
     });
@@ -277,13 +277,11 @@ export class Broker {
 
   #groupControl(): CoordinatorControl {
     const { groups, replicas, leaderOffsets, lookUps } = this;
-    const catalog = new MetadataCatalog(() => this.metadata.image());
     return new CoordinatorControl({
       groups,
       replicas,
       leaderOffsets,
       lookUps,
-      catalog,
       resetsMax: groupResetsMax,
     });
   }

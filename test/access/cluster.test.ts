@@ -1,7 +1,6 @@
 /** Access rules in a cluster of three simulated nodes. Nodes and clients log in by SASL. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
 import type { LogFields } from '../../broker/port/logger.ts';
 import { userPrincipal } from '../../broker/base/principal.ts';
 import { errorCode } from '../../broker/protocol/error-codes.ts';
@@ -19,69 +18,14 @@ import {
 } from '../../broker/protocol/generated/fetch.ts';
 import { principalBytes } from '../../broker/server/principal-bytes.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../client/acls.ts';
-import type { ClientPorts } from '../../client/ports.ts';
-import { securePorts } from '../../client/secure-ports.ts';
-import { passwordLogin } from '../env/sasl.ts';
 import { ClusterOfThree, memberSettings } from '../sim/cluster-of-three.ts';
 import { startBroker } from '../sim/sim-broker.ts';
-import { SimClient } from '../sim/sim-client.ts';
 import { askBroker } from '../sim/sim-request.ts';
 import { requestBody, requestFrame } from '../wire/request-frame.ts';
 import { readAnswer } from '../wire/connection.ts';
 import { withLog } from './logged-machine.ts';
-import { errorsIn, flagsOf, rule, withAuthorizer } from './rules.ts';
-
-const password = 'secret';
-const users = Object.fromEntries(['node', 'admin', 'ada', 'eve'].map((name) => [`user_${name}`, password]));
-
-const settingsWith = (superUsers: string): string[] =>
-  flagsOf({
-    ...withAuthorizer,
-    'super.users': superUsers,
-    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
-    'sasl.enabled.mechanisms': 'PLAIN',
-    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
-    'sasl.mechanism.controller.protocol': 'PLAIN',
-    'sasl.jaas.config': jaasLine('PLAIN', { username: 'node', password, ...users }),
-    'default.replication.factor': '3',
-  });
-
-interface User {
-  readonly ports: ClientPorts;
-  readonly client: SimClient;
-}
-
-/** Runs a story on a running cluster. `leader` is the id of the active controller. */
-function play(
-  story: (
-    three: ClusterOfThree,
-    as: Record<'node' | 'admin' | 'ada' | 'eve', User>,
-    leader: number,
-  ) => Promise<void>,
-): Promise<void> {
-  const three = new ClusterOfThree(1, settingsWith('User:node; User:admin'));
-  const machine = three.world.machine('10.7.0.1');
-  const user = async (name: string): Promise<User> => {
-    const login = { 'security.protocol': 'SASL_PLAINTEXT', ...passwordLogin('PLAIN', name, password) };
-    const ports = await securePorts(machine.ports, new Map(Object.entries(login)));
-    return { ports, client: new SimClient(machine, three.machines, ports) };
-  };
-  return three.world.run(async () => {
-    await three.startAll();
-    const as = {
-      node: await user('node'),
-      admin: await user('admin'),
-      ada: await user('ada'),
-      eve: await user('eve'),
-    };
-    await story(three, as, three.broker(1).quorum!.leaderId!);
-  });
-}
-
-const untilRules = (three: ClusterOfThree, count: number): Promise<void> =>
-  three.until(() =>
-    three.brokers.values().every(({ metadata }) => metadata.image().acls.byId.size === count),
-  );
+import { errorsIn, rule } from './rules.ts';
+import { play, settingsWith, untilRules, type User } from './secured-cluster.ts';
 
 const creation = (name: string) =>
   createTopicsRequest({

@@ -41,6 +41,7 @@ export const testConfig: GroupConfig = {
 };
 
 export interface JoinSpec {
+  readonly principal?: string;
   readonly groupId?: string;
   readonly memberId?: string;
   readonly instance?: string | null;
@@ -76,6 +77,7 @@ export interface Pending<Response> {
 }
 
 export interface ConsumerBeatSpec {
+  readonly principal?: string;
   readonly memberId: string;
   /** Undefined: the member joins, and subscribes to topic `t` unless it has a pattern. */
   readonly epoch?: number;
@@ -107,8 +109,9 @@ export class GroupFixture {
     this.machine = this.#machine();
   }
 
+  /** Of the members with a principal, only `User:reader` may read topics. */
   #machine(): GroupMachine {
-    return new GroupMachine(this.config, this.topics);
+    return new GroupMachine(this.config, this.topics, (principal) => principal === 'User:reader');
   }
 
   do<Name extends GroupCommandName>(
@@ -185,6 +188,7 @@ export class GroupFixture {
         request,
         clientId: 'client',
         clientHost: '/host',
+        principal: spec.principal,
         uniqueSuffix: String(token),
         token: answerToken(token),
       }),
@@ -233,7 +237,7 @@ export class GroupFixture {
               partitions: [...partitions],
             })),
     });
-    const names = { clientId: 'client', clientHost: '/host', uniqueId: 'unique' };
+    const names = { clientId: 'client', clientHost: '/host', uniqueId: 'unique', principal: spec.principal };
     const answer = this.do('consumerHeartbeat', { apiVersion: 1, request, ...names });
     const assigned = answer.assignment?.topicPartitions.map(
       ({ topicId, partitions }) => [this.topics.byId(topicId)?.name ?? topicId, partitions] as const,

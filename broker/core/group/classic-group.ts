@@ -14,6 +14,7 @@ import { SortedMap } from '../../base/sorted-map.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import type { GroupMetadataValue } from '../../protocol/generated/record/group-metadata-value.ts';
 import { metadataOf, type Member } from './member.ts';
+import { principalFields, principalIn } from './principal-tag.ts';
 
 export type ClassicState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable';
 
@@ -80,6 +81,7 @@ export function groupFromValue(groupId: string, value: GroupMetadataValue): Clas
       groupInstanceId: stored.groupInstanceId,
       clientId: stored.clientId,
       clientHost: stored.clientHost,
+      principal: principalIn(stored),
       rebalanceTimeoutMs: stored.rebalanceTimeout === -1 ? stored.sessionTimeout : stored.rebalanceTimeout,
       sessionTimeoutMs: stored.sessionTimeout,
       protocols: [{ name: value.protocol ?? '', metadata: stored.subscription }],
@@ -122,6 +124,7 @@ export function valueOf(group: ClassicGroup): GroupMetadataValue {
       sessionTimeout: member.sessionTimeoutMs,
       subscription: metadataOf(member, group.protocolName),
       assignment: member.assignment,
+      ...principalFields(member.principal),
     })),
   };
 }

@@ -33,6 +33,8 @@ export interface JoinCommand {
   readonly request: JoinGroupRequest;
   readonly clientId: string;
   readonly clientHost: string;
+  /** Undefined without an authorizer. */
+  readonly principal?: string | undefined;
   /** Unique text for the id of a new member. */
   readonly uniqueSuffix: string;
   readonly token: AnswerToken;
@@ -166,6 +168,7 @@ function addMember(draft: ClassicDraft, command: JoinCommand, memberId: string):
     groupInstanceId: request.groupInstanceId,
     clientId: command.clientId,
     clientHost: command.clientHost,
+    principal: command.principal,
     ...timeoutsAndProtocolsOf(request, group),
     assignment: noBytes,
     isNew: true,
@@ -204,6 +207,7 @@ function updateMember(draft: ClassicDraft, command: JoinCommand, member: Member)
   draft.group = withMember(draft.group, {
     ...current,
     ...timeoutsAndProtocolsOf(command.request, draft.group),
+    principal: command.principal,
     joinToken: command.token,
   });
 }
@@ -228,6 +232,7 @@ function replaceStatic(
     memberId: newId,
     clientId: command.clientId,
     clientHost: command.clientHost,
+    principal: command.principal,
     isNew: false,
     joinToken: undefined,
     syncToken: undefined,

@@ -62,8 +62,9 @@ import type {
   PendingOffsetRecord,
   StoredRecord,
 } from './group-records.ts';
-import type { GroupView, SubscriptionCheck } from './group-view.ts';
+import type { GroupView, ReadRights, SubscriptionCheck } from './group-view.ts';
 import { lossRecords } from './lost-records.ts';
+import { topicsOfMembers } from './member-topics.ts';
 import { firstOffsets } from './new-partitions.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
 import { topicReaders } from './topic-readers.ts';
@@ -179,11 +180,12 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   readonly #deadlines = new Deadlines();
   readonly #view: GroupView;
 
-  /** `catalog` reads the latest metadata. */
-  constructor(config: GroupConfig, catalog: TopicCatalog) {
+  /** `catalog` and `rights` read the latest metadata. */
+  constructor(config: GroupConfig, catalog: TopicCatalog, rights?: ReadRights) {
     this.#view = {
       config,
       catalog,
+      rights,
       groups: this.#groups,
       consumers: this.#consumers,
       checks: this.#checks,
@@ -338,6 +340,10 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   *groups(): Iterable<AnyGroup> {
     yield* this.#groups.values();
     yield* this.#consumers.values();
+  }
+
+  topicsOfMembers(group: AnyGroup): ReadonlySet<string> {
+    return topicsOfMembers(this.#view, group);
   }
 
   /** Groups with offsets in the open transaction of a producer. */

@@ -103,6 +103,8 @@ const groupMetadataType = 2;
 
 const consumerValueVersion = 0;
 const groupMetadataVersion = 3;
+/** The first version with tagged fields. */
+const groupMetadataVersionWithTags = 4;
 const offsetCommitVersion = 4;
 /** The only version with an expiry time per offset. */
 const offsetCommitVersionWithExpiry = 1;
@@ -132,8 +134,10 @@ export function writeRecordValue(writer: Writer, record: StoredRecord): boolean 
     writer.int16(version);
     offsetCommitValueSchema.write(writer, record.value, version);
   } else {
-    writer.int16(groupMetadataVersion);
-    groupMetadataValueSchema.write(writer, record.value, groupMetadataVersion);
+    const hasTags = record.value.members.some(({ unknownTags }) => unknownTags !== undefined);
+    const version = hasTags ? groupMetadataVersionWithTags : groupMetadataVersion;
+    writer.int16(version);
+    groupMetadataValueSchema.write(writer, record.value, version);
   }
   return true;
 }

@@ -4,16 +4,19 @@
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { Reader } from '../../protocol/reader.ts';
 import type { ClassicGroup } from './classic-group.ts';
-import { metadataOf } from './member.ts';
+import { type Member, metadataOf } from './member.ts';
 
 export const consumerProtocolType = 'consumer';
 
 /** Returns undefined if the subscriptions are unknown, because of another protocol type or invalid metadata. */
-export function subscribedTopics(group: ClassicGroup): ReadonlySet<string> | undefined {
+export function subscribedTopics(
+  group: ClassicGroup,
+  members: Iterable<Member> = group.members.values(),
+): ReadonlySet<string> | undefined {
   if (group.protocolType !== consumerProtocolType) return undefined;
   const topics = new Set<string>();
   try {
-    for (const member of group.members.values()) {
+    for (const member of members) {
       for (const topic of topicsOf(metadataOf(member, group.protocolName))) topics.add(topic);
     }
   } catch (error) {

@@ -17,9 +17,14 @@ export interface SubscriptionCheck {
   readonly metadataHash: number;
 }
 
+/** True if the present access rules allow the principal to read the topic from this IP address. */
+export type ReadRights = (principal: string, address: string, topic: string) => boolean;
+
 export interface GroupView {
   readonly config: GroupConfig;
   readonly catalog: TopicCatalog;
+  /** Undefined without an authorizer. */
+  readonly rights: ReadRights | undefined;
   readonly groups: ReadonlyMap<string, ClassicGroup>;
   readonly consumers: ReadonlyMap<string, ConsumerGroup>;
   readonly offsets: Pick<CommittedOffsets, 'get' | 'topics' | 'groupIds' | 'has'>;

@@ -12,6 +12,8 @@ export interface Member {
   readonly groupInstanceId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
+  /** Undefined if the member has joined without an authorizer. */
+  readonly principal: string | undefined;
   readonly rebalanceTimeoutMs: number;
   readonly sessionTimeoutMs: number;
   /** In order of preference. */

@@ -1,10 +1,9 @@
-// Finds the groups that read a topic: those with offsets for it, or with members that are subscribed to it.
+// Finds the groups that read a topic: those with offsets for it, or with members that are subscribed to it and may read it.
 
 import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../protocol/generated/describe-topic-readers.ts';
 import { isOfTopic } from './committed-offsets.ts';
-import { isSubscribedTo } from './consumer/subscription.ts';
-import { subscribedTopics } from './group-subscription.ts';
 import type { GroupView } from './group-view.ts';
+import { hasReader, mayRead } from './member-topics.ts';
 import type { CatalogTopic } from './topic-catalog.ts';
 
 /** The name of the assignor of Kafka Streams. A group has it only while it has members. */
@@ -14,9 +13,8 @@ export const streamsMetadata: RegExp = /^A[Qg]AAA[\w+/]{7,}={0,2}$/;
 
 function subscribersOf(view: GroupView, name: string): ReadonlySet<string> {
   const found = new Set<string>();
-  for (const [groupId, group] of view.groups)
-    if (subscribedTopics(group)?.has(name) === true) found.add(groupId);
-  for (const [groupId, group] of view.consumers) if (isSubscribedTo(group, name)) found.add(groupId);
+  for (const groups of [view.groups, view.consumers])
+    for (const [groupId, group] of groups) if (hasReader(view, group, name)) found.add(groupId);
   return found;
 }
 
@@ -29,8 +27,13 @@ export function groupsReading(view: GroupView, { name, topicId }: CatalogTopic):
   return found.union(subscribersOf(view, name));
 }
 
-function isStreams(view: GroupView, groupId: string): boolean {
-  if (view.groups.get(groupId)?.protocolName === streamsProtocol) return true;
+function isStreams(view: GroupView, groupId: string, name: string): boolean {
+  const group = view.groups.get(groupId);
+  if (
+    group?.protocolName === streamsProtocol &&
+    [...group.members.values()].some((one) => mayRead(view, one, name))
+  )
+    return true;
   const topics = view.offsets.topics(groupId).values();
   return topics.some((offsets) => offsets.values().some(({ metadata }) => streamsMetadata.test(metadata)));
 }
@@ -38,7 +41,7 @@ function isStreams(view: GroupView, groupId: string): boolean {
 /** Kafka Streams reads the changelogs of its stores without offsets or subscriptions. Their names begin with that of the group. */
 function changelogOwners(view: GroupView, name: string): string[] {
   if (!name.endsWith('-changelog')) return [];
-  return [...view.groups.keys()].filter((id) => name.startsWith(`${id}-`) && isStreams(view, id));
+  return [...view.groups.keys()].filter((id) => name.startsWith(`${id}-`) && isStreams(view, id, name));
 }
 
 export function topicReaders(view: GroupView, name: string): TopicReader[] {
@@ -55,6 +58,6 @@ export function topicReaders(view: GroupView, name: string): TopicReader[] {
       return value.offset;
     });
     const isSubscribed = subscribers.has(groupId);
-    return { groupId, isSubscribed, isStreams: isStreams(view, groupId), lastCommitMs, offsets };
+    return { groupId, isSubscribed, isStreams: isStreams(view, groupId, name), lastCommitMs, offsets };
   });
 }

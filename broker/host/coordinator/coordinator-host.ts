@@ -2,6 +2,7 @@
 
 import { answerToken, type AnswerToken } from '../../base/machine.ts';
 import type { GroupCommandName, GroupCommands, GroupMachine } from '../../core/group/group-machine.ts';
+import type { ReadRights } from '../../core/group/group-view.ts';
 import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { listedCount } from '../../core/metadata/fold.ts';
@@ -44,6 +45,8 @@ export interface CoordinatorHostOptions {
   readonly compression: Compression;
   readonly logger: Logger;
   readonly observer: GroupObserver;
+  /** Undefined without an authorizer. */
+  readonly rights: ReadRights | undefined;
   readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
   /** Largest batch that fits into the write-ahead log. */
   readonly batchBytesMax: number;

@@ -6,6 +6,7 @@ import type { GroupConfig } from '../../core/group/group-config.ts';
 import { GroupMachine, type GroupCommandName, type GroupCommands } from '../../core/group/group-machine.ts';
 import type { CommittingProducer } from '../../core/group/offset-commit.ts';
 import type { GroupRecord } from '../../core/group/group-records.ts';
+import type { ReadRights } from '../../core/group/group-view.ts';
 import type { TopicCatalog } from '../../core/group/topic-catalog.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
@@ -29,6 +30,7 @@ export interface GroupShardDependencies extends ShardDependencies {
   readonly observer: GroupObserver;
   readonly config: GroupConfig;
   readonly catalog: TopicCatalog;
+  readonly rights?: ReadRights | undefined;
 }
 
 type CommitCommand = GroupCommands['commit']['command'];
@@ -58,7 +60,8 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
   }
 
   protected override newMachine(): GroupMachine {
-    return new GroupMachine(this.#dependencies.config, this.#dependencies.catalog);
+    const { config, catalog, rights } = this.#dependencies;
+    return new GroupMachine(config, catalog, rights);
   }
 
   protected override replayInto(machine: GroupMachine): BatchReplay {

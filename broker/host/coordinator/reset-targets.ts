@@ -4,11 +4,7 @@
 
 import type { Offset, TopicId } from '../../base/brand.ts';
 import type { GroupMachine } from '../../core/group/group-machine.ts';
-import { type AnyGroup, isConsumerGroup } from '../../core/group/group-overview.ts';
-import { subscribedNames } from '../../core/group/consumer/subscription.ts';
-import { subscribedTopics } from '../../core/group/group-subscription.ts';
-import { memberAssignments } from '../../core/group/member-assignments.ts';
-import type { TopicCatalog } from '../../core/group/topic-catalog.ts';
+import type { AnyGroup } from '../../core/group/group-overview.ts';
 import { ControlRefusal, type ResetRequest } from '../../port/group-control.ts';
 import { errorCode, type ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { LeaderOffsets, PartitionEnds } from '../replication/leader-offsets.ts';
@@ -42,7 +38,6 @@ export interface TargetDependencies {
   readonly replicas: ReplicaManager;
   readonly leaderOffsets: Pick<LeaderOffsets, 'find' | 'findEnds'>;
   readonly lookUps: TimestampLookups;
-  readonly catalog: TopicCatalog;
 }
 
 /** Returns all partitions of the topics that the request names, or else of those that the group reads. */
@@ -51,11 +46,11 @@ export async function resetTargets(
   { machine, group }: { readonly machine: GroupMachine; readonly group: AnyGroup },
   dependencies: TargetDependencies,
 ): Promise<readonly ResetTarget[] | ControlRefusal> {
-  const { replicas, catalog } = dependencies;
+  const { replicas } = dependencies;
   const places =
     request.to === 'offsets'
       ? namedPlaces(request, replicas)
-      : placesOf(request.topics ?? topicsOf(machine, group, catalog), request.topics !== undefined, replicas);
+      : placesOf(request.topics ?? topicsOf(machine, group), request.topics !== undefined, replicas);
   if (places instanceof ControlRefusal) return places;
   const logs = await logsOf([...places.keys()], dependencies);
   if (logs instanceof ControlRefusal) return logs;
@@ -87,17 +82,8 @@ function placesOf(
   return places;
 }
 
-function topicsOf(machine: GroupMachine, group: AnyGroup, catalog: TopicCatalog): string[] {
-  const names = [...machine.committed(group.groupId).keys()];
-  for (const name of (isConsumerGroup(group) ? subscribedNames(group) : subscribedTopics(group)) ?? [])
-    names.push(name);
-  for (const [, partitions] of memberAssignments(group, catalog))
-    for (const topicId of partitions.keys()) {
-      const name = catalog.byId(topicId)?.name;
-      if (name !== undefined) names.push(name);
-    }
-  return names.sort();
-}
+const topicsOf = (machine: GroupMachine, group: AnyGroup): string[] =>
+  [...machine.committed(group.groupId).keys(), ...machine.topicsOfMembers(group)].sort();
 
 function namedPlaces({ offsets = [] }: ResetRequest, replicas: ReplicaManager): Places | ControlRefusal {
   const places = new Map<string, readonly [Place, number]>();

@@ -1,24 +1,28 @@
 // The authorizer of a node. It puts a guard before each route. Until `load` is called, it knows no rules and allows only super users, also
 // with `allow.everyone.if.no.acl.found`. The listeners for clients open later.
 
+import { addressRange } from '../../base/address-range.ts';
 import { assert } from '../../base/assert.ts';
 import { superUsersIn } from '../../core/metadata/broker-access-configs.ts';
 import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
 import type { MetadataView } from '../../host/quorum/metadata-view.ts';
 import type { Audit } from '../../port/audit.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import { clusterResourceName } from '../../protocol/acl-codes.ts';
+import { clusterResourceName, resourceTypeCode } from '../../protocol/acl-codes.ts';
+import { operationBits } from '../api/authorized-operations.ts';
 import type { AnyRoute, RouteGuard } from '../api/route.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import { AuditLog } from './audit-log.ts';
-import { DecisionCache } from './decision-cache.ts';
+import { type AccessPolicy, DecisionCache } from './decision-cache.ts';
 import type { Guard } from './guard.ts';
 import { GuardedCall } from './guarded-call.ts';
 import { brokerGuards, controllerGuards, type GuardTable } from './guards.ts';
+import { allowedOperations } from './rights.ts';
 
 export class Authorizer {
   readonly brokerGuard: RouteGuard = (route) => this.#guarded(route, brokerGuards);
   readonly controllerGuard: RouteGuard = (route) => this.#guarded(route, controllerGuards);
+  readonly #policy: AccessPolicy;
   readonly #cache: DecisionCache;
   readonly #audit: Audit;
   #metadata: Pick<MetadataView, 'image'> | undefined;
@@ -27,10 +31,11 @@ export class Authorizer {
     config: Pick<BrokerConfig, 'superUsers' | 'allowEveryoneIfNoAclFound'>,
     ports: Pick<BrokerPorts, 'logger' | 'clock'>,
   ) {
-    this.#cache = new DecisionCache({
+    this.#policy = {
       superUsers: new Set(superUsersIn(config.superUsers)),
       isOpenWithoutRule: config.allowEveryoneIfNoAclFound,
-    });
+    };
+    this.#cache = new DecisionCache(this.#policy);
     this.#audit = new AuditLog(ports);
   }
 
@@ -43,6 +48,19 @@ export class Authorizer {
   mayActAsBroker(connection: ConnectionInfo): boolean {
     const rights = this.#cache.rightsOf(connection, this.#metadata?.image().acls);
     return rights.allows('ClusterAction', 'Cluster', clusterResourceName);
+  }
+
+  /** The rights of group members, which may have no connection to this broker. */
+  readRights(
+    metadata: Pick<MetadataView, 'image'>,
+  ): (principal: string, address: string, topic: string) => boolean {
+    const { superUsers, isOpenWithoutRule } = this.#policy;
+    return (principal, address, topic) => {
+      if (superUsers.has(principal)) return true;
+      const holder = { principal, address: addressRange(address)?.bytes, isOpenWithoutRule };
+      const operations = allowedOperations(metadata.image().acls, holder, resourceTypeCode.Topic, topic);
+      return (operations & operationBits('Read')) !== 0;
+    };
   }
 
   #guarded(route: AnyRoute, guards: GuardTable): AnyRoute {

@@ -30,6 +30,7 @@ export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies
         request,
         clientId: clientId ?? '',
         clientHost: `/${connection.remoteAddress}`,
+        principal: access?.principal,
         uniqueId: groups.uniqueSuffix(),
         isFirstOnConnection: !known.has(connection),
         visible: access && {

@@ -23,7 +23,7 @@ export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMeta
   return route(joinGroupApi, {
     async handle(request, context) {
       if (request.groupId === '') return failure(request, errorCode.INVALID_GROUP_ID);
-      const { apiVersion, clientId, connection } = context;
+      const { apiVersion, clientId, connection, access } = context;
       // The receive buffer is used again while the request waits for a coordinator that loads.
       for (const one of request.protocols) one.metadata = one.metadata.slice();
       const join = withRebalanceTimeout(request);
@@ -35,6 +35,7 @@ export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMeta
           request: join,
           clientId: clientId ?? '',
           clientHost: `/${connection.remoteAddress}`,
+          principal: access?.principal,
           uniqueSuffix: groups.uniqueSuffix(),
           token,
         }),

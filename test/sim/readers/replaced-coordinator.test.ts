@@ -1,9 +1,15 @@
 /** A group coordinator whose session has ended answers only if its followers confirm that it still leads. */
 import assert from 'node:assert/strict';
 import { groupStatuses } from '../../../broker/process/broker-process.ts';
-import { consumerGroupHeartbeatApi, consumerGroupHeartbeatRequest } from '../../../broker/protocol/generated/consumer-group-heartbeat.ts';
+import {
+  consumerGroupHeartbeatApi,
+  consumerGroupHeartbeatRequest,
+} from '../../../broker/protocol/generated/consumer-group-heartbeat.ts';
 import { describeGroupRetentionApi } from '../../../broker/protocol/generated/describe-group-retention.ts';
-import { describeGroupsApi, describeGroupsRequest } from '../../../broker/protocol/generated/describe-groups.ts';
+import {
+  describeGroupsApi,
+  describeGroupsRequest,
+} from '../../../broker/protocol/generated/describe-groups.ts';
 import { describeTopicReadersApi } from '../../../broker/protocol/generated/describe-topic-readers.ts';
 import { listGroupsApi, listGroupsRequest } from '../../../broker/protocol/generated/list-groups.ts';
 import { offsetFetchApi, offsetFetchRequest } from '../../../broker/protocol/generated/offset-fetch.ts';
@@ -17,8 +23,16 @@ import { offsetsTopic, ReadingGroup } from './reading-group.ts';
 async function joinMember({ client }: Actors): Promise<() => Promise<object>> {
   const member = { groupId: 'members', memberId: 'member' };
   const beat = (fields: object) =>
-    client.ask(3, { api: consumerGroupHeartbeatApi, version: 1, request: consumerGroupHeartbeatRequest({ ...member, ...fields }) });
-  const joined = await beat({ rebalanceTimeoutMs: 60_000, subscribedTopicNames: [orders], topicPartitions: [] });
+    client.ask(3, {
+      api: consumerGroupHeartbeatApi,
+      version: 1,
+      request: consumerGroupHeartbeatRequest({ ...member, ...fields }),
+    });
+  const joined = await beat({
+    rebalanceTimeoutMs: 60_000,
+    subscribedTopicNames: [orders],
+    topicPartitions: [],
+  });
   assert.deepEqual(errorsIn(joined), []);
   return () => beat({ memberEpoch: joined.memberEpoch });
 }
@@ -26,9 +40,17 @@ async function joinMember({ client }: Actors): Promise<() => Promise<object>> {
 /** Asks broker 3 for things that it has in memory. Returns the errors of each response. */
 async function errorsOfReads({ client }: Actors, heartbeat: () => Promise<object>): Promise<string[]> {
   const responses = await Promise.all([
-    client.ask(3, { api: offsetFetchApi, version: 7, request: offsetFetchRequest({ groupId: readers, topics: null }) }),
+    client.ask(3, {
+      api: offsetFetchApi,
+      version: 7,
+      request: offsetFetchRequest({ groupId: readers, topics: null }),
+    }),
     heartbeat(),
-    client.ask(3, { api: describeGroupsApi, version: 5, request: describeGroupsRequest({ groups: [readers] }) }),
+    client.ask(3, {
+      api: describeGroupsApi,
+      version: 5,
+      request: describeGroupsRequest({ groups: [readers] }),
+    }),
     client.ask(3, { api: listGroupsApi, version: 4, request: listGroupsRequest() }),
     client.ask(3, { api: describeTopicReadersApi, version: 0, request: { topic: orders, shards: [0] } }),
   ]);
@@ -56,25 +78,28 @@ scenario('a replaced coordinator returns no old offsets, and confirms no member'
   assert.equal(await client.committed(2), 9);
 });
 
-scenario('without a controller, a coordinator serves its groups while its followers are there', async (actors) => {
-  const { cluster, client } = actors;
-  await cluster.start([4]);
-  await ReadingGroup.start(actors, {}, [3, 4]);
-  assert.equal(await client.commit(3, 5), 5);
-  const heartbeat = await joinMember(actors);
-  const log = cluster.log(3, offsetsTopic);
-  const { logEndOffset } = log;
-  assert.deepEqual([await client.committed(3), log.logEndOffset], [5, logEndOffset]);
-  cluster.kill(1, 2);
-  await cluster.world.sleep(cluster.broker(3).config.brokerSessionTimeoutMs + 5_000);
+scenario(
+  'without a controller, a coordinator serves its groups while its followers are there',
+  async (actors) => {
+    const { cluster, client } = actors;
+    await cluster.start([4]);
+    await ReadingGroup.start(actors, {}, [3, 4]);
+    assert.equal(await client.commit(3, 5), 5);
+    const heartbeat = await joinMember(actors);
+    const log = cluster.log(3, offsetsTopic);
+    const { logEndOffset } = log;
+    assert.deepEqual([await client.committed(3), log.logEndOffset], [5, logEndOffset]);
+    cluster.kill(1, 2);
+    await cluster.world.sleep(cluster.broker(3).config.brokerSessionTimeoutMs + 5_000);
 
-  assert.deepEqual([await client.committed(3), log.logEndOffset], [5, logEndOffset + 1]);
-  assert.deepEqual(await errorsOfReads(actors, heartbeat), Array(5).fill(''));
+    assert.deepEqual([await client.committed(3), log.logEndOffset], [5, logEndOffset + 1]);
+    assert.deepEqual(await errorsOfReads(actors, heartbeat), Array(5).fill(''));
 
-  // The writes that have confirmed the coordinator are not part of any group.
-  await cluster.start([1, 2]);
-  await cluster.stop(3);
-  await cluster.until(() => cluster.broker(4).groups.machineOf(readers) !== undefined);
-  assert.deepEqual([...cluster.broker(4).groups.machineOf(readers)!.groupIds()], [readers, 'members']);
-  assert.equal(await client.committed(4), 5);
-});
+    // The writes that have confirmed the coordinator are not part of any group.
+    await cluster.start([1, 2]);
+    await cluster.stop(3);
+    await cluster.until(() => cluster.broker(4).groups.machineOf(readers) !== undefined);
+    assert.deepEqual([...cluster.broker(4).groups.machineOf(readers)!.groupIds()], [readers, 'members']);
+    assert.equal(await client.committed(4), 5);
+  },
+);

@@ -90,6 +90,10 @@ export async function endedElsewhere(stage: Stage): Promise<void> {
   stage.world.network.cut('10.0.0.9', machines[coordinator - 1]!.address);
   await producer.end(open, false);
 
-  const codes = await Promise.all([replaced.add(open, true), replaced.add(open, false), replaced.describe(open)]);
+  const codes = await Promise.all([
+    replaced.add(open, true),
+    replaced.add(open, false),
+    replaced.describe(open),
+  ]);
   assert.deepEqual(codes.map(errorName), Array(3).fill('COORDINATOR_NOT_AVAILABLE'));
 }

@@ -17,6 +17,7 @@ import { Reader } from '../../../protocol/reader.ts';
 import { Writer } from '../../../protocol/writer.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
 import type { Member } from '../member.ts';
+import { principalFields } from '../principal-tag.ts';
 import type { TopicCatalog } from '../topic-catalog.ts';
 import type { MemberMetadata } from './consumer-member.ts';
 import { listed, partitionsOf, type AnyPartitions } from './partitions.ts';
@@ -47,6 +48,7 @@ export function classicMetadata(
     rebalanceTimeoutMs,
     serverAssignor: null,
     classicMemberMetadata: { sessionTimeoutMs, supportedProtocols: [...protocols] },
+    ...principalFields(member.principal),
   };
 }
 

@@ -80,7 +80,7 @@ interface JoinData {
 }
 
 /** Returns undefined if the subscription is invalid. */
-function joinDataOf({ request, clientId, clientHost }: JoinCommand): JoinData | undefined {
+function joinDataOf({ request, clientId, clientHost, principal }: JoinCommand): JoinData | undefined {
   const [first] = request.protocols;
   const subscription = first === undefined ? undefined : subscriptionIn(first.metadata);
   if (subscription === undefined || request.protocolType !== consumerProtocolType) return undefined;
@@ -88,6 +88,7 @@ function joinDataOf({ request, clientId, clientHost }: JoinCommand): JoinData | 
     groupInstanceId: request.groupInstanceId,
     clientId,
     clientHost,
+    principal,
     ...timeoutsAndProtocolsOf(request),
   };
   return { metadata: classicMetadata(terms, subscription), owned: subscription.ownedPartitions };

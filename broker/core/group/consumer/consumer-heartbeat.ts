@@ -10,6 +10,7 @@ import {
 } from '../../../protocol/generated/consumer-group-heartbeat.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
+import { principalFields } from '../principal-tag.ts';
 import { allVisible, type TopicVisibility } from '../topic-catalog.ts';
 import { ConsumerDraft } from './consumer-draft.ts';
 import { emptyConsumerGroup, type ConsumerGroup } from './consumer-group.ts';
@@ -28,6 +29,8 @@ export interface ConsumerHeartbeatCommand {
   readonly request: ConsumerGroupHeartbeatRequest;
   readonly clientId: string;
   readonly clientHost: string;
+  /** Undefined without an authorizer. */
+  readonly principal?: string | undefined;
   /** Member id for a member that has none. */
   readonly uniqueId: string;
   /**
@@ -122,6 +125,7 @@ function metadataAfter(command: ConsumerHeartbeatCommand, before: MemberMetadata
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : rebalanceTimeoutMs,
     serverAssignor: request.serverAssignor ?? before.serverAssignor,
     classicMemberMetadata: null,
+    ...principalFields(command.principal),
   };
 }
 

@@ -4,6 +4,7 @@
 import type { TopicVisibility } from '../topic-catalog.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
 import { sameProtocols } from '../member.ts';
+import { principalIn } from '../principal-tag.ts';
 import type { ConsumerDraft } from './consumer-draft.ts';
 import { partitionKey } from './consumer-group.ts';
 import {
@@ -65,6 +66,7 @@ function sameMetadata(one: MemberMetadata, other: MemberMetadata): boolean {
     one.rackId === other.rackId &&
     one.clientId === other.clientId &&
     one.clientHost === other.clientHost &&
+    principalIn(one) === principalIn(other) &&
     one.rebalanceTimeoutMs === other.rebalanceTimeoutMs &&
     one.serverAssignor === other.serverAssignor &&
     sameTerms(one.classicMemberMetadata, other.classicMemberMetadata)

@@ -11,6 +11,7 @@ import { prepareRebalance } from '../classic-rebalance.ts';
 import type { GroupDecision } from '../group-decision.ts';
 import { consumerProtocolType } from '../group-subscription.ts';
 import { metadataOf, noBytes, type Member } from '../member.ts';
+import { principalIn } from '../principal-tag.ts';
 import { chosenProtocol } from '../protocol-choice.ts';
 import type { ConsumerDraft } from './consumer-draft.ts';
 import { classicTerms, type ConsumerMember } from './consumer-member.ts';
@@ -81,6 +82,7 @@ function classicMemberOf(member: ConsumerMember): Member {
     groupInstanceId: metadata.instanceId,
     clientId: metadata.clientId,
     clientHost: metadata.clientHost,
+    principal: principalIn(metadata),
     rebalanceTimeoutMs: metadata.rebalanceTimeoutMs,
     sessionTimeoutMs: terms.sessionTimeoutMs,
     protocols: terms.supportedProtocols,
