@@ -79,6 +79,31 @@ test('without authentication, other addresses get health, metrics and the reason
   }
 });
 
+test('a 403 says how to get in', async () => {
+  const refusals: readonly (readonly [FastifyInstance, InjectOptions, RegExp])[] = [
+    [
+      open,
+      { ...read, headers: { host: 'broker.example:9644' } },
+      /Use localhost or an IP address in the URL/,
+    ],
+    [open, { ...read, headers: { origin: 'https://console.example' } }, /header Origin/],
+    [open, { ...read, remoteAddress: '10.0.0.1' }, /from the broker's machine/],
+  ];
+  for (const [app, request, way] of refusals) {
+    const { status, detail } = (await app.inject(request)).json<{ status: number; detail: string }>();
+    assert.equal(status, 403);
+    assert.match(detail, way);
+    assert.match(detail, /admin\.token\.file.*"Authorization: Bearer TOKEN"/);
+    // The line of the message is valid in a token file.
+    const file = join(folder, 'suggested');
+    writeFileSync(file, /the line "(.*?)"/.exec(detail)![1]!.replace('TOKEN', reading));
+    assert.equal(new TokenFile(file, silentLogger).callerOf(reading)?.role, 'administrator');
+  }
+  const { detail } = (await guarded.inject(withToken(change, reading))).json<{ detail: string }>();
+  assert.match(detail, /admin\.token\.file.*admin\.administrators/);
+  audited.length = 0;
+});
+
 test('with tokens, each documented route but health and metrics refuses a caller without one, also on loopback', async () => {
   const { paths } = guarded.swagger() as { paths: Record<string, object> };
   const served: string[] = [];

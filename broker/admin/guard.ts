@@ -35,21 +35,25 @@ loopback.addAddress('::1', 'ipv6');
 /** The values of the header Host that no name server controls. */
 const localHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/i;
 
+const tokenSteps =
+  'write the line "administrator NAME TOKEN" into a file, with a token of at least 16 characters. Restart the broker with admin.token.file set to this file, and send the header "Authorization: Bearer TOKEN".';
+
 function localCaller({ socket: { remoteAddress = '' }, headers }: FastifyRequest): AdminCaller | Denial {
+  const refusal = (rule: string, way: string): Denial => ({
+    status: 403,
+    detail: `This broker has no authentication for its admin port, so ${rule}. ${way}. Or ${tokenSteps}`,
+  });
   if (!loopback.check(remoteAddress, isIPv6(remoteAddress) ? 'ipv6' : 'ipv4'))
-    return {
-      status: 403,
-      detail:
-        'This broker has no authentication for its admin port, so only loopback addresses may send this request. Set admin.token.file.',
-    };
+    return refusal(
+      'only loopback addresses may send this request',
+      "Send it from the broker's machine, to localhost",
+    );
   // Any web page can make a browser on this machine send requests to it. Its GET has no origin if the page points its own name here.
-  return headers.origin === undefined && localHost.test(headers.host ?? 'localhost')
-    ? { principal: anonymous, role: 'administrator' }
-    : {
-        status: 403,
-        detail:
-          'Requests from web pages, or to another host name than localhost, need a token. Set admin.token.file.',
-      };
+  if (headers.origin !== undefined)
+    return refusal('web pages may not send this request', 'Send it without the header Origin');
+  if (!localHost.test(headers.host ?? 'localhost'))
+    return refusal('it refuses other host names than localhost', 'Use localhost or an IP address in the URL');
+  return { principal: anonymous, role: 'administrator' };
 }
 
 function identify(
@@ -76,7 +80,7 @@ function roleDenial({ principal, role }: AdminCaller, needed: AdminRole): Denial
   const has = role === undefined ? 'no role' : `the role ${role}`;
   return {
     status: 403,
-    detail: `${principalText(principal)} has ${has}. This request needs the role ${needed}.`,
+    detail: `${principalText(principal)} has ${has}. This request needs the role ${needed}. A token gets it in admin.token.file, and a client certificate in admin.${needed}s.`,
   };
 }
 
