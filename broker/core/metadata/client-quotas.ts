@@ -26,6 +26,10 @@ export const nameIn = (entity: QuotaEntity, type: string): string | null | undef
 export const entityText = (entity: QuotaEntity): string =>
   JSON.stringify(entity.map(({ entityType, entityName }) => [entityType, entityName]).sort());
 
+/** Returns the parts in the order of Kafka's responses: the client id before the user. */
+export const orderedEntity = (entity: QuotaEntity): QuotaEntity[number][] =>
+  entity.toSorted((a, b) => Number(a.entityType === 'user') - Number(b.entityType === 'user'));
+
 export function* quotasIn({ keyed }: Pick<MetadataImage, 'keyed'>): Generator<ClientQuotaRecord> {
   for (const { type, value } of keyed.values()) if (type === 'ClientQuotaRecord') yield value;
 }

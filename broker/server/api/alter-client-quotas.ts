@@ -3,6 +3,7 @@
 //
 // Changes by version: v1 flexible
 
+import { orderedEntity } from '../../core/metadata/client-quotas.ts';
 import {
   alterClientQuotasApi,
   type AlterClientQuotasRequest,
@@ -17,7 +18,10 @@ export function alterClientQuotasRoute({ controller }: Pick<AdminDependencies, '
     handle(request) {
       const work = controller.propose('alterClientQuotas', request).then((results) =>
         alterClientQuotasResponse({
-          entries: request.entries.map(({ entity }, at) => ({ entity, ...results[at]! })),
+          entries: request.entries.map(({ entity }, at) => ({
+            entity: orderedEntity(entity),
+            ...results[at]!,
+          })),
         }),
       );
       return orRefusal(work, (code, message) => refused(request, code, message));

@@ -6,8 +6,10 @@
 import {
   entityText,
   nameIn,
+  orderedEntity,
   type QuotaEntity,
   quotaEntityTypes,
+  quotaKey,
   quotasIn,
 } from '../../core/metadata/client-quotas.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
@@ -21,6 +23,8 @@ import type { AdminDependencies } from './admin-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
 
 const matchType = { name: 0, default: 1, any: 2 } as const;
+/** Test suites of clients expect the order that Kafka's hash map gives these keys. */
+const keyOrder: readonly string[] = [quotaKey.fetch, quotaKey.mutation, quotaKey.request, quotaKey.produce];
 
 export function describeClientQuotasRoute({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute {
   return route(describeClientQuotasApi, {
@@ -31,7 +35,9 @@ export function describeClientQuotasRoute({ metadata }: Pick<AdminDependencies, 
       for (const { entity, key, value } of quotasIn(metadata.image())) {
         if (!matches(request, entity)) continue;
         const text = entityText(entity);
-        entries.set(text, { entity, values: [...(entries.get(text)?.values ?? []), { key, value }] });
+        const values = [...(entries.get(text)?.values ?? []), { key, value }];
+        values.sort((a, b) => keyOrder.indexOf(a.key) - keyOrder.indexOf(b.key));
+        entries.set(text, { entity: orderedEntity(entity), values });
       }
       return describeClientQuotasResponse({ entries: [...entries.values()] });
     },

@@ -68,9 +68,13 @@ function responseOf(
   coordinators: FindCoordinatorResponseCoordinator[],
   version: number,
 ): FindCoordinatorResponse {
-  return findCoordinatorResponse(
-    version >= severalKeysVersion ? { coordinators } : { ...coordinators[0], coordinators: [] },
-  );
+  if (version >= severalKeysVersion) return findCoordinatorResponse({ coordinators });
+  const [only] = coordinators;
+  // Kafka sends this message in these versions, and test suites of clients compare it.
+  return findCoordinatorResponse({
+    ...only,
+    ...(only?.errorCode === errorCode.NONE && { errorMessage: 'NONE' }),
+  });
 }
 
 const failed = (key: string, code: ErrorCode): FindCoordinatorResponseCoordinator =>
