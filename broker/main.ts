@@ -8,9 +8,10 @@ import { requireIdentity } from './log/log-dir.ts';
 import { nodeDisk } from './os/disk.ts';
 import { keepHeapSmall } from './os/heap.ts';
 import { watchSignals } from './os/shutdown.ts';
+import type { LogLevel } from './port/logger.ts';
 import { reportStartError } from './process/start-error.ts';
 import { type BrokerArguments, loadSettings } from './process/settings.ts';
-import { createLogger, type LogLevel } from './telemetry/logs.ts';
+import { createLogger } from './telemetry/logs.ts';
 
 /** The arguments of the command line. */
 export type { BrokerArguments } from './process/settings.ts';

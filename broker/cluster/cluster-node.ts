@@ -332,6 +332,7 @@ export class ClusterNode {
           controller: quorum,
           random: ports.random,
           cryptography: ports.cryptography,
+          logger: ports.logger,
           configs: new ConfigCache(owner),
           quotas: this.quotas,
           clusterId,

@@ -35,7 +35,9 @@ import { whenBrokersAreActive } from './api/active-brokers.ts';
 import type { AdminDependencies } from './api/admin-dependencies.ts';
 import { addOffsetsToTxnRoute } from './api/add-offsets-to-txn.ts';
 import { addPartitionsToTxnRoute } from './api/add-partitions-to-txn.ts';
+import { alterReplicaLogDirsRoute } from './api/alter-replica-log-dirs.ts';
 import { announceChangesRoute } from './api/announce-changes.ts';
+import { withLoggerChanges } from './api/broker-loggers.ts';
 import { afterGroupsKnow } from './api/create-partitions.ts';
 import { describeBacklogsRoute } from './api/describe-backlogs.ts';
 import { describeCompactionRoute } from './api/describe-compaction.ts';
@@ -195,6 +197,7 @@ function dataRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRout
     describeProducersRoute(replicas),
     writeTxnMarkersRoute(markers),
     describeLogDirsRoute({ replicas, logDir, space: () => disk.space(logDir) }),
+    alterReplicaLogDirsRoute({ replicas, metadata, logDir }),
   ];
 }
 
@@ -215,7 +218,8 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
       .map((command) =>
         command.api === foldPartitionsApi ? afterApproval(command, options.readers) : command,
       )
-      .map((command) => afterLogsChanged(command, options.replicas)),
+      .map((command) => afterLogsChanged(command, options.replicas))
+      .map((command) => withLoggerChanges(command, dependencies)),
     describeAclsRoute(dependencies),
     describeClientQuotasRoute(dependencies),
     describeClusterRoute(dependencies),

@@ -38,6 +38,35 @@ const linesOf = (text: string): Record<string, unknown>[] =>
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
+test('a new level applies to the next line, is logged itself, and does not hide the audit log', async () => {
+  const { err } = await run(`
+    const logger = createLogger({ level: 'info' });
+    for (const level of ['debug', 'fatal', 'warn']) {
+      logger.level.set(level);
+      for (const at of ['debug', 'info', 'warn', 'error']) logger[at](at);
+      logger.info('audit', { audit: 'changed' });
+    }
+    logger.flush();
+  `);
+  assert.deepEqual(
+    linesOf(err).map(({ message, to }) => (to === undefined ? message : [to])),
+    [
+      ['debug'],
+      'debug',
+      'info',
+      'warn',
+      'error',
+      'audit',
+      ['fatal'],
+      'audit',
+      ['warn'],
+      'warn',
+      'error',
+      'audit',
+    ],
+  );
+});
+
 test('writes JSON lines with level, time, message and fields to a pipe', async () => {
   const { code, err, out } = await run(`
     const logger = createLogger({ level: 'info', fields: { node: 1 } });

@@ -1,17 +1,15 @@
 // Implements the Logger port with pino: JSON lines to a pipe, coloured lines to a terminal. The default is stderr, because stdout
 // is for the output of the command. A slow reader never blocks the broker (see line-sink.ts). There is no worker thread, and a
-// disabled log level costs only an empty call.
+// disabled log level costs only a comparison.
 
 import { createRequire } from 'node:module';
 import { isatty } from 'node:tty';
 
-import type { DestinationStream, Level } from 'pino';
+import type { DestinationStream } from 'pino';
 import { pino, stdSerializers } from 'pino';
 
-import type { LogFields, Logger } from '../port/logger.ts';
+import { type LogFields, type Logger, type LogLevel, logLevels } from '../port/logger.ts';
 import { LineSink } from './line-sink.ts';
-
-export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 export interface LogOptions {
   readonly level: LogLevel;
@@ -50,12 +48,12 @@ function prettyStream(fileDescriptor: number): DestinationStream {
 const printable = (value: unknown): unknown => (typeof value === 'bigint' ? String(value) : value);
 
 export function createLogger(options: LogOptions): NodeLogger {
-  const { level, fileDescriptor = 2, fields = {} } = options;
+  const { fileDescriptor = 2, fields = {} } = options;
   const sink = new LineSink(fileDescriptor);
   const stream = (options.pretty ?? isatty(fileDescriptor)) ? prettyStream(fileDescriptor) : sink;
   const lines = pino(
     {
-      level,
+      level: 'debug',
       base: { ...fields },
       timestamp: () => `,"time":"${new Date().toISOString()}"`,
       formatters: { level: (label) => ({ level: label }) },
@@ -65,24 +63,30 @@ export function createLogger(options: LogOptions): NodeLogger {
     },
     stream,
   );
-  const log =
-    (at: Level) =>
-    (message: string, more?: LogFields): void => {
-      if (more === undefined) {
-        lines[at](message);
-        return;
-      }
-      const plain = Object.fromEntries(Object.entries(more).map(([key, value]) => [key, printable(value)]));
-      lines[at](plain, message);
+  const firstRank = logLevels.indexOf(options.level);
+  let rank = firstRank;
+  const log = (at: LogLevel): Logger['info'] => {
+    const ownRank = logLevels.indexOf(at);
+    return (message, more) => {
+      // A request that raises the level must not switch the audit log off.
+      if (ownRank < rank && (ownRank < firstRank || more?.['audit'] === undefined)) return;
+      const plain = Object.entries(more ?? {}).map(([key, value]) => [key, printable(value)] as const);
+      lines[at](Object.fromEntries(plain), message);
     };
-  const off = (): void => {};
-  const on = (at: Level): ((message: string, more?: LogFields) => void) =>
-    lines.isLevelEnabled(at) ? log(at) : off;
+  };
   return {
-    debug: on('debug'),
-    info: on('info'),
-    warn: on('warn'),
-    error: on('error'),
+    debug: log('debug'),
+    info: log('info'),
+    warn: log('warn'),
+    error: log('error'),
+    level: {
+      get: () => logLevels[rank]!,
+      set(level) {
+        // Written at each level, because it explains why later lines are missing.
+        lines.warn({ from: logLevels[rank], to: level }, 'log level changed');
+        rank = logLevels.indexOf(level);
+      },
+    },
     flush: () => sink.flush(),
     get droppedLines() {
       return sink.droppedLines;

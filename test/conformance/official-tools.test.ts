@@ -4,10 +4,11 @@
  * different APIs.
  */
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { startCaudal } from '../env/caudal.ts';
 import { OfficialTools, type ToolOutput } from '../env/official-tools.ts';
 import { patienceMs } from '../env/patience.ts';
 import { type Peer, startPeer } from '../env/peer.ts';
@@ -105,6 +106,43 @@ describe('official tools', { skip }, () => {
     );
   });
 
+  test('configs: a new level of the root logger decides which lines the running broker writes', async (context) => {
+    const broker = await startCaudal();
+    context.after(() => broker.remove());
+    const { node } = await side(broker);
+    const configs = async (...args: string[]): Promise<string> => {
+      const output = await tools.run('configs', ['--bootstrap-server', broker.bootstrap, ...args]);
+      assert.equal(output.exit, 0, output.stderr);
+      return output.stdout;
+    };
+    assert.match(await configs('--describe', '--broker-logger', node), /root=INFO/);
+    for (const level of ['ERROR', 'WARN']) {
+      await configs('--alter', '--broker-logger', node, '--add-config', `root=${level}`);
+      assert.match(await configs('--describe', '--broker-logger', node), new RegExp(`root=${level}`));
+      // The broker warns of an unknown key.
+      await configs('--alter', '--broker', node, '--add-config', `set.at.${level}=1`);
+    }
+    await broker.stop();
+    assert.deepEqual((await readFile(broker.logFile, 'utf8')).match(/set\.at\.\w+/g), ['set.at.WARN']);
+  });
+
+  test('reassign-partitions: a plan with the present log folder succeeds, and one with another folder fails', async () => {
+    for (const { peer, node } of [reference, subject]) {
+      const server = ['--bootstrap-server', peer.bootstrap];
+      await tools.run('topics', [...server, '--create', '--topic', 'placed']);
+      const execute = async (logDir: string): Promise<string> => {
+        const file = join(folder, 'plan.json');
+        const partitions = [{ topic: 'placed', partition: 0, replicas: [Number(node)], log_dirs: [logDir] }];
+        await writeFile(file, JSON.stringify({ version: 1, partitions }));
+        const args = [...server, '--execute', '--reassignment-json-file', file];
+        const { stdout, stderr } = await tools.run('reassign-partitions', args);
+        return stdout + stderr;
+      };
+      assert.match(await execute(peer.dataFolder), /Successfully started moving log directory/, peer.name);
+      assert.match(await execute('/other'), /log directory is not found/, peer.name);
+    }
+  });
+
   test('broker-api-versions: each served API is served up to the latest version', async () => {
     const [expected, actual] = [await apiVersions(reference), await apiVersions(subject)];
     for (const name of apisServed) {
@@ -140,6 +178,7 @@ const apisServed = [
   'DescribeConfigs',
   'AlterConfigs',
   'DescribeLogDirs',
+  'AlterReplicaLogDirs',
   'CreatePartitions',
   'IncrementalAlterConfigs',
   'DescribeCluster',

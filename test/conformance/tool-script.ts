@@ -167,6 +167,9 @@ const configs: readonly Step[] = [
     'configs',
     '--alter --entity-type brokers --entity-name {node} --add-config log.dirs=/elsewhere',
   ),
+  change('store an unknown key of a broker', 'configs', '--alter --broker {node} --add-config no.such.key=1'),
+  look('describe the unknown key', 'configs', '--describe --broker {node}'),
+  change('delete the unknown key', 'configs', '--alter --broker {node} --delete-config no.such.key'),
 ];
 
 const keyReader = '--reader-property parse.key=true --reader-property key.separator=:';

@@ -62,6 +62,7 @@ export async function adminFixture(options: AdminFixtureOptions = {}): Promise<A
     controller,
     random,
     cryptography: nodeCryptography,
+    logger: silentLogger,
     configs: new ConfigCache(owner),
     clusterId: 'the-cluster',
     disk,

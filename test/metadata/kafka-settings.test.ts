@@ -44,7 +44,7 @@ const [topic, broker] = [2, 4];
 
 /** Settings for security and policies that Caudal does not have yet. */
 const securitySettings =
-  /^(sasl\.kerberos|sasl\.oauthbearer\.assertion|delegation\.token)\.|^(security\.providers|ssl\.(engine|provider))|^(client\.quota\.callback|principal\.builder|(create\.topic|alter\.config)\.policy)\.class|^config\.providers$/;
+  /^(sasl\.oauthbearer\.assertion|delegation\.token)\.|^(security\.providers|ssl\.(engine|provider))|^(client\.quota\.callback|principal\.builder|(create\.topic|alter\.config)\.policy)\.class|^config\.providers$/;
 /** Settings of the metadata quorum. */
 const quorumSettings = /^(controller\.|process\.roles$)/;
 
@@ -190,10 +190,7 @@ test('IncrementalAlterConfigs accepts every broker setting that Kafka can alter,
 test('a security setting is refused with the reason; its default and an empty value are accepted', () => {
   for (const fact of facts.broker.filter(({ name }) => securitySettings.test(name))) {
     const [refusal, ...others] = settingsProblems({ [fact.name]: otherValue(fact) });
-    assert.match(
-      refusal ?? '',
-      /Not supported by Caudal: (.*not served yet|Kerberos is not available.*|Caudal loads no Java classes)$/,
-    );
+    assert.match(refusal ?? '', /Not supported by Caudal: (.*not served yet|Caudal loads no Java classes)$/);
     assertNone(others);
     const harmless = fact.default ?? (fact.type === 'int' ? undefined : '');
     if (harmless !== undefined) assertNone(settingsProblems({ [fact.name]: harmless }));

@@ -27,6 +27,7 @@ import { topicNameProblem } from '../metadata/topic-name.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
+import { stateIn } from './state-configs.ts';
 
 export type ConfigOperation = 'set' | 'delete' | 'append' | 'subtract';
 
@@ -44,7 +45,7 @@ export interface ResourceChanges {
 
 export interface AlterConfigsCommand {
   readonly resources: readonly ResourceChanges[];
-  /** True: values that the request does not name are removed. */
+  /** True: values that the request does not name are removed, except the state of the cluster (state-configs.ts). */
   readonly replace: boolean;
   readonly validateOnly: boolean;
 }
@@ -73,7 +74,7 @@ export function decideConfigChange(
       continue;
     }
     const before = configValuesOf(view.image.configs, resource.type, resource.name);
-    const after = changedValues(resource, command.replace ? new Map() : before, changes);
+    const after = changedValues(resource, command.replace ? stateIn(before) : before, changes);
     const refused = 'errorCode' in after ? after : valuesError(view, { resource, before, after });
     response.push({ resource, ...(refused ?? noError) });
     if (refused === undefined) pushDifference(records, { resource, before, after: after as ConfigValues });
@@ -218,6 +219,13 @@ interface ResourceValues {
   readonly after: ConfigValues;
 }
 
+/**
+ * As in Kafka, a broker stores unknown names, without effect. These ones are refused: a misspelled protection must not look active, and
+ * listeners read such names from the stored values.
+ */
+const securityName = /(^|\.)(ssl|sasl)\.|^(listener\.name|plain|scram-sha-\d+|oauthbearer)\./i;
+const unknownConfigsMax = 100;
+
 function valuesError(
   view: ControllerView,
   { resource, before, after }: ResourceValues,
@@ -235,6 +243,7 @@ function valuesError(
     if (value === (before.get(name) ?? null)) continue;
     // A value that this release would reject can still be deleted.
     if (value === null) continue;
+    if (brokerConfigDefinition(name) === undefined && !securityName.test(name)) continue;
     const problem =
       brokerAlterProblem(name, value, resource.name !== '') ??
       (name === 'advertised.listeners'
@@ -246,7 +255,10 @@ function valuesError(
       problem,
     );
   }
-  return undefined;
+  const unknown = [...after.keys()].filter((name) => brokerConfigDefinition(name) === undefined);
+  return unknown.length > unknownConfigsMax && unknown.some((name) => !before.has(name))
+    ? apiError('INVALID_CONFIG', `A broker may have at most ${unknownConfigsMax} unknown configurations.`)
+    : undefined;
 }
 
 function pushDifference(records: MetadataRecord[], { resource, before, after }: ResourceValues): void {

@@ -221,17 +221,14 @@ export const idleSaslConfigDefinitions: readonly BrokerConfigDefinition[] = [
       ['sasl.oauthbearer.scope.claim.name', 'string', 'scope', 'low', 'read-only'],
     ],
   ),
-  ...definitionsFromRows(
-    { unsupported: 'Kerberos is not available; use SCRAM, OAUTHBEARER or client certificates' },
-    [
-      ['sasl.kerberos.kinit.cmd', 'string', '/usr/bin/kinit', 'medium', 'per-broker'],
-      ['sasl.kerberos.min.time.before.relogin', 'long', '60000', 'medium', 'per-broker'],
-      ['sasl.kerberos.principal.to.local.rules', 'list', 'DEFAULT', 'medium', 'per-broker'],
-      ['sasl.kerberos.service.name', 'string', null, 'medium', 'per-broker'],
-      ['sasl.kerberos.ticket.renew.jitter', 'double', '0.05', 'medium', 'per-broker'],
-      ['sasl.kerberos.ticket.renew.window.factor', 'double', '0.8', 'medium', 'per-broker'],
-    ],
-  ),
+  ...definitionsFromRows({ noEffect: 'Kerberos is not available, and a listener with GSSAPI is refused' }, [
+    ['sasl.kerberos.kinit.cmd', 'string', '/usr/bin/kinit', 'medium', 'per-broker'],
+    ['sasl.kerberos.min.time.before.relogin', 'long', '60000', 'medium', 'per-broker'],
+    ['sasl.kerberos.principal.to.local.rules', 'list', 'DEFAULT', 'medium', 'per-broker'],
+    ['sasl.kerberos.service.name', 'string', null, 'medium', 'per-broker'],
+    ['sasl.kerberos.ticket.renew.jitter', 'double', '0.05', 'medium', 'per-broker'],
+    ['sasl.kerberos.ticket.renew.window.factor', 'double', '0.8', 'medium', 'per-broker'],
+  ]),
   ...definitionsFromRows({ unsupported: 'logins by assertion are not served yet' }, [
     [
       'sasl.oauthbearer.assertion.algorithm',

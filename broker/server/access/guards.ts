@@ -55,6 +55,7 @@ export const brokerGuards: GuardTable = {
   DescribeConfigs: topics.describeConfigs,
   ListConfigResources: onCluster('DescribeConfigs'),
   DescribeLogDirs: onCluster('Describe'),
+  AlterReplicaLogDirs: onCluster('Alter'),
 
   Produce: records.produce,
   Fetch: records.fetch,

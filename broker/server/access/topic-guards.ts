@@ -115,7 +115,7 @@ const configDenial =
   };
 
 const resourceText = ({ resourceType, resourceName }: ConfiguredResource): string =>
-  `${ownerType[resourceType] ?? 'Broker'}:${resourceName}`;
+  `${ownerType[resourceType] ?? (resourceType === configResourceType.brokerLogger ? 'BrokerLogger' : 'Broker')}:${resourceName}`;
 
 export const describeConfigs: Guard<DescribeConfigsRequest, DescribeConfigsResponse> = each(
   ['resources', 'results'],

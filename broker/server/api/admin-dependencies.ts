@@ -7,6 +7,7 @@ import { type ControllerGate, ProposalError } from '../../host/quorum/controller
 import type { MetadataView } from '../../host/quorum/metadata-view.ts';
 import { refusalCode } from '../../host/quorum/proposal-codes.ts';
 import type { Cryptography } from '../../port/cryptography.ts';
+import type { Logger } from '../../port/logger.ts';
 import type { Random } from '../../port/random.ts';
 import type { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
@@ -17,6 +18,7 @@ export interface AdminDependencies {
   /** Creates topic ids. */
   readonly random: Pick<Random, 'uuid'>;
   readonly cryptography: Cryptography;
+  readonly logger: Logger;
   readonly configs: ConfigCache;
   readonly clusterId: string;
   readonly brokerId: BrokerId;

@@ -125,7 +125,7 @@ test('ListConfigResources lists topics and brokers, and filters by type', async 
     if (answer.errorCode !== 0) return [errorName(answer.errorCode)];
     return answer.configResources.map((one) => `${one.resourceType}:${one.resourceName}`);
   };
-  assert.deepEqual(await names([]), ['2:a', '2:b', '4:1']);
+  assert.deepEqual(await names([]), ['2:a', '2:b', '4:1', '8:1']);
   assert.deepEqual(await names([4]), ['4:1']);
   assert.deepEqual(await names([2, 2]), ['2:a', '2:b']);
   assert.deepEqual(await names([99]), ['UNSUPPORTED_VERSION']);

@@ -1,6 +1,10 @@
 // The common part of AlterConfigs and IncrementalAlterConfigs. All resources of a request are one command for the controller. The
 // response has an error code and message per resource, in the order of the request.
 
+import { brokerConfigDefinition } from '../../core/metadata/config-tables.ts';
+import { configResourceType } from '../../core/metadata/configs.ts';
+import type { Logger } from '../../port/logger.ts';
+import { errorCode as errorCodes } from '../../protocol/error-codes.ts';
 import type { Api } from '../../protocol/schema.ts';
 import { orRefusal, type AdminDependencies } from './admin-dependencies.ts';
 import { route, type AnyRoute } from './route.ts';
@@ -45,7 +49,7 @@ export interface AlterationOptions<Config> {
 
 export function configAlterationRoute<Config, Request extends AlterationRequest<Config>>(
   api: Api<Request, AlterationResponse>,
-  { controller }: Pick<AdminDependencies, 'controller'>,
+  { controller, logger }: Pick<AdminDependencies, 'controller' | 'logger'>,
   { replace, changeOf }: AlterationOptions<Config>,
 ): AnyRoute {
   return route(api, {
@@ -55,20 +59,38 @@ export function configAlterationRoute<Config, Request extends AlterationRequest<
         changes: configs.map((config) => changeOf(config)),
       }));
       const { validateOnly } = request;
-      const work = controller.propose('alterConfigs', { resources, replace, validateOnly }).then((results) =>
-        responseOf(
-          results.map(({ resource, errorCode, errorMessage }) => ({
-            errorCode,
-            errorMessage,
-            resourceType: resource.type,
-            resourceName: resource.name,
-          })),
-        ),
-      );
+      const work = controller
+        .propose('alterConfigs', { resources, replace, validateOnly })
+        .then((results) => {
+          for (const [at, { resource, changes }] of resources.entries())
+            if (
+              !validateOnly &&
+              resource.type === configResourceType.broker &&
+              results[at]?.errorCode === errorCodes.NONE
+            )
+              warnOfUnknownNames(logger, changes);
+          return responseOf(
+            results.map(({ resource, errorCode, errorMessage }) => ({
+              errorCode,
+              errorMessage,
+              resourceType: resource.type,
+              resourceName: resource.name,
+            })),
+          );
+        });
       return orRefusal(work, (code, message) => refused(request, code, message));
     },
     failure: (request, code) => refused(request, code, null),
   });
+}
+
+/** The client gets no error for a misspelled name, so the log must show it. */
+function warnOfUnknownNames(logger: Logger, changes: readonly Change[]): void {
+  const names = changes
+    .filter(({ name, operation }) => operation === 'set' && brokerConfigDefinition(name) === undefined)
+    .map(({ name }) => name.slice(0, 255));
+  if (names.length > 0)
+    logger.warn('unknown broker configurations are stored, but have no effect', { names });
 }
 
 const responseOf = (responses: ResourceAnswer[]): AlterationResponse => ({ throttleTimeMs: 0, responses });

@@ -10,6 +10,7 @@ import {
   versionsOf,
   type AdminFixture,
 } from '../../../test/metadata/admin-fixture.ts';
+import { configValuesOf } from '../../core/metadata/configs.ts';
 import { errorName } from '../../protocol/error-codes.ts';
 import { alterConfigsApi, alterConfigsRequest } from '../../protocol/generated/alter-configs.ts';
 import {
@@ -232,11 +233,23 @@ const refusals: [string, readonly [number, string, ...Change[]], string, RegExp]
     'INVALID_REQUEST',
     /Not a number of type LONG/,
   ],
-  [
-    'an unknown broker configuration',
-    [broker, '1', ['foo', 0, '1']],
+  ...[
+    'ssl.client.authh',
+    'ssl.server.name',
+    'plain.sasl.jaas.config',
+    'plain.connections.max.reauth.ms',
+    'LISTENER.NAME.plaintext.max.connections',
+  ].map((name): (typeof refusals)[number] => [
+    `the unknown security setting ${name}`,
+    [broker, '1', [name, 0, '1']],
     'INVALID_CONFIG',
-    /Unknown broker config name: foo/,
+    /^Unknown broker config name/,
+  ]),
+  [
+    'more than 100 unknown broker configurations',
+    [broker, '', ...Array.from({ length: 101 }, (_, at): Change => [`unknown.${at}`, 0, '1'])],
+    'INVALID_CONFIG',
+    /at most 100 unknown/,
   ],
   ['an unknown resource type', [99, 't', ['retention.ms', 0, '1']], 'INVALID_REQUEST', /resource type 99/],
 ];
@@ -307,6 +320,52 @@ test('AlterConfigs replaces all configurations of the topic', async () => {
     assert.deepEqual(await valueOf(fixture, 'segment.bytes'), [String(2_000_000 + version), 1]);
     assert.deepEqual((await valueOf(fixture, 'retention.ms'))[1], 5);
   }
+});
+
+/** Sends AlterConfigs, and returns the values that the resource has afterwards. */
+async function replaced(
+  fixture: AdminFixture,
+  [resourceType, resourceName]: readonly [number, string],
+  values: Readonly<Record<string, string>>,
+): Promise<Record<string, string>> {
+  const configs = Object.entries(values).map(([name, value]) => ({ name, value }));
+  const request = alterConfigsRequest({ resources: [{ resourceType, resourceName, configs }] });
+  const { responses } = await ask(alterConfigsRoute(fixture), alterConfigsApi, request);
+  assert.equal(errorName(responses[0]!.errorCode), 'NONE');
+  return Object.fromEntries(configValuesOf(fixture.metadata.image().configs, resourceType, resourceName));
+}
+
+const states: readonly (readonly [string, readonly [number, string], Readonly<Record<string, string>>])[] = [
+  ['the ids of valid client certificates', [broker, ''], { 'ssl.client.certificate.ids': 'a,b' }],
+  ['the marks of a broker', [broker, '1'], { 'broker.drain': 'true', 'broker.absence': 'restarting' }],
+  [
+    'the order barrier of a topic',
+    [topic, 't'],
+    { 'caudal.ordering.barrier': '5:1:2', 'caudal.ordering.outcome': '5:' },
+  ],
+  [
+    'the owner of a topic, and the replication factor that it has set',
+    [topic, 't'],
+    { 'caudal.owner': 'Topic/shop/t/1', 'caudal.replication.factor': '1' },
+  ],
+];
+for (const [what, resource, state] of states)
+  test(`AlterConfigs keeps ${what}, and replaces the other values`, async () => {
+    const fixture = await withTopic();
+    const prefix = resource[0] === broker ? 'log.' : '';
+    await replaced(fixture, resource, { ...state, [`${prefix}retention.bytes`]: '9' });
+    const named = { [`${prefix}retention.ms`]: '99' };
+    assert.deepEqual(await replaced(fixture, resource, named), { ...state, ...named });
+  });
+
+test('AlterConfigs changes a kept value that it names, and removes the replication factor of a topic without an owner', async () => {
+  const fixture = await withTopic();
+  await replaced(fixture, [topic, 't'], {
+    'caudal.ordering.outcome': '5:',
+    'caudal.replication.factor': '1',
+  });
+  const named = { 'caudal.ordering.outcome': '' };
+  assert.deepEqual(await replaced(fixture, [topic, 't'], named), named);
 });
 
 test('IncrementalAlterConfigs writes no record when the value does not change', async () => {

@@ -2,7 +2,8 @@
 //
 // - A broker resource with an empty name returns only the dynamic configurations of all brokers.
 // - Without configuration keys, or with an empty list, all configurations are returned. Unknown keys are ignored.
-// - Sensitive values are null.
+// - Sensitive values are null. The value of an unknown name counts as sensitive.
+// - A broker logger resource returns the log level (broker-loggers.ts).
 //
 // Changes by version: v1 sources and synonyms · v3 types and documentation · v4 flexible
 
@@ -15,6 +16,7 @@ import {
   type ConfigEntry,
 } from '../../core/metadata/effective-config.ts';
 import { configTypeCode, meaningOf } from '../../core/metadata/config-definition.ts';
+import { brokerConfigDefinition } from '../../core/metadata/config-tables.ts';
 import { allBrokers, groupOverridesOf, topicOverridesOf } from '../../core/metadata/config-layers.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
 import { topicNameProblem } from '../../core/metadata/topic-name.ts';
@@ -32,9 +34,10 @@ import {
   type DescribeConfigsResponseResult,
 } from '../../protocol/generated/describe-configs.ts';
 import type { AdminDependencies } from './admin-dependencies.ts';
+import { describeLoggers } from './broker-loggers.ts';
 import { route, type AnyRoute } from './route.ts';
 
-type Dependencies = Pick<AdminDependencies, 'metadata' | 'configs' | 'brokerId'>;
+type Dependencies = Pick<AdminDependencies, 'metadata' | 'configs' | 'brokerId' | 'logger'>;
 
 export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
   return route(describeConfigsApi, {
@@ -62,7 +65,7 @@ function resultOf(
   resource: DescribeConfigsRequestResource,
 ): DescribeConfigsResponseResult {
   const { resourceType, resourceName, configurationKeys } = resource;
-  const found = entriesOf(dependencies, resource);
+  const found = configsOf(dependencies, request, resource);
   if ('code' in found) {
     return describeConfigsResponseResult({
       errorCode: errorCode[found.code],
@@ -77,10 +80,50 @@ function resultOf(
     errorMessage: null,
     resourceType,
     resourceName,
-    configs: found
-      .filter((entry) => keys === undefined || keys.has(entry.name))
-      .map((entry) => configOf(entry, request)),
+    configs: found.filter(({ name }) => keys === undefined || keys.has(name)),
   });
+}
+
+function configsOf(
+  dependencies: Dependencies,
+  request: DescribeConfigsRequest,
+  resource: DescribeConfigsRequestResource,
+): readonly DescribeConfigsResponseConfig[] | ResourceError {
+  const { resourceType, resourceName } = resource;
+  if (resourceType === configResourceType.brokerLogger) return describeLoggers(dependencies, resourceName);
+  const entries = entriesOf(dependencies, resource);
+  if ('code' in entries) return entries;
+  const known = entries.map((entry) => configOf(entry, request));
+  if (resourceType !== configResourceType.broker) return known;
+  const { broker, cluster } = dependencies.configs.layers(dependencies.metadata.image());
+  return [
+    ...known,
+    ...unknownConfigs({ broker: resourceName === allBrokers ? new Map() : broker, cluster }, request),
+  ];
+}
+
+function unknownConfigs(
+  { broker, cluster }: Omit<BrokerConfigLayers, 'static'>,
+  { includeSynonyms }: DescribeConfigsRequest,
+): DescribeConfigsResponseConfig[] {
+  const names = [...new Set([...broker.keys(), ...cluster.keys()])];
+  return names
+    .filter((name) => brokerConfigDefinition(name) === undefined)
+    .map((name) => {
+      const sources = [
+        ...(broker.has(name) ? [configSource.dynamicBroker] : []),
+        ...(cluster.has(name) ? [configSource.dynamicDefaultBroker] : []),
+      ];
+      return describeConfigsResponseConfig({
+        name,
+        value: null,
+        readOnly: true,
+        configSource: sources[0]!,
+        isSensitive: true,
+        synonyms: includeSynonyms ? sources.map((source) => ({ name, value: null, source })) : [],
+        documentation: null,
+      });
+    });
 }
 
 function entriesOf(

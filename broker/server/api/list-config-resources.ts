@@ -1,8 +1,7 @@
 // ListConfigResources (key 74, KIP-1142), versions 0-1. Lists the resources whose configurations can be described.
 //
-// All topics and brokers are listed. Groups and client metrics subscriptions are listed only if they have a configuration. Broker
-// loggers are never listed, since this broker has no configurations for them. An unknown resource type is rejected with
-// UNSUPPORTED_VERSION.
+// All topics, brokers and their loggers are listed. Groups and client metrics subscriptions are listed only if they have a
+// configuration. An unknown resource type is rejected with UNSUPPORTED_VERSION.
 //
 // Changes by version: v0 client metrics only · v1 any type; an empty list means all types
 
@@ -45,7 +44,7 @@ function resourcesOf(image: MetadataImage, type: number): ListConfigResourcesRes
 
 function namesOf(image: MetadataImage, type: number): string[] {
   if (type === topic) return [...image.topics.byName.entries()].map(([name]) => name);
-  if (type === broker) return [...image.brokers.keys()].map(String);
+  if (type === broker || type === brokerLogger) return [...image.brokers.keys()].map(String);
   return [...image.configs.byResource.values()]
     .filter((entry) => entry.resource.type === type)
     .map((entry) => entry.resource.name);

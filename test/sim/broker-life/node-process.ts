@@ -107,13 +107,14 @@ export class NodeProcess {
   #admin(): AdminDependencies {
     const { id: brokerId, machine, metadata } = this.#options;
     const { static: staticConfigs } = this.#loaded;
-    const { random, cryptography } = machine.ports;
+    const { random, cryptography, logger } = machine.ports;
     const configs = new ConfigCache({ brokerId, staticConfigs });
     return {
       metadata,
       controller: this.controller,
       random,
       cryptography,
+      logger,
       configs,
       clusterId,
       brokerId,

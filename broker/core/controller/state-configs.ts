@@ -1,0 +1,28 @@
+// Configurations in which the cluster and the operator keep their own state. AlterConfigs replaces all values of a resource, but its
+// sender does not know about these. So they stay unless the request names them.
+
+import { barrierConfig, outcomeConfig } from '../../base/order-barrier.ts';
+import { absenceConfig, drainConfig } from '../metadata/broker-marks.ts';
+import type { ConfigValues } from '../metadata/configs.ts';
+
+const ownerConfig = 'caudal.owner';
+
+const stateConfigs: ReadonlySet<string> = new Set([
+  'ssl.client.certificate.ids',
+  drainConfig,
+  absenceConfig,
+  barrierConfig,
+  outcomeConfig,
+  ownerConfig,
+]);
+
+/** Returns the state among the values of one resource. */
+export function stateIn(values: ConfigValues): ConfigValues {
+  // The operator writes the replication factor of a topic that it owns. For other topics, it is an ordinary setting.
+  const hasOwner = (values.get(ownerConfig) ?? '') !== '';
+  return new Map(
+    [...values].filter(
+      ([name]) => stateConfigs.has(name) || (hasOwner && name === 'caudal.replication.factor'),
+    ),
+  );
+}
