@@ -157,6 +157,11 @@ export interface StorageLimits {
    * Concurrent lookups by timestamp. Each may use up to twice `max.decompressed.message.bytes` for a batch that it must decompress.
    */
   readonly timeLookUpsMax: number;
+  /**
+   * Size up to which compaction and the key copy of a fold decompress a stored batch, unless `max.decompressed.message.bytes` is higher.
+   * Each opens one batch at a time.
+   */
+  readonly storedPayloadBytesMax: number;
   /** Concurrent reads while groups and transactions are loaded, of 1 MiB each. */
   readonly coordinatorLoadsMax: number;
   /** Concurrent reads of log ends, for the lag of groups; of 64 KiB or one batch each. */
@@ -208,6 +213,7 @@ export const storageLimits: StorageLimits = {
     idleMs: 5_000,
   },
   timeLookUpsMax: 2,
+  storedPayloadBytesMax: 128 * mib,
   coordinatorLoadsMax: 2,
   lagReadsMax: 2,
   producedBatchesOpenMax: 2,

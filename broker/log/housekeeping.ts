@@ -10,6 +10,7 @@ import type { PartitionLog } from './partition-log.ts';
 import { expiredSegments, type RetentionFacts } from './retention.ts';
 import { sealedSegments } from './sealed-segments.ts';
 import type { Segment } from './segment.ts';
+import { firstTime, retentionTime } from './segment-age.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
 export interface HousekeepingLimits {
@@ -186,7 +187,7 @@ export class Housekeeping {
   /** Loads the indexes of segments from an earlier run, to learn their newest timestamp. */
   async #learnTimes(log: PartitionLog, now: number): Promise<void> {
     // The active segment is read only when its first record has expired; otherwise not all of its records can have.
-    const isOld = isExpired(log, log.active.firstTimestamp, now);
+    const isOld = isExpired(log, firstTime(log.active, now), now);
     for (const segment of isOld ? log.segments.slice() : log.segments.slice(0, -1)) {
       if (segment.knownMaxTimestamp !== undefined && (segment.sealed || segment === log.active)) continue;
       if (!(await this.#hasIndexes(log, segment))) continue;
@@ -212,7 +213,7 @@ export class Housekeeping {
   #rollsByAge(log: PartitionLog, now: number, limit: Offset): boolean {
     const { active } = log;
     if (active.size === 0 || log.writtenOffset > limit) return false;
-    const newest = active.newestTime;
+    const newest = retentionTime(active, log.config);
     const expired = newest !== undefined && isExpired(log, newest, now);
     return expired || (log.logStartOffset >= log.writtenOffset && log.logStartOffset > active.baseOffset);
   }

@@ -2,10 +2,10 @@
 // first, then the headers of the batches after the index entry, then the records of one batch.
 
 import { batchHeader, batchLastOffset, batchLeaderEpoch, batchNewestTime } from '../protocol/record-batch.ts';
-import { decodeRecords, type KafkaRecord } from '../protocol/record.ts';
-import type { Compression } from '../port/compression.ts';
+import { decodeRecords } from '../protocol/record.ts';
+import { type Compression, DecompressionError } from '../port/compression.ts';
 import type { ScannedBatch } from './batch-scan.ts';
-import { decompressedPayload } from './decompressed-payload.ts';
+import { decompressedPayload, requestBytesMax } from './decompressed-payload.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { batchesOf } from './segment-batches.ts';
 import type { Segment } from './segment.ts';
@@ -15,6 +15,8 @@ export interface TimestampedOffset {
   readonly timestamp: number;
   readonly leaderEpoch: number;
 }
+
+type RecordTime = Pick<TimestampedOffset, 'offset' | 'timestamp'>;
 
 interface Target {
   readonly log: PartitionLog;
@@ -46,10 +48,19 @@ async function inSegments<T>(
   return undefined;
 }
 
-async function recordsOf(batch: ScannedBatch, { compression, log }: Target): Promise<KafkaRecord[]> {
+/**
+ * Returns offset and timestamp of each record. For a batch that is too large to decompress, its first offset stands for all records, so a
+ * reader that starts there skips none.
+ */
+async function timesOf(batch: ScannedBatch, { compression, log }: Target): Promise<Iterable<RecordTime>> {
   const header = batchHeader(batch.bytes, batch.start);
-  const payload = await decompressedPayload(batch, compression, log.config.maxDecompressedMessageBytes);
-  return [...decodeRecords(header, payload)];
+  const newest = batchNewestTime(batch.bytes, batch.start);
+  try {
+    return decodeRecords(header, await decompressedPayload(batch, compression, requestBytesMax(log.config)));
+  } catch (error) {
+    if (!(error instanceof DecompressionError) || error.reason !== 'too-large') throw error;
+    return [{ offset: Math.max(header.baseOffset, log.logStartOffset), timestamp: newest }];
+  }
 }
 
 /** Returns the first visible record at or after `timestamp`, searching from the batch at `position`. */
@@ -66,10 +77,9 @@ async function searchSegment(
     if (batchNewestTime(bytes, start) < timestamp || batchLastOffset(bytes, start) < log.logStartOffset)
       continue;
     const leaderEpoch = batchLeaderEpoch(bytes, start);
-    const record = (await recordsOf(batch, target)).find(
-      (one) => one.timestamp >= timestamp && one.offset >= log.logStartOffset,
-    );
-    if (record !== undefined) return { offset: record.offset, timestamp: record.timestamp, leaderEpoch };
+    for (const record of await timesOf(batch, target))
+      if (record.timestamp >= timestamp && record.offset >= log.logStartOffset)
+        return { offset: record.offset, timestamp: record.timestamp, leaderEpoch };
   }
   return undefined;
 }
@@ -101,7 +111,7 @@ async function newestIn(segment: Segment, target: Target): Promise<number> {
     const { bytes, start } = batch;
     if (batchNewestTime(bytes, start) <= newest || batchLastOffset(bytes, start) < log.logStartOffset)
       continue;
-    for (const { offset, timestamp } of await recordsOf(batch, target))
+    for (const { offset, timestamp } of await timesOf(batch, target))
       if (offset >= log.logStartOffset && offset < target.limitOffset) newest = Math.max(newest, timestamp);
   }
   return newest;

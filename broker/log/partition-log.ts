@@ -30,6 +30,7 @@ import {
 import type { CorruptLogError } from './corrupt-log.ts';
 import { type LogConfig, segmentAgeMax } from './log-config.ts';
 import { type AppendedBatch, type MaxTimestamp, Segment, type SegmentContext } from './segment.ts';
+import { activeAge } from './segment-age.ts';
 import { type TailCache, TailRanges, type TailSlice } from './tail-cache.ts';
 
 export interface PartitionLogOptions {
@@ -60,11 +61,9 @@ export interface PlacedBatch {
 
 interface PendingBatch extends AppendedBatch {
   readonly slice: TailSlice;
-  /**
-   * Timestamp that decides when to roll: the newest of the records, or the append time when no record has one. -1 when both are
-   * unknown.
-   */
+  /** Timestamp that decides when to roll: the newest of the records, but not later than `now`. -1 when both are unknown. */
   readonly time: number;
+  readonly now: WallMs | undefined;
 }
 
 /** The indexes store offsets relative to the segment, in 31 bits. */
@@ -250,8 +249,8 @@ export class PartitionLog {
     this.#assignEpoch(batchLeaderEpoch(memory, start), baseOffset);
     const aborted = applyToProducers(this.producers, memory, start);
     const maxTimestamp = batchNewestTime(memory, start);
-    const time = maxTimestamp < 0 ? (now ?? -1) : maxTimestamp;
-    this.#pending.push({ slice, length: end - start, lastOffset, maxTimestamp, time, aborted });
+    const time = maxTimestamp < 0 ? (now ?? -1) : Math.min(maxTimestamp, now ?? Infinity);
+    this.#pending.push({ slice, length: end - start, lastOffset, maxTimestamp, time, now, aborted });
     this.#pendingBytes += end - start;
     this.tail.add(slice, baseOffset, lastOffset + 1);
     this.logEndOffset = (lastOffset + 1) as Offset;
@@ -316,15 +315,18 @@ export class PartitionLog {
     if (segment.size + bytes === 0) return false;
     if (segment.size + bytes + batch.length > this.config.segmentBytes) return true;
     if (batch.lastOffset - segment.baseOffset > relativeOffsetMax) return true;
-    if (segment.firstTimestamp < 0) return false;
-    return batch.time - segment.firstTimestamp >= segmentAgeMax(this.config, segment);
+    return (
+      segment.size > 0 && activeAge(segment, batch.time, batch.now) >= segmentAgeMax(this.config, segment)
+    );
   }
 
   #writeRun(segment: Segment, batches: readonly PendingBatch[]): void {
     // The first write creates the file.
     if (segment.size === 0) this.namesDirty = true;
-    segment.append(runsOf(batches), batches, this.config.indexIntervalBytes);
-    if (segment.firstTimestamp < 0) segment.firstTimestamp = batches[0]!.time;
+    const { time, now } = batches[0]!;
+    const isFirst = segment.firstTimestamp < 0 && time >= 0;
+    segment.append(runsOf(batches), batches, this.config.indexIntervalBytes, now);
+    if (isFirst) segment.firstTimestamp = time;
   }
 
   #roll(baseOffset: Offset): Segment {

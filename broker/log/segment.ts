@@ -81,6 +81,9 @@ export class Segment {
   nextOffset: number;
   /** Timestamp of the first batch, which decides when to roll by time; -1 while empty or unknown. */
   firstTimestamp = -1;
+  /** Wall clock at the first write. After a restart, the time when the age was first needed (`segment-age.ts`). */
+  firstWriteTime: number | undefined;
+  #lastWriteTime: number | undefined;
   /** Bytes of the file that are known to be durable. */
   syncedBytes: number;
   readonly transactions: TransactionIndex = new TransactionIndex();
@@ -126,8 +129,11 @@ export class Segment {
     buffers: readonly Uint8Array[],
     batches: readonly AppendedBatch[],
     indexIntervalBytes: number,
+    now?: number,
   ): void {
     this.#context.files.use(this.logPath).writeSync(buffers, this.size);
+    if (this.size === 0) this.firstWriteTime = now;
+    this.#lastWriteTime = now;
     for (const batch of batches) {
       if (this.#indexes !== undefined) this.#index(this.#indexes, batch, this.size, indexIntervalBytes);
       if (this.firstTimestamp < 0) this.firstTimestamp = batch.maxTimestamp;
@@ -279,15 +285,15 @@ export class Segment {
     return this.#maxTimestamp;
   }
 
-  /**
-   * Newest record timestamp, or the modification time of the file when no record has one. Undefined while unknown. Throws
-   * DiskError.
-   */
+  /** Newest record timestamp, or the last write when no record has one. Undefined while unknown. Throws DiskError. */
   get newestTime(): number | undefined {
     const newest = this.knownMaxTimestamp;
-    return newest === undefined || newest >= 0 || this.size === 0
-      ? newest
-      : this.#context.files.use(this.logPath).modifiedMs();
+    return newest === undefined || newest >= 0 || this.size === 0 ? newest : this.lastWriteTime;
+  }
+
+  /** Wall clock at the last write. Throws DiskError. */
+  get lastWriteTime(): number {
+    return (this.#lastWriteTime ??= this.#context.files.use(this.logPath).modifiedMs());
   }
 
   /** Upper bound for the timestamp of the record at `offset`. Undefined when the indexes are not in memory or end before it. */

@@ -67,7 +67,7 @@ export class CompactionFixture {
 
   constructor({ config = {}, mapBytesMax = 1 << 20, seed = 1 }: CompactionOptions = {}) {
     this.#prng = new Prng(seed);
-    this.disk = new SimDisk({ prng: this.#prng.fork() });
+    this.disk = new SimDisk({ prng: this.#prng.fork(), wallMs: () => new SimClock(this.time).wall() });
     this.#mapBytesMax = mapBytesMax;
     this.config = { ...plainConfig, cleanupPolicy: ['compact'], minCleanableDirtyRatio: 0, ...config };
   }

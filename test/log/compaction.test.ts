@@ -18,8 +18,9 @@ import {
 } from '../../broker/protocol/record-batch.ts';
 import type { KafkaRecord } from '../../broker/protocol/record.ts';
 import { encodeMarker } from '../../broker/protocol/transaction-marker.ts';
+import { compressionCodec } from '../../broker/port/compression.ts';
 import { SimClock } from '../sim/sim-clock.ts';
-import { batchOf, record } from '../wire/batch.ts';
+import { batchOf, packedBatchOf, record } from '../wire/batch.ts';
 import { CompactionFixture, recordsOfBatch } from './compaction-fixture.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -254,6 +255,22 @@ test('without disk space, a compaction loses no records and leaves no files, and
   fixture.disk.capacityBytes = Infinity;
   assert.equal(await fixture.cleaner.run(), 1);
   assert.deepEqual((await contentOf(fixture)).slice(-7), expectedEnd);
+});
+
+test('a batch that is too large to decompress is no damage, and compaction resumes when the limit is raised', async () => {
+  const fixture = await CompactionFixture.open();
+  const huge = record(new Uint8Array(129 << 20), { key: bytes('a'), timestamp: 1000 });
+  await fixture.append(await packedBatchOf([huge], compressionCodec.zstd));
+  await write(fixture, 'a=1');
+  assert.equal(await fixture.clean(), 0);
+  assert.match(fixture.cleaner.uncleanable().get(fixture.stored)!, /raise max\.decompressed\.message\.bytes/);
+  assert.equal(fixture.log.quarantined.size, 0);
+  fixture.opened.store.configure(fixture.stored, {
+    ...fixture.config,
+    maxDecompressedMessageBytes: 130 << 20,
+  });
+  assert.equal(await fixture.clean(), 1);
+  assert.deepEqual([await contentOf(fixture), fixture.cleaner.uncleanable().size], [['1 a=1'], 0]);
 });
 
 test('a deletion-time mark that a producer wrote is ignored', async () => {

@@ -114,7 +114,13 @@ export class SimMachine {
   #emptyDisk(process: SimProcess): SimDisk {
     const prng = this.#prng.fork();
     const isSlow = (): boolean => this.diskSlowness > 1;
-    return new SimDisk({ prng, timers: process, isSlow, latencyMs: (kind) => this.#latencyMs(kind, prng) });
+    return new SimDisk({
+      prng,
+      timers: process,
+      isSlow,
+      wallMs: () => this.clock.wall(),
+      latencyMs: (kind) => this.#latencyMs(kind, prng),
+    });
   }
 
   #latencyMs(kind: keyof typeof diskLatencyMs, prng: Prng): number {

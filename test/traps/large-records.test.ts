@@ -8,9 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { compressionCodec } from '../../broker/port/compression.ts';
 import { errorCode } from '../../broker/protocol/error-codes.ts';
 import { batchCodec } from '../../broker/protocol/record-batch.ts';
-import { batchOf, batchOfBytes, record } from '../wire/batch.ts';
+import { batchOf, batchOfBytes, packedBatchOf, record } from '../wire/batch.ts';
 import { batchesOf } from '../wire/client.ts';
-import { assertError, brokerOfFile, eventually } from './trial.ts';
+import { assertError, brokerOfFile, eventually, onKafka } from './trial.ts';
 
 const broker = brokerOfFile({ 'log.cleaner.backoff.ms': '100' });
 const valueBytes = 50 << 20;
@@ -55,6 +55,53 @@ test('writes, reads, recovers and compacts records of 50 MB', async () => {
     (values) => values.length < 4,
   );
   assert.deepEqual(left, [smallValue, [2, 50], smallValue]);
+});
+
+/** One record that is larger than the default of `max.decompressed.message.bytes`, in a small batch. */
+const packed = (key: string, timestamp: number): Promise<Uint8Array> =>
+  packedBatchOf(
+    [record(new Uint8Array(20 << 20), { key: Buffer.from(key), timestamp })],
+    compressionCodec.lz4,
+  );
+
+/** Waits until compaction has removed the record at offset 0. */
+async function untilFirstIsReplaced(topic: string): Promise<void> {
+  const { client } = broker();
+  await sleep(segmentMs + 50);
+  await client.append(topic, small('end'));
+  const firstOffset = async (): Promise<number | undefined> =>
+    batchesOf(await client.fetchPartition(topic, { offset: 0 })).find(({ header }) => header.recordsCount > 0)
+      ?.header.baseOffset;
+  assert.equal(await eventually(firstOffset, (offset) => offset !== 0), 1);
+}
+
+test('a compacted topic accepts and compacts a compressed record that max.message.bytes allows uncompressed', async () => {
+  const topic = await broker().topic({ configs: { ...compacted, 'max.message.bytes': '50000000' } });
+  for (let count = 0; count < 2; count++) await broker().client.append(topic, await packed('a', Date.now()));
+  await untilFirstIsReplaced(topic);
+});
+
+for (const maxMessageBytes of ['50000000', '1000000'])
+  test(`finds a compressed record of 20 MB by time, and compacts it later (max.message.bytes=${maxMessageBytes})`, async () => {
+    const { client } = broker();
+    const topic = await broker().topic({ configs: { 'max.message.bytes': maxMessageBytes } });
+    const time = Date.now() - 1_000;
+    for (const at of [0, 1]) await client.append(topic, await packed('a', time + at));
+    assert.deepEqual([await client.offsetFor(topic, time + 1), await client.offsetFor(topic, -3)], [1, 1]);
+    assertError(await client.alterTopic(topic, compacted), errorCode.NONE);
+    await untilFirstIsReplaced(topic);
+  });
+
+test('a lookup by time skips no record of a batch that is too large to decompress', async () => {
+  const { client } = broker();
+  const topic = await broker().topic();
+  const time = Date.now() - 1_000;
+  const records = [0, 1, 2].map((at) => record(new Uint8Array(7 << 20), { timestamp: time + at }));
+  await client.append(topic, batchOf([record('older', { timestamp: time - 1 })]));
+  await client.append(topic, await packedBatchOf(records, compressionCodec.lz4));
+  const offsets = [];
+  for (const at of [0, 2, 3]) offsets.push(await client.offsetFor(topic, time + at));
+  assert.deepEqual(offsets, [1, onKafka ? 3 : 1, -1]);
 });
 
 test('recompresses a batch of 40 MB with the codec of the topic', async () => {

@@ -296,7 +296,8 @@ export const topicConfigDefinitions = [
     default: '16777216',
     valid: { min: 1, max: 2147483639 },
     importance: 'medium',
-    documentation: 'Maximum size of a decompressed batch. It applies whenever the broker decompresses one.',
+    documentation:
+      'Maximum size of a batch that the broker decompresses for a request. From the default upwards, a larger max.message.bytes raises it.',
     synonyms: [{ name: 'max.decompressed.message.bytes', scale: 1 }],
   },
   {

@@ -10,7 +10,7 @@ import type { Offset } from '../../base/brand.ts';
 import { SipHash128 } from '../../base/sip-hash.ts';
 import { foldLimits } from '../../limits.ts';
 import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
-import { decompressedPayload } from '../../log/decompressed-payload.ts';
+import { decompressedPayload, storedBytesMax } from '../../log/decompressed-payload.ts';
 import { sleep } from '../../port/timers.ts';
 import { errorCode } from '../../protocol/error-codes.ts';
 import { batchCodec, batchHeader, crcStart, setBatchCrc, withCodec } from '../../protocol/record-batch.ts';
@@ -147,7 +147,7 @@ export class KeyCopy {
 
   async #recordsOf({ divisor, remainder }: KeySlice, bytes: Uint8Array): Promise<KeyedRecord[]> {
     const { compression } = this.#context.ports;
-    const bytesMax = this.#target.topic.config.maxDecompressedMessageBytes;
+    const bytesMax = storedBytesMax(this.#target.topic.config);
     const payload = await decompressedPayload(
       { bytes, start: 0, length: bytes.length },
       compression,

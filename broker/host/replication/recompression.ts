@@ -10,7 +10,7 @@
 
 import type { TopicConfig } from '../../core/metadata/config-tables.ts';
 import type { BatchRefusal } from '../../log/batch-validation.ts';
-import { decompressedPayload } from '../../log/decompressed-payload.ts';
+import { decompressedPayload, requestBytesMax } from '../../log/decompressed-payload.ts';
 import type { Crc32c } from '../../port/checksum.ts';
 import {
   type Compression,
@@ -103,7 +103,7 @@ export class Recompression {
     const codec = codecOfTopic(config) ?? batchCodec(batch, 0);
     const place = { bytes: batch, start: 0, length: batch.length };
     try {
-      const payload = await decompressedPayload(place, compression, config.maxDecompressedMessageBytes);
+      const payload = await decompressedPayload(place, compression, requestBytesMax(config));
       const stored = await compression.compress(codec, payload, levelOfTopic(config));
       const changed = withCodec(batch, codec, stored);
       setBatchCrc(changed, 0, crc32c(changed, crcStart, changed.length));

@@ -4,7 +4,7 @@
 
 import { hasPlausibleTimes } from '../../log/batch-validation.ts';
 import { isCompacted } from '../../log/log-config.ts';
-import { decompressedPayload } from '../../log/decompressed-payload.ts';
+import { decompressedPayload, requestBytesMax } from '../../log/decompressed-payload.ts';
 import { type CheckedRecords, checkRecords, RecordCheck, type RecordRules } from '../../log/record-check.ts';
 import type { Clock } from '../../port/clock.ts';
 import { type Compression, compressionCodec, DecompressionError } from '../../port/compression.ts';
@@ -99,11 +99,7 @@ export class RecordValidator {
       const { topic, records } = batch;
       try {
         const place = { bytes: records, start: 0, length: records.length };
-        const payload = await decompressedPayload(
-          place,
-          compression,
-          topic.config.maxDecompressedMessageBytes,
-        );
+        const payload = await decompressedPayload(place, compression, requestBytesMax(topic.config));
         const check = new RecordCheck(records, payload, this.#rulesFor(batch));
         while (!check.step(recordsPerTurn)) await sleep(timers, 0);
         return check.verdict();

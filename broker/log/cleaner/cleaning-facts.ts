@@ -7,6 +7,7 @@ import type { LogStore } from '../log-store.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { sealedSegments } from '../sealed-segments.ts';
 import type { Segment } from '../segment.ts';
+import { firstTime } from '../segment-age.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import type { CleaningFacts } from './cleaning-plan.ts';
 
@@ -30,7 +31,7 @@ export function cleaningFacts(
 }
 
 /** Looks up the timestamps that the configured lags need. Rejects with CorruptLogError, DiskError. */
-export async function learnTimes(log: PartitionLog): Promise<void> {
+export async function learnTimes(log: PartitionLog, now: number): Promise<void> {
   const { minCompactionLagMs, maxCompactionLagMs, indexIntervalBytes } = log.config;
   for (const segment of log.segments.slice(0, -1)) {
     if (log.closed) return;
@@ -39,6 +40,8 @@ export async function learnTimes(log: PartitionLog): Promise<void> {
       await segment.timedIndexes(indexIntervalBytes);
     if (maxCompactionLagMs < noLagMs && segment.firstTimestamp < 0 && !log.closed)
       await learnFirstTimestamp(segment, log);
+    // Corrects a first timestamp that is dated ahead, for the plan.
+    if (!segment.removed && !log.closed) firstTime(segment, now);
   }
 }
 
@@ -64,7 +67,7 @@ export function rollOverdue(
   const { log } = stored;
   const { active, config } = log;
   if (!isCompacted(config) || active.size === 0 || active.firstTimestamp < 0) return;
-  if (now - active.firstTimestamp < config.maxCompactionLagMs || log.writtenOffset > stableOffset) return;
+  if (now - firstTime(active, now) < config.maxCompactionLagMs || log.writtenOffset > stableOffset) return;
   store.endOfTurn();
   log.roll();
   stored.checkpointDue = true;

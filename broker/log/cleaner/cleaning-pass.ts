@@ -7,7 +7,7 @@ import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { RecordCursor } from '../../protocol/record-cursor.ts';
 import { scanBatches, type ScannedBatch } from '../batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
-import { decompressedPayload } from '../decompressed-payload.ts';
+import { decompressedPayload, storedBytesMax } from '../decompressed-payload.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from '../segment.ts';
 import { ReadAhead } from '../read-ahead.ts';
@@ -67,7 +67,7 @@ export async function* batchesIn(
   }
 }
 
-/** Runs `work`. If the batch cannot be opened, throws a CorruptLogError with its position. */
+/** Runs `work`. If the batch is invalid, throws a CorruptLogError with its position. A batch that is too large is not invalid. */
 export async function opening<T>(
   segment: Segment,
   { position }: ScannedBatch,
@@ -76,15 +76,17 @@ export async function opening<T>(
   try {
     return await work();
   } catch (error) {
-    if (!(error instanceof DecompressionError) && !(error instanceof ProtocolError)) throw error;
-    throw new CorruptLogError(segment.logPath, position, error.message, true);
+    const isUnreadable =
+      error instanceof DecompressionError ? error.reason === 'corrupt' : error instanceof ProtocolError;
+    if (!isUnreadable) throw error;
+    throw new CorruptLogError(segment.logPath, position, (error as Error).message, true);
   }
 }
 
 /** The records of a data batch. Rejects with DecompressionError, CleaningAborted. */
 export async function recordsOf(batch: ScannedBatch, pass: CleaningPass): Promise<RecordCursor> {
   const { bytes, start } = batch;
-  const opened = decompressedPayload(batch, pass.compression, pass.log.config.maxDecompressedMessageBytes);
+  const opened = decompressedPayload(batch, pass.compression, storedBytesMax(pass.log.config));
   const payload = opened instanceof Promise ? await opened : opened;
   pass.pacer.check();
   return new RecordCursor().open(bytes, start, payload);

@@ -4,13 +4,14 @@
 // Segments are cleaned in order, from the log's start. Each copy replaces its old segments before the next copy begins. So a
 // tombstone is removed only after the records that it deletes are gone for good.
 //
-// A log with damaged bytes is quarantined and skipped until a restart. On a full disk the cleaning is retried. Every other disk
-// error takes the disk offline.
+// A log with damaged bytes is quarantined and skipped until a restart. A log with a batch that is too large to decompress is skipped
+// until the limit is raised. On a full disk the cleaning is retried. Every other disk error takes the disk offline.
 
 import type { Offset } from '../../base/brand.ts';
-import type { Compression } from '../../port/compression.ts';
+import { type Compression, DecompressionError } from '../../port/compression.ts';
 import { DiskError } from '../../port/disk.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
+import { storedBytesMax } from '../decompressed-payload.ts';
 import { isCompacted } from '../log-config.ts';
 import { abortedBetween } from '../log-reader.ts';
 import type { LogStore } from '../log-store.ts';
@@ -72,6 +73,8 @@ const beyondAllSegments = Number.POSITIVE_INFINITY;
 export class LogCleaner {
   readonly #options: LogCleanerOptions;
   readonly #uncleanable = new Map<StoredPartition, string>();
+  /** Uncleanable logs with the limit that one of their batches exceeds. */
+  readonly #exceededLimits = new WeakMap<StoredPartition, number>();
   readonly statistics: CleanerStatistics = {
     cleanings: 0,
     failures: 0,
@@ -135,6 +138,10 @@ export class LogCleaner {
     let bestRatio = 0;
     for (const stored of this.#options.store.partitions()) {
       if (this.#mustStop) return undefined;
+      if (storedBytesMax(stored.log.config) > (this.#exceededLimits.get(stored) ?? Infinity)) {
+        this.#exceededLimits.delete(stored);
+        this.#uncleanable.delete(stored);
+      }
       if (done.has(stored) || this.#uncleanable.has(stored) || !isCompacted(stored.log.config)) continue;
       if (!(await this.#guarded(stored, () => this.#prepare(stored)))) continue;
       const range = this.#dueRange(stored, beyondAllSegments);
@@ -150,8 +157,9 @@ export class LogCleaner {
     const { store, stableOffset } = this.#options;
     const stable = stableOffset(stored);
     if (stable === undefined || stored.log.closed) return false;
-    rollOverdue(store, stored, stable, store.context.clock.wall());
-    await learnTimes(stored.log);
+    const now = store.context.clock.wall();
+    rollOverdue(store, stored, stable, now);
+    await learnTimes(stored.log, now);
     return true;
   }
 
@@ -184,8 +192,16 @@ export class LogCleaner {
     } catch (error) {
       if (error instanceof CleaningAborted || stored.log.closed) return false;
       this.statistics.failures++;
-      if (error instanceof CorruptLogError) this.#takeOutOfService(stored, error);
-      else if (!(error instanceof DiskError)) throw error;
+      if (error instanceof CorruptLogError) {
+        stored.log.quarantine(error);
+        this.#takeOutOfService(stored, error.message);
+      } else if (error instanceof DecompressionError) {
+        this.#exceededLimits.set(stored, storedBytesMax(stored.log.config));
+        this.#takeOutOfService(
+          stored,
+          `a batch is too large (${error.message}): raise max.decompressed.message.bytes`,
+        );
+      } else if (!(error instanceof DiskError)) throw error;
       else if (error.code !== 'no-space') store.onWriteFailure(error);
       else
         store.context.logger.warn('compaction found no space', {
@@ -196,13 +212,9 @@ export class LogCleaner {
     }
   }
 
-  #takeOutOfService(stored: StoredPartition, error: CorruptLogError): void {
-    stored.log.quarantine(error);
-    this.#uncleanable.set(stored, error.message);
-    this.#options.store.context.logger.error('log cannot be compacted', {
-      log: stored.log.name,
-      reason: error.message,
-    });
+  #takeOutOfService(stored: StoredPartition, reason: string): void {
+    this.#uncleanable.set(stored, reason);
+    this.#options.store.context.logger.error('log cannot be compacted', { log: stored.log.name, reason });
   }
 
   /** Cleans one log. Returns false when nothing could be cleaned. */
