@@ -8,6 +8,7 @@ import {
 import {
   listPartitionReassignmentsApi,
   listPartitionReassignmentsRequest,
+  type ListPartitionReassignmentsResponsePartition,
 } from '../broker/protocol/generated/list-partition-reassignments.ts';
 import type { Cluster } from './cluster.ts';
 import { ApiError } from './errors.ts';
@@ -27,17 +28,23 @@ export interface Move {
   readonly first: { readonly atMs: number; readonly copiedBytes: number };
 }
 
-/** `earlier` has the previous result. From it comes the remaining time. */
-export async function listMoves(cluster: Cluster, earlier: readonly Move[] = []): Promise<readonly Move[]> {
+export type Reassignment = ListPartitionReassignmentsResponsePartition & { readonly topic: string };
+
+export async function listReassignments(cluster: Cluster): Promise<readonly Reassignment[]> {
   const connection = await cluster.any();
   if (!connection.serves(listPartitionReassignmentsApi)) return [];
   const request = listPartitionReassignmentsRequest({ topics: null });
   const response = await cluster.askAdmin(listPartitionReassignmentsApi, request);
   if (response.errorCode !== errorCode.NONE)
     throw new ApiError(response.errorCode, 'the reassignments', response.errorMessage);
-  const moving = response.topics.flatMap(({ name: topic, partitions }) =>
+  return response.topics.flatMap(({ name: topic, partitions }) =>
     partitions.map((partition) => ({ topic, ...partition })),
   );
+}
+
+/** `earlier` has the previous result. From it comes the remaining time. */
+export async function listMoves(cluster: Cluster, earlier: readonly Move[] = []): Promise<readonly Move[]> {
+  const moving = await listReassignments(cluster);
   const names = [...new Set(moving.map(({ topic }) => topic))];
   const partitionsOf = (name: string): number[] =>
     moving.filter(({ topic }) => topic === name).map(({ partitionIndex }) => partitionIndex);

@@ -708,6 +708,9 @@ spec:
                       ready:
                         type: boolean
                         description: Whether the pod is ready, so that Services send clients to it.
+                      diskProblem:
+                        type: boolean
+                        description: True while its disk takes no writes, because it is full or has failed.
                       voter:
                         type: boolean
                         description: Whether it votes in the metadata quorum.

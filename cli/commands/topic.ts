@@ -4,6 +4,7 @@ import { Command } from 'commander';
 import type { DeleteOptions } from '../delete-options.ts';
 import type { AlterOptions } from '../topic/alter.ts';
 import type { CreateOptions } from '../topic/create.ts';
+import type { ElectLeaderOptions } from '../topic/elect-leader.ts';
 import {
   newClientCommand as verb,
   type ClusterVerbOptions as Common,
@@ -21,7 +22,8 @@ export function topicCommand(): Command {
     .addCommand(createVerb())
     .addCommand(describeVerb())
     .addCommand(alterVerb())
-    .addCommand(deleteVerb());
+    .addCommand(deleteVerb())
+    .addCommand(electLeaderVerb());
 }
 
 function listVerb(): Command {
@@ -99,5 +101,23 @@ function deleteVerb(): Command {
     .action(async (names: string[], options: Common & DeleteOptions) => {
       const { deleteCommand } = await import('../topic/delete.ts');
       await withCluster(options, (cluster) => deleteCommand(cluster, names, options));
+    });
+}
+
+function electLeaderVerb(): Command {
+  return verb(
+    'elect-leader',
+    'give a leader to partitions whose replicas are lost, and name the lost records',
+  )
+    .argument('<name>', 'name of the topic')
+    .option(
+      '--partition <number>',
+      'only this partition, even if a stopped broker has all its records',
+      parseInteger({ min: 0, max: partitionsMax }),
+    )
+    .option('--accept-loss', 'elect the leaders; without it, only the plan is shown', false)
+    .action(async (name: string, options: Common & ElectLeaderOptions) => {
+      const { electLeaderCommand } = await import('../topic/elect-leader.ts');
+      await withCluster(options, (cluster) => electLeaderCommand(cluster, name, options));
     });
 }

@@ -34,6 +34,9 @@ export interface ClusterStatusInput {
   readonly operatorVersion: string;
 }
 
+/** Matches the failed check of the disk among the reasons of `/readyz`. */
+const diskCheckPattern = /(?:^|; )disk /;
+
 function stateOf(broker: BrokerFacts, { members, overview }: ClusterFacts): BrokerState {
   const member = members.find(({ id }) => id === broker.id);
   if (member === undefined || member.isLeaving) return 'Leaving';
@@ -63,6 +66,7 @@ function brokerStatus(broker: BrokerFacts, { cluster, facts, plan }: ClusterStat
     ...(claim === undefined ? {} : { volumeClaim: claim.metadata.name, volumeSize: sizeOf(claim) }),
     ...(version === undefined ? {} : { version }),
     ready: serves(broker),
+    ...(diskCheckPattern.test(identity?.health ?? '') ? { diskProblem: true } : {}),
     ...(seen === undefined
       ? {}
       : {

@@ -24,6 +24,7 @@ import { describeFolds } from '../../client/folds.ts';
 import { earliestTimestamp, latestTimestamp } from '../../client/offsets.ts';
 import type { Observation, ObservedFold, ObservedPartition, ObservedTopic } from '../topic/admin.ts';
 import { ownerConfig } from '../topic/admin.ts';
+import { withOutageDetails } from './outage-details.ts';
 
 /** Maximum number of partitions in one request to a leader. Limits the response to a few hundred kilobytes. */
 const partitionsMax = 5_000;
@@ -55,7 +56,7 @@ export async function topicFacts(
     const observed = observedTopic(topic, entries, numbers);
     found.set(name, { brokers, topic: { ...observed, ...(fold && { fold: observedFold(fold) }) } });
   }
-  return found;
+  return withOutageDetails(kafka, found);
 }
 
 const phases = {
@@ -101,18 +102,29 @@ function observedTopic(
         leader: leaderId,
         replicas: replicaNodes,
         inSync: isrNodes.toSorted((left, right) => left - right),
-        ...(numbers.get(partitionKey(name, partitionIndex)) ?? unknown),
+        ...withoutFlag(numbers.get(partitionKey(name, partitionIndex)) ?? unknown),
       }),
     )
     .sort((left, right) => left.partition - right.partition);
-  return { topicId: topic.topicId, owner, partitions, overrides };
+  const minInSync = Number(entries.find((entry) => entry.name === 'min.insync.replicas')?.value ?? 1);
+  const unreadable = partitions
+    .map(({ partition }) => partition)
+    .filter((partition) => numbers.get(partitionKey(name, partition))?.hasStorageError);
+  return { topicId: topic.topicId, owner, partitions, overrides, minInSync, unreadable };
 }
 
 interface Numbers {
   startOffset: number;
   endOffset: number;
   sizeBytes: number;
+  hasStorageError?: true;
 }
+
+const withoutFlag = ({ startOffset, endOffset, sizeBytes }: Numbers): Numbers => ({
+  startOffset,
+  endOffset,
+  sizeBytes,
+});
 
 const unknown: Numbers = { startOffset: -1, endOffset: -1, sizeBytes: -1 };
 
@@ -157,14 +169,8 @@ async function askLeader(
   for (let at = 0; at < places.length; at += partitionsMax) {
     const part = places.slice(at, at + partitionsMax);
     await Promise.all([
-      askOffsets(connection, part, earliestTimestamp, (place, offset) => {
-        const known = numbers.get(place);
-        if (known !== undefined) known.startOffset = offset;
-      }),
-      askOffsets(connection, part, latestTimestamp, (place, offset) => {
-        const known = numbers.get(place);
-        if (known !== undefined) known.endOffset = offset;
-      }),
+      askOffsets(connection, part, 'startOffset', numbers),
+      askOffsets(connection, part, 'endOffset', numbers),
       askSizes(connection, part, numbers),
     ]);
   }
@@ -176,9 +182,10 @@ const byTopic = (places: readonly TopicPartition[]): Map<string, readonly TopicP
 async function askOffsets(
   connection: Connection,
   places: readonly TopicPartition[],
-  timestamp: number,
-  onOffset: (place: string, offset: number) => void,
+  field: 'startOffset' | 'endOffset',
+  numbers: ReadonlyMap<string, Numbers>,
 ): Promise<void> {
+  const timestamp = field === 'startOffset' ? earliestTimestamp : latestTimestamp;
   const topics = [...byTopic(places)].map(([name, led]) =>
     listOffsetsRequestTopic({
       name,
@@ -191,7 +198,10 @@ async function askOffsets(
   const response = await connection.request(listOffsetsApi, request);
   for (const { name, partitions } of response.topics) {
     for (const { partitionIndex, errorCode: code, offset } of partitions) {
-      if (code === errorCode.NONE) onOffset(partitionKey(name, partitionIndex), offset);
+      const known = numbers.get(partitionKey(name, partitionIndex));
+      if (known === undefined) continue;
+      if (code === errorCode.NONE) known[field] = offset;
+      else if (code === errorCode.KAFKA_STORAGE_ERROR) known.hasStorageError = true;
     }
   }
 }

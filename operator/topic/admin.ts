@@ -64,6 +64,14 @@ export interface ObservedTopic {
   readonly overrides: ReadonlyMap<string, string>;
   /** The fold that has not ended. */
   readonly fold?: ObservedFold;
+  /** The effective min.insync.replicas, which may be the default of the brokers. */
+  readonly minInSync?: number;
+  /** Partitions without a leader and without an eligible leader replica (KIP-966). Only an unclean election gives them a leader. */
+  readonly lost?: readonly number[];
+  /** Partitions whose leader answers with KAFKA_STORAGE_ERROR. */
+  readonly unreadable?: readonly number[];
+  /** The number of replicas that a reassignment adds, by partition. Only read if too few replicas seem to be in sync. */
+  readonly adding?: ReadonlyMap<number, number>;
 }
 
 export interface Observation {

@@ -11,6 +11,7 @@ import { bootstrapOf, availabilityOf } from '../runtime/brokers.ts';
 import type { Controller, Watch } from '../runtime/controller.ts';
 import { type KubeObject, keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, brokerClusters, type Topic, topics } from '../runtime/resources.ts';
+import { brokersWithDiskProblem } from './availability.ts';
 import { topicNameOf } from './plan.ts';
 import { TopicReconciler } from './reconciler.ts';
 import { Sweep } from './sweep.ts';
@@ -48,6 +49,7 @@ const relevantPartsOf = (cluster: BrokerCluster | undefined): string =>
         bootstrapOf(cluster) ?? '',
         cluster.spec.allowedNamespaces ?? [],
         cluster.status?.brokers?.map(({ id, version, ready }) => [id, version, ready]) ?? [],
+        brokersWithDiskProblem(cluster),
       ]);
 
 /** Enqueues the topics of a cluster only if a part that affects them has changed. Most changes of a cluster's status do not. */

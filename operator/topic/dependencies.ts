@@ -5,14 +5,16 @@ import type { Random } from '../../broker/port/random.ts';
 import type { Timers } from '../../broker/port/timers.ts';
 import type { TopicStatus } from '../api/v1alpha1/topic.ts';
 import type { BrokerChanges } from '../runtime/brokers.ts';
+import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { sameJson } from '../runtime/equality.ts';
 import type { EventRecorder, Kubernetes } from '../runtime/kubernetes.ts';
-import { type Topic, topics } from '../runtime/resources.ts';
+import { type BrokerCluster, brokerClusters, type Topic, topics } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { writeStatus } from '../runtime/status-writing.ts';
 import type { Stores } from '../runtime/store.ts';
 import type { TopicAdmin } from './admin.ts';
+import { brokersWithDiskProblem, spareReplicaWarning } from './availability.ts';
 import { type Finding, statusOf } from './status.ts';
 
 export interface TopicControllerDependencies {
@@ -35,15 +37,17 @@ export const jittered = (ms: number, random: Random): number =>
 
 /** Writes the status if it has changed, and records a new problem as an Event. Returns the resource with its new status. */
 export async function writeTopicStatus(
-  { kubernetes, clock, events }: TopicControllerDependencies,
+  { kubernetes, stores, clock, events }: TopicControllerDependencies,
   topic: Topic,
   finding: Finding,
 ): Promise<Topic> {
-  const status = statusOf(topic, finding, rfc3339(clock.wall()));
+  const cluster = stores.of<BrokerCluster>(brokerClusters).get(clusterKeyOf(topic));
+  const status = statusOf(topic, finding, rfc3339(clock.wall()), brokersWithDiskProblem(cluster));
   const written = await writeStatus(kubernetes, topics, { object: topic, status });
   if (written.kind !== 'written') return topic;
   recordProblem(events, topic, status);
   recordLostOrder(events, topic, status);
+  recordNoSpareReplica(events, topic, status);
   return written.object;
 }
 
@@ -60,4 +64,12 @@ function recordLostOrder(events: EventRecorder, topic: Topic, { ordering }: Topi
   if (ordering?.state !== 'GivenUp' || sameJson(ordering, topic.status?.ordering)) return;
   const message = `Records of a key may have been reordered in the change from ${ordering.from} to ${ordering.to} partitions: ${ordering.reason}.`;
   events.warning(topic, 'OrderingGivenUp', message);
+}
+
+/** A number of replicas that the topic only passes on its way to that of the spec gets no warning. */
+function recordNoSpareReplica(events: EventRecorder, topic: Topic, status: TopicStatus): void {
+  const warning = spareReplicaWarning(status);
+  const isWanted = (topic.spec.replicas ?? status.replicas) === status.replicas;
+  if (warning !== undefined && isWanted && warning !== spareReplicaWarning(topic.status ?? {}))
+    events.warning(topic, 'NoSpareReplica', warning);
 }

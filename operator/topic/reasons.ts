@@ -17,15 +17,18 @@ export type ProblemReason =
 /** The reason why the cluster has no usable address. */
 export type ClusterReason = 'ClusterNotFound' | 'ClusterDeleting' | 'ClusterOff' | 'ClusterNotReady';
 
+/** The reason why partitions take no writes. */
+export type OutageReason = 'DataLost' | 'PartitionsOffline' | 'StorageError' | 'NotEnoughReplicas';
+
 export type Reason =
   | ProblemReason
+  | OutageReason
   | ClusterReason
   | 'Reconciled'
   | 'Creating'
   | 'Updating'
   | 'Paused'
   | 'WaitingForApproval'
-  | 'PartitionsOffline'
   | 'BrokerUnavailable'
   | 'Deleting'
   | 'DeletionBlocked';

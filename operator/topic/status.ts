@@ -10,6 +10,7 @@ import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
 import { sameJson } from '../runtime/equality.ts';
 import type { Topic } from '../runtime/resources.ts';
 import type { Observation, ObservedTopic } from './admin.ts';
+import { lossOf, outageOf, spareReplicaWarning } from './availability.ts';
 import { configKeysOf } from './configuration.ts';
 import { askedPartitionsOf } from './partition-plan.ts';
 import { partitionStatusOf } from './partition-status.ts';
@@ -41,11 +42,22 @@ const partitionStatesMax = 100;
 const configKeysMax = 128;
 const topicNameLengthMax = 249;
 
-/** Returns the new status; `now` is in RFC 3339 format. It equals the old status if there is nothing worth a write. */
-export function statusOf(topic: Topic, finding: Finding, now: string): TopicStatus {
+/**
+ * Returns the new status. It equals the old one if there is nothing worth a write. `now` is in RFC 3339 format. `badDisks` has the ids of
+ * brokers whose disk takes no writes.
+ */
+export function statusOf(
+  topic: Topic,
+  finding: Finding,
+  now: string,
+  badDisks: readonly number[] = [],
+): TopicStatus {
   const generation = topic.metadata.generation ?? 0;
   const { conditions: before, ...rest } = topic.status ?? {};
-  const conditions = mergeConditions(before, conditionsOf(topic, finding), { generation, now });
+  const conditions = mergeConditions(before, conditionsOf(topic, verdictOf(topic, finding, badDisks)), {
+    generation,
+    now,
+  });
   if (finding.kind !== 'seen') return { ...rest, observedGeneration: generation, conditions };
   const { observation, plan } = finding;
   const observed = plan.ownership?.kind === 'ours' ? observation.topic : undefined;
@@ -67,11 +79,12 @@ export function statusOf(topic: Topic, finding: Finding, now: string): TopicStat
 }
 
 function facts(observed: ObservedTopic): Partial<TopicStatus> {
-  const { partitions } = observed;
+  const { partitions, minInSync } = observed;
   const sizes = partitions.map(({ sizeBytes }) => sizeBytes);
   return {
     partitions: partitions.length,
     replicas: replicasOf(observed),
+    ...(minInSync === undefined ? {} : { minInSyncReplicas: minInSync }),
     offlinePartitions: partitions.filter(({ leader }) => leader < 0).length,
     underReplicatedPartitions: partitions.filter(isUnderReplicated).length,
     ...(sizes.some((size) => size < 0) ? {} : { sizeBytes: sizes.reduce((sum, size) => sum + size, 0) }),
@@ -114,8 +127,8 @@ interface Verdict {
   readonly message: string;
 }
 
-function conditionsOf(topic: Topic, finding: Finding): readonly NewCondition[] {
-  const { ready, reconciling, stalled, reason, message } = verdictOf(topic, finding);
+function conditionsOf(topic: Topic, verdict: Verdict): readonly NewCondition[] {
+  const { ready, reconciling, stalled, reason, message } = verdict;
   const quiet = { reason: 'Reconciled', message: '' };
   const newConditions: NewCondition[] = [
     { type: 'Ready', status: ready, reason, message },
@@ -133,10 +146,10 @@ function conditionsOf(topic: Topic, finding: Finding): readonly NewCondition[] {
   return newConditions;
 }
 
-function verdictOf(topic: Topic, finding: Finding): Verdict {
+function verdictOf(topic: Topic, finding: Finding, badDisks: readonly number[]): Verdict {
   switch (finding.kind) {
     case 'seen':
-      return seenVerdict(topic, finding);
+      return seenVerdict(topic, finding, badDisks);
     case 'unseen': {
       const { reason } = finding;
       const message = steadyMessage(topic, finding);
@@ -164,9 +177,14 @@ function steadyMessage(
   return same ? before.message : message;
 }
 
-function seenVerdict(topic: Topic, finding: Finding & { kind: 'seen' }): Verdict {
+function seenVerdict(
+  topic: Topic,
+  finding: Finding & { kind: 'seen' },
+  badDisks: readonly number[],
+): Verdict {
   const { observation, plan, refusals, approved } = finding;
-  const problems = [...plan.problems, ...refusals];
+  const loss = plan.ownership?.kind === 'foreign' ? undefined : lossOf(topicNameOf(topic), observation.topic);
+  const problems = [...(loss === undefined ? [] : [loss]), ...plan.problems, ...refusals];
   const [first] = problems;
   if (first !== undefined) {
     const message = problems.map((problem) => problem.message).join(' ');
@@ -185,6 +203,8 @@ function seenVerdict(topic: Topic, finding: Finding & { kind: 'seen' }): Verdict
     const reason = observation.topic === undefined ? 'Creating' : 'Updating';
     return { ready: 'False', reconciling: true, stalled: false, reason, message: `In progress: ${steps}.` };
   }
+  const outage = outageOf(observation.topic, badDisks);
+  if (outage !== undefined) return { ready: 'False', reconciling: true, stalled: false, ...outage };
   const waitsFor =
     plan.waitsFor ?? (observation.topic?.fold?.phase === 'Fold' ? 'the partitions to close' : undefined);
   if (waitsFor !== undefined) {
@@ -206,19 +226,14 @@ function replicationVerdict({ spec }: Topic, observed: ObservedTopic | undefined
 
 function healthVerdict(observed: ObservedTopic | undefined): Verdict {
   const partitions = observed?.partitions ?? [];
-  const offline = partitions.filter(({ leader }) => leader < 0);
-  if (offline.length > 0) {
-    const message =
-      `${offline.length} of ${partitions.length} partitions have no leader, for example partition ${offline[0]?.partition}. ` +
-      'Check the brokers with kubectl get brokerclusters.';
-    return { ready: 'False', reconciling: true, stalled: false, reason: 'PartitionsOffline', message };
-  }
   const behind = partitions.filter(isUnderReplicated).length;
   const health = behind === 0 ? 'all in sync' : `${behind} under-replicated`;
   const drain =
     observed?.fold?.phase === 'Drain' ? ` Closed partitions drain, down to ${observed.fold.to}.` : '';
   const message = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}, ${health}.${drain}`;
-  return { ready: 'True', reconciling: false, stalled: false, reason: 'Reconciled', message };
+  const warning = observed && spareReplicaWarning(facts(observed));
+  const warned = warning === undefined ? message : `${message} ${warning}`;
+  return { ready: 'True', reconciling: false, stalled: false, reason: 'Reconciled', message: warned };
 }
 
 /** Keeps the sizes and offsets of `before` if nothing else has changed and all of them differ by at most 10 %. */

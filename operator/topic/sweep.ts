@@ -4,13 +4,14 @@
  * during a sweep starts another one afterwards. If the brokers do not respond, all resources of the cluster are enqueued, so that
  * their status shows it.
  */
-import { availabilityFor, usersOf } from '../runtime/cluster-lookup.ts';
+import { availabilityFor, clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
 import { BrokerRefusal, BrokersUnavailableError, availabilityOf } from '../runtime/brokers.ts';
 import { keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, brokerClusters, type Topic, topics } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { sameStatus } from '../runtime/status-writing.ts';
 import type { Observation } from './admin.ts';
+import { brokersWithDiskProblem } from './availability.ts';
 import { hasRightFinalizer } from './deletion.ts';
 import { ownerSeemsGone } from './owner-lookup.ts';
 import { foldToForecast } from './partition-plan.ts';
@@ -101,6 +102,9 @@ export class Sweep {
     if (plan.actions.length > 0 && !topic.spec.paused && topic.spec.approval === 'Automatic') return true;
     if (plan.ownership?.kind === 'ours' && !hasRightFinalizer(topic) && !topic.spec.paused) return true;
     const finding = { kind: 'seen', observation, plan, refusals: [], approved: false, acted: false } as const;
-    return !sameStatus(topic.status, statusOf(topic, finding, rfc3339(clock.wall())));
+    const badDisks = brokersWithDiskProblem(
+      stores.of<BrokerCluster>(brokerClusters).get(clusterKeyOf(topic)),
+    );
+    return !sameStatus(topic.status, statusOf(topic, finding, rfc3339(clock.wall()), badDisks));
   }
 }

@@ -359,6 +359,7 @@ test('a broker with a failed disk is restarted; if it fails again soon, it is re
   assert.equal(world.condition('Stalled'), 'True BrokerDegraded');
   assert.equal(world.condition('Ready'), 'False BrokerDegraded');
   assert.match(world.message('Stalled'), /Broker 1: disk.*failed again/);
+  assert.equal(world.cluster.status?.brokers?.[0]?.diskProblem, true);
   assert.equal(world.brokers.starts, 2, 'no second restart at once');
   await world.driver.elapse(600_000);
   await world.settle();

@@ -3,15 +3,12 @@
 // unchanged topics cause no writes.
 
 import assert from 'node:assert/strict';
+import { truncateSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { crc32c } from '../../broker/base/crc32c.ts';
-import { Prng } from '../../broker/base/prng.ts';
-import { silentLogger } from '../../broker/port/logger.ts';
-import { systemClock } from '../../broker/os/clock.ts';
-import { systemRandom } from '../../broker/os/random.ts';
-import { systemTimers } from '../../broker/os/timers.ts';
 import { alterConfigs, alterTopicConfigs, describeTopicConfigs } from '../../client/configs.ts';
 import { createTopics, deleteTopics } from '../../client/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
@@ -20,20 +17,13 @@ import { Producer } from '../../client/producer.ts';
 import { logSizes } from '../../client/log-sizes.ts';
 import { describeTopics } from '../../client/topics.ts';
 import { approveAnnotation } from '../../operator/api/v1alpha1/group.ts';
-import type { TopicSpec } from '../../operator/api/v1alpha1/topic.ts';
-import { BrokerAccess } from '../../operator/kafka/broker-access.ts';
-import { ChangeFeed } from '../../operator/kafka/change-feed.ts';
-import { KafkaTopicAdmin } from '../../operator/kafka/topic-admin.ts';
 import { conditionOf } from '../../operator/runtime/conditions.ts';
-import { brokerClusters, type Topic, topics } from '../../operator/runtime/resources.ts';
-import { createTopicController } from '../../operator/topic/controller.ts';
+import { type Topic, topics } from '../../operator/runtime/resources.ts';
+import { caudalFor, succeeds } from '../cli/caudal-command.ts';
 import { type CaudalPeer, startCaudal } from '../env/caudal.ts';
 import { ownClient } from '../env/own-client.ts';
-import { patienceMs } from '../env/patience.ts';
-import { ControllerDriver } from './controller-driver.ts';
-import { MemoryEvents } from './memory-events.ts';
-import { MemoryKubernetes } from './memory-kubernetes.ts';
-import { brokerCluster, namespace, topicResource } from './topic-world.ts';
+import { TopicOperator } from './topic-operator.ts';
+import { namespace } from './topic-world.ts';
 
 let broker: CaudalPeer;
 let client: Cluster;
@@ -48,89 +38,8 @@ after(async () => {
   await broker.remove();
 });
 
-/** The Topic controller, connected to the broker. */
-class Operator {
-  readonly kubernetes = new MemoryKubernetes();
-  readonly events = new MemoryEvents();
-  readonly driver: ControllerDriver;
-  readonly #access: BrokerAccess;
-
-  constructor(seed = 1) {
-    this.kubernetes.create(brokerClusters, {
-      ...brokerCluster(),
-      status: {
-        brokers: [{ id: 1, pod: 'main-1-0', ready: true, adminUrl: `http://${broker.admin}` }],
-        listeners: [{ name: 'internal', type: 'Internal', bootstrapServers: broker.bootstrap }],
-      },
-    });
-    this.driver = new ControllerDriver({ kubernetes: this.kubernetes, prng: new Prng(seed) });
-    this.#access = new BrokerAccess({ stores: this.kubernetes });
-    const ports = { clock: systemClock, timers: systemTimers, random: systemRandom, logger: silentLogger };
-    const seams = { ...ports, access: this.#access };
-    this.driver.add(
-      createTopicController({
-        kubernetes: this.kubernetes,
-        stores: this.kubernetes,
-        events: this.events,
-        admin: new KafkaTopicAdmin(seams),
-        changes: new ChangeFeed(seams),
-        clock: this.driver.clock,
-        timers: systemTimers,
-        random: systemRandom,
-        logger: silentLogger,
-      }),
-    );
-  }
-
-  create(name: string, spec: Partial<TopicSpec> = {}): void {
-    this.kubernetes.create(topics, topicResource(name, spec));
-  }
-
-  edit(name: string, spec: Partial<TopicSpec>): void {
-    this.kubernetes.edit<Topic>(topics, { namespace, name }, (topic) => ({
-      ...topic,
-      spec: { ...topic.spec, ...spec },
-    }));
-  }
-
-  remove(name: string): void {
-    this.kubernetes.remove(topics, { namespace, name });
-  }
-
-  get(name: string): Topic | undefined {
-    return this.kubernetes.find<Topic>(topics, { namespace, name });
-  }
-
-  ready(name: string): string {
-    const ready = conditionOf(this.get(name)?.status?.conditions, 'Ready');
-    return ready === undefined ? 'none' : `${ready.status} ${ready.reason}`;
-  }
-
-  /** Runs passes in real time as they become due, until `reached` returns true. */
-  async until(what: string, reached: () => boolean | Promise<boolean>): Promise<void> {
-    const deadline = performance.now() + patienceMs;
-    for (;;) {
-      await this.driver.settle(10_000);
-      if (await reached()) return;
-      assert.ok(performance.now() < deadline, `timeout after ${patienceMs} ms, waiting until: ${what}`);
-      const beginMs = performance.now();
-      await sleep(10);
-      await this.driver.elapse(performance.now() - beginMs);
-    }
-  }
-
-  untilReady(name: string, state = 'True Reconciled'): Promise<void> {
-    return this.until(`${name} ${state}, is ${this.ready(name)}`, () => this.ready(name) === state);
-  }
-
-  stop(): void {
-    this.driver.stop();
-    this.#access.close();
-  }
-}
-
-function operator(t: { after(work: () => void): void }, seed?: number): Operator {
-  const started = new Operator(seed);
+function operator(t: { after(work: () => void): void }, seed?: number): TopicOperator {
+  const started = new TopicOperator([broker], seed);
   t.after(() => started.stop());
   return started;
 }
@@ -409,4 +318,15 @@ test('a hundred Topics get ready, and then cause no writes', async (t) => {
   await world.driver.settle();
   assert.deepEqual(world.kubernetes.calls, []);
   assert.equal(world.driver.passes.length, passes);
+});
+
+test('a Topic is not Ready while its partition is damaged', async (t) => {
+  const o = operator(t);
+  o.create('damaged', { partitions: 1 });
+  await o.untilReady('damaged');
+  await succeeds(caudalFor(broker.bootstrap), ['produce', 'damaged'], { input: 'a\nb\n' });
+  await broker.stop();
+  truncateSync(join(broker.dataFolder, 'damaged-0/00000000000000000000.log'), 30);
+  await broker.start();
+  await o.untilReady('damaged', 'False StorageError');
 });

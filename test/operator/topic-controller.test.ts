@@ -346,3 +346,32 @@ test('a change of the cluster status that does not concern topics triggers no pa
   await world.settle();
   assert.deepEqual(world.brokers.calls, []);
 });
+
+test('a Topic is not Ready while the disk of one of its leaders takes no writes', async () => {
+  const world = await TopicWorld.withCluster();
+  world.create('orders');
+  const readyWith = async (badDisk: number): Promise<string> => {
+    const brokers = [1, 2].map((id) => ({
+      id,
+      pod: `main-${id}-0`,
+      ready: true,
+      diskProblem: id === badDisk,
+    }));
+    world.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, (cluster) => ({
+      ...cluster,
+      status: { ...cluster.status, brokers },
+    }));
+    await world.settle();
+    return world.ready('orders');
+  };
+  assert.equal(await readyWith(2), 'True Reconciled');
+  assert.equal(await readyWith(1), 'False StorageError');
+  world.quiet();
+  await world.sweep();
+  assert.deepEqual(
+    world.brokers.calls.map(({ call }) => call),
+    ['observeAll'],
+    'the sweep finds the same status',
+  );
+  assert.equal(await readyWith(0), 'True Reconciled');
+});

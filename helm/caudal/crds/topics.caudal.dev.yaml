@@ -107,7 +107,8 @@ spec:
                   type: integer
                   format: int32
                   description: Replicas of each partition. It can change. If omitted, a new topic gets default.replication.factor of the
-                    brokers. From 1 to 100.
+                    brokers. Use more than min.insync.replicas, which is 2 by default with three or more brokers. From 1
+                    to 100.
                   minimum: 1
                   maximum: 100
                 performance:
@@ -347,6 +348,10 @@ spec:
                   type: integer
                   format: int32
                   description: Replicas of each partition.
+                minInSyncReplicas:
+                  type: integer
+                  format: int32
+                  description: "The effective min.insync.replicas: that of the topic, or the default of the brokers."
                 offlinePartitions:
                   type: integer
                   format: int32

@@ -91,6 +91,7 @@ export interface BrokerStatus {
   readonly volumeSize?: string;
   readonly version?: string;
   readonly ready: boolean;
+  readonly diskProblem?: boolean;
   readonly voter?: boolean;
   readonly leaders?: number;
   readonly replicas?: number;
@@ -329,6 +330,9 @@ const broker: Field<BrokerStatus> = fields<BrokerStatus>(
     volumeSize: optional(text({ description: 'The current size of the volume.', maxLength: 32 })),
     version: optional(text({ description: 'The version that it runs.', maxLength: 63 })),
     ready: flag({ description: 'Whether the pod is ready, so that Services send clients to it.' }),
+    diskProblem: optional(
+      flag({ description: 'True while its disk takes no writes, because it is full or has failed.' }),
+    ),
     voter: optional(flag({ description: 'Whether it votes in the metadata quorum.' })),
     leaders: optional(int32({ description: 'The number of partitions that it leads.' })),
     replicas: optional(int32({ description: 'The number of its replicas.' })),

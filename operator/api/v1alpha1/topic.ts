@@ -87,6 +87,7 @@ export interface TopicStatus {
   readonly fold?: FoldStatus;
   readonly ordering?: OrderingStatus;
   readonly replicas?: number;
+  readonly minInSyncReplicas?: number;
   readonly offlinePartitions?: number;
   readonly underReplicatedPartitions?: number;
   readonly sizeBytes?: number;
@@ -166,7 +167,7 @@ export const topicSpec: Field<TopicSpec> = fields<TopicSpec>(
     replicas: optional(
       int32({
         description:
-          'Replicas of each partition. It can change. If omitted, a new topic gets default.replication.factor of the brokers.',
+          'Replicas of each partition. It can change. If omitted, a new topic gets default.replication.factor of the brokers. Use more than min.insync.replicas, which is 2 by default with three or more brokers.',
         minimum: 1,
         maximum: 100,
       }),
@@ -306,6 +307,11 @@ export const topicStatus: Field<TopicStatus> = fields<TopicStatus>(
     fold: optional(foldStatus),
     ordering: optional(orderingStatus),
     replicas: optional(int32({ description: 'Replicas of each partition.' })),
+    minInSyncReplicas: optional(
+      int32({
+        description: 'The effective min.insync.replicas: that of the topic, or the default of the brokers.',
+      }),
+    ),
     offlinePartitions: optional(int32({ description: 'Partitions without a leader.' })),
     underReplicatedPartitions: optional(
       int32({ description: 'Partitions with a replica that is not in sync.' }),
