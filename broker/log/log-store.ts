@@ -177,7 +177,7 @@ export class LogStore {
       ensureFolder(this.context, log);
       log.write();
       stored.checkpointDue = true;
-      if (this.#state === 'full' && !this.wal.isStalled) this.#setState('online', 'writes succeed again');
+      if (this.#state === 'full' && this.#hasSpace()) this.#setState('online', 'writes succeed again');
     } catch (error) {
       if (!(error instanceof DiskError) && !(error instanceof WalOverflowError)) throw error;
       if (log.writtenOffset === before && log.logEndOffset > before) log.rollBackUnwritten();
@@ -187,6 +187,18 @@ export class LogStore {
       stored.listener.onRefused(before);
     } finally {
       log.release();
+    }
+  }
+
+  /** A write that succeeds proves little: on a full disk, small ones still fit into the last block of their file. */
+  #hasSpace(): boolean {
+    if (this.wal.isStalled) return false;
+    try {
+      const { freeBytes, totalBytes } = this.context.disk.space(this.context.directory);
+      return freeBytes >= Math.min(spaceTestBytes, totalBytes / 16);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return false;
     }
   }
 

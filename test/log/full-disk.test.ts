@@ -186,3 +186,23 @@ test('a start on a full disk does not wait for the write-ahead log, although a p
   assert.ok(life !== undefined, 'the start has ended');
   assert.ok(life.opened.store.wal.isStalled);
 });
+
+test('a disk stays full while only small writes fit, and is online with the first write after there is space', async () => {
+  const trial = await start(new Prng(3), ['A']);
+  const { disk, opened } = trial.life;
+  const { store } = opened;
+  await write(trial);
+  const states: string[] = [];
+  store.onStateChange = () => states.push(store.state);
+  for (let round = 0; round < 5; round++) {
+    disk.capacityBytes = disk.usedBytes;
+    await write(trial);
+    disk.capacityBytes = disk.usedBytes + 2_000;
+    await write(trial);
+  }
+  assert.equal(trial.stored[0]!.log.logEndOffset, 6, 'the writes that fit are accepted');
+  assert.deepEqual(states, ['full']);
+  disk.capacityBytes = Infinity;
+  await write(trial);
+  assert.deepEqual(states, ['full', 'online']);
+});
