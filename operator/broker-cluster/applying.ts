@@ -24,12 +24,19 @@ export interface Refusal {
   readonly message: string;
 }
 
-/** Causes of a rejection, by HTTP status. An error with another status fails the reconciliation. */
+/** Causes of a rejection, by HTTP status. */
 const causes: Readonly<Record<number, Refusal['by']>> = { 400: 'spec', 403: 'policy', 422: 'spec' };
+
+/** Undefined for an error that fails the reconciliation. */
+function causeOf({ status, message }: KubeError): Refusal['by'] | undefined {
+  // A webhook chooses its own status. One that does not answer gives 500, and so does a field that Kubernetes does not know.
+  if (/admission webhook .* denied|failed calling webhook/.test(message)) return 'policy';
+  return message.includes('failed to create typed patch object') ? 'spec' : causes[status];
+}
 
 /** Throws `error` again if it is no rejection. */
 export function asRefusal(object: string, error: unknown): Refusal {
-  const by = error instanceof KubeError ? causes[error.status] : undefined;
+  const by = error instanceof KubeError ? causeOf(error) : undefined;
   if (by === undefined) throw error;
   return { object, by, message: (error as KubeError).message };
 }
@@ -82,21 +89,6 @@ export class Applier {
       const refusal = asRefusal(kindAndName(wanted), error);
       this.#refused.set(objectId(wanted), appliedFingerprint(wanted));
       return refusal;
-    }
-  }
-
-  /**
-   * Returns the reason why the API server would reject an object that another controller will create. Undefined if it would accept
-   * it.
-   */
-  async refusalOf(type: ResourceType, object: KubeObject): Promise<Refusal | undefined> {
-    try {
-      await this.#kubernetes.dryRun(type, object);
-      return undefined;
-    } catch (error) {
-      const refusal = asRefusal(kindAndName(object), error);
-      // The object already exists, and the changed fields are immutable.
-      return refusal.by === 'spec' ? undefined : refusal;
     }
   }
 

@@ -3,7 +3,9 @@
  * important one is reported. Messages of brokers, nodes and the API server are included.
  */
 import { beginAnewAnnotation, clusterLabel } from '../api/v1alpha1/group.ts';
-import type { BrokerCluster } from '../runtime/resources.ts';
+import type { WallMs } from '../../broker/base/brand.ts';
+import { type BrokerCluster, disruptionBudgets } from '../runtime/resources.ts';
+import { parseRfc3339, rfc3339 } from '../runtime/rfc3339.ts';
 import { ready, stalled, type Summary, working } from '../runtime/summary.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import { listenerStatuses } from './addresses.ts';
@@ -16,13 +18,16 @@ import {
   type Failure,
   failureOf,
   hasBegun,
+  isOnFailedNode,
   isTerminating,
   serves,
 } from './facts.ts';
 import { cordonedNodeOf } from './lost-volumes.ts';
+import { lowMemorySummary, outOfMemoryWords } from './memory-limit.ts';
+import type { Pod } from './objects.ts';
 import type { ClusterPlan } from './plan.ts';
 import { allMigrationWords } from './pool-volumes.ts';
-import { classWords, isUnbound, type RefusedVolumeChange } from './storage-plan.ts';
+import { classWords, deletedClaimWords, isUnbound, type RefusedVolumeChange } from './storage-plan.ts';
 import { wrongRackWords, zoneSummary } from './zone-summary.ts';
 
 /** Problems of the executed steps. */
@@ -135,11 +140,20 @@ const refusalSummary = ({ outcome: { refused } }: SummaryInput): Summary | undef
 
 export function objectsRefused(refused: readonly Refusal[]): Summary {
   const words = refused.map(({ object, message }) => `${object}: ${withoutFinalPeriod(message)}`).join('; ');
-  const next =
-    refused[0]?.by === 'spec'
-      ? 'Correct this part of the spec.'
-      : 'Request less, or change this quota, policy or permission. The operator retries.';
-  return stalled('ObjectRefused', `Kubernetes rejects ${words}. ${next}`);
+  return stalled('ObjectRefused', `Kubernetes rejects ${words}. ${adviceFor(refused[0])}`);
+}
+
+function adviceFor(refusal: Refusal | undefined): string {
+  if (refusal?.by !== 'spec')
+    return 'Request less, or change this quota, policy or permission. The operator retries.';
+  return /must be less than or equal to \S+ limit/.test(refusal.message)
+    ? 'Request less, or set a higher limit in spec.resources. A limit that is not in the spec is the default of a LimitRange.'
+    : 'Correct this part of the spec.';
+}
+
+/** Pods that the API server does not admit, or would not admit after a restart. */
+function admissionSummary({ facts: { absentPods }, plan }: SummaryInput): Summary | undefined {
+  return absentPods?.refusal === undefined ? plan.obstacle : objectsRefused([absentPods.refusal]);
 }
 
 /** Objects that another program keeps reverting. */
@@ -206,6 +220,35 @@ function replicationSummary({ cluster: { spec } }: SummaryInput): Summary | unde
   return factor > spec.replicas ? stalled('TooFewBrokers', message) : undefined;
 }
 
+/** Causes outside of a pod that does not serve. Its own status is then old, or shows only a consequence. */
+function surroundingsSummary({ facts }: SummaryInput): Summary | undefined {
+  for (const { id } of facts.members) {
+    const broker = facts.brokers.find((each) => each.id === id);
+    if (broker !== undefined && serves(broker)) continue;
+    if (broker !== undefined && isOnFailedNode(broker.pod, facts)) {
+      const node = broker.pod.spec?.nodeName;
+      return working(
+        'NodeNotReady',
+        `Node ${node} of pod ${broker.pod.metadata.name} is not ready. The broker returns with it. If the node is lost for good, run kubectl delete node ${node}.`,
+      );
+    }
+    const claim = facts.claims.get(id);
+    if (claim?.metadata.deletionTimestamp !== undefined && !isUnbound(claim))
+      return working('ClaimTerminating', deletedClaimWords(claim));
+    const hasFailed =
+      broker && !isTerminating(broker.pod) && (failureOf(broker.pod) !== undefined || !hasBegun(broker.pod));
+    const lowMemory = hasFailed === true ? lowMemorySummary(broker!.pod) : undefined;
+    if (lowMemory !== undefined) return lowMemory;
+  }
+  return undefined;
+}
+
+/** The deletion timestamp of a pod is the end of its grace period. */
+function deletedAt({ metadata: { deletionTimestamp = '', deletionGracePeriodSeconds = 0 } }: Pod): string {
+  const end = parseRfc3339(deletionTimestamp);
+  return end === undefined ? deletionTimestamp : rfc3339((end - deletionGracePeriodSeconds * 1000) as WallMs);
+}
+
 /** Reasons why a broker is not ready. */
 function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
   for (const broker of facts.brokers) {
@@ -213,6 +256,8 @@ function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
     const failure = isTerminating(pod) ? undefined : failureOf(pod);
     if (failure === undefined) continue;
     const { name } = pod.metadata;
+    const killed = failure.kind === 'crash' ? outOfMemoryWords(pod) : '';
+    if (killed !== '') return stalled('BrokerFails', `Pod ${name} crashes. ${killed}`);
     return (
       cordonSummary(broker, facts) ??
       volumeSummary(name, failure.message, facts) ??
@@ -222,11 +267,11 @@ function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
   const replicas = facts.members.length;
   const terminating = facts.brokers.find(({ pod }) => isTerminating(pod));
   if (terminating !== undefined) {
-    const { name, deletionTimestamp } = terminating.pod.metadata;
+    const { name } = terminating.pod.metadata;
     const node = terminating.pod.spec?.nodeName ?? 'its node';
     return working(
       'PodTerminating',
-      `Pod ${name} has been terminating since ${deletionTimestamp}. If it does not end, check node ${node}.`,
+      `Pod ${name} has been terminating since ${deletedAt(terminating.pod)}. If it does not end, check node ${node}.`,
     );
   }
   if (facts.brokers.length < replicas) {
@@ -245,7 +290,7 @@ function serviceSummary({ cluster, facts }: SummaryInput): Summary | undefined {
   }
   const problem =
     identity === undefined || identity.health === '' ? '' : `: ${withoutFinalPeriod(identity.health)}`;
-  return working('Starting', `Pod ${name} is not ready yet${problem}.`);
+  return working('Starting', `Pod ${name} is not ready yet${problem}. ${outOfMemoryWords(pod)}`.trimEnd());
 }
 
 /** Problems that a ready broker reports. */
@@ -302,7 +347,10 @@ function workSummary({ cluster, facts, plan, outcome }: SummaryInput): Summary |
   if (unknown !== undefined) {
     return working('WaitingForAddress', `Listener ${unknown.name} has no address yet. See its Service.`);
   }
-  const pendingStep = plan.steps.find((step) => step.do === 'release' || step.do === 'apply');
+  // The budget follows the state of the brokers. A follower that is slow for a moment must not make the cluster unready.
+  const pendingStep = plan.steps.find(
+    (step) => step.do === 'release' || (step.do === 'apply' && step.type !== disruptionBudgets),
+  );
   return pendingStep === undefined
     ? undefined
     : working('Applying', 'Objects of the cluster must be updated.');
@@ -330,8 +378,10 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     namesSummary(input) ??
     refusalSummary(input) ??
     input.plan.prerequisite ??
+    admissionSummary(input) ??
     lossSummary(input) ??
     lostVolumeSummary(input) ??
+    surroundingsSummary(input) ??
     zoneSummary(cluster, facts) ??
     serviceSummary(input) ??
     settingsSummary(input) ??
@@ -352,6 +402,12 @@ function unreplicatedWords({ members, overview }: ClusterFacts): string {
   return ` Topics with a single replica are unavailable while their broker restarts: ${topics.join(', ')}.`;
 }
 
+function evictionWords({ cluster, facts: { evictionHold } }: SummaryInput): string {
+  const ids = evictionHold?.outOfSync ?? [];
+  if (ids.length === 0 || cluster.spec.paused) return '';
+  return ` Node drains wait until ${ids.length === 1 ? `broker ${ids[0]} is` : `brokers ${ids.join(', ')} are`} in sync.`;
+}
+
 export function summaryOf(input: SummaryInput): Summary {
   const { cluster, facts } = input;
   const { replicas, paused } = cluster.spec;
@@ -361,10 +417,10 @@ export function summaryOf(input: SummaryInput): Summary {
     const update = updatesWaitFor === '' ? '' : ` An update waits for ${updatesWaitFor}.`;
     return ready(
       'Serving',
-      `${replicas} of ${replicas} brokers are ready.${update}${wrongRackWords(facts)}${unreplicatedWords(facts)}`,
+      `${replicas} of ${replicas} brokers are ready.${update}${evictionWords(input)}${wrongRackWords(facts)}${unreplicatedWords(facts)}`,
     );
   }
-  if (found.kind !== 'working') return found;
+  if (found.kind !== 'working') return { ...found, message: `${found.message}${evictionWords(input)}` };
   const message = [found.message + wrongRackWords(facts), allMigrationWords(cluster, facts)]
     .join(' ')
     .trimEnd();

@@ -207,9 +207,9 @@ test('the headless Service publishes pods that are not ready; bootstrap and each
   assert.equal(world.metadata.annotations?.['a'], 'b');
 });
 
-test('the disruption budget allows one unavailable broker, and always the eviction of an unready one', () => {
+test('the disruption budget of a single broker allows its eviction, and always that of an unready one', () => {
   const { spec } = find<PodDisruptionBudget>('PodDisruptionBudget', 'orders');
-  assert.equal(spec.maxUnavailable, 1);
+  assert.equal(spec.minAvailable, 0);
   assert.equal(spec.unhealthyPodEvictionPolicy, 'AlwaysAllow');
 });
 

@@ -14,7 +14,7 @@ import { peersOf } from './addresses.ts';
 import { settingsConfigMap, trustConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { withFingerprint } from './drift.ts';
-import { lastingCount, type Member } from './facts.ts';
+import { type EvictionHold, lastingCount, type Member } from './facts.ts';
 import { settingsAnnotation } from './names.ts';
 import { type AdminClients, networkPolicy } from './network-policy.ts';
 import type { StatefulSet } from './objects.ts';
@@ -57,13 +57,25 @@ export interface DesiredOptions extends ClusterDefaults, Pick<TemplateOptions, '
   /** The annotations of a pod with the old settings, if these stay in use instead of those of the spec. */
   readonly keepSettings?: StringMap | undefined;
   readonly nodeTls?: NodeTls | undefined;
+  /** The number of brokers for the disruption budget. By default, that of the members. */
+  readonly brokerCount?: number;
+  readonly evictionHold?: EvictionHold | undefined;
   /** The authorities that clients must trust. */
   readonly trusted?: string | undefined;
 }
 
 export function desiredFor(
   cluster: BrokerCluster,
-  { members, keepSettings, adminClients, nodeTls, trusted = '', ...options }: DesiredOptions,
+  {
+    members,
+    keepSettings,
+    adminClients,
+    nodeTls,
+    trusted = '',
+    brokerCount = members.length,
+    evictionHold,
+    ...options
+  }: DesiredOptions,
 ): Desired {
   const settings = settingsOf(cluster, lastingCount(members), nodeTls);
   const fingerprint = settingsFingerprint(settings);
@@ -81,7 +93,7 @@ export function desiredFor(
     { type: services, object: headlessService(cluster) },
     { type: services, object: bootstrapService(cluster) },
     ...listenerServices(cluster, members).map((object) => ({ type: services, object })),
-    { type: disruptionBudgets, object: disruptionBudget(cluster) },
+    { type: disruptionBudgets, object: disruptionBudget(cluster, brokerCount, evictionHold) },
     ...(adminClients === undefined
       ? []
       : [{ type: networkPolicies, object: networkPolicy(cluster, adminClients, nodeTls !== undefined) }]),

@@ -25,6 +25,7 @@ import type { Stores } from '../runtime/store.ts';
 import type { Clock } from '../../broker/port/clock.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
 import type { BrokerAddress, BrokerAdmin } from './broker-admin.ts';
+import { evictionHold } from './disruption-budget.ts';
 import {
   type BrokerFacts,
   type ClusterFacts,
@@ -33,6 +34,7 @@ import {
   serves,
   type SettingsVerdict,
 } from './facts.ts';
+import { isOfFirstOperator, keepsImage } from './first-release.ts';
 import { membersOf } from './members.ts';
 import * as names from './names.ts';
 import { nodeTlsIn, openListenerOf, wantedNodeTls, withOpenListener } from './node-tls.ts';
@@ -119,6 +121,7 @@ export class FactGatherer {
       lastingCount(members),
       nodeTls,
     );
+    const disruptionBudget = named<PodDisruptionBudget>(disruptionBudgets);
     return {
       ...present,
       nodeTls,
@@ -129,7 +132,10 @@ export class FactGatherer {
         .get({ namespace, name: cluster.spec.restoreFrom ?? '' }),
       now: this.#clock.wall(),
       serviceAccount: named<ServiceAccount>(serviceAccounts),
-      disruptionBudget: named<PodDisruptionBudget>(disruptionBudgets),
+      disruptionBudget,
+      evictionHold: await evictionHold({ ...present, members, disruptionBudget }, (broker) =>
+        this.#mayStop(cluster, brokers, broker),
+      ),
       services: this.#ours<Service>(services, cluster),
       networkPolicies: this.#ours<NetworkPolicy>(networkPolicies, cluster),
       configMaps: this.#ours<ConfigMap>(configMaps, cluster),
@@ -214,9 +220,21 @@ export class FactGatherer {
     { claims }: Pick<ClusterFacts, 'claims'>,
   ): Promise<ClusterOverview | undefined> {
     if ([...claims.keys(), ...brokers.map(({ id }) => id)].every((id) => id === 1)) return undefined;
-    for (const address of servingAddresses(cluster, brokers)) {
+    for (const address of servingAddresses(cluster, soundFirst(brokers))) {
       const overview = await responseOf(this.#admin.overview(address));
       if (overview !== undefined) return overview;
+    }
+    return undefined;
+  }
+
+  async #mayStop(
+    cluster: BrokerCluster,
+    brokers: readonly BrokerFacts[],
+    { id }: BrokerFacts,
+  ): Promise<boolean | undefined> {
+    for (const address of servingAddresses(cluster, soundFirst(brokers))) {
+      const losses = await responseOf(this.#admin.avoidableLosses(address, [id]));
+      if (losses !== undefined) return losses === '';
     }
     return undefined;
   }
@@ -241,11 +259,19 @@ export class FactGatherer {
     for (const { pod, identity } of brokers) {
       const address = addressOf(cluster, pod);
       if (address === undefined || identity === undefined) continue;
-      const problems = await responseOf(this.#admin.problemsOf(address, wanted));
+      const isOutgrown = isOfFirstOperator(pod.metadata) && !keepsImage(cluster, pod.spec);
+      const judged = [...wanted].filter(([name]) => !isOutgrown || name in (cluster.spec.config ?? {}));
+      const problems = await responseOf(this.#admin.problemsOf(address, new Map(judged)));
       if (problems !== undefined) return problems.length === 0 ? 'accepted' : { problems };
     }
     return 'unknown';
   }
+}
+
+/** A broker with a full or failed disk cannot store new metadata. So it is asked last about the cluster. */
+function soundFirst(brokers: readonly BrokerFacts[]): readonly BrokerFacts[] {
+  const isSound = ({ identity }: BrokerFacts): number => Number(identity?.health === '');
+  return brokers.toSorted((left, right) => isSound(right) - isSound(left));
 }
 
 const byName = (left: KubeObject, right: KubeObject): number =>

@@ -9,6 +9,7 @@ import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { Summary } from '../runtime/summary.ts';
 import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
+import type { Refusal } from './applying.ts';
 import type { BrokerDisk, BrokerIdentity, Setting } from './broker-admin.ts';
 import * as names from './names.ts';
 import type {
@@ -62,8 +63,25 @@ export interface KeptSecrets {
   readonly problem?: Summary | undefined;
 }
 
+/** Brokers whose pods the API server does not admit (pod-admission.ts). */
+export interface AbsentPods {
+  /** The first refusal that the spec does not correct. */
+  readonly refusal: Refusal | undefined;
+  /** Ids of the brokers whose pod is refused, but would be admitted with the StatefulSet of the spec. */
+  readonly corrected: ReadonlySet<number>;
+}
+
+/** A broker must not stop now, although the readiness of the pods may allow it (disruption-budget.ts). */
+export interface EvictionHold {
+  /** Ids of the brokers that are the cause. Empty if the cluster did not answer. */
+  readonly outOfSync: readonly number[];
+  /** The name of the one pod that may still be evicted. */
+  readonly exemptPod: string | undefined;
+}
+
 export interface ClusterFacts extends GatheredFacts {
   readonly secrets: KeptSecrets;
+  readonly absentPods?: AbsentPods;
 }
 
 export interface GatheredFacts {
@@ -96,6 +114,7 @@ export interface GatheredFacts {
   readonly volumes: ReadonlyMap<string, PersistentVolume>;
   /** The brokers as the cluster knows them. Undefined if none was asked, or none responds. */
   readonly overview: ClusterOverview | undefined;
+  readonly evictionHold: EvictionHold | undefined;
   readonly verdict: SettingsVerdict;
   /** The step for new pods (node-tls.ts). */
   readonly nodeTls: NodeTls | undefined;
@@ -146,6 +165,19 @@ export function runningMs(pod: Pod, now: WallMs): number {
   return since === undefined ? 0 : now - since;
 }
 
+/** Time for which the running container of a broker has not been ready; 0 if it is ready. */
+export function unreadyMs(pod: Pod, now: WallMs): number {
+  if (isReady(pod)) return 0;
+  const { lastTransitionTime = '' } = pod.status?.conditions?.find(({ type }) => type === 'Ready') ?? {};
+  return Math.min(runningMs(pod, now), now - (parseRfc3339(lastTransitionTime) ?? 0));
+}
+
+/** Kubernetes sets these taints on a node that is silent, or reports that it is not ready. */
+const failedNodeTaints = new Set<unknown>(['node.kubernetes.io/unreachable', 'node.kubernetes.io/not-ready']);
+
+export const isOnFailedNode = ({ spec }: Pod, { nodes }: Pick<ClusterFacts, 'nodes'>): boolean =>
+  nodes.get(spec?.nodeName ?? '')?.spec?.taints?.some(({ key }) => failedNodeTaints.has(key)) === true;
+
 /** Returns true if the broker's container was ever started in this pod. Otherwise the pod can be deleted without a loss. */
 export function hasBegun(pod: Pod): boolean {
   const { state, lastState } = brokerContainerOf(pod) ?? {};
@@ -176,7 +208,8 @@ function crashOf({ name, state, lastState, restartCount = 0 }: ContainerStatus):
   const ended = terminated ?? lastState?.terminated;
   const crashing = waiting?.reason === 'CrashLoopBackOff' || terminated !== undefined;
   if (!crashing || ended === undefined || ended.exitCode === 0) return undefined;
-  const words = errorLine(ended.message);
+  // The kernel gives a process no time to explain this end.
+  const words = ended.reason === 'OOMKilled' ? '' : errorLine(ended.message);
   const who = name === names.brokerContainer ? 'the broker' : 'it';
   const how = `${who} ended with exit code ${ended.exitCode ?? '?'} (${ended.reason ?? 'Error'}, ${restartCount} restarts)`;
   return { kind: 'crash', message: words === '' ? how : words };

@@ -44,9 +44,16 @@ export interface Service extends KubeObject {
 
 export interface PodDisruptionBudget extends KubeObject {
   readonly spec: {
-    readonly maxUnavailable: number;
+    readonly minAvailable?: number;
     readonly unhealthyPodEvictionPolicy: 'AlwaysAllow' | 'IfHealthyBudget';
-    readonly selector: { readonly matchLabels: StringMap };
+    readonly selector: {
+      readonly matchLabels: StringMap;
+      readonly matchExpressions?: readonly {
+        readonly key: string;
+        readonly operator: string;
+        readonly values: readonly string[];
+      }[];
+    };
   };
 }
 
@@ -122,12 +129,14 @@ export interface ContainerStatus {
 export interface PodCondition {
   readonly type: string;
   readonly status: string;
+  readonly lastTransitionTime?: string;
   readonly reason?: string;
   readonly message?: string;
 }
 
 export interface PodContainer {
   readonly name: string;
+  readonly image?: string;
   readonly command?: readonly string[];
   readonly env?: readonly { readonly name: string; readonly value?: string }[];
   readonly resources?: { readonly requests?: Quantities; readonly limits?: Quantities };
@@ -187,7 +196,7 @@ export interface PersistentVolume extends KubeObject {
 export interface Node extends KubeObject {
   readonly spec?: {
     readonly unschedulable?: boolean;
-    readonly taints?: readonly { readonly effect: string }[];
+    readonly taints?: readonly { readonly key?: string; readonly effect: string }[];
   };
   readonly status?: {
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];

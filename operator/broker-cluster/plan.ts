@@ -27,6 +27,7 @@ import { advertisedListeners, hasPorts } from './addresses.ts';
 import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from './broker-steps.ts';
 import { clusterIdOf } from './cluster-identity.ts';
 import { type Desired, desiredFor, type ClusterDefaults } from './desired.ts';
+import { brokerCount } from './disruption-budget.ts';
 import { differs } from './drift.ts';
 import {
   annotationOf,
@@ -37,18 +38,19 @@ import {
   type SettingsVerdict,
 } from './facts.ts';
 import { fingerprintOf } from './fingerprint.ts';
+import { oldImagePlan } from './first-release.ts';
 import { formerClusterPlan } from './former-cluster.ts';
 import { advertisedInUse, keptSettings } from './kept-settings.ts';
 import { type LostVolume, lostVolume } from './lost-volumes.ts';
 import * as names from './names.ts';
 import { nodeAddressSteps } from './node-addresses.ts';
 import { nodeTlsIn } from './node-tls.ts';
-import type { Pod, PodSpec, StatefulSet } from './objects.ts';
+import type { PodSpec, StatefulSet } from './objects.ts';
 import { isOwned, kindAndName } from './ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
 import { needsPreflight, noPreflight, type Preflight, preflightFor } from './preflight.ts';
-import { brokerPod } from './preflight-pod.ts';
-import { type PodMarks, type RestartPlan, restartPlan } from './restart-plan.ts';
+import { restartMarkSteps } from './restart-limiter.ts';
+import { type PodMarks, type RestartPlan, restartPlan, type RestartWish } from './restart-plan.ts';
 import { restorePlan } from './restore-plan.ts';
 import { type ScalePlan, scalePlan } from './scale-plan.ts';
 import { securityMarks } from './security-settings.ts';
@@ -57,10 +59,19 @@ import type { Step } from './steps.ts';
 import { claimMarks } from './storage-plan.ts';
 import { updatesWaitFor } from './update-permission.ts';
 
+/** A serving broker that restarts next, and the StatefulSet of its next pod. */
+export interface Successor {
+  readonly broker: BrokerFacts;
+  readonly wanted: StatefulSet;
+}
+
 export interface ClusterPlan {
   readonly steps: readonly Step[];
   readonly restarts: RestartPlan;
   readonly preflight: Preflight;
+  readonly successor: Successor | undefined;
+  /** The reason why the pod of `successor` could not run (pod-admission.ts). */
+  readonly obstacle?: Summary | undefined;
   readonly scaling: ScalePlan;
   /** The state of the work that must end before any broker starts. */
   readonly prerequisite?: Summary | undefined;
@@ -200,20 +211,21 @@ function restartsFor(
     ),
     zones: cluster.spec.updateByZone === true ? zonesOf(facts.members) : new Map(),
     unavailableMax: cluster.spec.updateMaxUnavailable,
+    hasDeletedClaim: ({ id }) => facts.claims.get(id)?.metadata.deletionTimestamp !== undefined,
     restartSettingsOf: (broker) => plans.get(broker)?.restart ?? [],
   });
 }
 
-/** Returns the broker whose changed template is tested and used next. The others keep theirs. */
+/** Returns the broker whose changed template is tested and used next: the next one to restart, or else one without a pod. */
 function nextChange(
   changed: readonly Member[],
   { brokers }: ClusterFacts,
   { next }: RestartPlan,
 ): Member | undefined {
-  const absent = changed.find(({ id }) => !brokers.some((broker) => broker.id === id));
-  return absent !== undefined && brokers.every(serves)
-    ? absent
-    : changed.find(({ id }) => id === next?.broker.id);
+  return (
+    changed.find(({ id }) => id === next?.broker.id) ??
+    changed.find(({ id }) => !brokers.some((broker) => broker.id === id))
+  );
 }
 
 interface TemplatePlan {
@@ -240,15 +252,10 @@ function templatePlan(
   return { preflight, held: preflight.passed ? changed.filter((each) => !isNext(each)) : changed };
 }
 
-/** Returns a pod that a StatefulSet should have created but has not. */
-function missingPod(cluster: BrokerCluster, facts: ClusterFacts, desired: Desired): Pod | undefined {
-  const { members, brokers, statefulSets: sets } = facts;
-  const member = members.find(({ id }) => sets.has(id) && !brokers.some((broker) => broker.id === id));
-  const wanted = desired.statefulSets.get(member?.id ?? 0);
-  return member === undefined || wanted === undefined || cluster.spec.replicas === 0
-    ? undefined
-    : brokerPod(cluster, wanted.spec.template, names.podName(member.name));
-}
+const successorOf = ({ next }: RestartPlan, { statefulSets: sets }: Desired): Successor | undefined =>
+  next !== undefined && serves(next.broker)
+    ? { broker: next.broker, wanted: sets.get(next.broker.id)! }
+    : undefined;
 
 /** The StatefulSet creates a new claim with the next pod. */
 const replacementOf = (lost: LostVolume | undefined): Step[] =>
@@ -271,7 +278,7 @@ function takenNames({ around, statefulSets: sets }: Desired, { members, foreign 
   );
 }
 
-function desiredObjects(
+export function desiredObjects(
   cluster: BrokerCluster,
   facts: ClusterFacts,
   { defaultImage, hasFixedUser, adminClients }: ClusterDefaults,
@@ -283,6 +290,8 @@ function desiredObjects(
     hasFixedUser,
     adminClients,
     members: facts.members,
+    brokerCount: brokerCount(facts),
+    evictionHold: facts.evictionHold,
     clusterId: clusterIdOf(cluster, facts),
     advertisedOf: (member) =>
       (keepSettings === undefined ? undefined : advertisedInUse(facts, member)) ??
@@ -325,9 +334,9 @@ function brokersPlan(
     .flatMap(({ id }) => statefulSetSteps(desired.statefulSets.get(id)!, sets.get(id), needsApply));
   // Pods and claims are only replaced when the StatefulSets are up to date, since these create the new ones.
   const isUpToDate = setSteps.length === 0 && members.every(({ id }) => sets.has(id));
-  const next = isUpToDate && preflight.passed ? restarts.next : undefined;
-  const together = restarts.together.filter(({ broker }) => !held.some(({ id }) => id === broker.id));
-  const missing = setSteps.length === 0 && preflight.passed ? missingPod(cluster, facts, desired) : undefined;
+  const hasTemplate = ({ broker }: RestartWish): boolean => !held.some(({ id }) => id === broker.id);
+  const next = isUpToDate && restarts.next && hasTemplate(restarts.next) ? restarts.next : undefined;
+  const together = restarts.together.filter(hasTemplate);
   const steps: Step[] = [
     ...desired.around
       .filter(({ object }) => !facts.foreign.has(kindAndName(object)))
@@ -341,15 +350,13 @@ function brokersPlan(
     ...(isUpToDate ? allMistakenClaims(cluster, facts) : []).map(
       (object): Step => ({ do: 'delete', type: volumeClaims, object }),
     ),
-    ...(preflight.passed ? [] : preflight.missing).map(
-      (object): Step => ({ do: 'apply', type: pods, object }),
-    ),
-    ...(missing === undefined ? [] : [{ do: 'ask' as const, pod: missing }]),
+    ...(preflight.passed ? [] : preflight.missing).map((pod): Step => ({ do: 'apply', type: pods, ...pod })),
     ...alterations,
     ...featureSteps(cluster, facts, restarts),
     ...identitySteps(facts, desired),
     ...nodeAddressSteps(cluster, facts),
     ...preflight.spent.map((object): Step => ({ do: 'delete', type: pods, object })),
+    ...restartMarkSteps(facts, restarts),
     ...(next === undefined ? [] : [{ do: 'restart' as const, ...next, together }]),
     ...absenceSteps(facts, lost),
     ...emptyVolumeSteps(facts),
@@ -361,6 +368,7 @@ function brokersPlan(
     steps,
     restarts,
     preflight,
+    successor: successorOf(restarts, desired),
     scaling,
     lost,
     taken,
@@ -381,6 +389,7 @@ export function planFor(
   const { obstacle } = facts.secrets;
   const first =
     formerClusterPlan(cluster, facts) ??
+    oldImagePlan(cluster, facts) ??
     (obstacle && { steps: [], summary: obstacle }) ??
     restorePlan(cluster, facts);
   return { ...plan, prerequisite: first?.summary, steps: cluster.spec.paused ? [] : (first ?? plan).steps };

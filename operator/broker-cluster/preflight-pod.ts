@@ -25,6 +25,8 @@ export interface PreflightPlace {
    * node.
    */
   readonly beside: Pod | undefined;
+  /** True: each container has the resources of the template, and nothing counts as free. */
+  readonly isFullSize?: boolean;
 }
 
 /** A command that does not exist. Its name appears in the error message of the container. */
@@ -49,12 +51,13 @@ const isBroker = ({ name }: PodContainer): boolean => name === names.brokerConta
 function testContainer(
   container: PodContainer,
   mounted: ReadonlySet<string>,
-  extraResources: Amounts,
+  extraResources: Amounts | undefined,
 ): JsonObject {
-  const { command, volumeMounts = [] } = container;
+  const { command, resources, volumeMounts = [] } = container;
   const tried = {
     ...without(container as unknown as JsonObject, [...runtimeFields, 'command', 'args', 'resources']),
     volumeMounts: volumeMounts.filter(({ name }) => mounted.has(name)),
+    ...(extraResources === undefined && resources !== undefined ? { resources } : {}),
   };
   if (!isBroker(container)) return { ...tried, command: [noCommand] };
   const program = command?.slice(0, 1);
@@ -62,7 +65,7 @@ function testContainer(
     ...tried,
     ...(program === undefined ? {} : { command: program }),
     args: ['--version'],
-    resources: extraResources,
+    ...(extraResources && { resources: extraResources }),
   };
 }
 
@@ -89,21 +92,10 @@ const dataVolume = (claimName: string): JsonObject => ({
   persistentVolumeClaim: { claimName },
 });
 
-/** Builds the pod that the StatefulSet creates, with the fields that quotas and policies check. */
-export function brokerPod(cluster: BrokerCluster, { metadata, spec }: PodTemplate, name: string): Pod {
-  const { volumes = [] } = spec as unknown as PodSpec;
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { ...metadata, name, namespace: cluster.metadata.namespace ?? '' },
-    spec: { ...spec, volumes: [...volumes, dataVolume(names.claimName(name))] } as unknown as PodSpec,
-  };
-}
-
 export function preflightPod(
   cluster: BrokerCluster,
   { metadata, spec }: PodTemplate,
-  { name, claim, beside }: PreflightPlace,
+  { name, claim, beside, isFullSize = false }: PreflightPlace,
 ): Pod {
   const { containers, initContainers = [], volumes = [] } = spec as unknown as PodSpec;
   const mounted = new Set(
@@ -111,7 +103,7 @@ export function preflightPod(
       .filter((volume) => readOnlySources.some((source) => source in volume))
       .map((volume) => volume.name),
   );
-  const extraResources = amountsBeyond({ containers, initContainers }, beside?.spec);
+  const extraResources = isFullSize ? undefined : amountsBeyond({ containers, initContainers }, beside?.spec);
   const constraints = beside === undefined ? spec : onNodeOf(beside, spec);
   const brokerLabels = {
     ...names.labelsOf(cluster.metadata.name),

@@ -23,8 +23,8 @@ import { preflightPod } from './preflight-pod.ts';
 export interface Preflight {
   /** The template may be used: the test succeeded, or there is no running broker to lose. */
   readonly passed: boolean;
-  /** Preflight pods to create. */
-  readonly missing: readonly Pod[];
+  /** Preflight pods to create. `otherwise` has all resources of the template. */
+  readonly missing: readonly { readonly object: Pod; readonly otherwise: Pod }[];
   /** Preflight pods to delete. */
   readonly spent: readonly Pod[];
   /** The reason why the template cannot be used. */
@@ -34,10 +34,10 @@ export interface Preflight {
 const templateOf = (set: StatefulSet | undefined): string | undefined =>
   set?.spec.template.metadata.annotations[names.templateAnnotation];
 
-/** Returns true if the template of a broker must be tested. A failing broker has nothing to lose. */
+/** Returns true if the template of a broker must be tested. A failing broker has nothing to lose, nor has one whose pod is refused. */
 export function needsPreflight(
   { spec }: BrokerCluster,
-  { statefulSets, brokers }: Pick<ClusterFacts, 'statefulSets' | 'brokers'>,
+  { statefulSets, brokers, absentPods }: Pick<ClusterFacts, 'statefulSets' | 'brokers' | 'absentPods'>,
   { id, wanted }: { readonly id: number; readonly wanted: StatefulSet },
 ): boolean {
   const live = statefulSets.get(id);
@@ -45,7 +45,7 @@ export function needsPreflight(
   const present =
     templateOf(live) ?? (pod && annotationOf(pod, names.templateAnnotation)) ?? templateOf(wanted);
   if (present === templateOf(wanted) || spec.replicas === 0 || live?.spec.replicas === 0) return false;
-  return pod === undefined || failureOf(pod) === undefined;
+  return pod === undefined ? absentPods?.corrected.has(id) !== true : failureOf(pod) === undefined;
 }
 
 /** Returns true if the image was pulled. The container then fails, because its command does not exist. */
@@ -119,7 +119,10 @@ export function preflightFor(
     passed: tried.some(hasPassed),
     missing: places
       .filter((place) => !existingNames.has(place.name))
-      .map((place) => preflightPod(cluster, wanted.spec.template, place)),
+      .map((place) => ({
+        object: preflightPod(cluster, wanted.spec.template, place),
+        otherwise: preflightPod(cluster, wanted.spec.template, { ...place, isFullSize: true }),
+      })),
     spent,
     failure: places.every((place) => failures.some(({ pod }) => pod === place.name))
       ? failures.at(-1)

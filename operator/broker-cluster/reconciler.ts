@@ -26,19 +26,22 @@ import { Applier, type Refusal } from './applying.ts';
 import type { BrokerAddress } from './broker-admin.ts';
 import type { ClusterDefaults } from './desired.ts';
 import { addressOf, FactGatherer, servingAddresses } from './fact-gathering.ts';
-import { type BrokerFacts, type ClusterFacts, serves } from './facts.ts';
+import { type BrokerFacts, type ClusterFacts } from './facts.ts';
 import { withOpenListener } from './node-tls.ts';
-import { type ClusterPlan, planFor } from './plan.ts';
+import type { PersistentVolumeClaim } from './objects.ts';
+import { type ClusterPlan, desiredObjects, planFor } from './plan.ts';
+import { PodAdmission } from './pod-admission.ts';
 import { kindAndName } from './ownership.ts';
 import { writePoolStatuses } from './pool-status.ts';
 import { poolsOf, withAllBrokers } from './pools.ts';
 import { withPullSecrets } from './pull-secrets.ts';
-import type { RestartWish } from './restart-plan.ts';
-import { RestartLimiter } from './restart-limiter.ts';
+import { isInUse, type RestartWish } from './restart-plan.ts';
+import { RestartLimiter, restartMark } from './restart-limiter.ts';
 import { forgetSecrets, type KeeperDependencies, keepSecrets } from './secret-keeper.ts';
 import type { StepProblems, SummaryInput } from './cluster-summary.ts';
 import type { Step } from './steps.ts';
 import { statusOf } from './status.ts';
+import { recordStatusEvents } from './status-events.ts';
 import type { RefusedVolumeChange } from './storage-plan.ts';
 
 export interface ReconcilerDependencies extends ClusterDefaults, KeeperDependencies {
@@ -98,9 +101,9 @@ const stepsText = (steps: readonly Contestable[]): string =>
 /** Returns the delay until the next reconciliation. */
 function requeueMs(
   { conditions, replicas = 0, security }: BrokerClusterStatus,
-  { plan, outcome, facts: { secrets } }: Omit<SummaryInput, 'cluster'>,
+  { plan, outcome, facts: { secrets, absentPods } }: Omit<SummaryInput, 'cluster'>,
 ): number {
-  if (outcome.refused.length > 0) return refusedMs;
+  if (outcome.refused.length > 0 || (plan.obstacle ?? absentPods?.refusal) !== undefined) return refusedMs;
   // A watch reports changes in Kubernetes, but not changed settings of a broker.
   const altered = plan.steps.some((step) => step.do === 'alter');
   if (altered && outcome.settingRefused === undefined) return alteredMs;
@@ -117,6 +120,7 @@ export class BrokerClusterReconciler {
   readonly #facts: FactGatherer;
   readonly #conflicts: ConflictBackoff;
   readonly #applier: Applier;
+  readonly #admission: PodAdmission;
   readonly #turns: RestartLimiter;
 
   constructor(deps: ReconcilerDependencies) {
@@ -124,6 +128,7 @@ export class BrokerClusterReconciler {
     this.#facts = new FactGatherer(deps);
     this.#conflicts = new ConflictBackoff(deps.clock);
     this.#applier = new Applier(deps.kubernetes);
+    this.#admission = new PodAdmission(deps.kubernetes);
     this.#turns = new RestartLimiter(deps);
   }
 
@@ -142,10 +147,13 @@ export class BrokerClusterReconciler {
     const specified = withAllBrokers(withPullSecrets(found, this.#deps.pullSecrets ?? []), pools);
     const gathered = await this.#facts.gather(specified, pools);
     signal.throwIfAborted();
-    const facts = { ...gathered, secrets: await keepSecrets(this.#deps, specified, gathered) };
-    const cluster = withOpenListener(specified, facts);
+    const known = { ...gathered, secrets: await keepSecrets(this.#deps, specified, gathered) };
+    const cluster = withOpenListener(specified, known);
+    const wantedSets = () => desiredObjects(cluster, known, this.#deps).statefulSets;
+    const facts = { ...known, absentPods: await this.#admission.absentPods(cluster, known, wantedSets) };
     const wanted = planFor(cluster, facts, this.#deps, this.#applier.differs);
-    const plan = this.#turns.spread(cluster, facts, wanted);
+    const plan = await this.#admission.check(this.#turns.spread(cluster, facts, wanted), facts);
+    if (plan.obstacle !== undefined) this.#turns.giveBack(cluster);
     const outcome = await this.#executeSteps(cluster, { plan, facts }, signal);
     signal.throwIfAborted();
     const status = await this.#updateStatus(cluster, { facts, plan, outcome });
@@ -207,11 +215,6 @@ export class BrokerClusterReconciler {
       case 'apply':
         await this.#apply(step, found);
         return;
-      case 'ask': {
-        const refusal = await this.#applier.refusalOf(pods, step.pod);
-        if (refusal !== undefined) found.refused.push(refusal);
-        return;
-      }
       case 'change-volume':
         await this.#changeVolume(cluster, step, found);
         return;
@@ -282,7 +285,7 @@ export class BrokerClusterReconciler {
   ): Promise<string> {
     const all = [{ broker, why }, ...together];
     const isSafe = together.length > 0 && (await this.#lossesWithout(cluster, facts, all)) === '';
-    if (!isSafe && serves(broker) && facts.members.length > 1) {
+    if (!isSafe && isInUse(broker) && facts.members.length > 1) {
       const waitsFor = await this.#lossesWithout(cluster, facts, [{ broker, why }]);
       if (waitsFor !== '') {
         this.#turns.giveBack(cluster);
@@ -292,6 +295,8 @@ export class BrokerClusterReconciler {
     for (const each of isSafe ? all : all.slice(0, 1)) {
       const { pod } = each.broker;
       const message = `Pod ${pod.metadata.name} is replaced because ${each.why}`;
+      const mark = restartMark(cluster, facts, each.broker);
+      if (mark !== undefined) await this.#mark(mark);
       this.#deps.events.normal(cluster, 'BrokerRestarted', message);
       await this.#delete(pods, pod);
     }
@@ -382,9 +387,14 @@ export class BrokerClusterReconciler {
     { change }: Step & { do: 'change-volume' },
     found: Found,
   ): Promise<void> {
+    const { kubernetes } = this.#deps;
     const { claim, spec, kind, what } = change;
     try {
-      await this.#deps.kubernetes.patch(volumeClaims, keyOf(claim), { spec });
+      const changed = await kubernetes.patch<PersistentVolumeClaim>(volumeClaims, keyOf(claim), { spec });
+      if (kind === 'Modify' && changed.spec.volumeAttributesClassName !== spec.volumeAttributesClassName) {
+        found.refusedVolumeChange = { change, message: undefined };
+        return;
+      }
     } catch (error) {
       if (!(error instanceof KubeError && (error.status === 403 || error.status === 422))) throw error;
       found.refusedVolumeChange = { change, message: error.message };
@@ -417,30 +427,7 @@ export class BrokerClusterReconciler {
     const { kubernetes, clock, operatorVersion } = this.#deps;
     const status = statusOf({ ...judged, cluster, now: rfc3339(clock.wall()), operatorVersion });
     const written = await writeStatus(kubernetes, brokerClusters, { object: cluster, status });
-    if (written.kind === 'written') this.#recordEvents(cluster, status);
+    if (written.kind === 'written') recordStatusEvents(this.#deps.events, cluster, status);
     return status;
-  }
-
-  /** Records Events for changes of the conditions Ready, Stalled and StorageMatches. */
-  #recordEvents(cluster: BrokerCluster, status: BrokerClusterStatus): void {
-    const { events } = this.#deps;
-    for (const [type, isBad] of [
-      ['Ready', false],
-      ['Stalled', true],
-    ] as const) {
-      const now = conditionOf(status.conditions, type);
-      const before = conditionOf(cluster.status?.conditions, type);
-      if (now?.status !== 'True') continue;
-      if (before?.status === 'True' && before.reason === now.reason && before.message === now.message)
-        continue;
-      if (isBad) events.warning(cluster, now.reason, now.message);
-      else if (before?.status !== 'True') events.normal(cluster, 'Ready', now.message);
-    }
-    const now = conditionOf(status.conditions, 'StorageMatches');
-    const before = conditionOf(cluster.status?.conditions, 'StorageMatches');
-    const isRecorded = before?.reason === now?.reason && before?.message === now?.message;
-    const isInProgress = ['Growing', 'Migrating', 'Modifying'].includes(now?.reason ?? '');
-    if (now?.status === 'False' && !isInProgress && !isRecorded)
-      events.warning(cluster, now.reason, now.message);
   }
 }

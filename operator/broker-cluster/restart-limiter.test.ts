@@ -40,7 +40,11 @@ class Clusters {
       steps: [{ do: 'restart', ...wish, together: [] }],
       restarts: { next: wish, together: [], outdated: [wish], waitsFor: '', updatesWaitFor: '' },
     } as unknown as ClusterPlan;
-    const { steps } = this.#limiter.spread(this.#cluster(name), { brokers } as unknown as ClusterFacts, plan);
+    const { steps } = this.#limiter.spread(
+      this.#cluster(name),
+      { brokers, nodes: new Map() } as unknown as ClusterFacts,
+      plan,
+    );
     this.#statuses.set(name, 3);
     return steps.length > 0;
   }

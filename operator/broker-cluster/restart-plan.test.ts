@@ -87,6 +87,7 @@ function outcome(
     now,
     updatesWaitFor: updates,
     zones: new Map(zones.map((zone, id) => [id, zone])),
+    hasDeletedClaim: () => false,
     restartSettingsOf: () => fixed,
   });
   const namesOf = (wishes: readonly RestartWish[]): string =>

@@ -2,16 +2,28 @@
  * Selects the next pod to replace. By default, one pod is replaced at a time. Each reconciliation decides again from the pods and the
  * responses of their brokers. No state of a rolling restart is stored, so a new operator continues where the last one stopped.
  *
- * - A failing pod, or one that has not started yet, is replaced first. It serves no clients, and it might never become ready.
+ * - A failing pod, one that has not started yet, or one that waits long for its cluster is replaced first. It serves no clients, and it
+ *   might never become ready.
+ * - A broker that catches up for long is replaced next if all others serve. Its old pod may be the cause.
  * - Otherwise all pods must be ready, and the outdated one with the lowest id is replaced. The leader of the metadata quorum comes last,
  *   so that it changes only once. If the store still contains a pod that was just deleted, the same pod is selected again, and its
  *   deletion by uid has no effect.
  * - A broker that is recovering its logs is not interrupted, since a restart would only take longer.
+ * - A broker whose claim is being deleted is not replaced, since that would delete its volume.
  * - Updates of ready brokers wait until they are allowed (update-permission.ts).
  */
 import type { WallMs } from '../../broker/base/brand.ts';
 import type { BrokerFacts } from './facts.ts';
-import { annotationOf, failureOf, hasBegun, isReady, isTerminating, runningMs, serves } from './facts.ts';
+import {
+  annotationOf,
+  failureOf,
+  hasBegun,
+  isReady,
+  isTerminating,
+  runningMs,
+  serves,
+  unreadyMs,
+} from './facts.ts';
 import * as names from './names.ts';
 
 export interface RestartWish {
@@ -57,12 +69,28 @@ export interface RestartInput {
   readonly zones: ReadonlyMap<number, string>;
   /** Most brokers that restart at the same time. By default one, or a whole zone. */
   readonly unavailableMax?: number | undefined;
+  hasDeletedClaim(broker: BrokerFacts): boolean;
   /** Returns the changed settings of a broker that need a restart. */
   restartSettingsOf(broker: BrokerFacts): readonly string[];
 }
 
 /** Minimum run time before a broker is restarted to fix a problem. If the problem returns sooner, a restart does not help. */
 const runningMsMin = 600_000;
+/** Time after which a broker that is not ready counts as hindered. An ordinary start or election is shorter. */
+const unreadyMsMin = 60_000;
+
+/** Reasons of `/readyz`: the broker finds no other nodes, no leader of the quorum, or no controller that takes it. */
+const waitingPattern = /no answer from |no leader of the metadata quorum|active controller/;
+const catchingUpPattern = /replicas are not in sync yet/;
+
+const isHindered = ({ pod, identity }: BrokerFacts, { now }: RestartInput, by: RegExp): boolean =>
+  unreadyMs(pod, now) >= unreadyMsMin && by.test(identity?.health ?? '');
+
+/** Returns true if clients may depend on the broker. One that catches up can already lead partitions. */
+export const isInUse = (broker: BrokerFacts): boolean =>
+  serves(broker) ||
+  (catchingUpPattern.test(broker.identity?.health ?? '') &&
+    !waitingPattern.test(broker.identity?.health ?? ''));
 
 /**
  * A broker that waits for its cluster must start again if it waits for the wrong one. Returns the reason, or an empty text. Its
@@ -101,22 +129,24 @@ function whyOutdated(broker: BrokerFacts, input: RestartInput): string {
   if (settings.length > 0) return `a change of ${settings.join(', ')} needs a restart`;
   // A broker that does not run cannot change its settings. A new pod starts with the new ones.
   if (failureOf(pod) !== undefined) return 'it cannot run with its old settings';
+  if (isHindered(broker, input, waitingPattern) || isHindered(broker, input, catchingUpPattern))
+    return 'it does not become ready with its old settings';
   return hasBegun(pod) ? '' : 'its settings changed before it started';
 }
 
-/** Returns true if replacing the pod interrupts nothing: it does not run, or its broker is ready but the pod is not. */
+/** Returns true if replacing the pod interrupts nothing: it does not run, has no cluster, or its broker is ready but the pod is not. */
 function isStuck(broker: BrokerFacts, input: RestartInput): boolean {
   const { pod, identity } = broker;
   if (failureOf(pod) !== undefined || !hasBegun(pod)) return true;
   if (whyMistaken(broker, input.marksOf(broker)) !== '') return true;
-  return !isReady(pod) && identity?.serving === true;
+  return isHindered(broker, input, waitingPattern) || (!isReady(pod) && identity?.serving === true);
 }
 
-function waitingFor({ brokers, replicas }: RestartInput): string {
+function waitingFor({ brokers, replicas }: RestartInput, except: BrokerFacts | undefined): string {
   const going = brokers.find(({ pod }) => isTerminating(pod));
   if (going !== undefined) return `pod ${going.pod.metadata.name} to terminate`;
   if (brokers.length < replicas) return 'missing pods to be created';
-  const starting = brokers.find((broker) => !serves(broker));
+  const starting = brokers.find((broker) => broker !== except && !serves(broker));
   return starting === undefined ? '' : `pod ${starting.pod.metadata.name} to be ready`;
 }
 
@@ -130,14 +160,25 @@ export function restartPlan(input: RestartInput): RestartPlan {
     .map((broker) => ({ broker, why: whyOutdated(broker, input) }))
     .filter(({ why }) => why !== '')
     .toSorted((left, right) => isLeader(left) - isLeader(right));
-  const stuck = outdated.find(({ broker }) => isStuck(broker, input));
+  const replaceable = outdated.filter(
+    ({ broker }) => !hasBegun(broker.pod) || !input.hasDeletedClaim(broker),
+  );
+  const stuck = replaceable.find(({ broker }) => isStuck(broker, input));
   const plan = { next: stuck, together: [], outdated, waitsFor: '', updatesWaitFor: '' };
   if (outdated.length === 0 || stuck !== undefined) return plan;
-  const [next, ...others] =
-    input.updatesWaitFor === '' ? outdated : outdated.filter(({ broker }) => isRepair(broker, input));
+  if (replaceable.length === 0)
+    return {
+      ...plan,
+      waitsFor: `you to delete pod ${outdated[0]!.broker.pod.metadata.name}, whose claim is being deleted`,
+    };
+  const allowed =
+    input.updatesWaitFor === '' ? replaceable : replaceable.filter(({ broker }) => isRepair(broker, input));
+  const [next, ...others] = allowed;
   if (next === undefined) return { ...plan, updatesWaitFor: input.updatesWaitFor };
-  const waitsFor = waitingFor(input);
+  const behind = allowed.find(({ broker }) => isHindered(broker, input, catchingUpPattern));
+  const waitsFor = waitingFor(input, behind?.broker);
   if (waitsFor !== '') return { ...plan, waitsFor };
+  if (behind !== undefined) return { ...plan, next: behind };
   const { unavailableMax = zones.size > 0 ? Infinity : 1 } = input;
   // The preflight pod tests only the template of one pool.
   const together = others

@@ -3,17 +3,21 @@ import type { KubeObject, ResourceType } from '../runtime/kubernetes.ts';
 import type { Summary } from '../runtime/summary.ts';
 import type { SettingsChange } from './broker-admin.ts';
 import type { BrokerFacts } from './facts.ts';
-import type { Pod, StatefulSet } from './objects.ts';
+import type { StatefulSet } from './objects.ts';
 import type { RestartWish } from './restart-plan.ts';
 import type { VolumeChange } from './storage-plan.ts';
 
 export type Step =
-  | { readonly do: 'apply'; readonly type: ResourceType; readonly object: KubeObject }
+  | {
+      readonly do: 'apply';
+      readonly type: ResourceType;
+      readonly object: KubeObject;
+      /** Takes the place of an object that a LimitRange rejects (pod-admission.ts). */
+      readonly otherwise?: KubeObject;
+    }
   | { readonly do: 'change-volume'; readonly change: VolumeChange }
   /** Deletes a StatefulSet without its pods. */
   | { readonly do: 'release'; readonly statefulSet: StatefulSet }
-  /** Finds out why Kubernetes does not create a pod, with a dry run. */
-  | { readonly do: 'ask'; readonly pod: Pod }
   | { readonly do: 'alter'; readonly broker: BrokerFacts; readonly change: SettingsChange }
   /** Sets labels and annotations. Null deletes an annotation. */
   | {

@@ -55,7 +55,7 @@ const table: readonly (readonly [string, string, readonly State[], string])[] = 
     ],
     '10Gi to 20Gi, False LargerThanAsked',
   ],
-  ['being deleted', '20Gi', [{ request: '10Gi', capacity: '10Gi', going: true }], 'False Growing'],
+  ['being deleted', '20Gi', [{ request: '10Gi', capacity: '10Gi', going: true }], 'False ClaimTerminating'],
 ];
 
 for (const [what, size, states, expected] of table) {

@@ -29,7 +29,8 @@ export interface VolumeChange {
 /** A change that Kubernetes has rejected, with its error message. */
 export interface RefusedVolumeChange {
   readonly change: VolumeChange;
-  readonly message: string;
+  /** Undefined if the API server has dropped the field without an error. */
+  readonly message: string | undefined;
 }
 
 const requestOf = ({ spec }: PersistentVolumeClaim): string | number =>
@@ -164,6 +165,9 @@ export function migrationWords(storage: StorageSpec, claims: readonly Persistent
     : `Brokers are replaced one after the other, to get volumes${what} with ${storage.size}. Left to replace: ${listed(left)}.`;
 }
 
+export const deletedClaimWords = ({ metadata: { name } }: PersistentVolumeClaim): string =>
+  `Claim ${name} is being deleted, which Kubernetes completes when no pod uses it. Its broker then gets an empty volume. To keep the data, set the reclaim policy of the volume to Retain before that.`;
+
 /** Returns the condition StorageMatches. `refused` is the change that was rejected in this reconciliation. */
 export function storageCondition(
   storage: StorageSpec,
@@ -179,11 +183,20 @@ export function storageCondition(
   const { size, className, volumeAttributesClassName } = storage;
   const wantedBytes = bytes(size);
   if (claims.length === 0) return judge('Unknown', 'NoVolumes', 'There are no volumes yet.');
+  const deleted = claims.find((claim) => isTerminating(claim) && !isUnbound(claim));
+  if (deleted !== undefined) return judge('False', 'ClaimTerminating', deletedClaimWords(deleted));
   if (refused !== undefined) {
     const { kind, what } = refused.change;
     const field = kind === 'Grow' ? 'size' : 'volumeAttributesClassName';
-    const message = `Kubernetes does not ${what}: ${withoutFinalPeriod(refused.message)}. Use a storage class that supports this, or reset spec.storage.${field}.`;
-    return judge('False', `Cannot${kind}`, message);
+    const why =
+      refused.message === undefined
+        ? 'the API server drops this field. Before Kubernetes 1.34, turn on the feature gate VolumeAttributesClass'
+        : `${withoutFinalPeriod(refused.message)}. Use a storage class that supports this`;
+    return judge(
+      'False',
+      `Cannot${kind}`,
+      `Kubernetes does not ${what}: ${why}, or reset spec.storage.${field}.`,
+    );
   }
   const migration = migrationWords(storage, claims);
   if (migration !== '') return judge('False', 'Migrating', migration);

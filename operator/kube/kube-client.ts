@@ -45,8 +45,8 @@ export class KubeClient implements Kubernetes {
     });
   }
 
-  async dryRun(type: ResourceType, object: KubeObject): Promise<void> {
-    await this.#api.request({
+  dryRun<T extends KubeObject>(type: ResourceType, object: T): Promise<T> {
+    return this.#api.request<T>({
       method: 'PATCH',
       path: objectPath(type, keyOf(object)),
       query: { fieldManager, force: 'true', dryRun: 'All' },

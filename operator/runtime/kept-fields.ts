@@ -83,8 +83,8 @@ const keptFields: ReadonlyMap<string, FieldNames> = new Map([
   [
     'PersistentVolumeClaim',
     {
-      spec: ['accessModes', 'storageClassName', 'volumeName', 'resources'],
-      status: ['phase', 'capacity', 'conditions'],
+      spec: ['accessModes', 'storageClassName', 'volumeName', 'volumeAttributesClassName', 'resources'],
+      status: ['phase', 'capacity', 'currentVolumeAttributesClassName', 'conditions'],
     },
   ],
 ]);

@@ -21,6 +21,8 @@ export interface ObjectMeta {
   readonly creationTimestamp?: string;
   /** Set when the deletion was requested. The object exists until its finalizers are removed. */
   readonly deletionTimestamp?: string;
+  /** For a pod, `deletionTimestamp` is so many seconds after the request. */
+  readonly deletionGracePeriodSeconds?: number;
   readonly finalizers?: readonly string[];
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
@@ -103,8 +105,8 @@ export interface Kubernetes {
   get<T extends KubeObject>(type: ResourceType, key: ObjectKey): Promise<T | undefined>;
   /** Server-side apply with the operator's field manager and `force`: it takes ownership of all fields in `object`. */
   apply<T extends KubeObject>(type: ResourceType, object: T): Promise<T>;
-  /** Like `apply`, but changes nothing. Rejects with the error that `apply` would get, also from quotas and policies. */
-  dryRun(type: ResourceType, object: KubeObject): Promise<void>;
+  /** Like `apply`, but stores nothing. Rejects with the error that `apply` would get, also from quotas and policies. */
+  dryRun<T extends KubeObject>(type: ResourceType, object: T): Promise<T>;
   /** Server-side apply of the `status` subresource, with its own field manager. */
   applyStatus<T extends KubeObject>(type: ResourceType, object: T): Promise<T>;
   /**

@@ -4,28 +4,14 @@
 // in any order leaves only what the deletionPolicy retains. Nodes and brokers are simulated.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { systemClock } from '../../broker/os/clock.ts';
-import { systemRandom } from '../../broker/os/random.ts';
-import { systemTimers } from '../../broker/os/timers.ts';
-import { silentLogger } from '../../broker/port/logger.ts';
-import { createdTypes, createBrokerClusterController } from '../../operator/broker-cluster/controller.ts';
-import type {
-  ConfigMap,
-  PersistentVolumeClaim,
-  Pod,
-  StatefulSet,
-} from '../../operator/broker-cluster/objects.ts';
-import { HttpsTransport } from '../../operator/os/https-transport.ts';
-import { KubeAccess } from '../../operator/os/kube-config.ts';
-import { OperatorProcess } from '../../operator/process/operator-process.ts';
+import { createdTypes } from '../../operator/broker-cluster/controller.ts';
+import type { ConfigMap, PersistentVolumeClaim } from '../../operator/broker-cluster/objects.ts';
 import { conditionOf } from '../../operator/runtime/conditions.ts';
-import { keyOf, KubeError, type KubeObject, type ResourceType } from '../../operator/runtime/kubernetes.ts';
+import { keyOf, KubeError, type KubeObject } from '../../operator/runtime/kubernetes.ts';
 import {
-  type BrokerCluster,
   brokerClusters,
   brokerPools,
   configMaps,
@@ -35,166 +21,21 @@ import {
   statefulSets,
   volumeClaims,
 } from '../../operator/runtime/resources.ts';
-import { type ApiServer, apiServer } from '../env/kubernetes/api-server.ts';
-import { skipWithoutApiServer } from '../env/kubernetes/packages.ts';
-import { patienceMs } from '../env/patience.ts';
-import { removeFolder, temporaryFolder } from '../env/process.ts';
-import { operatorRules } from '../helm/rights.ts';
-import { Administrator } from './administrator.ts';
-import { withSecrets } from './cluster-world.ts';
-import { MemoryBrokers } from './memory-brokers.ts';
-import { NodeStandIn } from './node-stand-in.ts';
-import { RecordedKubernetes } from './recorded-kubernetes.ts';
+import {
+  administrator,
+  Cluster,
+  complaints,
+  makeNamespace,
+  namespaces,
+  recorded,
+  skip,
+  startWorld,
+  stopWorld,
+  until,
+} from './api-server-world.ts';
 
-const skip = await skipWithoutApiServer();
-
-const namespaces: ResourceType = {
-  apiVersion: 'v1',
-  kind: 'Namespace',
-  plural: 'namespaces',
-  namespaced: false,
-};
-
-let server: ApiServer;
-let administrator: Administrator;
-let node: NodeStandIn;
-let operator: OperatorProcess;
-let transport: HttpsTransport;
-let folder: string;
-let recorded: RecordedKubernetes;
-const brokers = new MemoryBrokers();
-const complaints: string[] = [];
-
-function startOperator(kubeconfig: string): void {
-  const access = new KubeAccess({ file: kubeconfig, context: undefined });
-  transport = new HttpsTransport({ access, userAgent: 'caudal-operator' });
-  const complain = (message: string, fields?: object): void => {
-    complaints.push(`${message} ${JSON.stringify(fields)}`);
-  };
-  const logger = { ...silentLogger, warn: complain, error: complain };
-  operator = new OperatorProcess(
-    { transport, clock: systemClock, timers: systemTimers, random: systemRandom, logger },
-    {
-      namespaces: [],
-      lease: { namespace: 'default', name: 'operator' },
-      identity: 'the-operator',
-      createControllers: (deps) => {
-        recorded = new RecordedKubernetes(deps.kubernetes);
-        return [
-          createBrokerClusterController({
-            ...withSecrets({ ...deps, kubernetes: recorded, admin: brokers }),
-            defaultImage: 'caudal:1',
-            operatorVersion: '1.2.3',
-            adminClients: { operator: { podSelector: {} } },
-          }),
-        ];
-      },
-      onLost: complain,
-    },
-  );
-  operator.start();
-}
-
-before(async () => {
-  if (skip !== false) return;
-  folder = await temporaryFolder('operator');
-  server = await apiServer();
-  administrator = new Administrator(server);
-  await administrator.installKinds();
-  const kubeconfig = join(folder, 'kubeconfig');
-  await administrator.account(kubeconfig, operatorRules());
-  node = new NodeStandIn(administrator, brokers);
-  await node.start();
-  startOperator(kubeconfig);
-});
-
-after(async () => {
-  if (skip !== false) return;
-  try {
-    await operator.stop();
-    transport.close();
-    await node.stop();
-    administrator.close();
-  } finally {
-    await server.stop();
-    await removeFolder(folder);
-  }
-});
-
-async function until(what: string, look: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!(await look())) {
-    if (performance.now() > deadline) {
-      const said = [...complaints.slice(-5), ...node.refusals.slice(-5)];
-      throw new Error(`timeout, waiting until: ${what}\n${said.join('\n')}`);
-    }
-    await sleep(100);
-  }
-}
-
-async function makeNamespace(name: string): Promise<KubeObject> {
-  const enforce = 'pod-security.kubernetes.io/enforce';
-  const labels = { [enforce]: 'restricted', [`${enforce}-version`]: 'latest' };
-  return administrator.create<KubeObject>(namespaces, {
-    apiVersion: 'v1',
-    kind: 'Namespace',
-    metadata: { name, labels },
-  });
-}
-
-type Spec = Partial<BrokerCluster['spec']>;
-
-class Cluster {
-  readonly key: { readonly namespace: string; readonly name: string };
-
-  constructor(namespace: string, name = 'main') {
-    this.key = { namespace, name };
-  }
-
-  async create(spec: Spec): Promise<void> {
-    const { apiVersion } = brokerClusters;
-    const cluster = { apiVersion, kind: 'BrokerCluster', metadata: this.key, spec };
-    await administrator.create<KubeObject>(brokerClusters, cluster);
-  }
-
-  async edit(spec: object): Promise<void> {
-    await administrator.patch(brokerClusters, this.key, { patch: { spec } });
-  }
-
-  async read(): Promise<BrokerCluster> {
-    const cluster = await administrator.find<BrokerCluster>(brokerClusters, this.key);
-    assert.ok(cluster);
-    return cluster;
-  }
-
-  async condition(type: 'Ready' | 'Stalled' | 'StorageMatches'): Promise<string> {
-    const { metadata, status } = await this.read();
-    const condition = conditionOf(status?.conditions, type);
-    const current = status?.observedGeneration === metadata.generation;
-    return current ? `${condition?.status} ${condition?.reason}` : 'of an older generation';
-  }
-
-  async becomes(wanted: string, type: 'Ready' | 'Stalled' | 'StorageMatches' = 'Ready'): Promise<void> {
-    await until(
-      `${this.key.namespace}: ${type} ${wanted}`,
-      async () => (await this.condition(type)) === wanted,
-    );
-  }
-
-  async pod(): Promise<Pod> {
-    const found = await administrator.find<Pod>(pods, { ...this.key, name: `${this.key.name}-1-0` });
-    assert.ok(found);
-    return found;
-  }
-
-  async statefulSet(): Promise<StatefulSet | undefined> {
-    return administrator.find<StatefulSet>(statefulSets, { ...this.key, name: `${this.key.name}-1` });
-  }
-
-  async inForce(name: string): Promise<string | null | undefined> {
-    return brokers.valueOf((await this.pod()).status?.podIP ?? '', name);
-  }
-}
+before(startWorld);
+after(stopWorld);
 
 /** Names of the remaining objects in a namespace, of the kinds that the controller creates. */
 async function left(namespace: string): Promise<string[]> {

@@ -93,7 +93,6 @@ test('a new cluster with rejected objects reports it, and starts without an edit
 
 test('a quota that prevents the creation of the pod is reported in the condition, with its message', async () => {
   const world = new ClusterWorld();
-  world.workloads.refusesPods = true;
   const words = 'pods "orders-1-0" is forbidden: exceeded quota: few, requested: requests.memory=512Mi';
   const allow = refuse(world, 'Pod', () => new KubeError(403, 'Forbidden', words));
   world.create();
@@ -107,7 +106,6 @@ test('a quota that prevents the creation of the pod is reported in the condition
   );
   assert.equal(world.kubernetes.all(pods).length, 0, 'the operator creates no pod itself');
   allow();
-  world.workloads.refusesPods = false;
   await world.settle();
   assert.equal(world.condition('Ready'), 'True Serving');
   await world.assertSteady();

@@ -31,6 +31,8 @@ class World {
   readonly failing = new Set<string>();
   adminClients: AdminClients | undefined;
   hasFixedUser = true;
+  /** Namespaces whose broker runs, but does not become ready. */
+  readonly unready = new Set<string>();
   /** Maximum number of clusters that had no serving broker at the same time. */
   awayMax = 0;
   readonly #brokers = new MemoryBrokers();
@@ -42,6 +44,7 @@ class World {
   #driver: ControllerDriver | undefined;
 
   constructor() {
+    this.#workloads.staysUnready = ({ metadata }) => this.unready.has(metadata.namespace ?? '');
     const { apiVersion, kind } = brokerClusters;
     for (const namespace of namespaces)
       this.kubernetes.create(brokerClusters, {
@@ -189,4 +192,36 @@ test('without a fixed user, the pods of brokers leave user and groups to the pla
     fsGroupChangePolicy: 'OnRootMismatch',
     seccompProfile: { type: 'RuntimeDefault' },
   });
+});
+
+test('a cluster that is broken without a restart by the operator does not delay the others', async () => {
+  const world = new World();
+  world.install('caudal:1');
+  await world.run(0.5);
+  world.unready.add('a');
+  const broken = { namespace: 'a', name: 'main' };
+  world.kubernetes.remove(pods, { ...broken, name: 'main-1-0' });
+  world.kubernetes.edit<BrokerCluster>(brokerClusters, broken, (cluster) => ({
+    ...cluster,
+    spec: { ...cluster.spec, image: 'caudal:1' },
+  }));
+  await world.run(0.2);
+  world.install('caudal:2');
+  await world.run(1.5);
+  assert.equal(world.images().match(/caudal:2/g)?.length, 3, world.messages().join('\n'));
+});
+
+test('a new operator waits ten minutes at most for a broker that its predecessor has restarted', async () => {
+  const world = new World();
+  world.install('caudal:1');
+  await world.run(1);
+  world.unready.add('a');
+  world.install('caudal:2');
+  await world.run(1);
+  world.install('caudal:2');
+  await world.run(5);
+  assert.equal(world.images().match(/caudal:2/g)?.length, 1);
+  assert.match(world.messages()[1] ?? '', /waits for BrokerCluster a\/main/);
+  await world.run(8);
+  assert.equal(world.images(), 'caudal:2 caudal:2 caudal:2 caudal:2');
 });

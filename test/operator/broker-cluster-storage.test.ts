@@ -129,3 +129,34 @@ test('labels, annotations and the VolumeAttributesClass reach new and existing c
   assert.equal(world.condition('StorageMatches'), 'True AsAsked');
   await world.assertSteady();
 });
+
+test('a VolumeAttributesClass that the API server drops is reported once, as CannotModify', async () => {
+  const world = await started();
+  world.kubernetes.patchAdmission = (object) => {
+    if (object.kind !== volumeClaims.kind) return object;
+    const { volumeAttributesClassName: _dropped, ...spec } = (object as PersistentVolumeClaim).spec;
+    return { ...object, spec };
+  };
+  world.edit((spec) => ({ storage: { ...spec.storage, volumeAttributesClassName: 'gold' } }));
+  await world.run(900);
+  assert.equal(world.condition('StorageMatches'), 'False CannotModify');
+  assert.match(world.message('StorageMatches'), /feature gate VolumeAttributesClass/);
+  assert.deepEqual(
+    world.events.reasons.filter((reason) => reason !== 'Ready'),
+    ['CannotModify'],
+  );
+});
+
+test('a claim that a user created gets its VolumeAttributesClass once', async () => {
+  const world = new ClusterWorld();
+  world.kubernetes.create<PersistentVolumeClaim>(volumeClaims, {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'data-orders-1-0', namespace: 'a' },
+    spec: { resources: { requests: { storage: '10Gi' } } },
+  });
+  world.create({ storage: { ...storage().storage, volumeAttributesClassName: 'gold' } });
+  await world.run(60);
+  assert.equal(world.condition('StorageMatches'), 'True AsAsked');
+  assert.equal(world.events.reasons.filter((reason) => reason === 'VolumeModified').length, 1);
+});

@@ -1,12 +1,12 @@
 // The BrokerCluster controller under failures, on Kubernetes in memory: starts that fail temporarily, an operator that fails while
-// volumes grow, full disks, pods that do not terminate, and volumes with another broker id.
+// volumes grow, full disks, pods that do not terminate, dead nodes, deleted claims, and volumes with another broker id.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import type { Pod, StatefulSet, PersistentVolumeClaim } from '../../operator/broker-cluster/objects.ts';
+import type { Node, Pod, StatefulSet, PersistentVolumeClaim } from '../../operator/broker-cluster/objects.ts';
 import { KubeError } from '../../operator/runtime/kubernetes.ts';
-import { pods, statefulSets, volumeClaims } from '../../operator/runtime/resources.ts';
+import { nodes, pods, statefulSets, volumeClaims } from '../../operator/runtime/resources.ts';
 import { ClusterWorld, key, started } from './cluster-world.ts';
 
 test('a start that fails temporarily is retried; until it succeeds, the condition has its message', async () => {
@@ -106,4 +106,73 @@ test('a pod that does not terminate is reported with its node, and Ready is Fals
   }));
   await world.settle();
   assert.equal(world.condition('Ready'), 'True Serving');
+});
+
+const brokerKey = { ...key, name: 'orders-1-0' };
+
+test('a terminating pod is reported with the time of its deletion, not with the end of its grace period', async () => {
+  const world = await started();
+  const deletion = { deletionTimestamp: '2026-01-01T12:01:00Z', deletionGracePeriodSeconds: 60 };
+  world.kubernetes.edit<Pod>(pods, brokerKey, (pod) => ({
+    ...pod,
+    metadata: { ...pod.metadata, ...deletion, finalizers: ['somebody/else'] },
+  }));
+  await world.driver.settle();
+  assert.match(world.message('Ready'), /terminating since 2026-01-01T12:00:00Z\./);
+});
+
+test('a broker on a dead node is reported as NodeNotReady, also while its pod terminates', async () => {
+  const world = await started();
+  world.kubernetes.edit<Node>(nodes, { namespace: '', name: 'node-a' }, (node) => ({
+    ...node,
+    spec: { taints: [{ key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' }] },
+  }));
+  world.kubernetes.edit<Pod>(pods, brokerKey, (pod) => ({
+    ...pod,
+    metadata: { ...pod.metadata, finalizers: ['somebody/else'] },
+    status: { ...pod.status, conditions: [{ type: 'Ready', status: 'False' }] },
+  }));
+  await world.driver.settle();
+  assert.equal(world.condition('Ready'), 'False NodeNotReady');
+  assert.match(world.message('Ready'), /^Node node-a of pod orders-1-0 is not ready/);
+  world.kubernetes.remove(pods, brokerKey);
+  await world.driver.settle();
+  assert.equal(world.condition('Ready'), 'False NodeNotReady');
+});
+
+test('a broker that was killed for its memory is reported as OOMKilled, whatever its last log line', async () => {
+  const world = await started({ resources: { limits: { memory: '200Mi' } } });
+  const terminated = { exitCode: 137, reason: 'OOMKilled', message: '{"message":"broker serves"}\n' };
+  for (const state of [{ waiting: { reason: 'CrashLoopBackOff' } }, { running: {} }]) {
+    const containerStatuses = [{ name: 'broker', state, lastState: { terminated } }];
+    world.kubernetes.edit<Pod>(pods, brokerKey, (pod) => ({
+      ...pod,
+      status: { ...pod.status, conditions: [], containerStatuses },
+    }));
+    await world.driver.settle();
+    assert.match(world.message('Ready'), /OOMKilled.*limit of 200Mi.*spec\.resources/);
+  }
+});
+
+test('a claim that is being deleted is reported, and no update restarts its broker', async () => {
+  const world = await started();
+  const { uid } = world.pod.metadata;
+  const claim = { ...key, name: 'data-orders-1-0' };
+  world.kubernetes.edit(volumeClaims, claim, (object) => ({
+    ...object,
+    metadata: { ...object.metadata, finalizers: ['kubernetes.io/pvc-protection'] },
+  }));
+  world.kubernetes.remove(volumeClaims, claim);
+  await world.run(60);
+  assert.equal(world.condition('StorageMatches'), 'False ClaimTerminating');
+  assert.match(world.message('StorageMatches'), /^Claim data-orders-1-0 is being deleted/);
+  assert.deepEqual(world.events.reasons, ['Ready', 'ClaimTerminating']);
+  world.edit(() => ({ image: 'caudal:2' }));
+  await world.run(60);
+  assert.equal(world.pod.metadata.uid, uid);
+  assert.match(world.message('Ready'), /waits for you to delete pod orders-1-0/);
+  world.workloads.unschedulable = () => 'persistentvolumeclaim "data-orders-1-0" is being deleted';
+  world.kubernetes.remove(pods, brokerKey);
+  await world.run(12);
+  assert.equal(world.condition('Ready'), 'False ClaimTerminating');
 });

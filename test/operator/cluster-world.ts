@@ -20,7 +20,7 @@ import { ControllerDriver } from './controller-driver.ts';
 import { MemoryBrokers } from './memory-brokers.ts';
 import { MemoryEvents } from './memory-events.ts';
 import { MemoryKubernetes } from './memory-kubernetes.ts';
-import { MemoryWorkloads } from './memory-workloads.ts';
+import { isPreflight, MemoryWorkloads } from './memory-workloads.ts';
 
 export const key: ObjectKey = { namespace: 'a', name: 'orders' };
 export type Spec = BrokerCluster['spec'];
@@ -86,6 +86,21 @@ export class ClusterWorld {
       }
     }
     throw new Error(`does not settle: ${JSON.stringify(this.cluster.status?.conditions, null, 1)}`);
+  }
+
+  /** Lets the controller and Kubernetes work for so many seconds. */
+  async run(seconds: number): Promise<void> {
+    for (let left = seconds; left > 0; left -= 6) {
+      await this.driver.elapse(6_000);
+      this.workloads.step();
+    }
+    await this.driver.settle();
+  }
+
+  /** The pods of the brokers, sorted by name. */
+  get brokerPods(): readonly Pod[] {
+    const all = this.kubernetes.all<Pod>(pods).filter((pod) => !isPreflight(pod));
+    return all.toSorted((left, right) => left.metadata.name.localeCompare(right.metadata.name));
   }
 
   get cluster(): BrokerCluster {

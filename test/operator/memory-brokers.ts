@@ -66,7 +66,13 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   passing: { readonly words: string; starts: number } | undefined;
   /** What would be unavailable if a broker stopped now, but not later. */
   losses = '';
-  /** The same for several brokers that would stop together. */
+  /** Ids of running brokers that are in sync with no partition, as with a full disk. They may stop at any time. */
+  readonly outOfSync: Set<number> = new Set();
+  /** Returns the reason why the broker with this id is not ready; empty if it is ready. */
+  unreadiness: (id: number) => string = () => '';
+  /** Settings that the brokers reject in a check, as those of an older release do. */
+  unknownSettings: readonly string[] = [];
+  /** The same as `losses` for several brokers that would stop together. */
   lossesOfSeveral = '';
   /** False: a drained broker keeps its replicas. */
   movesReplicas = true;
@@ -137,8 +143,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
       id,
       clusterId,
       version: '1.0.0',
-      serving: true,
-      health: this.failedDisk || this.illness,
+      serving: this.unreadiness(id) === '',
+      health: this.unreadiness(id) || this.failedDisk || this.illness,
       restartHelps: this.failedDisk !== '',
     };
   }
@@ -148,7 +154,11 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
     settings: ReadonlyMap<string, string>,
   ): Promise<readonly string[]> {
     this.#at(host);
-    return settingsProblems(Object.fromEntries(settings));
+    const unknown = this.unknownSettings.filter((name) => settings.has(name));
+    return [
+      ...unknown.map((name) => `file: ${name} has no effect in Caudal`),
+      ...settingsProblems(Object.fromEntries(settings)),
+    ];
   }
 
   async settings({ host, usesTls, kafkaPort }: BrokerAddress): Promise<readonly Setting[]> {
@@ -195,7 +205,7 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
           draining,
           leaders: 0,
           replicas: volume?.replicas ?? 0,
-          notInSync: 0,
+          notInSync: this.outOfSync.has(id) ? 1 : 0,
         };
       }),
     };
@@ -203,7 +213,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
 
   async avoidableLosses({ host }: BrokerAddress, brokerIds: readonly number[]): Promise<string> {
     this.#at(host);
-    return brokerIds.length > 1 ? this.lossesOfSeveral : this.losses;
+    if (brokerIds.length > 1) return this.lossesOfSeveral;
+    return this.outOfSync.has(brokerIds[0]!) ? '' : this.losses;
   }
 
   async setFeatureLevel({ host }: BrokerAddress, name: string, level: number): Promise<boolean> {

@@ -75,8 +75,10 @@ export class MemoryKubernetes implements Kubernetes, Stores {
   readonly calls: Call[] = [];
   /** May throw before or after the effect of a call. */
   intercept: ((call: Call, when: 'before' | 'after') => void) | undefined;
-  /** Simulates an admission policy: changes an object that a controller applies, or throws to reject it. */
+  /** Simulates an admission policy: changes an object that a controller applies or creates, or throws to reject it. */
   admission: ((object: KubeObject) => KubeObject) | undefined;
+  /** The same for the result of a patch. */
+  patchAdmission: ((object: KubeObject) => KubeObject) | undefined;
   /** Called for each field that is read from an object of a store, such as `spec.listeners[].name`. */
   onRead: ((object: KubeObject, path: string) => void) | undefined;
   /** While true, stores show the state of the last `sync`. */
@@ -110,8 +112,13 @@ export class MemoryKubernetes implements Kubernetes, Stores {
     });
   }
 
-  async dryRun(type: ResourceType, object: KubeObject): Promise<void> {
-    await this.#call('dryRun', type, keyOf(object), () => this.#admitted(stored(this.#written(object))));
+  async dryRun<T extends KubeObject>(type: ResourceType, object: T): Promise<T> {
+    return this.#call(
+      'dryRun',
+      type,
+      keyOf(object),
+      () => this.#admitted(stored(this.#written(object))) as T,
+    );
   }
 
   async applyStatus<T extends KubeObject>(type: ResourceType, object: T): Promise<T> {
@@ -141,7 +148,7 @@ export class MemoryKubernetes implements Kubernetes, Stores {
       const entry = this.#existing(type, key);
       this.#assertPreconditions(entry, (patch as { readonly metadata?: Partial<ObjectMeta> }).metadata ?? {});
       const object = mergePatch(asJson(entry.object), patch as Json) as unknown as KubeObject;
-      return this.#update(entry, object, `${fieldManager}/Update`) as T;
+      return this.#update(entry, this.patchAdmission?.(object) ?? object, `${fieldManager}/Update`) as T;
     });
   }
 

@@ -5,8 +5,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 
-import type { KubeObject, ObjectKey, ObjectMeta } from '../../operator/runtime/kubernetes.ts';
-import { keyOf } from '../../operator/runtime/kubernetes.ts';
+import type { KubeObject, ObjectKey, ObjectMeta, ResourceType } from '../../operator/runtime/kubernetes.ts';
+import { keyOf, KubeError } from '../../operator/runtime/kubernetes.ts';
 import {
   configMaps,
   nodes,
@@ -65,8 +65,8 @@ export class MemoryWorkloads {
   restartSteps = 0;
   /** Returns the scheduler's message for a pod that fits on no node. */
   unschedulable: (pod: Pod) => string | undefined = () => undefined;
-  /** Simulates a quota that prevents the StatefulSet controller from creating pods. */
-  refusesPods = false;
+  /** Returns true for a pod whose broker runs, but does not become ready. */
+  staysUnready: (pod: Pod) => boolean = () => false;
   /** Storage classes that do not exist. */
   readonly missingClasses: Set<string> = new Set();
   /** Images that no registry has. */
@@ -124,9 +124,9 @@ export class MemoryWorkloads {
     const { replicas } = set.spec;
     for (let ordinal = 0; ordinal < replicas; ordinal++) {
       const key = { namespace, name: `${name}-${ordinal}` };
-      this.#makeClaims(set, key.name);
+      if (!this.#makeClaims(set, key.name)) continue;
       const pod = this.#kubernetes.find<Pod>(pods, key);
-      if (pod === undefined && !this.refusesPods) this.#makePod(set, key.name);
+      if (pod === undefined) this.#makePod(set, key.name);
     }
     this.#adoptPods(set);
     for (const pod of this.#kubernetes.all<Pod>(pods)) {
@@ -150,18 +150,19 @@ export class MemoryWorkloads {
     }
   }
 
-  #makeClaims(set: StatefulSet, pod: string): void {
+  /** Returns true if all claims exist afterwards. */
+  #makeClaims(set: StatefulSet, pod: string): boolean {
     const { namespace = '' } = set.metadata;
-    for (const template of set.spec.volumeClaimTemplates) {
+    return set.spec.volumeClaimTemplates.every((template) => {
       const name = `${template.metadata.name}-${pod}`;
-      if (this.#kubernetes.find(volumeClaims, { namespace, name }) !== undefined) continue;
-      this.#kubernetes.create<PersistentVolumeClaim>(volumeClaims, {
+      if (this.#kubernetes.find(volumeClaims, { namespace, name }) !== undefined) return true;
+      return this.#create<PersistentVolumeClaim>(volumeClaims, {
         apiVersion: 'v1',
         kind: 'PersistentVolumeClaim',
         metadata: { ...template.metadata, name, namespace },
         spec: template.spec,
       });
-    }
+    });
   }
 
   #makePod(set: StatefulSet, name: string): void {
@@ -169,12 +170,18 @@ export class MemoryWorkloads {
     const { metadata, spec } = set.spec.template;
     const labels = { ...metadata.labels, 'statefulset.kubernetes.io/pod-name': name };
     const pod: ObjectMeta = { ...metadata, name, namespace, labels, ownerReferences: [ownerOf(set)] };
-    this.#kubernetes.create<Pod>(pods, {
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: pod,
-      spec: spec as unknown as PodSpec,
-    });
+    this.#create<Pod>(pods, { apiVersion: 'v1', kind: 'Pod', metadata: pod, spec: spec as unknown as PodSpec });
+  }
+
+  /** Returns false if an admission policy rejects the object. The next step tries again. */
+  #create<T extends KubeObject>(type: ResourceType, object: T): boolean {
+    try {
+      this.#kubernetes.create(type, this.#kubernetes.admission?.(object) ?? object);
+      return true;
+    } catch (error) {
+      if (error instanceof KubeError && [403, 422, 500].includes(error.status)) return false;
+      throw error;
+    }
   }
 
   /** Gives the pod a node in one of the zones that it requires. Tests use `unschedulable` if there is none. */
@@ -215,6 +222,7 @@ export class MemoryWorkloads {
       present.add(uid);
       const running = this.#running.get(uid);
       if (running === undefined) this.#start(pod);
+      else if (this.staysUnready(pod)) continue;
       else if (running.steps > 0 && --running.steps === 0) {
         if (running.crashes > 0 && !isStarting(pod)) this.#start(pod, running.crashes);
         else this.#report(pod, running, undefined);

@@ -29,7 +29,7 @@ export class RecordedKubernetes implements Kubernetes {
     return this.#record('apply', type, this.#kubernetes.apply(type, object));
   }
 
-  dryRun(type: ResourceType, object: KubeObject): Promise<void> {
+  dryRun<T extends KubeObject>(type: ResourceType, object: T): Promise<T> {
     return this.#record('apply', type, this.#kubernetes.dryRun(type, object));
   }
 

@@ -1,0 +1,32 @@
+/** Reads the message with which a ResourceQuota rejects a pod. The operator may not read the quotas themselves. */
+import type { Pod } from './objects.ts';
+import { amountsBeyond } from './pod-resources.ts';
+import { quantityOf } from './quantity.ts';
+
+export const isQuotaRefusal = (message: string): boolean => message.includes('exceeded quota: ');
+
+/** Returns a list of the message, such as `used: pods=3,requests.memory=6Gi`. */
+function amountsIn(message: string, list: 'requested' | 'used' | 'limited'): ReadonlyMap<string, number> {
+  const [, items = ''] = new RegExp(`, ${list}: (\\S+)`).exec(message) ?? [];
+  return new Map(
+    [...items.matchAll(/([^,=]+)=([^,]+)/g)].map(([, name = '', amount]) => [name, quantityOf(amount) ?? 0]),
+  );
+}
+
+/** Returns how much of a resource of the quota a pod uses. */
+function usageOf({ spec }: Pod, resource: string): number {
+  if (resource === 'pods' || resource === 'count/pods') return 1;
+  const { requests, limits } = amountsBeyond(spec ?? { containers: [] }, undefined);
+  const amounts = resource.startsWith('limits.') ? limits : requests;
+  return quantityOf(amounts[resource.replace(/^(limits|requests)\./, '')]) ?? 0;
+}
+
+/** Returns true if the quota would also reject the pod after the pod `replaced` has ended. */
+export function exceedsQuotaWithout(message: string, replaced: Pod): boolean {
+  const [requested, used] = [amountsIn(message, 'requested'), amountsIn(message, 'used')];
+  return [...amountsIn(message, 'limited')].some(([resource, limit]) => {
+    const then = (used.get(resource) ?? 0) - usageOf(replaced, resource) + (requested.get(resource) ?? 0);
+    // Quotas count in thousandths. Sums of fractions have rounding errors far below that.
+    return then - limit > 0.0005;
+  });
+}
