@@ -4,7 +4,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
-import type { Pod } from '../../operator/broker-cluster/objects.ts';
+import { fieldManager } from '../../operator/api/v1alpha1/group.ts';
+import { selectorLabels } from '../../operator/broker-cluster/names.ts';
+import type { Pod, PodDisruptionBudget } from '../../operator/broker-cluster/objects.ts';
 import { objectPath } from '../../operator/kube/resource-path.ts';
 import { conditionOf } from '../../operator/runtime/conditions.ts';
 import type { KubeObject, ResourceType } from '../../operator/runtime/kubernetes.ts';
@@ -112,6 +114,22 @@ describe('evictions', { skip }, () => {
     assert.equal(await evictable(cluster, 3), '1,2,3');
   });
 
+  test('the budget of an earlier operator is replaced', async () => {
+    const { metadata } = (await administrator.find<Budget>(disruptionBudgets, cluster.key))!;
+    const earlier = {
+      apiVersion: 'policy/v1',
+      kind: 'PodDisruptionBudget',
+      metadata: { ...cluster.key, labels: metadata.labels, ownerReferences: metadata.ownerReferences },
+      spec: { maxUnavailable: 1, selector: { matchLabels: selectorLabels(cluster.key.name) } },
+    };
+    const apply = ['apply', '--server-side', `--field-manager=${fieldManager}`, '-f', '-'];
+    await administrator.kubectl(apply, JSON.stringify(earlier));
+    await until('the budget has minAvailable', async () => {
+      const budget = await administrator.find<PodDisruptionBudget>(disruptionBudgets, cluster.key);
+      return budget?.spec.minAvailable === 2;
+    });
+  });
+
   test('while a quota keeps the pod of a broker away, no other one can be evicted', async () => {
     await createPolicy(quotas, cluster, { hard: { pods: 2 } });
     await administrator.delete(pods, await cluster.pod());
@@ -177,6 +195,15 @@ describe('quotas and LimitRanges', { skip, concurrency: true }, () => {
       assert.equal((await cluster.pod()).metadata.uid, uid);
       assert.deepEqual((await cluster.statefulSet())?.spec.template, set?.spec.template);
     });
+
+  test('a misspelled field of the template is reported, and stops no broker', async () => {
+    const cluster = await serving('misspelled');
+    const { uid } = (await cluster.pod()).metadata;
+    await cluster.edit({ template: { spec: { nodeSelectr: { disk: 'fast' } } } });
+    await cluster.becomes('True ObjectRefused', 'Stalled');
+    assert.match(await messageOf(cluster), /nodeSelectr/);
+    assert.equal((await cluster.pod()).metadata.uid, uid);
+  });
 
   test('a LimitRange with a minimum does not prevent an update', async () => {
     const cluster = await newCluster('min');

@@ -170,7 +170,12 @@ export class MemoryWorkloads {
     const { metadata, spec } = set.spec.template;
     const labels = { ...metadata.labels, 'statefulset.kubernetes.io/pod-name': name };
     const pod: ObjectMeta = { ...metadata, name, namespace, labels, ownerReferences: [ownerOf(set)] };
-    this.#create<Pod>(pods, { apiVersion: 'v1', kind: 'Pod', metadata: pod, spec: spec as unknown as PodSpec });
+    this.#create<Pod>(pods, {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: pod,
+      spec: spec as unknown as PodSpec,
+    });
   }
 
   /** Returns false if an admission policy rejects the object. The next step tries again. */
