@@ -30,7 +30,13 @@ export async function servedRecords(
   const records: ServedRecord[] = [];
   for (let fetchOffset: number = stored.log.logStartOffset; fetchOffset < lastStableOffset; ) {
     const partitions = [fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes: 1_000_000 })];
-    const request = fetchRequest({ isolationLevel: 1, topics: [fetchRequestTopic({ topic, partitions })] });
+    // A read finds nothing if compaction replaces its segment meanwhile. The broker reads again after `maxWaitMs`.
+    const request = fetchRequest({
+      isolationLevel: 1,
+      minBytes: 1,
+      maxWaitMs: 100,
+      topics: [fetchRequestTopic({ topic, partitions })],
+    });
     const { responses } = await askBroker(ports, address, { api: fetchApi, version: 12, request });
     const response = responses[0]!.partitions[0]!;
     assert.equal(errorName(response.errorCode), 'NONE');
