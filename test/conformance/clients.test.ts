@@ -247,10 +247,12 @@ for (const { kind, skip } of clients) {
         await fixture.servedTopic(topic);
         await client.transact({ transactionalId: topic, topic, aborted: 'aborted', committed: 'committed' });
         const cluster = clusterAt(fixture.peer.bootstrap, patienceMs);
-        await eventually(async () => {
-          assert.deepEqual(await committedValues(cluster, topic, 0), ['committed']);
-        });
-        cluster.close();
+        // The last marker may be written after the response. Only that is a reason to read again.
+        let values: string[] = [];
+        await eventually(async () =>
+          assert.notDeepEqual((values = await committedValues(cluster, topic, 0)), []),
+        ).finally(() => cluster.close());
+        assert.deepEqual(values, ['committed']);
       });
     }
 

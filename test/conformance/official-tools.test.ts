@@ -72,7 +72,9 @@ describe('official tools', { skip }, () => {
       let expected = await run(step, reference);
       let actual = await run(step, subject);
       const deadline = performance.now() + patienceMs;
-      while (step.readOnly === true && actual !== expected && performance.now() < deadline) {
+      // A consumer that waits for a number of records has no reason to print other ones the next time.
+      const maySettle = step.readOnly === true && !step.args.includes('--max-messages');
+      while (maySettle && actual !== expected && performance.now() < deadline) {
         await sleep(settlePollMs);
         expected = await run(step, reference);
         actual = await run(step, subject);

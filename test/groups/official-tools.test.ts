@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { coordinatorPartition } from '../../broker/host/coordinator/coordinator-partition.ts';
 import { OfficialTools, type ToolName } from '../env/official-tools.ts';
-import { patienceMs } from '../env/patience.ts';
+import { longWaitMs, patienceMs } from '../env/patience.ts';
 import { type Peer, startPeer } from '../env/peer.ts';
 import { removeFolder, temporaryFolder } from '../env/process.ts';
 import { skipWithout } from '../env/toolchain.ts';
@@ -267,7 +267,8 @@ describe('kafka-consumer-groups', { skip }, () => {
 
   test('kafka-console-consumer continues at the committed offset of its group', async () => {
     const [, caudal] = peers;
-    const consume = async (...more: string[]): Promise<number> => {
+    /** Returns the partition and offset of each record. */
+    const consume = async (count: number): Promise<string[]> => {
       const args = [
         '--bootstrap-server',
         caudal!.bootstrap,
@@ -277,11 +278,16 @@ describe('kafka-consumer-groups', { skip }, () => {
         'java',
         '--from-beginning',
       ];
-      const { stdout } = await tools.run('console-consumer', [...args, ...more]);
-      return stdout.split('\n').filter((line) => line === 'value').length;
+      const limits = ['--max-messages', String(count), '--timeout-ms', String(longWaitMs)];
+      const places = ['partition', 'offset'].flatMap((field) => [
+        '--formatter-property',
+        `print.${field}=true`,
+      ]);
+      const { stdout } = await tools.run('console-consumer', [...args, ...limits, ...places]);
+      return stdout.split('\n').filter((line) => line.endsWith('value'));
     };
-    assert.equal(await consume('--max-messages', '4', '--timeout-ms', '20000'), 4);
-    assert.equal(await consume('--timeout-ms', '4000'), 2);
+    const read = [...(await consume(4)), ...(await consume(2))];
+    assert.equal(new Set(read).size, 6, read.join('\n'));
   });
 
   test('dump-log --offsets-decoder reads the records of classic groups', async () => {
