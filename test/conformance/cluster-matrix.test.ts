@@ -12,7 +12,6 @@ import { RollingKills } from '../env/rolling-kills.ts';
 import { Fixture } from './fixture.ts';
 import { BrokerRequests } from './group/broker-requests.ts';
 import { columns } from './group/columns.ts';
-import { lostPartitions } from './group/failures.ts';
 import { brokerSettings, declareMatrix, isSelected } from './group/matrix.ts';
 import { scenarios } from './group/scenarios.ts';
 
@@ -51,13 +50,6 @@ await declareMatrix({
   fixture: () => fixture,
   isEveryday: (column, { title }) => clientOf.get(title) === column,
   clientsAtOnce: isSelected ? 3 : columns.length,
-  knownErrors: [
-    // If the coordinator moves right after an assignment, librdkafka never fetches: https://github.com/confluentinc/librdkafka/issues/5586
-    /Failed to fetch committed offsets for 0 partition\(s\).*Not coordinator/,
-    // A generation is stored only with its assignment, as in Apache Kafka. If the coordinator dies earlier, its successor
-    // rejects that generation.
-    new RegExp(lostPartitions),
-  ],
 });
 
 test('each broker was killed, and everything is replicated again', async (t) => {

@@ -20,7 +20,7 @@ before(async () => {
   requests.close();
 });
 after(async () => {
-  await fixture.close();
+  await fixture?.close();
 });
 
 const { outcomes, isPartial } = await declareMatrix({ fixture: () => fixture, clientsAtOnce: 5 });

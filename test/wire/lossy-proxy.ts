@@ -1,5 +1,5 @@
 /**
- * A proxy that loses chosen responses. After a lost response, the connection stays open and silent until the client closes it.
+ * A proxy that loses or changes chosen responses. After a lost response, the connection stays open and silent until the client closes it.
  * The proxy forwards one request at a time, so it cannot serve producers with acks=0.
  */
 import { once } from 'node:events';
@@ -12,7 +12,9 @@ interface ProxyOptions {
   /** `host:port` of the broker. */
   readonly broker: string;
   /** Gets both frames without their length fields. */
-  readonly isLost: (request: Uint8Array, response: Uint8Array) => boolean;
+  readonly isLost?: (request: Uint8Array, response: Uint8Array) => boolean;
+  /** Returns the response that the client gets. */
+  readonly changed?: (request: Uint8Array, response: Uint8Array) => Uint8Array;
 }
 
 /** Listens on 127.0.0.1. Returns a function that stops listening. */
@@ -33,8 +35,8 @@ async function serve(socket: Socket, options: ProxyOptions): Promise<void> {
     broker.send(withLength(request));
     const response = await next(broker);
     if (response === undefined) break;
-    if (options.isLost(request, response)) await client.closed;
-    else client.send(withLength(response));
+    if (options.isLost?.(request, response) === true) await client.closed;
+    else client.send(withLength(options.changed?.(request, response) ?? response));
   }
   await Promise.all([client.close(), broker?.close()]);
 }

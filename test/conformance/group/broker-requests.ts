@@ -3,6 +3,8 @@
  * retried while it is away. A retry changes nothing twice.
  */
 import assert from 'node:assert/strict';
+import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
+import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { nodeCrc32c } from '../../../broker/os/checksum.ts';
 import { nodeCompression } from '../../../broker/os/compression.ts';
 import type { CompressionName } from '../../../broker/port/compression.ts';
@@ -145,6 +147,17 @@ export class BrokerRequests {
   endOffsets(topic: string, partitions: number): Promise<ReadonlyMap<number, number>> {
     const query = { topic, partitions: numbersBelow(partitions), timestamp: latestTimestamp };
     return listOffsets(this.#cluster, query);
+  }
+
+  /** The leader epoch of the group's partition of __consumer_offsets. It rises when the group gets a new or restarted coordinator. */
+  coordinatorEpoch(groupId: string): Promise<number> {
+    return this.#cluster.retry(async () => {
+      const [described] = await describeTopics(this.#cluster, [offsetsTopicName]);
+      const partitions = described?.topic?.partitions ?? [];
+      // The first request of a group creates the topic.
+      if (partitions.length === 0) return 0;
+      return partitions[coordinatorPartition(groupId, partitions.length)]!.leaderEpoch;
+    });
   }
 
   /** The state of a group, for the message of a failure. */

@@ -24,8 +24,8 @@ export interface Column {
   readonly agreesOn?: Assignor;
   /** Unsupported scenarios: title and reason. */
   readonly cannot: Readonly<Record<string, string>>;
-  /** Maximum number of attempts per scenario: 2 for clients whose new code sometimes hangs. */
-  readonly tries: number;
+  /** The reason why a member may join only when the others have taken their assignments. */
+  readonly joinsInTurn?: string;
 }
 
 const eagerOnly = 'members revoke all partitions in each rebalance';
@@ -35,11 +35,13 @@ const namesOnly = 'subscribes to topics only by name';
 const sometimesStuck = 'sometimes revokes all partitions when its topics change, and does not rejoin';
 const noReturn = 'cannot leave the group temporarily';
 const topicGone = 'its stream ends when one of its topics does not exist';
+/** The coordinator then treats these partitions as free, as in Apache Kafka. If one of them moves at that moment, it has two owners. */
+const earlyReport = 'may report that it owns no partitions while it takes its first assignment';
 
 const classic = (
   name: string,
   kind: ClientKind,
-  rest: Partial<Pick<Column, 'agreesOn' | 'cannot' | 'tries'>> = {},
+  rest: Partial<Pick<Column, 'agreesOn' | 'cannot' | 'joinsInTurn'>> = {},
 ): Column => ({
   name,
   kind,
@@ -47,14 +49,13 @@ const classic = (
   agreesOn: 'range',
   cannot: {},
   ...rest,
-  tries: rest.tries ?? 1,
 });
 
 /** The same client with the consumer group protocol (KIP-848). */
 const consumer = (
   name: string,
   kind: ClientKind,
-  rest: Partial<Pick<Column, 'agreesOn' | 'cannot' | 'tries'>> = {},
+  rest: Partial<Pick<Column, 'agreesOn' | 'cannot' | 'joinsInTurn'>> = {},
 ): Column => ({
   name: `${name}, KIP-848`,
   kind,
@@ -62,14 +63,13 @@ const consumer = (
   agreesOn: 'range',
   cannot: {},
   ...rest,
-  tries: rest.tries ?? 1,
 });
 
 export const columns: readonly Column[] = [
   classic('java', java),
   classic('librdkafka', confluent),
   consumer('java', java),
-  consumer('librdkafka', confluent),
+  consumer('librdkafka', confluent, { joinsInTurn: earlyReport }),
   classic('franz-go', franz),
   consumer('franz-go', franz),
   classic('sarama', sarama, {
@@ -90,7 +90,6 @@ export const columns: readonly Column[] = [
     },
   }),
   classic('@platformatic/kafka', platformatic, {
-    tries: 2,
     agreesOn: 'roundrobin',
     cannot: {
       'subscription by regular expression': namesOnly,
@@ -102,7 +101,6 @@ export const columns: readonly Column[] = [
     },
   }),
   consumer('@platformatic/kafka', platformatic, {
-    tries: 2,
     cannot: {
       'a member is paused for longer than its session timeout': 'does not rejoin after its session timeout',
       'a static member restarts without a rebalance': noReturn,

@@ -85,23 +85,27 @@ async function staticRestart(trial: ScenarioRun): Promise<void> {
 const revokedFrom = (member: Member): string[] =>
   member.history.flatMap((event) => (event.event === 'revoked' ? event.partitions : []));
 
-export const lostPartitions = 'a member has lost its partitions';
-
 async function cooperative(trial: ScenarioRun): Promise<void> {
   const topic = await trial.topic(partitions);
   const all = partitionsOf(topic, partitions);
   // With KIP-848, cooperative rebalances are the default.
   const assignor = trial.column.protocol === 'classic' ? ({ assignor: 'cooperative-sticky' } as const) : {};
+  const wasForced = await trial.watchCoordinator();
   const first = await trial.join({ topics: [topic], ...assignor });
   await trial.untilShared([first], all);
   const second = await trial.join({ topics: [topic], ...assignor });
   await trial.untilShared([first, second], all);
-  assert.ok(!first.history.some(({ event }) => event === 'lost'), lostPartitions);
-  assert.deepEqual(
-    revokedFrom(first).toSorted(),
-    second.owned,
-    'only the partitions that move may be revoked',
-  );
+  if (!(await wasForced([first, second]))) {
+    assert.ok(
+      !first.history.some(({ event }) => event === 'lost'),
+      'a member may lose its partitions only with its coordinator',
+    );
+    assert.deepEqual(
+      revokedFrom(first).toSorted(),
+      second.owned,
+      'only the partitions that move may be revoked',
+    );
+  }
   const written = await trial.write(topic, partitions);
   await trial.untilRead([first, second], written);
 }

@@ -10,6 +10,8 @@ import { KcatRecords, recordFormat } from '../kcat-records.ts';
 import { type JoinOptions, Member, type MemberEvent, partitionName } from './member.ts';
 
 const leaveLimitMs = 20_000;
+/** kcat exits with this error, and users start it again: https://github.com/confluentinc/librdkafka/issues/5586 */
+const noOffsets = /Failed to fetch committed offsets for 0 partition\(s\).*Not coordinator/;
 /** `(memberid m): assigned: t [0]`, or `: incremental assignment of 1 partition(s) (memberid m, ...): t [0]` */
 const rebalanced =
   /^% Group .* rebalanced\b.*?: (?:incremental )?(assign|revoke)([^:]*): ?((?:\S+ \[\d+\](?:, )?)*)$/;
@@ -43,25 +45,38 @@ function argumentsOf(options: JoinOptions): string[] {
 }
 
 export class KcatMember extends Member {
-  readonly #child: ChildProcess;
+  readonly #arguments: readonly string[];
+  #child: ChildProcess;
+  #isEnding = false;
 
   constructor(name: string, connection: readonly string[], options: JoinOptions) {
     super(name, {
       commit: () => Promise.reject(new ClientError('kcat', { message: 'commits only automatically' })),
       seekToTime: () => Promise.reject(new ClientError('kcat', { message: 'kcat cannot seek in a group' })),
       leave: async () => {
+        this.#isEnding = true;
         await stopChild(this.#child, 'SIGINT', leaveLimitMs);
       },
     });
-    this.#child = adopt(spawn('kcat', [...connection, ...argumentsOf(options)], { stdio: 'pipe' }));
+    this.#arguments = [...connection, ...argumentsOf(options)];
+    this.#child = this.#start();
+  }
+
+  #start(): ChildProcess {
+    const child = spawn('kcat', this.#arguments, { stdio: 'pipe' });
     const records = new KcatRecords();
-    this.#child.stdout?.on('data', (chunk: Buffer) => {
+    child.stdout.on('data', (chunk: Buffer) => {
       const read = records.take(chunk);
       if (read.length > 0) this.receive({ event: 'records', records: read });
     });
-    if (this.#child.stderr !== null) {
-      createInterface({ input: this.#child.stderr }).on('line', (line) => this.#line(line));
-    }
+    createInterface({ input: child.stderr }).on('line', (line) => this.#line(line));
+    const failuresBefore = this.failures.length;
+    child.once('close', () => {
+      if (this.#isEnding || !this.failures.slice(failuresBefore).some((line) => noOffsets.test(line))) return;
+      this.receive({ event: 'lost', partitions: this.owned });
+      this.#child = this.#start();
+    });
+    return adopt(child);
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -69,6 +84,7 @@ export class KcatMember extends Member {
   }
 
   kill(): Promise<boolean> {
+    this.#isEnding = true;
     return stopChild(this.#child, 'SIGKILL');
   }
 

@@ -1,8 +1,8 @@
 /**
  * Declares a test for each client and each group scenario that it supports. Clients run in parallel, on the brokers of one fixture.
- * CAUDAL_CLIENT and CAUDAL_SCENARIO select a part by regular expression.
+ * Each scenario has one attempt. CAUDAL_CLIENT and CAUDAL_SCENARIO select a part by regular expression.
  */
-import { describe, test, type TestContext } from 'node:test';
+import { describe, test } from 'node:test';
 import { skipWithout } from '../../env/toolchain.ts';
 import type { AnyFixture } from '../fixture.ts';
 import { type Column, columns } from './columns.ts';
@@ -45,18 +45,10 @@ interface MatrixOptions {
   readonly isEveryday?: (column: Column, scenario: Scenario) => boolean;
   /** Number of clients that run concurrently. Members poll and commit all the time, so too many of them overload a slow machine. */
   readonly clientsAtOnce: number;
-  /** Errors with a known cause that Apache Kafka has too. A scenario that fails with one of them has a second attempt. */
-  readonly knownErrors?: readonly RegExp[];
 }
 
-/**
- * With KIP-848, librdkafka may report that it owns no partitions while it still passes an assignment to the application. The coordinator
- * then treats these partitions as free, as in Apache Kafka. Java and franz-go check the same rule without a second attempt.
- */
-const earlyReport = /confluent-kafka-python m\d+ was given librdkafkaKIP848-/;
-
 export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> {
-  const { fixture, isEveryday = () => true, clientsAtOnce, knownErrors = [] } = options;
+  const { fixture, isEveryday = () => true, clientsAtOnce } = options;
   const chosen = columns.filter(({ name }) => wantedColumns.test(name));
   const skips = new Map(
     await Promise.all(
@@ -66,26 +58,12 @@ export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> 
   const outcomes = new Outcomes();
 
   async function runScenario(column: Column, scenario: Scenario): Promise<void> {
+    outcomes.set(column, scenario.title, 'FAILS');
     const trial = new ScenarioRun(column, fixture());
     try {
       await scenario.run(trial);
     } finally {
       await trial.end();
-    }
-  }
-
-  async function runWithRetries(column: Column, scenario: Scenario, context: TestContext): Promise<void> {
-    outcomes.set(column, scenario.title, 'FAILS');
-    for (let attempt = 1; ; attempt++) {
-      try {
-        await runScenario(column, scenario);
-        break;
-      } catch (error) {
-        const isKnown = [earlyReport, ...knownErrors].some((known) => known.test(String(error)));
-        const tries = isKnown ? 2 : column.tries;
-        if (attempt >= tries) throw error;
-        context.diagnostic(`${column.name}, ${scenario.title}: retry after ${String(error)}`);
-      }
     }
     outcomes.set(column, scenario.title, 'yes');
   }
@@ -96,7 +74,7 @@ export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> 
         for (const scenario of scenarios) {
           if (column.cannot[scenario.title] !== undefined || !wantedScenarios.test(scenario.title)) continue;
           if (!isSelected && !isEveryday(column, scenario)) continue;
-          test(scenario.title, (context) => runWithRetries(column, scenario, context));
+          test(scenario.title, () => runScenario(column, scenario));
         }
       });
     }

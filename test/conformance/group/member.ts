@@ -73,6 +73,11 @@ export class Member {
     return this.records.map(placeOf);
   }
 
+  /** True if it has lost partitions or had an error. It may then have rejoined. */
+  get wasInterrupted(): boolean {
+    return this.failures.length > 0 || this.history.some(({ event }) => event === 'lost');
+  }
+
   /** Commits the offsets of all records that it has read. */
   commit(): Promise<void> {
     return this.#control.commit();

@@ -1,6 +1,7 @@
 /** The members of a group share its partitions, and each group reads all records. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Member } from './member.ts';
 import type { Scenario } from './scenario.ts';
 import { partitionsOf, type ScenarioRun } from './trial.ts';
 
@@ -17,19 +18,33 @@ async function fanOut(trial: ScenarioRun): Promise<void> {
   }
 }
 
+/** Resolves when the members share the partitions. They join at the same time, if the client allows that. */
+async function joinAll(trial: ScenarioRun, topic: string, count: number): Promise<Member[]> {
+  const atOnce = trial.column.joinsInTurn === undefined ? count : 1;
+  const members: Member[] = [];
+  while (members.length < count) {
+    // Once each partition has its own member, further members move none.
+    const length = members.length < partitions ? atOnce : count - members.length;
+    members.push(...(await Promise.all(Array.from({ length }, () => trial.join({ topics: [topic] })))));
+    await trial.untilShared(members, partitionsOf(topic, partitions));
+  }
+  return members;
+}
+
 const shares =
   (count: number) =>
   async (trial: ScenarioRun): Promise<void> => {
     const topic = await trial.topic(partitions);
-    const members = await Promise.all(Array.from({ length: count }, () => trial.join({ topics: [topic] })));
-    await trial.untilShared(members, partitionsOf(topic, partitions));
+    const wasForced = await trial.watchCoordinator();
+    const members = await joinAll(trial, topic, count);
     const idle = members.filter((member) => member.owned.length === 0);
     assert.equal(idle.length, Math.max(0, count - partitions), 'surplus members must be idle');
     const written = await trial.write(topic, partitions);
     await trial.untilRead(members, written);
     const read = members.flatMap((member) => member.places);
     assert.deepEqual(
-      read.toSorted(),
+      // After a rebalance, the next owner reads the uncommitted records again.
+      ((await wasForced(members)) ? [...new Set(read)] : read).toSorted(),
       written.toSorted(),
       'only the owner of a partition must read its records',
     );

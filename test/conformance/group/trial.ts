@@ -6,7 +6,9 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CompressionName } from '../../../broker/port/compression.ts';
 import type { NewRecord } from '../../../client/batch-encoder.ts';
+import { MachineFault } from '../../env/machine-fault.ts';
 import { patienceMs } from '../../env/patience.ts';
+import { mustHold, Violation } from '../../env/violation.ts';
 import { record } from '../../wire/batch.ts';
 import { type AnyFixture, topicName } from '../fixture.ts';
 import { BrokerRequests } from './broker-requests.ts';
@@ -145,12 +147,17 @@ export class ScenarioRun {
     const evenly = ({ owned }: Member): boolean =>
       owned.length >= Math.floor(share) && owned.length <= Math.ceil(share);
     let since = Number.POSITIVE_INFINITY;
-    await this.until(`${members.length} members share ${partitions.length} partitions`, () => {
-      const owned = members.flatMap((member) => member.owned);
-      const shared = members.every(evenly) && owned.toSorted().join(' ') === partitions.toSorted().join(' ');
-      since = shared ? Math.min(since, performance.now()) : Number.POSITIVE_INFINITY;
-      return performance.now() - since >= stableMs;
-    });
+    const failure = await this.#failureOfWait(
+      `${members.length} members share ${partitions.length} partitions`,
+      () => {
+        const owned = members.flatMap((member) => member.owned);
+        const shared =
+          members.every(evenly) && owned.toSorted().join(' ') === partitions.toSorted().join(' ');
+        since = shared ? Math.min(since, performance.now()) : Number.POSITIVE_INFINITY;
+        return performance.now() - since >= stableMs;
+      },
+    );
+    if (failure !== undefined) throw new MachineFault('timeout', failure);
   }
 
   /** Waits until each record was read by at least one member. */
@@ -170,16 +177,38 @@ export class ScenarioRun {
     });
   }
 
+  /** Waits for a result, such as records that are read. Without it the result is wrong, however slow the machine is. */
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    const failure = await this.#failureOfWait(what, condition);
+    if (failure !== undefined) throw new Violation(failure);
+  }
+
+  async #failureOfWait(
+    what: string,
+    condition: () => boolean | Promise<boolean>,
+  ): Promise<string | undefined> {
     const deadline = performance.now() + patienceMs;
     while (!(await condition())) {
       if (performance.now() > deadline) {
         const members = this.#members.map((member) => `\n  ${member.toString()}`);
         const group = await this.requests.describe(this.prefix);
-        assert.fail(`${what}: not within ${patienceMs} ms${members.join('')}\n  for the broker: ${group}`);
+        return `${what}: not within ${patienceMs} ms${members.join('')}\n  for the broker: ${group}`;
       }
       await sleep(pollMs);
     }
+    return undefined;
+  }
+
+  /**
+   * The returned function tells whether a new coordinator has forced one of `members` to rejoin since this call. The coordinator must have
+   * changed, and the member must have reported the loss of its partitions or an error. As in Apache Kafka, a generation is stored only with
+   * its assignment, so a new coordinator rejects one that had none yet.
+   */
+  async watchCoordinator(): Promise<(members: readonly Member[]) => Promise<boolean>> {
+    const before = await this.requests.coordinatorEpoch(this.prefix);
+    return async (members) =>
+      members.some(({ wasInterrupted }) => wasInterrupted) &&
+      (await this.requests.coordinatorEpoch(this.prefix)) > before;
   }
 
   /** Stops everything that the run started. Fails if a partition had two owners at a time. */
@@ -189,7 +218,7 @@ export class ScenarioRun {
     await Promise.allSettled(this.#members.map((member) => member.leave()));
     await Promise.allSettled(this.#stopsOfLoads.map((stop) => stop()));
     this.requests.close();
-    assert.deepEqual(violations, []);
+    await mustHold('no partition has two owners', () => assert.deepEqual(violations, []));
   }
 }
 

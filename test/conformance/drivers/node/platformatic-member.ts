@@ -18,6 +18,13 @@ type StreamOptions = ConsumeOptions<Bytes, Bytes, Bytes, Bytes>;
 
 const bytes = (data?: Buffer): Buffer | undefined => data;
 
+/**
+ * A member that has used up its retries of a group request never rejoins, so these must outlast the change of a coordinator. Requests to a
+ * leader must give up soon, because their retries go to the same broker.
+ */
+const retryDelay = (_client: object, operation: string, attempt: number): number =>
+  operation === 'fetch' || operation === 'listOffsets' ? 200 : Math.min(200 * attempt, 2_000);
+
 function groupOptions(command: Command): Partial<Options> {
   const instance = command.instanceId === undefined ? {} : { groupInstanceId: command.instanceId };
   if (command.protocol === 'consumer') return { groupProtocol: 'consumer', ...instance };
@@ -50,7 +57,7 @@ export class PlatformaticMember implements DriverMember {
       bootstrapBrokers: bootstrap,
       ...platformaticSecurity,
       retries: 20,
-      retryDelay: 200,
+      retryDelay,
       metadataMaxAge: 1_000,
       ...groupOptions(command),
     } as Options);
@@ -66,6 +73,8 @@ export class PlatformaticMember implements DriverMember {
     const consumer = this.#consumer;
     const cooperative =
       this.#command.assignor === 'cooperative-sticky' || this.#command.protocol === 'consumer';
+    // `close` makes a running rejoin fail. Without a listener, that error is thrown inside of `close`, which then never ends.
+    consumer.on('error', (error) => this.#report(error));
     consumer.on('consumer:group:join', () => this.#ownership.setAssignment(this.#assigned()));
     if (this.#command.protocol === 'consumer') {
       // The client emits no event for changes that come with a heartbeat.
@@ -78,6 +87,10 @@ export class PlatformaticMember implements DriverMember {
     });
     const { reset } = this.#command;
     await this.#open({ mode: 'committed', fallbackMode: reset });
+  }
+
+  #report(error: unknown): void {
+    tell({ event: 'failed', member: this.#command.member, message: String(error) });
   }
 
   #assigned(): (readonly [string, number])[] {
@@ -95,12 +108,11 @@ export class PlatformaticMember implements DriverMember {
       deserializers: { key: bytes, value: bytes, headerKey: bytes, headerValue: bytes },
       ...start,
     } as StreamOptions);
-    const report = (error: unknown): void => tell({ event: 'failed', member, message: String(error) });
     stream.on('error', (error) => {
-      report(error);
+      this.#report(error);
       // The client does not look for a new leader while it retries, so a stream can fail when its broker stops. Applications open a new one.
       if (this.#stream === stream && findErrorBy(error, 'code', NetworkError.code) !== null)
-        this.#open(start).catch(report);
+        this.#open(start).catch((again: unknown) => this.#report(again));
     });
     stream.on('data', ({ topic, partition, offset, timestamp, key, value, headers }) => {
       const record = {

@@ -1,11 +1,15 @@
 """A group member of confluent-kafka for Python (librdkafka)."""
 
+import re
+
 from confluent_kafka import Consumer, TopicPartition
 
 from members import PolledMember, record, tell_failure, tell_ownership, tell_records
 from security import GIVEN
 
 LIMIT = 20
+# After this error librdkafka never reads the assigned partitions: https://github.com/confluentinc/librdkafka/issues/5586
+NO_OFFSETS = re.compile(r"Failed to fetch committed offsets for 0 partition\(s\).*Not coordinator")
 
 
 def configuration(bootstrap, c):
@@ -52,14 +56,19 @@ class ConfluentMember(PolledMember):
 
     def poll(self):
         records = []
+        is_stuck = False
         for message in self.consumer.consume(500, 0.1):
             if message.error() is not None:
                 tell_failure(self.name, message.error())
+                is_stuck = is_stuck or NO_OFFSETS.search(message.error().str()) is not None
                 continue
             at = message.timestamp()[1]
             place = (message.topic(), message.partition(), message.offset())
             records.append(record(*place, at, message.key(), message.value(), message.headers()))
         tell_records(self.name, records)
+        if is_stuck:
+            self.close()
+            self.open()
 
     def do_commit(self):
         self.consumer.commit(asynchronous=False)
