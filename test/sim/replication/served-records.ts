@@ -30,17 +30,14 @@ export async function servedRecords(
   const records: ServedRecord[] = [];
   for (let fetchOffset: number = stored.log.logStartOffset; fetchOffset < lastStableOffset; ) {
     const partitions = [fetchRequestPartition({ partition, fetchOffset, partitionMaxBytes: 1_000_000 })];
-    // A read finds nothing if compaction replaces its segment meanwhile. The broker reads again after `maxWaitMs`.
-    const request = fetchRequest({
-      isolationLevel: 1,
-      minBytes: 1,
-      maxWaitMs: 100,
-      topics: [fetchRequestTopic({ topic, partitions })],
-    });
+    const request = fetchRequest({ isolationLevel: 1, topics: [fetchRequestTopic({ topic, partitions })] });
+    const segment = stored.log.segments[stored.log.segmentIndexFor(fetchOffset)]!;
     const { responses } = await askBroker(ports, address, { api: fetchApi, version: 12, request });
     const response = responses[0]!.partitions[0]!;
     assert.equal(errorName(response.errorCode), 'NONE');
     const batches = splitBatches(wholeRecordBytes(response.records), topic, crc32c);
+    // The response is empty if compaction replaces the segment during the read.
+    if (batches.length === 0 && segment.removed) continue;
     assert.ok(batches.length > 0, `${address} serves nothing at offset ${fetchOffset}`);
     const filter = new AbortedFilter(response.abortedTransactions ?? []);
     for (const { header, bytes } of batches.filter((batch) => filter.accepts(batch)))
