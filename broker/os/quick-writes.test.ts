@@ -13,10 +13,13 @@ const write = { descriptor: 3, bytes: new Uint8Array(8), position: 0 };
 
 /** A device that has been quick so far. `results` are those of the next waits. */
 async function quickDevice(context: TestContext, results: (number | undefined)[]) {
-  const device = { calls: [] as string[], nowMs: 0, writeMs: 0 };
+  const device = { calls: [] as string[], nowMs: 0, writeMs: 0, startMs: 0 };
   context.mock.method(performance, 'now', () => device.nowMs);
   const kernel: KernelWrite = {
-    start: () => true,
+    start() {
+      device.nowMs += device.startMs;
+      return true;
+    },
     wait(timeoutMs) {
       device.calls.push(`wait ${timeoutMs}`);
       return results.shift();
@@ -42,6 +45,20 @@ test('a stalled device stops the event loop once for 1 ms, and not again before 
   assert.doesNotMatch(await callsOf(20), /wait/);
   device.writeMs = 0.2;
   assert.equal(await callsOf(5), 'pool,pool,pool,pool,wait 1');
+});
+
+test('a start that blocks sends the next writes to the thread pool, until they are quick there', async (context) => {
+  const { device, callsOf } = await quickDevice(context, Array(20).fill(8));
+  device.startMs = device.writeMs = 50;
+  assert.equal(await callsOf(10), `wait 0${',pool'.repeat(9)}`);
+  device.startMs = device.writeMs = 0;
+  assert.equal(await callsOf(5), 'pool,pool,pool,pool,wait 1');
+});
+
+test('the time of the start is part of the 1 ms', async (context) => {
+  const { device, callsOf } = await quickDevice(context, [8, 8]);
+  device.startMs = 0.25;
+  assert.equal(await callsOf(2), 'wait 0.75,wait 0.75');
 });
 
 test('a failed write rejects with its error, and a concurrent one uses the thread pool', async (context) => {

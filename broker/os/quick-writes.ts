@@ -2,6 +2,9 @@
 //
 // The event loop waits for a write only once, for `waitMs` at most. It goes on if the device is slower, and asks again each millisecond.
 // Later writes then use the thread pool, until the device is quick again.
+//
+// The start of a write blocks too if the file system does not write directly, like ext4 with `data=journal`. Nothing can limit that one
+// call, but it counts as a wait.
 
 import { getSystemErrorName } from 'node:util';
 import type { KernelWrite } from './linux-aio.ts';
@@ -31,8 +34,11 @@ export class QuickWrites {
   /** Resolves to the number of written bytes. Rejects like `fs.write`. */
   write(write: DirectWrite): Promise<number> {
     const mayWait = this.#inFlight === undefined && this.#quickWrites >= quickWritesMin;
-    if (!mayWait || !this.#kernel.start(write.descriptor, write.bytes, write.position))
-      return this.#measure(write);
+    if (!mayWait) return this.#measure(write);
+    const began = performance.now();
+    if (!this.#kernel.start(write.descriptor, write.bytes, write.position)) return this.#measure(write);
+    const leftMs = Math.max(0, waitMs - (performance.now() - began));
+    if (leftMs === 0) this.#quickWrites = 0;
     this.#inFlight = write;
     return new Promise((resolve, reject) => {
       const collect = (timeoutMs: number): void => {
@@ -47,7 +53,7 @@ export class QuickWrites {
         else reject(errorOf(result));
       };
       // Responses leave before the wait begins, so that followers get the records meanwhile.
-      setImmediate(collect, waitMs);
+      setImmediate(collect, leftMs);
     });
   }
 
