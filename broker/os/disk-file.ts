@@ -1,6 +1,8 @@
 // One open file. `create-durable` opens a second descriptor with O_DSYNC, and with O_DIRECT if the file system supports it. A
 // durable write then takes one system call and one device round trip, without a copy into the page cache. Bytes that are not
 // aligned for O_DIRECT use a third, buffered O_DSYNC descriptor, which is opened when it is first needed.
+//
+// On macOS, O_DSYNC leaves the bytes in the cache of the drive. So a durable write is followed by `fdatasync`, for which libuv uses F_FULLFSYNC.
 
 import * as fs from 'node:fs';
 import { assert } from '../base/assert.ts';
@@ -48,7 +50,7 @@ function writeDirect(write: DirectWrite): Promise<number> {
 export class NodeDiskFile implements DiskFile, AppendedFile {
   readonly path: string;
   readonly #descriptor: number;
-  readonly #durable: boolean;
+  readonly #usesDataSync: boolean;
   #direct: number | undefined;
   #directWorks = true;
   #dataSync: number | undefined;
@@ -57,9 +59,9 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
 
   constructor(path: string, mode: OpenMode) {
     this.path = path;
-    this.#durable = mode === 'create-durable';
+    this.#usesDataSync = mode === 'create-durable' && process.platform !== 'darwin';
     this.#descriptor = withDiskErrors(path, () => fs.openSync(path, flagsOf[mode], 0o644));
-    if (this.#durable) this.#openDirect();
+    if (this.#usesDataSync) this.#openDirect();
   }
 
   size(): number {
@@ -92,7 +94,7 @@ export class NodeDiskFile implements DiskFile, AppendedFile {
     this.#inFlight++;
     deviceWaits.onWrite(1);
     try {
-      if (!this.#durable) {
+      if (!this.#usesDataSync) {
         await this.#writeAll(this.#descriptor, bytes, position);
         await callInThreadPool(this.path, (done) => fs.fdatasync(this.#descriptor, done));
       } else if (

@@ -87,7 +87,9 @@ export const nodeDisk: Disk = {
   lockDirectory: (path: string): DirectoryLock | undefined => withDiskErrors(path, () => lockDirectory(path)),
   space(path: string): DiskSpace {
     const stats = withDiskErrors(path, () => fs.statfsSync(path));
-    return { totalBytes: stats.blocks * stats.bsize, freeBytes: stats.bavail * stats.bsize };
+    // Blocks are counted in `frsize`, which older Nodes lack. On virtiofs, `bsize` is 256 times as large.
+    const unitBytes = stats.frsize || stats.bsize;
+    return { totalBytes: stats.blocks * unitBytes, freeBytes: stats.bavail * unitBytes };
   },
 };
 

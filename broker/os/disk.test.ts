@@ -1,0 +1,47 @@
+// Differences of platforms that the disk adaptor hides. The platform is imitated; test/contract has the rules for all disks.
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { blockBytes } from './aligned-memory.ts';
+import { nodeDisk } from './disk.ts';
+
+/** Lets the adaptor see the mocks of `fs`, until the test ends. */
+function applyMocks(context: TestContext): void {
+  syncBuiltinESMExports();
+  context.after(() => {
+    context.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+}
+
+for (const [title, sizes] of [
+  ['virtiofs, whose block size is that of transfers', { bsize: 1 << 20, frsize: 4096 }],
+  ['a Node without frsize', { bsize: 4096 }],
+  ['a file system that leaves frsize at 0', { bsize: 4096, frsize: 0 }],
+] as const)
+  test(`the space of a disk is right with ${title}`, (context) => {
+    context.mock.method(fs, 'statfsSync', () => ({ blocks: 1000, bavail: 10, ...sizes }));
+    applyMocks(context);
+    assert.deepEqual(nodeDisk.space(tmpdir()), { totalBytes: 4_096_000, freeBytes: 40_960 });
+  });
+
+for (const [platform, syncs] of [
+  ['darwin', 1],
+  ['linux', 0],
+] as const)
+  test(`a durable write on ${platform} is followed by ${syncs} syncs`, async (context) => {
+    const folder = fs.mkdtempSync(join(tmpdir(), 'caudal-disk-'));
+    context.after(() => fs.rmSync(folder, { recursive: true }));
+    context.mock.property(process, 'platform', platform);
+    const fdatasync = context.mock.method(fs, 'fdatasync');
+    applyMocks(context);
+    const file = await nodeDisk.preallocate(join(folder, 'file'), blockBytes);
+    await file.writeDurable(nodeDisk.allocateAligned(blockBytes).fill(7), 0);
+    file.close();
+    assert.equal(fdatasync.mock.callCount(), syncs);
+    assert.equal(fs.readFileSync(join(folder, 'file')).at(-1), 7);
+  });
