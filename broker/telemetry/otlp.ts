@@ -10,6 +10,7 @@ import { NodeSDK } from '@opentelemetry/sdk-node';
 import type { NodeSDKConfiguration } from '@opentelemetry/sdk-node';
 
 import type { Logger } from '../port/logger.ts';
+import { noTracer } from '../port/tracer.ts';
 import { RegistryProducer } from './otlp-metrics.ts';
 import { OtlpTracer, samplingRatio } from './otlp-tracer.ts';
 import type { Telemetry, TelemetryOptions } from './telemetry.ts';
@@ -70,9 +71,15 @@ async function metricExporter(): Promise<PushMetricExporter> {
 
 async function metricReaders({
   metrics,
+  logger,
   version,
 }: TelemetryOptions): Promise<PeriodicExportingMetricReader[]> {
   if (process.env['OTEL_METRICS_EXPORTER'] === 'none') return [];
+  const preference = process.env['OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE']?.toLowerCase();
+  if (preference === 'delta' || preference === 'lowmemory')
+    logger.warn('metrics are exported as cumulative; the preferred temporality has no effect', {
+      preference,
+    });
   const interval = Number(process.env['OTEL_METRIC_EXPORT_INTERVAL'] ?? '');
   const exportIntervalMillis = interval > 0 ? interval : exportIntervalMs;
   return [
@@ -101,7 +108,11 @@ function nameResource({ version, clusterId, nodeId }: TelemetryOptions): void {
   process.env['OTEL_RESOURCE_ATTRIBUTES'] = [...(given === '' ? [] : [given]), ...own].join(',');
 }
 
-export async function startOtlp(options: TelemetryOptions): Promise<Telemetry> {
+/** `signals` tells which ones have an endpoint. The SDK would send the others to localhost. */
+export async function startOtlp(
+  options: TelemetryOptions,
+  signals: { readonly metrics: boolean; readonly traces: boolean },
+): Promise<Telemetry> {
   const { logger, version } = options;
   logDiagnostics(logger);
   nameResource(options);
@@ -109,11 +120,14 @@ export async function startOtlp(options: TelemetryOptions): Promise<Telemetry> {
     contextManager: noContext,
     textMapPropagator: null,
     sampler: keepAll,
-    metricReaders: await metricReaders(options),
+    metricReaders: signals.metrics ? await metricReaders(options) : [],
+    ...(signals.traces ? {} : { spanProcessors: [] }),
     logRecordProcessors: [],
   });
   sdk.start();
-  const tracer = new OtlpTracer(trace.getTracer('caudal', version), samplingRatio(process.env));
+  const tracer = signals.traces
+    ? new OtlpTracer(trace.getTracer('caudal', version), samplingRatio(process.env))
+    : noTracer;
   return { tracer, stop: () => stopWithin(sdk, logger) };
 }
 

@@ -91,9 +91,9 @@ const brokerPart = `
     for (let i = 0; i < 5000; i++) yield [['orders', String(i)], i];
   });
   const span = telemetry.tracer.startRequest('produce', { 'messaging.destination.name': 'orders' });
-  span.set('messaging.batch.message_count', 3);
-  span.child('append').end();
-  span.end('UNKNOWN_TOPIC_OR_PARTITION');
+  span?.set('messaging.batch.message_count', 3);
+  span?.child('append').end();
+  span?.end('UNKNOWN_TOPIC_OR_PARTITION');
   await telemetry.stop();
   console.log(JSON.stringify(warnings));
 `;
@@ -200,6 +200,36 @@ test('exports protobuf by default', async () => {
     assert.match(bodyOf('/v1/traces'), /broker\.produce/);
   });
 });
+
+for (const [signal, path, other] of [
+  ['METRICS', '/v1/metrics', 'TRACES'],
+  ['TRACES', '/v1/traces', 'METRICS'],
+] as const)
+  test(`with only OTEL_EXPORTER_OTLP_${signal}_ENDPOINT, exports only that signal; a delta preference for metrics gets a warning`, async () => {
+    await withReceiver(async (endpoint, received) => {
+      // Without its own endpoint, the other signal must not go to the default address of the SDK.
+      const body = `
+        const { Socket } = await import('node:net');
+        const { connect } = Socket.prototype;
+        Socket.prototype.connect = function (...args) {
+          const { port } = args.flat()[0];
+          if (String(port) !== '${new URL(endpoint).port}') throw new Error('${other} went to port ' + port);
+          return connect.apply(this, args);
+        };
+        ${brokerPart}`;
+      const out = await run(body, {
+        [`OTEL_EXPORTER_OTLP_${signal}_ENDPOINT`]: endpoint + path,
+        OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE: 'Delta',
+        OTEL_TRACES_SAMPLER: 'always_on',
+      });
+      assert.deepEqual([...new Set(received.map((one) => one.path))], [path]);
+      const warning = [
+        'metrics are exported as cumulative; the preferred temporality has no effect',
+        { preference: 'delta' },
+      ];
+      assert.deepEqual(JSON.parse(out), signal === 'METRICS' ? [warning] : []);
+    });
+  });
 
 test('without an endpoint, loads no OpenTelemetry package and creates no spans', async () => {
   const out = await run(

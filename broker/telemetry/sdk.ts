@@ -1,4 +1,4 @@
-// Starts OpenTelemetry if OTEL_EXPORTER_OTLP_ENDPOINT is set. The SDK reads the standard environment variables. Without an
+// Starts OpenTelemetry if the environment has an endpoint for metrics or for traces. The SDK reads the standard variables. Without an
 // endpoint, no OpenTelemetry package is loaded: that saves half a second and 30 MB.
 
 import { noTracer } from '../port/tracer.ts';
@@ -6,9 +6,12 @@ import type { Telemetry, TelemetryOptions } from './telemetry.ts';
 
 export async function startTelemetry(options: TelemetryOptions): Promise<Telemetry> {
   const { env } = process;
-  if ((env['OTEL_EXPORTER_OTLP_ENDPOINT'] ?? '') === '' || env['OTEL_SDK_DISABLED'] === 'true') {
+  const hasEndpoint = (signal: string): boolean =>
+    ['', `${signal}_`].some((part) => (env[`OTEL_EXPORTER_OTLP_${part}ENDPOINT`] ?? '').trim() !== '');
+  const signals = { metrics: hasEndpoint('METRICS'), traces: hasEndpoint('TRACES') };
+  if (!(signals.metrics || signals.traces) || env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true') {
     return { tracer: noTracer, stop: () => Promise.resolve() };
   }
   const { startOtlp } = await import('./otlp.ts');
-  return startOtlp(options);
+  return startOtlp(options, signals);
 }
