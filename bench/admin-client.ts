@@ -165,7 +165,7 @@ export class AdminClient {
     const request = offsetFetchRequest({ groupId, topics });
     const answer = await this.#connection.request(offsetFetchApi, request, { versionMax: 7 });
     const found = answer.topics[0]?.partitions[0];
-    return answer.errorCode !== 0 || found?.errorCode !== 0 ? undefined : found.committedOffset;
+    return answer.errorCode !== 0 || found?.errorCode !== 0 ? undefined : Number(found.committedOffset);
   }
 
   /**

@@ -31,9 +31,9 @@ export class AbortedFilter {
     }
     const { producerId } = batch.header;
     if (batch.isControl) {
-      if (markerIn(batch.bytes, 0)?.kind === 'abort') this.#aborting.delete(producerId);
+      if (markerIn(batch.bytes, 0)?.kind === 'abort') this.#aborting.delete(Number(producerId));
       return false;
     }
-    return !(isTransactionalBatch(batch.bytes, 0) && this.#aborting.has(producerId));
+    return !(isTransactionalBatch(batch.bytes, 0) && this.#aborting.has(Number(producerId)));
   }
 }

@@ -1,4 +1,5 @@
 /** Reads all committed offsets of a group, and commits offsets for a group without members. */
+import type { Long } from '../broker/base/long.ts';
 import { errorCode } from '../broker/protocol/error-codes.ts';
 import {
   offsetCommitApi,
@@ -26,7 +27,7 @@ const byNameVersionMax = 9;
 export interface CommittedOffset {
   readonly topic: string;
   readonly partition: number;
-  readonly offset: number;
+  readonly offset: Long;
   readonly metadata: string;
 }
 

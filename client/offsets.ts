@@ -54,7 +54,7 @@ export function newestTimestamps(
     for (const [leaderId, partitions] of byLeader(route, listed)) {
       if (leaderId < 0) continue;
       const answers = await askLeader(cluster, leaderId, { topic, partitions, timestamp: maxTimestamp });
-      for (const [partition, { timestamp }] of answers) found.set(partition, timestamp);
+      for (const [partition, { timestamp }] of answers) found.set(partition, Number(timestamp));
     }
     return found;
   });

@@ -20,6 +20,7 @@ export const readers: Record<string, [legacy: string, compact: string]> = {
   int32: ['int32', 'int32'],
   uint32: ['uint32', 'uint32'],
   int64: ['int64', 'int64'],
+  long: ['long', 'long'],
   float64: ['float64', 'float64'],
   uuid: ['uuid', 'uuid'],
   string: ['string', 'compactString'],
@@ -54,6 +55,8 @@ export function elementType(context: Context, field: Field): string {
       return 'Uint8Array';
     case 'records':
       return 'RecordBytes';
+    case 'long':
+      return 'Long';
     default:
       return 'number';
   }

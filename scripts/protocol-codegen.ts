@@ -102,6 +102,7 @@ export function generate(schema: Schema, source: string): string {
   const has = (word: string): boolean => new RegExp(`\\b${word}\\b`).test(text);
   const imports: string[] = [];
   if (has('Uuid')) imports.push(`import type { Uuid } from '${up}/../base/brand.ts';`);
+  if (/: Long\b/.test(text)) imports.push(`import type { Long } from '${up}/../base/long.ts';`);
   if (has('zeroUuid')) imports.push(`import { zeroUuid } from '${up}/../base/uuid.ts';`);
   if (has('refuseField')) imports.push(`import { refuseField } from '${up}/protocol-error.ts';`);
   imports.push(`import type { ${schema.kind === 'api' ? 'Api' : 'RecordSchema'} } from '${up}/schema.ts';`);

@@ -11,6 +11,8 @@
 //     replicaId: int32 0-14 strict    `strict`: a value that a version cannot carry is an error, not dropped
 //     maxWaitMs: int32 4+  # remark   comment of the field in the generated code
 //
+// An `int64` becomes a number. A `long` has the same bytes, and is exact also beyond 2^53: it is for values that clients choose.
+//
 // Field order is wire order. In a version that does not allow null for a field, a null string is written as an empty one, and
 // a null array is an error (an empty array has another meaning). A record without tagged fields has `flexible none`.
 
@@ -59,6 +61,7 @@ export const primitives: ReadonlySet<string> = new Set([
   'int32',
   'uint32',
   'int64',
+  'long',
   'float64',
   'uuid',
   'string',

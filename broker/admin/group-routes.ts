@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { type Static, Type } from 'typebox';
 
+import { withLongs } from '../base/long.ts';
 import { groupsAskedMax } from '../limits.ts';
 import type { BrokerView } from '../port/broker-view.ts';
 import type { GroupStatusView } from '../port/group-status.ts';
@@ -114,7 +115,7 @@ const routeSchema = {
 async function* piecesOf(groups: GroupStatusView, groupIds: readonly string[]): AsyncGenerator<string> {
   yield '{"groups":[';
   for (const [at, groupId] of groupIds.entries()) {
-    yield `${at === 0 ? '' : ','}${JSON.stringify(groups.status(groupId))}`;
+    yield `${at === 0 ? '' : ','}${JSON.stringify(groups.status(groupId), withLongs)}`;
     await nextTurn();
   }
   yield ']}';

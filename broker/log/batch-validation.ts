@@ -84,13 +84,16 @@ function checkHeader(bytes: Uint8Array): BatchRefusal | undefined {
 
 /** Checks the producer id, epoch and sequence. Idempotent and transactional producers must set them; others set none. */
 function checkProducerFields(bytes: Uint8Array, attributes: number): BatchRefusal | undefined {
-  if (batchProducerId(bytes, 0) < 0)
+  const producerId = batchProducerId(bytes, 0);
+  // No broker hands out such an id. The log would take two of them for one, and drop batches as duplicates.
+  if (producerId > Number.MAX_SAFE_INTEGER) return invalid('the producer id is above 2^53 - 1');
+  if (producerId < 0)
     return (attributes & attribute.transactional) === 0
       ? undefined
       : invalid('records of a transaction without a producer id');
   if (batchBaseSequence(bytes, 0) < 0 || batchProducerEpoch(bytes, 0) < 0)
     return invalid(
-      `producer ${batchProducerId(bytes, 0)} has epoch ${batchProducerEpoch(bytes, 0)}, sequence ${batchBaseSequence(bytes, 0)}`,
+      `producer ${producerId} has epoch ${batchProducerEpoch(bytes, 0)}, sequence ${batchBaseSequence(bytes, 0)}`,
     );
   return undefined;
 }

@@ -1,8 +1,11 @@
 // Finds offsets by timestamp: the first record at or after a time, and the newest record (KIP-734). The search uses the time index
 // first, then the headers of the batches after the index entry, then the records of one batch.
+//
+// Indexes and headers are compared as numbers, which round above 2^53. That can only make the search begin early. Records are compared exactly.
 
+import type { Long } from '../base/long.ts';
 import { batchHeader, batchLastOffset, batchLeaderEpoch, batchNewestTime } from '../protocol/record-batch.ts';
-import { decodeRecords } from '../protocol/record.ts';
+import { decodeRecords, exactTimestamp, type KafkaRecord } from '../protocol/record.ts';
 import { type Compression, DecompressionError } from '../port/compression.ts';
 import type { ScannedBatch } from './batch-scan.ts';
 import { decompressedPayload, requestBytesMax } from './decompressed-payload.ts';
@@ -12,11 +15,11 @@ import type { Segment } from './segment.ts';
 
 export interface TimestampedOffset {
   readonly offset: number;
-  readonly timestamp: number;
+  readonly timestamp: Long;
   readonly leaderEpoch: number;
 }
 
-type RecordTime = Pick<TimestampedOffset, 'offset' | 'timestamp'>;
+type RecordTime = Pick<KafkaRecord, 'offset' | 'timestamp' | 'largeTimestamp'>;
 
 interface Target {
   readonly log: PartitionLog;
@@ -67,19 +70,22 @@ async function timesOf(batch: ScannedBatch, { compression, log }: Target): Promi
 async function searchSegment(
   segment: Segment,
   position: number,
-  timestamp: number,
+  timestamp: Long,
   target: Target,
 ): Promise<TimestampedOffset | undefined> {
   const { log } = target;
   for await (const batch of batchesOf(log, segment, position)) {
     const { bytes, start } = batch;
     if (batchLastOffset(bytes, start) >= target.limitOffset) return undefined;
-    if (batchNewestTime(bytes, start) < timestamp || batchLastOffset(bytes, start) < log.logStartOffset)
+    if (
+      batchNewestTime(bytes, start) < Number(timestamp) ||
+      batchLastOffset(bytes, start) < log.logStartOffset
+    )
       continue;
     const leaderEpoch = batchLeaderEpoch(bytes, start);
     for (const record of await timesOf(batch, target))
-      if (record.timestamp >= timestamp && record.offset >= log.logStartOffset)
-        return { offset: record.offset, timestamp: record.timestamp, leaderEpoch };
+      if (exactTimestamp(record) >= timestamp && record.offset >= log.logStartOffset)
+        return { offset: record.offset, timestamp: exactTimestamp(record), leaderEpoch };
   }
   return undefined;
 }
@@ -88,32 +94,37 @@ async function searchSegment(
  * Returns the first visible record at or after `timestamp`. Rejects with DiskError, CorruptLogError, DecompressionError,
  * ProtocolError.
  */
-export function offsetForTimestamp(
-  target: Target,
-  timestamp: number,
-): Promise<TimestampedOffset | undefined> {
+export function offsetForTimestamp(target: Target, exact: Long): Promise<TimestampedOffset | undefined> {
   const { indexIntervalBytes } = target.log.config;
+  const timestamp = Number(exact);
   return inSegments(target, async (segment) => {
     if ((segment.knownMaxTimestamp ?? Infinity) < timestamp) return undefined;
     const indexes = await segment.timedIndexes(indexIntervalBytes);
     if (segment.removed || indexes.maxTimestamp.timestamp < timestamp) return undefined;
     const before = indexes.times.lookupBelow(timestamp);
     const position = before === undefined ? 0 : indexes.offsets.lookup(before.relativeOffset);
-    return searchSegment(segment, position, timestamp, target);
+    return searchSegment(segment, position, exact, target);
   });
 }
 
-/** Returns the newest timestamp of a visible record in `segment`, or -1 when it has none. Reads the records themselves. */
-async function newestIn(segment: Segment, target: Target): Promise<number> {
+/** Returns the newest timestamp of a visible record, or -1. Reads the records of all batches that are not older than `from`. */
+async function newestVisible(target: Target, from: number): Promise<Long> {
   const { log } = target;
-  let newest = -1;
-  for await (const batch of batchesOf(log, segment, 0)) {
-    const { bytes, start } = batch;
-    if (batchNewestTime(bytes, start) <= newest || batchLastOffset(bytes, start) < log.logStartOffset)
-      continue;
-    for (const { offset, timestamp } of await timesOf(batch, target))
-      if (offset >= log.logStartOffset && offset < target.limitOffset) newest = Math.max(newest, timestamp);
-  }
+  let newest: Long = -1;
+  await inSegments(target, async (segment) => {
+    if ((segment.knownMaxTimestamp ?? Infinity) < from) return undefined;
+    for await (const batch of batchesOf(log, segment, 0)) {
+      const { bytes, start } = batch;
+      const time = batchNewestTime(bytes, start);
+      const isNewer = typeof newest === 'number' ? time > newest : time >= Number(newest);
+      if (time < from || !isNewer || batchLastOffset(bytes, start) < log.logStartOffset) continue;
+      for (const record of await timesOf(batch, target)) {
+        const isVisible = record.offset >= log.logStartOffset && record.offset < target.limitOffset;
+        if (isVisible && exactTimestamp(record) > newest) newest = exactTimestamp(record);
+      }
+    }
+    return undefined;
+  });
   return newest;
 }
 
@@ -127,13 +138,10 @@ export async function offsetOfMaxTimestamp(target: Target): Promise<TimestampedO
     return undefined;
   });
   if (newest < 0) return undefined;
-  const found = await offsetForTimestamp(target, newest);
+  const exact = Number.isSafeInteger(newest) ? newest : await newestVisible(target, newest);
+  const found = Number(exact) < newest ? undefined : await offsetForTimestamp(target, exact);
   if (found !== undefined || log.closed) return found;
   // The record from the indexes is below the log start or not visible yet, so all visible records are scanned.
-  let visible = -1;
-  await inSegments(target, async (segment) => {
-    visible = Math.max(visible, await newestIn(segment, target));
-    return undefined;
-  });
+  const visible = await newestVisible(target, 0);
   return visible < 0 ? undefined : offsetForTimestamp(target, visible);
 }

@@ -4,8 +4,9 @@
 // The records are scanned without decoding them in full. The scan also finds the newest timestamp, since the one in the header may
 // be wrong.
 
+import { type Long, longSum } from '../base/long.ts';
 import { ProtocolError } from '../protocol/protocol-error.ts';
-import { batchBaseTimestamp } from '../protocol/record-batch.ts';
+import { exactBaseTimestamp } from '../protocol/record-batch.ts';
 import { RecordCursor } from '../protocol/record-cursor.ts';
 import type { BatchRefusal, RecordFault } from './batch-validation.ts';
 
@@ -25,24 +26,24 @@ export interface RecordRules {
 export interface CheckedRecords {
   readonly refusal: BatchRefusal | undefined;
   /** The newest timestamp of a record; -1 when no record has one. */
-  readonly newestTimestamp: number;
+  readonly newestTimestamp: Long;
 }
 
 export class RecordCheck {
   readonly #cursor = new RecordCursor();
   readonly #rules: RecordRules;
-  readonly #baseTimestamp: number;
+  readonly #baseTimestamp: Long;
   readonly #keylessRecords: RecordFault[] = [];
   readonly #untimelyRecords: RecordFault[] = [];
   #index = 0;
   #keyless = 0;
-  #newestTimestamp = -1;
+  #newestTimestamp: Long = -1;
   #refusal: BatchRefusal | undefined;
 
   /** `payload` is the decompressed payload of the batch at the start of `batch`. */
   constructor(batch: Uint8Array, payload: Uint8Array, rules: RecordRules) {
     this.#cursor.open(batch, 0, payload);
-    this.#baseTimestamp = batchBaseTimestamp(batch, 0);
+    this.#baseTimestamp = exactBaseTimestamp(batch, 0);
     this.#rules = rules;
   }
 
@@ -54,7 +55,7 @@ export class RecordCheck {
         if (!cursor.next()) return true;
         cursor.checkHeaders();
         if (cursor.keyStart < 0 && this.#rules.needsKeys) this.#noteKeyless();
-        this.#noteTime(this.#baseTimestamp + cursor.timestampDelta);
+        this.#noteTime(longSum(this.#baseTimestamp, cursor.timestampDelta));
       }
       return false;
     } catch (error) {
@@ -70,7 +71,7 @@ export class RecordCheck {
     if (this.#keylessRecords.length < namedMax) this.#keylessRecords.push({ index: this.#index, message });
   }
 
-  #noteTime(timestamp: number): void {
+  #noteTime(timestamp: Long): void {
     if (timestamp > this.#newestTimestamp) this.#newestTimestamp = timestamp;
     const { oldest, newest } = this.#rules;
     if (timestamp === -1 || (timestamp >= oldest && timestamp <= newest)) return;

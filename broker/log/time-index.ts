@@ -1,6 +1,8 @@
 // Sparse map from timestamp to offset within one segment, in Kafka's format. An entry has 12 bytes: the largest timestamp so far,
 // then the last offset of the batch that has it, relative to the segment's base offset. Timestamps strictly ascend.
 
+import { setLargeLong } from '../base/long.ts';
+
 /** Bytes of one entry on disk. */
 const timeIndexEntryBytes = 12;
 
@@ -87,6 +89,7 @@ export class TimeIndex {
       const high = Math.floor(timestamp / 4294967296);
       view.setInt32(index * 12, high);
       view.setUint32(index * 12 + 4, timestamp - high * 4294967296);
+      if (timestamp >= 2 ** 63) setLargeLong(bytes, index * 12, timestamp);
       view.setUint32(index * 12 + 8, this.#offsets[index]!);
     }
     return bytes;

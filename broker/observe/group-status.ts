@@ -108,10 +108,13 @@ export class GroupStatuses implements GroupStatusView {
     }
     return [...topics.keys()]
       .sort()
-      .flatMap((name) => this.#partitionsOf(groupId, topics.get(name)!, owners.get(name) ?? new Map()));
+      .flatMap((name) =>
+        this.#partitionsOf(machine, groupId, topics.get(name)!, owners.get(name) ?? new Map()),
+      );
   }
 
   #partitionsOf(
+    machine: GroupMachine,
     groupId: string,
     { topic, committed }: CommittedTopic,
     owners: ReadonlyMap<number, string>,
@@ -129,7 +132,14 @@ export class GroupStatuses implements GroupStatusView {
         found.lostRecords === 0 && expiresInSeconds === undefined
           ? undefined
           : { ...found, expiresInSeconds };
-      return { ...place, retention, ...this.#positionsOf(topic, partition, offset < 0 ? undefined : offset) };
+      const committedOffset =
+        offset < 0 ? undefined : machine.committed(groupId).get(topic.name)?.get(partition)?.offset;
+      return {
+        ...place,
+        retention,
+        committedOffset,
+        ...this.#positionsOf(topic, partition, offset < 0 ? undefined : offset),
+      };
     });
   }
 
@@ -137,20 +147,18 @@ export class GroupStatuses implements GroupStatusView {
     topic: HostedTopic,
     partition: number,
     committedOffset: number | undefined,
-  ): Omit<GroupPartition, 'topic' | 'partition' | 'memberId' | 'retention'> {
+  ): Omit<GroupPartition, 'topic' | 'partition' | 'memberId' | 'retention' | 'committedOffset'> {
     // A follower knows nearly as much as the leader.
     const hosted = topic.replicas[partition];
     if (hosted === undefined) {
       const ends = this.#dependencies.leaderOffsets.ends(topic.id, partition);
       return {
-        committedOffset,
         startOffset: ends?.startOffset,
         endOffset: ends?.endOffset,
         lag: { ...unknownLag, records: ends && recordsBehind(ends, committedOffset) },
       };
     }
     return {
-      committedOffset,
       startOffset: hosted.stored.log.logStartOffset,
       endOffset: hosted.highWatermark,
       lag:

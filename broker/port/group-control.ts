@@ -1,5 +1,7 @@
 // Administrative commands for a group, executed by its coordinator.
 
+import type { Long } from '../base/long.ts';
+
 export type ResetPlace = 'earliest' | 'latest' | 'time' | 'offsets';
 
 export interface PartitionOffset {
@@ -29,7 +31,7 @@ export interface ResetOffset {
   readonly topic: string;
   readonly partition: number;
   /** The committed offset before the reset; undefined if there was none. */
-  readonly from: number | undefined;
+  readonly from: Long | undefined;
   readonly to: number;
   /** The requested offset, if the log does not have it. */
   readonly asked: number | undefined;

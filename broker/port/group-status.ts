@@ -1,5 +1,7 @@
 // State of a group that this broker coordinates, for monitoring. Undefined means unknown: an unknown value is never reported as 0.
 
+import type { Long } from '../base/long.ts';
+
 /** Lag of the group in a partition. */
 export interface GroupLag {
   /** Offsets that the group has not consumed yet. In a compacted topic, some of them may have no record. */
@@ -32,7 +34,7 @@ export interface GroupRetention {
 export interface GroupPartition {
   readonly topic: string;
   readonly partition: number;
-  readonly committedOffset: number | undefined;
+  readonly committedOffset: Long | undefined;
   /** The log start offset. */
   readonly startOffset: number | undefined;
   /** The high watermark. */

@@ -31,8 +31,8 @@ test('rejects varints above 5 bytes or 32 bits, and varlongs above 10 bytes or 6
   assert.equal(of(0xff, 0xff, 0xff, 0xff, 0x0f).varint(), -2147483648);
   assert.throws(() => of(0xff, 0xff, 0xff, 0xff, 0x1f).uvarint(), ProtocolError);
   assert.throws(() => of(...ff(5), 0).uvarint(), ProtocolError);
-  assert.equal(of(...ff(9), 0x01).varlong(), -(2 ** 63));
-  assert.equal(of(0xfe, ...ff(8), 0x01).varlong(), 2 ** 63);
+  assert.equal(of(...ff(9), 0x01).varlong(), -(2n ** 63n));
+  assert.equal(of(0xfe, ...ff(8), 0x01).varlong(), 2n ** 63n - 1n);
   assert.throws(() => of(...ff(9), 0x02).varlong(), ProtocolError);
   assert.throws(() => of(...ff(10), 0).varlong(), ProtocolError);
   assert.throws(() => of(0x80).uvarint(), ProtocolError, 'the bytes end too early');

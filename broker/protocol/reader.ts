@@ -2,10 +2,11 @@
 // allocates memory, and throws only ProtocolError. Byte fields are views, not copies: they are valid as long as the memory below
 // them.
 //
-// 64-bit integers become numbers. They are exact up to 2^53 - 1 and rounded above; no offset or timestamp is that large.
+// `int64` rounds above 2^53 - 1, which no offset of a log reaches. `long` and `varlong` are exact.
 
 import { int16At, int32At, int64At } from '../base/big-endian.ts';
 import type { Uuid } from '../base/brand.ts';
+import { largeVarlong, type Long, longAt } from '../base/long.ts';
 import { uuidFromBytes, zeroUuid } from '../base/uuid.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { nameBytesMax, RecentNames } from './recent-names.ts';
@@ -107,6 +108,10 @@ export class Reader {
     return int64At(this.bytes, this.#take(8));
   }
 
+  long(): Long {
+    return longAt(this.bytes, this.#take(8));
+  }
+
   float64(): number {
     return new DataView(this.bytes.buffer, this.bytes.byteOffset + this.#take(8), 8).getFloat64(0);
   }
@@ -141,7 +146,7 @@ export class Reader {
   }
 
   /** Zigzag varint of at most 64 bits. */
-  varlong(): number {
+  varlong(): Long {
     const first = this.bytes[this.#take(1)]!;
     if (first < 128) return (first >>> 1) ^ -(first & 1);
     let low = first & 127;
@@ -152,6 +157,8 @@ export class Reader {
       else high += (byte & 127) * 2 ** (7 * (index - 4));
       if (byte < 128) {
         if (index === 9 && byte > 1) break;
+        // Seven bytes have 49 bits.
+        if (index >= 7) return largeVarlong(this.bytes.subarray(this.position - index - 1, this.position));
         const odd = low % 2;
         const half = (low - odd) / 2 + high * 2 ** 27;
         return odd === 0 ? half : -half - 1;

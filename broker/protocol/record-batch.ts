@@ -9,6 +9,7 @@
 // the batch starts. The caller must check that the header is complete.
 
 import { int16At, int32At, int64At } from '../base/big-endian.ts';
+import { type Long, longAt, setLargeLong } from '../base/long.ts';
 import type { CompressionCodec } from '../port/compression.ts';
 
 export const batchHeaderBytes = 61;
@@ -33,7 +34,8 @@ function setInt32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value;
 }
 
-function setInt64(bytes: Uint8Array, at: number, value: number): void {
+function setInt64(bytes: Uint8Array, at: number, value: Long): void {
+  if (typeof value !== 'number' || value >= 2 ** 63) return setLargeLong(bytes, at, value);
   const high = Math.floor(value / 4294967296);
   setInt32(bytes, at, high);
   setInt32(bytes, at + 4, value - high * 4294967296);
@@ -50,6 +52,9 @@ export const batchAttributes = (bytes: Uint8Array, start: number): number => int
 export const batchLastOffsetDelta = (bytes: Uint8Array, start: number): number => int32At(bytes, start + 23);
 export const batchBaseTimestamp = (bytes: Uint8Array, start: number): number => int64At(bytes, start + 27);
 export const batchMaxTimestamp = (bytes: Uint8Array, start: number): number => int64At(bytes, start + 35);
+/** The two timestamps without rounding, for values that are written again or returned. */
+export const exactBaseTimestamp = (bytes: Uint8Array, start: number): Long => longAt(bytes, start + 27);
+export const exactMaxTimestamp = (bytes: Uint8Array, start: number): Long => longAt(bytes, start + 35);
 export const batchProducerId = (bytes: Uint8Array, start: number): number => int64At(bytes, start + 43);
 export const batchProducerEpoch = (bytes: Uint8Array, start: number): number => int16At(bytes, start + 51);
 export const batchBaseSequence = (bytes: Uint8Array, start: number): number => int32At(bytes, start + 53);
@@ -92,7 +97,7 @@ export function stampLogAppendTime(bytes: Uint8Array, start: number, timestamp: 
  * Sets the timestamp type to CreateTime with the maximum timestamp `newest`. The caller must then update the checksum with
  * `setBatchCrc`.
  */
-export function setCreateTime(bytes: Uint8Array, start: number, newest: number): void {
+export function setCreateTime(bytes: Uint8Array, start: number, newest: Long): void {
   bytes[start + 22] = bytes[start + 22]! & ~attribute.logAppendTime;
   setInt64(bytes, start + 35, newest);
 }
@@ -121,9 +126,9 @@ export interface BatchHeader {
   readonly leaderEpoch: number;
   readonly attributes: number;
   readonly lastOffsetDelta: number;
-  readonly baseTimestamp: number;
-  readonly maxTimestamp: number;
-  readonly producerId: number;
+  readonly baseTimestamp: Long;
+  readonly maxTimestamp: Long;
+  readonly producerId: Long;
   readonly producerEpoch: number;
   readonly baseSequence: number;
   readonly recordsCount: number;
@@ -159,9 +164,9 @@ export function batchHeader(bytes: Uint8Array, start: number): BatchHeader {
     leaderEpoch: batchLeaderEpoch(bytes, start),
     attributes: batchAttributes(bytes, start),
     lastOffsetDelta: batchLastOffsetDelta(bytes, start),
-    baseTimestamp: batchBaseTimestamp(bytes, start),
-    maxTimestamp: batchMaxTimestamp(bytes, start),
-    producerId: batchProducerId(bytes, start),
+    baseTimestamp: exactBaseTimestamp(bytes, start),
+    maxTimestamp: exactMaxTimestamp(bytes, start),
+    producerId: longAt(bytes, start + 43),
     producerEpoch: batchProducerEpoch(bytes, start),
     baseSequence: batchBaseSequence(bytes, start),
     recordsCount: batchRecordsCount(bytes, start),

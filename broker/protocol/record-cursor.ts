@@ -2,6 +2,7 @@
 // compaction, by the validation of produced records, and when groups are loaded. A cursor can be reused for any number of batches
 // and allocates nothing.
 
+import type { Long } from '../base/long.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { Reader } from './reader.ts';
 import { batchBytes, batchHeaderBytes, batchLastOffsetDelta, batchRecordsCount } from './record-batch.ts';
@@ -17,7 +18,7 @@ export class RecordCursor {
   /** The record, including its length field, is `bytes[start, end)`. */
   start = 0;
   end = 0;
-  timestampDelta = 0;
+  timestampDelta: Long = 0;
   offsetDelta = -1;
   /** The part after the timestamp delta is `bytes[restStart, end)`. */
   restStart = 0;

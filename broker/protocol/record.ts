@@ -2,6 +2,7 @@
 // (KIP-98). It creates an object per record. Code that runs for each produced batch uses `record-cursor.ts` instead.
 
 import { assert } from '../base/assert.ts';
+import { largeVarlongBytes, type Long, longDifference, longSum } from '../base/long.ts';
 import { attribute, batchHeaderBytes, buildBatch, type BatchHeader } from './record-batch.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { Reader } from './reader.ts';
@@ -16,10 +17,15 @@ export interface KafkaRecord {
   readonly offset: number;
   /** Milliseconds since the epoch. */
   readonly timestamp: number;
+  /** Set only if `timestamp` is rounded: a producer may send any 64-bit value, such as nanoseconds. */
+  readonly largeTimestamp?: bigint;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
 }
+
+export const exactTimestamp = (record: Pick<KafkaRecord, 'timestamp' | 'largeTimestamp'>): Long =>
+  record.largeTimestamp ?? record.timestamp;
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const encoder = new TextEncoder();
@@ -63,13 +69,11 @@ export function* decodeRecords(header: BatchHeader, payload: Uint8Array): Genera
     const value = readSized(reader);
     const headers = readHeaders(reader);
     if (reader.position !== end) throw new ProtocolError('the fields of a record do not match its length');
-    yield {
-      offset: header.baseOffset + offsetDelta,
-      timestamp: appendTime ? header.maxTimestamp : header.baseTimestamp + timestampDelta,
-      key,
-      value,
-      headers,
-    };
+    const offset = header.baseOffset + offsetDelta;
+    const timestamp = appendTime ? header.maxTimestamp : longSum(header.baseTimestamp, timestampDelta);
+    yield typeof timestamp === 'number'
+      ? { offset, timestamp, key, value, headers }
+      : { offset, timestamp: Number(timestamp), largeTimestamp: timestamp, key, value, headers };
   }
   if (reader.remaining > 0) throw new ProtocolError('bytes follow the last record');
 }
@@ -90,6 +94,11 @@ function varintBytes(value: number): number {
   return bytes;
 }
 
+const varlongBytes = (value: Long): number =>
+  typeof value === 'number' && Math.abs(value) < 2 ** 52
+    ? varintBytes(value)
+    : largeVarlongBytes(value).length;
+
 const sizedBytes = (bytes: Uint8Array | null): number =>
   bytes === null ? 1 : varintBytes(bytes.length) + bytes.length;
 
@@ -109,22 +118,23 @@ const encodedHeaders = ({ headers }: KafkaRecord): readonly EncodedHeader[] =>
  */
 export function encodeRecords(
   records: readonly KafkaRecord[],
-  base: { readonly offset: number; readonly timestamp: number },
+  base: { readonly offset: number; readonly timestamp: Long },
 ): Uint8Array {
   let total = 0;
   const sized = records.map((record) => {
     const headers = encodedHeaders(record);
-    let bytes = 1 + varintBytes(record.timestamp - base.timestamp) + varintBytes(record.offset - base.offset);
+    const timestampDelta = longDifference(exactTimestamp(record), base.timestamp);
+    let bytes = 1 + varlongBytes(timestampDelta) + varintBytes(record.offset - base.offset);
     bytes += sizedBytes(record.key) + sizedBytes(record.value) + varintBytes(headers.length);
     for (const header of headers) bytes += sizedBytes(header.key) + sizedBytes(header.value);
     total += varintBytes(bytes) + bytes;
-    return { record, headers, bytes };
+    return { record, timestampDelta, headers, bytes };
   });
   const writer = new Writer(total);
-  for (const { record, headers, bytes } of sized) {
+  for (const { record, timestampDelta, headers, bytes } of sized) {
     writer.varint(bytes);
     writer.int8(0);
-    writer.varlong(record.timestamp - base.timestamp);
+    writer.varlong(timestampDelta);
     writer.varint(record.offset - base.offset);
     writeSized(writer, record.key);
     writeSized(writer, record.value);
@@ -142,14 +152,15 @@ export function encodeRecords(
 /** The header fields for `records`, without a producer. Requires at least one record. */
 export function headerFor(records: readonly KafkaRecord[]): BatchHeader {
   const first = records[0]!;
-  let maxTimestamp = first.timestamp;
-  for (const record of records) maxTimestamp = Math.max(maxTimestamp, record.timestamp);
+  let maxTimestamp = exactTimestamp(first);
+  for (const record of records)
+    if (exactTimestamp(record) > maxTimestamp) maxTimestamp = exactTimestamp(record);
   return {
     baseOffset: first.offset,
     leaderEpoch: -1,
     attributes: 0,
     lastOffsetDelta: records.at(-1)!.offset - first.offset,
-    baseTimestamp: first.timestamp,
+    baseTimestamp: exactTimestamp(first),
     maxTimestamp,
     producerId: -1,
     producerEpoch: -1,

@@ -2,6 +2,7 @@
 // move, and positions stay valid. Record data is linked, not copied. `take` returns the parts in order, for one gathering write.
 
 import type { Uuid } from '../base/brand.ts';
+import { largeVarlongBytes, type Long, setLargeLong } from '../base/long.ts';
 import { uuidToBytes } from '../base/uuid.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { stringBytesMax, type UnknownTag } from './reader.ts';
@@ -161,6 +162,12 @@ export class Writer {
     this.#view.setUint32(at + 4, value - high * 4294967296);
   }
 
+  long(value: Long): void {
+    if (typeof value === 'number') return this.int64(value);
+    const at = this.#room(8);
+    setLargeLong(this.#buffer, at, value);
+  }
+
   float64(value: number): void {
     const at = this.#room(8);
     this.#view.setFloat64(at, value);
@@ -185,9 +192,9 @@ export class Writer {
     this.uvarint(value >= 0 ? value * 2 : -value * 2 - 1);
   }
 
-  /** Exact up to 2^52, which is enough for differences of timestamps. */
-  varlong(value: number): void {
-    this.uvarint(value >= 0 ? value * 2 : -value * 2 - 1);
+  varlong(value: Long): void {
+    if (typeof value === 'number' && Math.abs(value) < 2 ** 52) this.varint(value);
+    else this.raw(largeVarlongBytes(value));
   }
 
   raw(bytes: Uint8Array): void {

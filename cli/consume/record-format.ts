@@ -7,7 +7,8 @@
  * Keys and values are printed unchanged, byte for byte. JSON cannot contain bytes that are not UTF-8, so they are encoded as base64
  * in a different field (`keyBase64`, `valueBase64`).
  */
-import type { KafkaRecord } from '../../broker/protocol/record.ts';
+import { withLongs } from '../../broker/base/long.ts';
+import { exactTimestamp, type KafkaRecord } from '../../broker/protocol/record.ts';
 
 export interface PlacedRecord {
   readonly topic: string;
@@ -49,12 +50,12 @@ export const jsonFormat: RecordFormat = ({ topic, partition, record }) => {
     topic,
     partition,
     offset: record.offset,
-    timestamp: record.timestamp,
+    timestamp: exactTimestamp(record),
     ...jsonField('key', record.key),
     ...jsonField('value', record.value),
     headers: record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) })),
   };
-  return [`${JSON.stringify(envelope)}\n`];
+  return [`${JSON.stringify(envelope, record.largeTimestamp === undefined ? undefined : withLongs)}\n`];
 };
 
 type Part = (placed: PlacedRecord) => string | Uint8Array;
@@ -65,7 +66,7 @@ const fields: Readonly<Record<string, Part>> = {
   o: ({ record }) => String(record.offset),
   k: ({ record }) => record.key ?? none,
   s: ({ record }) => record.value ?? none,
-  T: ({ record }) => String(record.timestamp),
+  T: ({ record }) => String(exactTimestamp(record)),
   K: ({ record }) => String(record.key?.length ?? -1),
   S: ({ record }) => String(record.value?.length ?? -1),
   h: ({ record }) => headersText(record),

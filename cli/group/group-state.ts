@@ -78,7 +78,7 @@ async function lookUp(
 ): Promise<GroupPartition> {
   const view = await logs.of(topic);
   const log = view?.logs.get(partition);
-  const query = committed === undefined ? undefined : { partition, offset: committed.offset, nowMs };
+  const query = committed === undefined ? undefined : { partition, offset: Number(committed.offset), nowMs };
   const lag =
     view === undefined || query === undefined ? unknownLag : await lagIn(cluster, view, query, codecs);
   return { topic, partition, committed, log, lag, member };

@@ -2,6 +2,7 @@
  * Computes the offsets that a reset commits, from a position or a file. An offset outside of the log is moved to the nearest valid
  * one, with a note. Otherwise, auto.offset.reset of the consumers would choose their start.
  */
+import type { Long } from '../../broker/base/long.ts';
 import { chosenPartitions, positionIn } from '../consume/ranges.ts';
 import { errorCode } from '../../broker/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
@@ -15,7 +16,7 @@ import type { TopicLog, TopicLogs, TopicView } from './topic-logs.ts';
 
 export interface PlannedOffset extends OffsetToCommit {
   /** Undefined without a committed offset. */
-  readonly current: number | undefined;
+  readonly current: Long | undefined;
 }
 
 export interface Plan {
@@ -80,7 +81,7 @@ export class ResetPlanner {
     }));
   }
 
-  #current(topic: string, partition: number): number | undefined {
+  #current(topic: string, partition: number): Long | undefined {
     return this.#committed.find((one) => one.topic === topic && one.partition === partition)?.offset;
   }
 
@@ -130,10 +131,10 @@ function readablePartitions({ route, logs }: TopicView, chosen?: readonly number
 /** Returns the offset for a position relative to the committed offset. Without one, `current` is the end of the log. */
 function fromCurrent(
   place: Extract<ResetPosition, { readonly kind: 'current' | 'shift' }>,
-  current: number | undefined,
+  current: Long | undefined,
   { name, log }: { readonly name: string; readonly log: TopicLog },
 ): number {
-  if (place.kind === 'current') return current ?? log.end;
-  if (current !== undefined) return current + place.by;
+  if (place.kind === 'current') return Number(current ?? log.end);
+  if (current !== undefined) return Number(current) + place.by;
   throw new CommandError(`${name} cannot be shifted: it has no committed offset`);
 }

@@ -1,5 +1,7 @@
 /** Renders a result in the format of `--output`. Each command provides its views; JSON and YAML are generated from `value`. */
 
+import { withLongs } from '../../broker/base/long.ts';
+
 export const outputForms = ['text', 'wide', 'json', 'yaml', 'name'] as const;
 export type OutputForm = (typeof outputForms)[number];
 
@@ -20,7 +22,7 @@ export async function render(form: OutputForm, views: Views): Promise<string> {
     case 'wide':
       return (views.wide ?? views.text)();
     case 'json':
-      return `${JSON.stringify(views.value, undefined, 2)}\n`;
+      return `${JSON.stringify(views.value, withLongs, 2)}\n`;
     case 'yaml': {
       const { stringify } = await import('yaml');
       return stringify(views.value);

@@ -2,6 +2,7 @@
  * `caudal topic elect-leader`: gives a leader to partitions whose complete replicas are lost, and names the loss. Without `--accept-loss`,
  * it only shows the plan. A partition whose complete replica may still return is only elected if `--partition` names it.
  */
+import type { Long } from '../../broker/base/long.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { KafkaClientError } from '../../client/errors.ts';
 import { committedOffsets } from '../../client/group-offsets.ts';
@@ -25,7 +26,7 @@ export interface ElectLeaderOptions extends ElectionOptions {
 interface GroupOffset {
   readonly groupId: string;
   readonly partition: number;
-  readonly offset: number;
+  readonly offset: Long;
 }
 
 interface Context {

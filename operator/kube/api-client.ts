@@ -12,6 +12,7 @@ import type { TimerHandle, Timers } from '../../broker/port/timers.ts';
 import { KubeError } from '../runtime/kubernetes.ts';
 import { clientMetrics } from '../runtime/runtime-metrics.ts';
 import { type ChildSignal, childSignal } from '../runtime/waiting.ts';
+import { parseObjectJson } from './object-json.ts';
 import { TokenBucket, type Rate } from './token-bucket.ts';
 import type { HttpMethod, Transport, TransportResponse } from './transport.ts';
 
@@ -85,7 +86,7 @@ function retryAfterOf(response: TransportResponse): number | undefined {
 
 const parse = (text: string): unknown => {
   try {
-    return JSON.parse(text) as unknown;
+    return parseObjectJson(text);
   } catch {
     return undefined;
   }

@@ -101,3 +101,28 @@ test('a watch returns only the kept fields of an object', async () => {
   const metadata = { name: 'map-3', namespace: 'red', resourceVersion: '4' };
   assert.deepEqual(events, [{ type: 'ADDED', object: { apiVersion: 'v1', kind: 'ConfigMap', metadata } }]);
 });
+
+test('a setting beyond 2^53 keeps its digits in a list and in a watch', async () => {
+  const object =
+    '{"metadata":{"name":"a","resourceVersion":"1"},"spec":{"config":{"flush.ms":9223372036854775807,"segment.ms":7}}}';
+  const transport: Transport = {
+    host: 'test',
+    send: async ({ path }) => {
+      const text = path.includes('watch=')
+        ? `{"type":"ADDED","object":${object}}`
+        : `{"metadata":{"resourceVersion":"1"},"items":[${object}]}`;
+      const body = (async function* (): AsyncGenerator<Uint8Array> {
+        yield encoder.encode(`${text}\n`);
+      })();
+      return { status: 200, header: () => undefined, body };
+    },
+  };
+  const deps = { transport, clock: systemClock, timers: systemTimers, metrics: new MetricRegistry(100) };
+  const source = new ListWatch(new ApiClient(deps), configMaps, { namespace: '' });
+  const seen: unknown[] = [(await source.page(undefined, signal)).items];
+  for await (const event of source.watch({ resourceVersion: '1', timeoutSeconds: 1, signal }))
+    seen.push(event);
+  assert.equal(seen.length, 2);
+  for (const one of seen)
+    assert.match(JSON.stringify(one), /\{"flush.ms":"9223372036854775807","segment.ms":7\}/);
+});

@@ -2,6 +2,7 @@
 import { wholeOf } from '../runtime/kept-fields.ts';
 import { KubeError, type KubeObject, type ResourceType } from '../runtime/kubernetes.ts';
 import { type ApiClient, refusalOf, unreachable } from './api-client.ts';
+import { parseObjectJson } from './object-json.ts';
 import { collectionPath } from './resource-path.ts';
 import { watchLines } from './watch-lines.ts';
 
@@ -112,7 +113,7 @@ export class ListWatch {
   #event(line: string): WatchEvent {
     let event: { readonly type?: unknown; readonly object?: unknown };
     try {
-      event = JSON.parse(line) as typeof event;
+      event = parseObjectJson(line) as typeof event;
     } catch {
       throw new KubeError(0, 'Unparsable', 'a line of the watch is not valid JSON');
     }

@@ -94,7 +94,7 @@ export class Auditor {
       const source = value ?? { writer: 'nobody', sequence: record.offset };
       const intact = value !== undefined && isIntact(record, value, this.#baseTimestamp);
       this.#history.polled(reader, { partition: name, offset: record.offset, intact, ...source });
-      this.#noteProducerId(batch.header.producerId, source.writer);
+      this.#noteProducerId(Number(batch.header.producerId), source.writer);
       records++;
     }
     return records;

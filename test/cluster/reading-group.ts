@@ -121,7 +121,7 @@ export class ReadingGroup {
   async #fetch(client: Cluster): Promise<ReadonlyMap<number, number>> {
     const committed = await committedOffsets(client, this.name);
     for (const { partition, offset } of committed)
-      this.#highest.set(partition, Math.max(offset, this.#highest.get(partition) ?? 0));
-    return new Map(committed.map(({ partition, offset }) => [partition, offset]));
+      this.#highest.set(partition, Math.max(Number(offset), this.#highest.get(partition) ?? 0));
+    return new Map(committed.map(({ partition, offset }) => [partition, Number(offset)]));
   }
 }

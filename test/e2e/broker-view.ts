@@ -41,7 +41,8 @@ export async function commit(
 /** The offset that a group has committed for partition 0 of a topic. */
 export async function committed(kube: Kube, group: string, topic: string): Promise<number | undefined> {
   const all = await asClient(kube, (cluster) => committedOffsets(cluster, group));
-  return all.find((one) => one.topic === topic && one.partition === 0)?.offset;
+  const found = all.find((one) => one.topic === topic && one.partition === 0);
+  return found && Number(found.offset);
 }
 
 async function asClient<T>(kube: Kube, work: (cluster: Cluster) => Promise<T>): Promise<T> {

@@ -60,7 +60,8 @@ function compareOne(entry: CatalogEntry, { field, path }: FieldPlace, value: unk
   if (!primitives.has(field.type))
     return compareFields(entry, { fields: field.fields, structure: field.type, path }, value as object, json);
   if (value instanceof Uint8Array) return assert.equal(Buffer.from(value).toString('base64'), json, path);
-  assert.equal(value, json, path);
+  // JSON.parse has rounded Kafka's value. The comparison of the encoded bytes is exact.
+  assert.equal(typeof value === 'bigint' ? Number(value) : value, json, path);
 }
 
 /**

@@ -66,6 +66,8 @@ function primitive(type: string, random: Prng): unknown {
       return integer(0, 4294967295, random);
     case 'int64':
       return int64(random);
+    case 'long':
+      return random.pick([-(2n ** 63n), 2n ** 63n - 1n, 2n ** 53n + 1n, 2 ** 53 - 1, -1, random.below(1000)]);
     case 'float64':
       return random.pick([0, -1.5, 1e300, random.unit() * 1e6]);
     case 'uuid':

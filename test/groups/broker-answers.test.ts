@@ -98,7 +98,7 @@ async function fetched(client: WireClient, topicId: Uuid | null): Promise<readon
   assert.equal(group!.errorCode, errorCode.NONE);
   if (topicId === null) return ['all', group!.topics.length];
   const [one] = group!.topics[0]!.partitions;
-  return [errorName(one!.errorCode), one!.committedOffset];
+  return [errorName(one!.errorCode), Number(one!.committedOffset)];
 }
 
 async function topicIdOf(client: WireClient, name: string): Promise<Uuid> {

@@ -132,8 +132,8 @@ export async function committedOffsets(committer: Committer, client: WireClient)
     const code = errorName(answer.groups[0]!.errorCode);
     if (code === 'NONE') {
       const found = answer.groups[0]!.topics[0]!.partitions;
-      return partitionIndexes.map(
-        (index) => found.find(({ partitionIndex }) => partitionIndex === index)!.committedOffset,
+      return partitionIndexes.map((index) =>
+        Number(found.find(({ partitionIndex }) => partitionIndex === index)!.committedOffset),
       );
     }
     assert.equal(code, 'COORDINATOR_LOAD_IN_PROGRESS');

@@ -51,7 +51,7 @@ async function state(client: WireClient): Promise<Record<string, number[]>> {
   return Object.fromEntries(
     answer.groups.map((group) => [
       group.groupId,
-      group.topics[0]!.partitions.map(({ committedOffset }) => committedOffset),
+      group.topics[0]!.partitions.map(({ committedOffset }) => Number(committedOffset)),
     ]),
   );
 }

@@ -204,7 +204,7 @@ export class ConsumerSide {
     const topics = [{ name: 't', topicId: this.#topicIds.get('t')!, partitionIndexes: [0] }];
     const request = offsetFetchRequest({ groups: [{ groupId: 'g', memberId, memberEpoch, topics }] });
     const [group] = (await this.client.connection.request(offsetFetchApi, 9, request)).groups;
-    return [errorName(group!.errorCode), group!.topics[0]?.partitions[0]?.committedOffset ?? -2];
+    return [errorName(group!.errorCode), Number(group!.topics[0]?.partitions[0]?.committedOffset ?? -2)];
   }
 
   async deleteOffsets(topic: string): Promise<string> {

@@ -282,7 +282,7 @@ export class GroupFixture {
     const topicId = this.topics.byName(topic)?.topicId ?? zeroUuid;
     const asked = { groupId, topics: [{ name: topic, topicId, partitions }] };
     const [answer] = this.do('fetchOffsets', asked).topics;
-    return answer!.partitions.map(({ offset }) => offset);
+    return answer!.partitions.map(({ offset }) => Number(offset));
   }
 
   /** Creates a Stable group with these static or dynamic members. */

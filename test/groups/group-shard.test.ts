@@ -90,7 +90,7 @@ class Bench extends CoordinatorBench {
     const answer = await this.shard.ask('fetchOffsets', { groupId: 'g', topics });
     return answer instanceof CoordinatorRefusal
       ? errorName(answer.errorCode)
-      : answer.topics[0]!.partitions[0]!.offset;
+      : Number(answer.topics[0]!.partitions[0]!.offset);
   }
 
   async join(token: AnswerToken = answerToken(1)): Promise<string> {

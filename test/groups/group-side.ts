@@ -274,7 +274,7 @@ export class WireSide implements GroupSide {
     ];
     const request = offsetFetchRequest({ groups: [{ groupId, memberId: null, memberEpoch: -1, topics }] });
     const answer = await this.#client.connection.request(offsetFetchApi, 8, request);
-    return answer.groups[0]!.topics[0]!.partitions.map(({ committedOffset }) => committedOffset);
+    return answer.groups[0]!.topics[0]!.partitions.map(({ committedOffset }) => Number(committedOffset));
   }
 
   async deleteOffsets(groupId: string, topic: string): Promise<string[]> {

@@ -69,6 +69,7 @@ function planted(
     case 'int16':
     case 'int32':
     case 'int64':
+    case 'long':
       return plantedNumber(field.name, value, random);
     default:
       return value;

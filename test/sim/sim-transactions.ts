@@ -125,6 +125,6 @@ export class SimTransactions {
     const { errorCode, topics: answered } = groups[0]!;
     const partition = answered[0]?.partitions[0];
     const code = errorCode || (partition?.errorCode ?? 0);
-    return code === 0 ? partition!.committedOffset : errorName(code);
+    return code === 0 ? Number(partition!.committedOffset) : errorName(code);
   }
 }

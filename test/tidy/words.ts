@@ -12,7 +12,7 @@ interface Ban {
   /** Only forbidden in folders of these colours. If undefined, forbidden everywhere in TypeScript. */
   readonly colours?: readonly Colour[];
   /** The only file that may use it. */
-  readonly except?: string;
+  readonly except?: readonly string[];
 }
 
 const deterministic: readonly Colour[] = ['pure', 'portable'];
@@ -25,7 +25,7 @@ const bans: readonly Ban[] = [
     instead: 'the port clock',
     colours: deterministic,
     // Converts numbers to text and back, and reads no clock.
-    except: 'operator/runtime/rfc3339.ts',
+    except: ['operator/runtime/rfc3339.ts'],
   },
   { pattern: /\bMath\.random\b/g, instead: 'the port random, or a Prng', colours: deterministic },
   {
@@ -51,10 +51,10 @@ const bans: readonly Ban[] = [
   },
   {
     pattern: /(?<![\w.])\d[\d_]*n\b|\bBigInt\b/g,
-    instead: 'number: offsets and ids are below 2^53',
+    instead: 'number for offsets and ids of a log, or Long for a value of a client',
     colours: deterministic,
     // Bounds of 64-bit settings are compared exactly, once, when a configuration is read.
-    except: 'broker/core/metadata/config-value.ts',
+    except: ['broker/base/long.ts', 'broker/core/metadata/config-value.ts'],
   },
   { pattern: /\b(?:hwm|HWM|highWaterMark)\b/g, instead: 'highWatermark', colours: deterministic },
   { pattern: /\b(?:lso|LSO)\b/g, instead: 'lastStableOffset', colours: deterministic },
@@ -78,7 +78,7 @@ export function bannedWords({ path, text }: SourceFile): string[] {
   const colour = path.endsWith('.test.ts') ? 'real' : (layerOf(path)?.colour ?? 'real');
   const code = blanked(text, 'comments and texts');
   return bans
-    .filter((ban) => ban.except !== path)
+    .filter((ban) => ban.except?.includes(path) !== true)
     .filter((ban) => ban.colours === undefined || (ban.colours.includes(colour) && !isPort(path)))
     .flatMap((ban) =>
       [...code.matchAll(ban.pattern)].map(

@@ -1,5 +1,6 @@
 /** Requests that write into the partitions of a transaction, for real and for simulated brokers. Each one has a single partition. */
 import type { Uuid } from '../../broker/base/brand.ts';
+import type { Long } from '../../broker/base/long.ts';
 import {
   type ProduceRequest,
   produceRequest,
@@ -59,7 +60,7 @@ export type CommittingMember = Partial<
 
 export interface TransactionalOffset extends Destination {
   readonly groupId: string;
-  readonly offset: number;
+  readonly offset: Long;
   readonly member?: CommittingMember;
 }
 

@@ -1,5 +1,6 @@
 /** Requests to group coordinators for the trials: waiting for a coordinator, offset commits, and offset fetches. */
 import assert from 'node:assert/strict';
+import type { Long } from '../../broker/base/long.ts';
 import { errorName } from '../../broker/protocol/error-codes.ts';
 import {
   findCoordinatorApi,
@@ -42,7 +43,7 @@ export interface CommitSpec {
   readonly groupId: string;
   readonly topic: string;
   /** Offsets by partition; undefined omits a partition. */
-  readonly offsets: readonly (number | undefined)[];
+  readonly offsets: readonly (Long | undefined)[];
   readonly metadata?: readonly string[];
   readonly generation?: number;
   readonly memberId?: string;
@@ -91,7 +92,7 @@ export async function committedOf(
   groupId: string,
   topic: string,
   partitions: readonly number[],
-): Promise<readonly (number | string)[]> {
+): Promise<readonly (Long | string)[]> {
   const topics = [offsetFetchRequestTopic({ name: topic, partitionIndexes: [...partitions] })];
   const request = offsetFetchRequest({
     groups: [offsetFetchRequestGroup({ groupId, topics })],

@@ -60,7 +60,7 @@ test('offsets expire only after their group has been empty for the retention tim
   const stopped = await liveGroup('stopped', topic);
   const stoppedAt = performance.now();
   await stopped.side.leave(3, [{ memberId: stopped.memberId }]);
-  const offsetOf = async (groupId: string): Promise<number | string> =>
+  const offsetOf = async (groupId: string): Promise<unknown> =>
     (await committedOf(client, groupId, topic, [0]))[0]!;
   await eventually(
     async () => {

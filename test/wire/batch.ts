@@ -6,7 +6,7 @@ import { crc32c } from '../../broker/base/crc32c.ts';
 import { nodeCompression } from '../../broker/os/compression.ts';
 import type { CompressionCodec } from '../../broker/port/compression.ts';
 import { type BatchHeader, buildBatch, crcStart, setBatchCrc } from '../../broker/protocol/record-batch.ts';
-import { encodeRecords, headerFor, type KafkaRecord } from '../../broker/protocol/record.ts';
+import { encodeRecords, exactTimestamp, headerFor, type KafkaRecord } from '../../broker/protocol/record.ts';
 
 export interface BatchFields extends Partial<BatchHeader> {
   /** Replaces the encoded records. */
@@ -24,11 +24,20 @@ export function record(value: string | Uint8Array | null, fields: Partial<KafkaR
   return { offset: 0, timestamp: Date.now(), key: null, value: bytes, headers: [], ...fields };
 }
 
+/** A record with any 64-bit timestamp. */
+export function recordAt(value: string | null, exact: bigint): KafkaRecord {
+  const timestamp = Number(exact);
+  return record(
+    value,
+    Number.isSafeInteger(timestamp) ? { timestamp } : { timestamp, largeTimestamp: exact },
+  );
+}
+
 /** Builds one batch. The offsets of `records` start at 0. At least one record is required, even if `fields` contradicts it. */
 export function batchOf(records: readonly KafkaRecord[], fields: BatchFields = {}): Uint8Array {
   const { payload, batchLength, magic, crc, ...header } = fields;
   const numbered = records.map((one, index) => ({ ...one, offset: index }));
-  const base = { offset: 0, timestamp: numbered[0]!.timestamp };
+  const base = { offset: 0, timestamp: exactTimestamp(numbered[0]!) };
   const bytes = buildBatch({ ...headerFor(numbered), ...header }, payload ?? encodeRecords(numbered, base));
   const view = new DataView(bytes.buffer);
   if (batchLength !== undefined) view.setInt32(8, batchLength);
@@ -44,7 +53,7 @@ export async function packedBatchOf(
   fields: BatchFields = {},
 ): Promise<Uint8Array> {
   const numbered = records.map((one, offset) => ({ ...one, offset }));
-  const timestamp = fields.baseTimestamp ?? records[0]!.timestamp;
+  const timestamp = fields.baseTimestamp ?? exactTimestamp(records[0]!);
   const payload = encodeRecords(numbered, { offset: 0, timestamp });
   const stored = Uint8Array.from(await nodeCompression.compress(codec, payload));
   return batchOf(records, { attributes: codec, payload: stored, ...fields });

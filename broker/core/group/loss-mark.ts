@@ -34,7 +34,7 @@ export function lossMarkOf(
 
 /** The end of the newest loss; 0 without one. Each commit needs it, so it is stored outside of the JSON text. */
 export const lossEndOf = (offsets: TopicOffsets, name: string, partition: number): number =>
-  offsets.get(prefix + name)?.get(partition)?.offset ?? 0;
+  Number(offsets.get(prefix + name)?.get(partition)?.offset ?? 0);
 
 /** `key` is that of the committed offset. */
 export const lossRecord = (

@@ -48,7 +48,7 @@ export function lossRecords(view: GroupView, expiries: readonly Expiry[], now: W
           continue;
         const none = { topicId, records: 0, losses: [] };
         const before = changed.get(partition) ?? lossMarkOf(offsets, { name, topicId }, partition) ?? none;
-        const after = afterExpiry(before, committed.offset, expiry, now);
+        const after = afterExpiry(before, Number(committed.offset), expiry, now);
         if (after !== before) changed.set(partition, after);
       }
       for (const [partition, mark] of changed)
@@ -62,9 +62,10 @@ export function lossRecords(view: GroupView, expiries: readonly Expiry[], now: W
 export function smallerLoss(
   view: GroupView,
   key: OffsetCommitRecord['key'],
-  { offset, topicId }: OffsetCommitValue,
+  { offset: committed, topicId }: OffsetCommitValue,
   now: WallMs,
 ): OffsetCommitRecord | undefined {
+  const offset = Number(committed);
   const offsets = view.offsets.topics(key.group);
   if (offsets.size < 2 || offset >= lossEndOf(offsets, key.topic, key.partition)) return undefined;
   const mark = lossMarkOf(offsets, { name: key.topic, topicId }, key.partition);

@@ -10,6 +10,7 @@
 // The host has already resolved topic names and ids, and has answered for unknown topics.
 
 import type { TopicId, WallMs } from '../../base/brand.ts';
+import type { Long } from '../../base/long.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import { memberError, type ClassicGroup } from './classic-group.ts';
 import { extendedSession } from './classic-heartbeat.ts';
@@ -22,7 +23,7 @@ import { isGuarded } from './reset-guard.ts';
 
 export interface CommitPartition {
   readonly partition: number;
-  readonly offset: number;
+  readonly offset: Long;
   readonly leaderEpoch: number;
   readonly metadata: string | null;
 }

@@ -3,6 +3,7 @@
 // UNSTABLE_OFFSET_COMMIT, and the client tries again until the transaction has ended (KIP-447).
 
 import type { TopicId } from '../../base/brand.ts';
+import type { Long } from '../../base/long.ts';
 import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
 import { zeroUuid } from '../../base/uuid.ts';
 import { isOfTopic } from './committed-offsets.ts';
@@ -31,7 +32,7 @@ export interface FetchedOffset {
   readonly partition: number;
   readonly errorCode: ErrorCode;
   /** -1: no committed offset. */
-  readonly offset: number;
+  readonly offset: Long;
   readonly leaderEpoch: number;
   readonly metadata: string;
 }

@@ -25,7 +25,7 @@ class Transactions extends GroupFixture {
     const topics = [{ name: 't', topicId: zeroUuid, partitions: [0] }];
     const [topic] = this.do('fetchOffsets', { groupId: 'g', topics, requireStable: true }).topics;
     const { errorCode, offset } = topic!.partitions[0]!;
-    return errorCode === 0 ? offset : errorName(errorCode);
+    return errorCode === 0 ? Number(offset) : errorName(errorCode);
   }
 }
 

@@ -55,7 +55,7 @@ export function topicReaders(view: GroupView, name: string): TopicReader[] {
       if (value === undefined || !isOfTopic(value.topicId, topic.topicId)) return -1;
       // The brokers commit offset 0 for new partitions, also in groups that never commit.
       if (value.offset > 0) lastCommitMs = Math.max(lastCommitMs, value.commitTimestamp);
-      return value.offset;
+      return Number(value.offset);
     });
     const isSubscribed = subscribers.has(groupId);
     return { groupId, isSubscribed, isStreams: isStreams(view, groupId, name), lastCommitMs, offsets };

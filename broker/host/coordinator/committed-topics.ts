@@ -9,7 +9,7 @@ export const noCommittedOffset = -1;
 /** A topic for which a group has at least one committed offset. */
 export interface CommittedTopic {
   readonly topic: HostedTopic;
-  /** Returns -1 without a committed offset. */
+  /** Returns -1 without a committed offset. Rounds above 2^53, which is beyond the end of any log. */
   readonly committed: (partition: number) => number;
 }
 
@@ -24,7 +24,9 @@ export function committedTopics(
     if (topic === undefined) continue;
     const committed = (partition: number): number => {
       const value = partitions.get(partition);
-      return value !== undefined && isOfTopic(value.topicId, topic.id) ? value.offset : noCommittedOffset;
+      return value !== undefined && isOfTopic(value.topicId, topic.id)
+        ? Number(value.offset)
+        : noCommittedOffset;
     };
     if (partitions.keys().some((partition) => committed(partition) >= 0)) topics.push({ topic, committed });
   }

@@ -113,14 +113,16 @@ export class RetentionHolds {
       const answer = await groups.ask(groupId, 'fetchOffsets', { groupId, topics: null });
       if (answer instanceof CoordinatorRefusal) return undefined;
       for (const { topicId, partitions } of answer.topics)
-        for (const { partition, offset } of partitions) offsets.set(`${topicId}/${partition}`, offset);
+        for (const { partition, offset } of partitions)
+          offsets.set(`${topicId}/${partition}`, Number(offset));
       return offsets;
     }
     const request = offsetFetchRequest({ groups: [offsetFetchRequestGroup({ groupId, topics: null })] });
     const answer = (await calls.askOther(shard.leader, offsetFetchApi, request))?.groups[0];
     if (answer?.errorCode !== errorCode.NONE) return undefined;
     for (const { topicId, partitions } of answer.topics)
-      for (const one of partitions) offsets.set(`${topicId}/${one.partitionIndex}`, one.committedOffset);
+      for (const one of partitions)
+        offsets.set(`${topicId}/${one.partitionIndex}`, Number(one.committedOffset));
     return offsets;
   }
 }

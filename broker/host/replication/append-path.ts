@@ -3,6 +3,7 @@
 //
 // If the header has a wrong maximum timestamp, it is corrected here, because retention, lookups by time and segment rolling use it.
 
+import type { Long } from '../../base/long.ts';
 import type { Offset } from '../../base/brand.ts';
 import type { Chunk } from '../../base/chunk.ts';
 import { type BatchRefusal, type BatchRules, validateBatch } from '../../log/batch-validation.ts';
@@ -14,7 +15,7 @@ import {
   attribute,
   batchAttributes,
   batchBaseSequence,
-  batchMaxTimestamp,
+  exactMaxTimestamp,
   batchProducerEpoch,
   batchProducerId,
   batchRecordsCount,
@@ -128,9 +129,9 @@ export class AppendPath {
   }
 
   /** Returns true if the header was correct. */
-  #correctTime(records: Uint8Array, newest: number): boolean {
+  #correctTime(records: Uint8Array, newest: Long): boolean {
     const isStamped = (batchAttributes(records, 0) & attribute.logAppendTime) !== 0;
-    if (!isStamped && batchMaxTimestamp(records, 0) === newest) return true;
+    if (!isStamped && exactMaxTimestamp(records, 0) === newest) return true;
     setCreateTime(records, 0, newest);
     setBatchCrc(records, 0, this.#options.crc32c(records, crcStart, records.length));
     return false;

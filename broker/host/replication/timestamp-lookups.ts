@@ -1,6 +1,7 @@
 // Lookups by timestamp in the logs that this broker leads. They read from disk, may decompress batches, and share the thread pool
 // with other reads and writes. So their concurrency is limited, and further ones are queued.
 
+import type { Long } from '../../base/long.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { offsetForTimestamp, offsetOfMaxTimestamp, type TimestampedOffset } from '../../log/offset-lookup.ts';
 import { type Compression, DecompressionError } from '../../port/compression.ts';
@@ -32,7 +33,7 @@ export class TimestampLookups {
    */
   async find(
     partition: Pick<PartitionLeader, 'stored'>,
-    wanted: number | 'newest',
+    wanted: Long | 'newest',
     limitOffset: number,
   ): Promise<TimestampedOffset | ErrorCode | undefined> {
     const target = { log: partition.stored.log, limitOffset, compression: this.#options.compression };

@@ -9,6 +9,7 @@
 //
 // Offsets never change: a batch keeps its first and last offset, even when those records are removed.
 
+import { type Long, longDifference, longSum } from '../../base/long.ts';
 import {
   attribute,
   type BatchHeader,
@@ -73,14 +74,17 @@ export function gapBatch(baseOffset: number, nextOffset: number, leaderEpoch: nu
   return buildBatch({ baseOffset, leaderEpoch, lastOffsetDelta, ...times, ...none }, new Uint8Array(0));
 }
 
+/** A deletion time in 140,000 years. With the largest `delete.retention.ms`, the real one would overflow into the past. */
+const deletesAtMax = 2 ** 52;
+
 /** Concatenates the records that stay. Recomputes their timestamp deltas when the base timestamp changes. */
 export class RecordsWriter {
   readonly #writer = new Writer(16_384);
   readonly #prefix = new Writer(32);
   readonly #header: BatchHeader;
-  readonly #shiftMs: number;
+  readonly #shiftMs: Long;
   #count = 0;
-  #maxTimestamp = -1;
+  #maxTimestamp: Long = -1;
 
   /** `deletesAt` becomes the deletion time of the batch, when given. */
   constructor(header: BatchHeader, deletesAt: number | undefined) {
@@ -89,22 +93,23 @@ export class RecordsWriter {
         ? header
         : {
             ...header,
-            baseTimestamp: deletesAt,
+            baseTimestamp: Math.min(deletesAt, deletesAtMax),
             attributes: header.attributes | attribute.deleteHorizon,
           };
-    this.#shiftMs = header.baseTimestamp - this.#header.baseTimestamp;
+    this.#shiftMs = longDifference(header.baseTimestamp, this.#header.baseTimestamp);
   }
 
   add(cursor: RecordCursor): void {
     const { bytes, start, end, restStart, timestampDelta } = cursor;
     this.#count++;
-    const timestamp = this.#header.baseTimestamp + this.#shiftMs + timestampDelta;
-    this.#maxTimestamp = Math.max(this.#maxTimestamp, timestamp);
+    const newDelta = longSum(timestampDelta, this.#shiftMs);
+    const timestamp = longSum(this.#header.baseTimestamp, newDelta);
+    if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp;
     if (this.#shiftMs === 0) return this.#writer.raw(bytes.subarray(start, end));
     const prefix = this.#prefix;
     prefix.rewind();
     prefix.int8(0);
-    prefix.varlong(timestampDelta + this.#shiftMs);
+    prefix.varlong(newDelta);
     this.#writer.varint(prefix.length + end - restStart);
     for (const part of prefix.take()) this.#writer.raw(part);
     this.#writer.raw(bytes.subarray(restStart, end));

@@ -2,6 +2,7 @@
 // Finds an offset by timestamp. Changes by version: isolation level in 2, leader epochs in 4 (KIP-320), the record with the
 // maximum timestamp in 7 (KIP-734), offsets in tiered storage in 8, 9 and 11 (KIP-405, KIP-1005, KIP-1023).
 
+import type { Long } from '../../base/long.ts';
 import { refuseField } from '../protocol-error.ts';
 import type { Api } from '../schema.ts';
 import type { Reader, UnknownTag } from '../reader.ts';
@@ -12,7 +13,7 @@ export interface ListOffsetsRequestPartition {
   /** -1: do not check. Since version 4. */
   currentLeaderEpoch: number;
   /** Milliseconds; -1: end of the log, -2: start, -3: maximum timestamp, -4: start of the local log, -5: end of the tiered log, -6: first offset that is not tiered yet. */
-  timestamp: number;
+  timestamp: Long;
   unknownTags?: UnknownTag[];
 }
 
@@ -24,7 +25,7 @@ export function readListOffsetsRequestPartition(reader: Reader, version: number)
   const flexible = version >= 6;
   const partitionIndex: number = reader.int32();
   const currentLeaderEpoch: number = version >= 4 ? reader.int32() : -1;
-  const timestamp: number = reader.int64();
+  const timestamp: Long = reader.long();
   let unknownTags: UnknownTag[] | undefined;
   if (flexible) {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -45,7 +46,7 @@ export function writeListOffsetsRequestPartition(writer: Writer, value: ListOffs
   if (version >= 4) {
     writer.int32(value.currentLeaderEpoch);
   }
-  writer.int64(value.timestamp);
+  writer.long(value.timestamp);
   if (flexible) {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);
@@ -166,7 +167,7 @@ export interface ListOffsetsResponsePartition {
   partitionIndex: number;
   errorCode: number;
   /** Of the record found; -1: none, or not a search by timestamp. */
-  timestamp: number;
+  timestamp: Long;
   /** -1: no record found. */
   offset: number;
   /** Of the record found; -1: unknown. Since version 4. */
@@ -182,7 +183,7 @@ export function readListOffsetsResponsePartition(reader: Reader, version: number
   const flexible = version >= 6;
   const partitionIndex: number = reader.int32();
   const errorCode: number = reader.int16();
-  const timestamp: number = reader.int64();
+  const timestamp: Long = reader.long();
   const offset: number = reader.int64();
   const leaderEpoch: number = version >= 4 ? reader.int32() : -1;
   let unknownTags: UnknownTag[] | undefined;
@@ -204,7 +205,7 @@ export function writeListOffsetsResponsePartition(writer: Writer, value: ListOff
   if (version < 4 && value.leaderEpoch !== -1) refuseField('ListOffsetsResponsePartition.leaderEpoch', version);
   writer.int32(value.partitionIndex);
   writer.int16(value.errorCode);
-  writer.int64(value.timestamp);
+  writer.long(value.timestamp);
   writer.int64(value.offset);
   if (version >= 4) {
     writer.int32(value.leaderEpoch);

@@ -3,6 +3,7 @@
 // (KIP-345), member epochs of the consumer group protocol in 9 (KIP-848), topic ids in 10.
 
 import type { Uuid } from '../../base/brand.ts';
+import type { Long } from '../../base/long.ts';
 import { zeroUuid } from '../../base/uuid.ts';
 import { refuseField } from '../protocol-error.ts';
 import type { Api } from '../schema.ts';
@@ -12,7 +13,7 @@ import type { Writer } from '../writer.ts';
 export interface OffsetCommitRequestPartition {
   partitionIndex: number;
   /** Offset of the next record to read. */
-  committedOffset: number;
+  committedOffset: Long;
   /** Of the last record read; -1: unknown. Since version 6. */
   committedLeaderEpoch: number;
   committedMetadata: string | null;
@@ -26,7 +27,7 @@ export function offsetCommitRequestPartition(fields: Partial<OffsetCommitRequest
 export function readOffsetCommitRequestPartition(reader: Reader, version: number): OffsetCommitRequestPartition {
   const flexible = version >= 8;
   const partitionIndex: number = reader.int32();
-  const committedOffset: number = reader.int64();
+  const committedOffset: Long = reader.long();
   const committedLeaderEpoch: number = version >= 6 ? reader.int32() : -1;
   const committedMetadata: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   let unknownTags: UnknownTag[] | undefined;
@@ -46,7 +47,7 @@ export function readOffsetCommitRequestPartition(reader: Reader, version: number
 export function writeOffsetCommitRequestPartition(writer: Writer, value: OffsetCommitRequestPartition, version: number): void {
   const flexible = version >= 8;
   writer.int32(value.partitionIndex);
-  writer.int64(value.committedOffset);
+  writer.long(value.committedOffset);
   if (version >= 6) {
     writer.int32(value.committedLeaderEpoch);
   }

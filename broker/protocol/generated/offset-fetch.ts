@@ -3,6 +3,7 @@
 // groups in 8 (KIP-709), a check of the member epoch in 9 (KIP-848), topic ids in 10.
 
 import type { Uuid } from '../../base/brand.ts';
+import type { Long } from '../../base/long.ts';
 import { zeroUuid } from '../../base/uuid.ts';
 import { refuseField } from '../protocol-error.ts';
 import type { Api } from '../schema.ts';
@@ -288,7 +289,7 @@ export interface OffsetFetchResponsePartition {
   /** Since version 8. */
   partitionIndex: number;
   /** -1: no committed offset. Since version 8. */
-  committedOffset: number;
+  committedOffset: Long;
   /** -1: unknown. Since version 8. */
   committedLeaderEpoch: number;
   /** Since version 8. */
@@ -305,7 +306,7 @@ export function offsetFetchResponsePartition(fields: Partial<OffsetFetchResponse
 export function readOffsetFetchResponsePartition(reader: Reader, version: number): OffsetFetchResponsePartition {
   const flexible = version >= 6;
   const partitionIndex: number = version >= 8 ? reader.int32() : 0;
-  const committedOffset: number = version >= 8 ? reader.int64() : 0;
+  const committedOffset: Long = version >= 8 ? reader.long() : 0;
   const committedLeaderEpoch: number = version >= 8 ? reader.int32() : -1;
   const metadata: string | null = version >= 8 ? reader.compactStringOrNull() : '';
   const errorCode: number = version >= 8 ? reader.int16() : 0;
@@ -329,7 +330,7 @@ export function writeOffsetFetchResponsePartition(writer: Writer, value: OffsetF
     writer.int32(value.partitionIndex);
   }
   if (version >= 8) {
-    writer.int64(value.committedOffset);
+    writer.long(value.committedOffset);
   }
   if (version >= 8) {
     writer.int32(value.committedLeaderEpoch);
@@ -470,7 +471,7 @@ export interface OffsetFetchResponseTopic2Partition {
   /** Since version 1, until 7. */
   partitionIndex: number;
   /** -1: no committed offset. Since version 1, until 7. */
-  committedOffset: number;
+  committedOffset: Long;
   /** -1: unknown. Since version 5, until 7. */
   committedLeaderEpoch: number;
   /** Since version 1, until 7. */
@@ -487,7 +488,7 @@ export function offsetFetchResponseTopic2Partition(fields: Partial<OffsetFetchRe
 export function readOffsetFetchResponseTopic2Partition(reader: Reader, version: number): OffsetFetchResponseTopic2Partition {
   const flexible = version >= 6;
   const partitionIndex: number = version <= 7 ? reader.int32() : 0;
-  const committedOffset: number = version <= 7 ? reader.int64() : 0;
+  const committedOffset: Long = version <= 7 ? reader.long() : 0;
   const committedLeaderEpoch: number = version >= 5 && version <= 7 ? reader.int32() : -1;
   const metadata: string | null = version <= 7 ? ((flexible ? reader.compactStringOrNull() : reader.stringOrNull())) : '';
   const errorCode: number = version <= 7 ? reader.int16() : 0;
@@ -511,7 +512,7 @@ export function writeOffsetFetchResponseTopic2Partition(writer: Writer, value: O
     writer.int32(value.partitionIndex);
   }
   if (version <= 7) {
-    writer.int64(value.committedOffset);
+    writer.long(value.committedOffset);
   }
   if (version >= 5 && version <= 7) {
     writer.int32(value.committedLeaderEpoch);

@@ -2,6 +2,7 @@
 // Commits offsets of a group as part of a transaction. A check of the member since version 3 (KIP-447), topic ids since version 6.
 
 import type { Uuid } from '../../base/brand.ts';
+import type { Long } from '../../base/long.ts';
 import { zeroUuid } from '../../base/uuid.ts';
 import { refuseField } from '../protocol-error.ts';
 import type { Api } from '../schema.ts';
@@ -10,7 +11,7 @@ import type { Writer } from '../writer.ts';
 
 export interface TxnOffsetCommitRequestPartition {
   partitionIndex: number;
-  committedOffset: number;
+  committedOffset: Long;
   /** -1: unknown. Since version 2. */
   committedLeaderEpoch: number;
   committedMetadata: string | null;
@@ -24,7 +25,7 @@ export function txnOffsetCommitRequestPartition(fields: Partial<TxnOffsetCommitR
 export function readTxnOffsetCommitRequestPartition(reader: Reader, version: number): TxnOffsetCommitRequestPartition {
   const flexible = version >= 3;
   const partitionIndex: number = reader.int32();
-  const committedOffset: number = reader.int64();
+  const committedOffset: Long = reader.long();
   const committedLeaderEpoch: number = version >= 2 ? reader.int32() : -1;
   const committedMetadata: string | null = (flexible ? reader.compactStringOrNull() : reader.stringOrNull());
   let unknownTags: UnknownTag[] | undefined;
@@ -44,7 +45,7 @@ export function readTxnOffsetCommitRequestPartition(reader: Reader, version: num
 export function writeTxnOffsetCommitRequestPartition(writer: Writer, value: TxnOffsetCommitRequestPartition, version: number): void {
   const flexible = version >= 3;
   writer.int32(value.partitionIndex);
-  writer.int64(value.committedOffset);
+  writer.long(value.committedOffset);
   if (version >= 2) {
     writer.int32(value.committedLeaderEpoch);
   }

@@ -2,6 +2,7 @@
 // of the others are committed. A commit for a partition that a fold has retired succeeds without effect.
 
 import type { TopicId } from '../../base/brand.ts';
+import type { Long } from '../../base/long.ts';
 import { isRetired } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicCommit } from '../../host/coordinator/commands.ts';
@@ -14,7 +15,7 @@ interface CommittedTopic {
   readonly topicId: TopicId;
   readonly partitions: readonly {
     readonly partitionIndex: number;
-    readonly committedOffset: number;
+    readonly committedOffset: Long;
     readonly committedLeaderEpoch: number;
     readonly committedMetadata: string | null;
   }[];

@@ -15,6 +15,7 @@
 // Before the broker reports an unknown partition, it catches up with the metadata. Other brokers may already list this one as the leader.
 // librdkafka passes UNKNOWN_TOPIC_OR_PARTITION to the application.
 
+import type { Long } from '../../base/long.ts';
 import type { NodeMetadata } from '../../host/quorum/node-metadata.ts';
 import { PartitionLeader } from '../../host/replication/partition-leader.ts';
 import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
@@ -111,7 +112,7 @@ class ListOffsetsHandler {
     how: { readonly readCommitted: boolean; readonly version: number },
   ): Promise<ListOffsetsResponsePartition> {
     const { partitionIndex, currentLeaderEpoch, timestamp } = asked;
-    if (timestamp < 0 && how.version < (versionOf.get(timestamp) ?? Infinity))
+    if (timestamp < 0 && how.version < (versionOf.get(Number(timestamp)) ?? Infinity))
       return answer(partitionIndex, { errorCode: errorCode.UNSUPPORTED_VERSION });
     if (currentLeaderEpoch >= 0 && currentLeaderEpoch !== partition.leaderEpoch)
       return answer(partitionIndex, {
@@ -141,7 +142,7 @@ class ListOffsetsHandler {
   async #search(
     partition: PartitionLeader,
     partitionIndex: number,
-    { timestamp, limit }: { readonly timestamp: number; readonly limit: number },
+    { timestamp, limit }: { readonly timestamp: Long; readonly limit: number },
   ): Promise<ListOffsetsResponsePartition> {
     const wanted = timestamp === maxTimestamp ? 'newest' : timestamp;
     const found = await this.#dependencies.lookUps.find(partition, wanted, limit);

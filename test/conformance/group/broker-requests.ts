@@ -172,6 +172,8 @@ export class BrokerRequests {
   /** The committed offsets of a group for one topic, by partition. */
   async committed(groupId: string, topic: string): Promise<ReadonlyMap<number, number>> {
     const all = await committedOffsets(this.#cluster, groupId);
-    return new Map(all.filter((one) => one.topic === topic).map((one) => [one.partition, one.offset]));
+    return new Map(
+      all.filter((one) => one.topic === topic).map((one) => [one.partition, Number(one.offset)]),
+    );
   }
 }

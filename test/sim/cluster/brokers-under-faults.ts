@@ -184,6 +184,6 @@ export class BrokersUnderFaults extends FaultyCluster {
       ends.every((end, partition) => this.#committed.of(partition) >= end),
     );
     for (const { partition, offset } of await committedOffsets(this.admin.cluster, groupId))
-      this.#committed.fetched(partition, offset, ends[partition]!);
+      this.#committed.fetched(partition, Number(offset), ends[partition]!);
   }
 }

@@ -97,7 +97,7 @@ export class GroupSession {
     this.#check(group.errorCode);
     const found = group.topics.flatMap((topic) => topic.partitions);
     for (const answer of found) this.#check(answer.errorCode);
-    return new Map(found.map((answer) => [answer.partitionIndex, answer.committedOffset]));
+    return new Map(found.map((answer) => [answer.partitionIndex, Number(answer.committedOffset)]));
   }
 
   async commit(offsets: ReadonlyMap<number, number>): Promise<void> {

@@ -26,9 +26,8 @@ async function commit({ admin }: Actors, offsets: readonly number[]): Promise<vo
 
 const storedOffsets = ({ cluster }: Actors): readonly number[] =>
   [...cluster.brokers.values()].flatMap(({ groups }) =>
-    Array.from(
-      groups.machineOf(readers)?.committed(readers).get(orders)?.values() ?? [],
-      ({ offset }) => offset,
+    Array.from(groups.machineOf(readers)?.committed(readers).get(orders)?.values() ?? [], ({ offset }) =>
+      Number(offset),
     ),
   );
 

@@ -203,8 +203,8 @@ export class Coordinator {
   #offset(groupId: string, name: string, partition: number): number {
     const topics = [{ name, topicId: zeroUuid, partitions: [partition] }];
     const now = wallMs(this.queue.nowMs);
-    return this.machine.decide('fetchOffsets', { groupId, topics }, now).response.topics[0]!.partitions[0]!
-      .offset;
+    const { response } = this.machine.decide('fetchOffsets', { groupId, topics }, now);
+    return Number(response.topics[0]!.partitions[0]!.offset);
   }
 
   #check(hasStored: boolean): void {

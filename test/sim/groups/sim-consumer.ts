@@ -204,9 +204,9 @@ export class SimConsumer extends SimClient {
         for (const { partition, offset } of topic.partitions) {
           const place = `${topic.name}:${partition}`;
           if (!this.#target.has(place) || this.owned.has(place)) continue;
-          this.ledger.fetched(sent, place, offset);
+          this.ledger.fetched(sent, place, Number(offset));
           this.ledger.take(this, place);
-          this.owned.set(place, Math.max(offset, 0));
+          this.owned.set(place, Math.max(Number(offset), 0));
         }
       }
       this.#reconcile();

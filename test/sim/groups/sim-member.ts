@@ -169,9 +169,9 @@ export class SimMember extends SimClient {
       const { topics } = outcome as FetchedOffsets;
       for (const { partition, offset } of topics[0]!.partitions) {
         const place = `${topicName}:${partition}`;
-        this.ledger.fetched(sent, place, offset);
+        this.ledger.fetched(sent, place, Number(offset));
         this.ledger.take(this, place);
-        this.owned.set(place, Math.max(offset, 0));
+        this.owned.set(place, Math.max(Number(offset), 0));
       }
       this.state = 'stable';
       this.later(this.prng.below(1_000), () => this.#commit());

@@ -34,7 +34,7 @@ export class ReadingGroup {
   }
 
   async offsets(groupId: string = readers): Promise<readonly number[]> {
-    return (await committedOffsets(this.#actors.admin.client, groupId)).map(({ offset }) => offset);
+    return (await committedOffsets(this.#actors.admin.client, groupId)).map(({ offset }) => Number(offset));
   }
 
   /** Writes one record each second. */

@@ -47,7 +47,7 @@ export function stableOffset(cluster: Cluster, groupId: string, topic: string): 
     const partition = group!.topics[0]?.partitions[0];
     for (const code of [group!.errorCode, partition?.errorCode ?? errorCode.NONE])
       if (code !== errorCode.NONE) throw new ApiError(code, `group ${groupId}`);
-    return Math.max(partition!.committedOffset, 0);
+    return Math.max(Number(partition!.committedOffset), 0);
   });
 }
 

@@ -3,13 +3,14 @@
 // version 4.
 
 import type { Uuid } from '../../../base/brand.ts';
+import type { Long } from '../../../base/long.ts';
 import { zeroUuid } from '../../../base/uuid.ts';
 import type { RecordSchema } from '../../schema.ts';
 import type { Reader, UnknownTag } from '../../reader.ts';
 import type { Writer } from '../../writer.ts';
 
 export interface OffsetCommitValue {
-  offset: number;
+  offset: Long;
   /** Of the last record read; -1: unknown. Since version 3. */
   leaderEpoch: number;
   metadata: string;
@@ -27,7 +28,7 @@ export function offsetCommitValue(fields: Partial<OffsetCommitValue> = {}): Offs
 
 export function readOffsetCommitValue(reader: Reader, version: number): OffsetCommitValue {
   const flexible = version >= 4;
-  const offset: number = reader.int64();
+  const offset: Long = reader.long();
   const leaderEpoch: number = version >= 3 ? reader.int32() : -1;
   const metadata: string = (flexible ? reader.compactString() : reader.string());
   const commitTimestamp: number = reader.int64();
@@ -55,7 +56,7 @@ export function readOffsetCommitValue(reader: Reader, version: number): OffsetCo
 
 export function writeOffsetCommitValue(writer: Writer, value: OffsetCommitValue, version: number): void {
   const flexible = version >= 4;
-  writer.int64(value.offset);
+  writer.long(value.offset);
   if (version >= 3) {
     writer.int32(value.leaderEpoch);
   }
