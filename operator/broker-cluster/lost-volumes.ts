@@ -43,7 +43,7 @@ interface Host {
 
 /** Returns the only nodes on which a volume exists. Empty if it has no such limit. */
 function hostsOf({ spec }: PersistentVolume): readonly Host[] {
-  const terms = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
+  const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   const limits = terms.flatMap(
     (term) => requirementsOf(term).find(({ key, operator }) => nodeKeys.has(key) && operator === 'In') ?? [],
   );

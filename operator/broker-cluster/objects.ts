@@ -190,7 +190,8 @@ export interface NodeSelector {
 }
 
 export interface PersistentVolume extends KubeObject {
-  readonly spec: { readonly nodeAffinity?: { readonly required?: NodeSelector } };
+  /** The store keeps no spec of a volume without a node affinity. */
+  readonly spec?: { readonly nodeAffinity?: { readonly required?: NodeSelector } };
 }
 
 export interface Node extends KubeObject {

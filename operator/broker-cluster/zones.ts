@@ -65,7 +65,7 @@ function possibleZones(cluster: BrokerCluster, facts: ZoneFacts): readonly strin
 /** Returns the zones that can use the volume of a broker. Empty if it has no such limit, or if they are unknown. */
 export function zonesOfVolume(id: number, facts: ZoneFacts): readonly string[] {
   const volume = facts.volumes.get(facts.claims.get(id)?.spec.volumeName ?? '');
-  const terms = volume?.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
+  const terms = volume?.spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   if (terms.length === 0) return [];
   // A zone may have no node now. The CSI drivers of clouds name it with keys of their own, such as topology.gke.io/zone.
   const named = terms
