@@ -3,7 +3,7 @@
  * the default condition Ready=Unknown, so `kubectl wait` and the columns have a value before the first reconciliation.
  */
 import type { Column, Kind } from './kind.ts';
-import type { JsonSchema } from './schema.ts';
+import type { CelRule, JsonSchema } from './schema.ts';
 import { group, version } from './v1alpha1/group.ts';
 import { category } from './v1alpha1/kinds.ts';
 
@@ -58,8 +58,28 @@ function withFullDescription(schema: JsonSchema): JsonSchema {
   };
 }
 
+/** Replaces each pattern that has a message with a CEL rule, since only a rule can have one. */
+function withPatternRules(schema: JsonSchema): JsonSchema {
+  const { patternMessage: message, pattern, ...rest } = schema;
+  if (message !== undefined) {
+    const rule = `type(self) == int || self.matches(r'${String(pattern)}')`;
+    const others = (rest['x-kubernetes-validations'] ?? []) as readonly CelRule[];
+    return { ...rest, 'x-kubernetes-validations': [{ rule, message }, ...others] };
+  }
+  const { properties, items, additionalProperties } = schema;
+  const inner = Object.entries(properties ?? {}).map(
+    ([name, field]) => [name, withPatternRules(field)] as const,
+  );
+  return {
+    ...schema,
+    ...(properties && { properties: Object.fromEntries(inner) }),
+    ...(items && { items: withPatternRules(items) }),
+    ...(additionalProperties && { additionalProperties: withPatternRules(additionalProperties) }),
+  };
+}
+
 export function objectSchema(kind: Kind): JsonSchema {
-  const specSchema = withFullDescription(kind.spec.schema);
+  const specSchema = withPatternRules(withFullDescription(kind.spec.schema));
   const spec = kind.specMayBeLeftOut === true ? { ...specSchema, default: {} } : specSchema;
   return {
     description: kind.description,

@@ -21,6 +21,8 @@ export interface JsonSchema {
   readonly items?: JsonSchema;
   readonly additionalProperties?: JsonSchema;
   readonly default?: unknown;
+  /** The error message for a quantity that does not match `pattern`. The API server would print the regular expression. */
+  readonly patternMessage?: string;
   readonly [keyword: string]: unknown;
 }
 
@@ -171,6 +173,8 @@ const quantityForm: JsonSchema = {
   maxLength: 32,
   minimum: 0,
   pattern: `^([0-9]+(\\.[0-9]*)?|\\.[0-9]+)${unit}$`,
+  patternMessage:
+    'must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB',
 };
 
 /** A Kubernetes quantity above 0, such as `10Gi`. */
@@ -180,6 +184,7 @@ export const quantity = (options: FieldOptions): Field<string | number> =>
       ...quantityForm,
       minimum: 1,
       pattern: `^([0-9]*[1-9][0-9]*(\\.[0-9]*)?|[0-9]*\\.[0-9]*[1-9][0-9]*)${unit}$`,
+      patternMessage: 'must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB',
     },
     options,
   );

@@ -205,6 +205,20 @@ describe('quotas and LimitRanges', { skip, concurrency: true }, () => {
     assert.equal((await cluster.pod()).metadata.uid, uid);
   });
 
+  test('a size in GB is rejected in words, and a number of bytes is accepted', async () => {
+    const cluster = await newCluster('units');
+    await assert.rejects(cluster.create({ storage: { size: '20GB' } as never }), {
+      name: 'KubeError',
+      message:
+        /spec\.storage\.size: [^[]*: must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB$/,
+    });
+    await cluster.create({
+      replicas: 0,
+      storage: { size: 20e9 } as never,
+      resources: { limits: { cpu: '1.5' } },
+    });
+  });
+
   test('a LimitRange with a minimum does not prevent an update', async () => {
     const cluster = await newCluster('min');
     await limitContainers(cluster, { min: { memory: '128Mi', cpu: '50m' } });

@@ -125,9 +125,12 @@ spec:
                       x-kubernetes-int-or-string: true
                       maxLength: 32
                       minimum: 1
-                      pattern: ^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                       description: "The size of each broker’s volume, such as 100Gi. It can grow. Default: 10Gi."
                       default: 10Gi
+                      x-kubernetes-validations:
+                        - rule: type(self) == int ||
+                            self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
+                          message: must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB
                     className:
                       type: string
                       maxLength: 253
@@ -280,7 +283,9 @@ spec:
                         x-kubernetes-int-or-string: true
                         maxLength: 32
                         minimum: 0
-                        pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
+                        x-kubernetes-validations:
+                          - rule: type(self) == int || self.matches(r'^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
+                            message: must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB
                       maxProperties: 16
                       description: "Guaranteed resources of a broker, such as {cpu: 500m, memory: 2Gi}. Without a request or limit: 100m CPU
                         and 512Mi memory."
@@ -293,7 +298,9 @@ spec:
                         x-kubernetes-int-or-string: true
                         maxLength: 32
                         minimum: 0
-                        pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
+                        x-kubernetes-validations:
+                          - rule: type(self) == int || self.matches(r'^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
+                            message: must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB
                       maxProperties: 16
                       description: "The most that a broker may use, such as {memory: 2Gi}."
                   description: CPU and memory of a broker. A broker is one event loop and cannot use more than about 1.5 CPUs.

@@ -252,6 +252,21 @@ test('BrokerCluster: rejects a storage size of 0 and negative quantities', () =>
     assert.equal(admit(brokerClusterKind, named({ resources: { limits: { cpu } } })).errors.length, 1);
 });
 
+test('BrokerCluster: rejects a quantity with an unknown unit in words', () => {
+  refuses(
+    brokerClusterKind,
+    [{ storage: { size: '20GB' } }],
+    '.storage.size',
+    'must be a size above 0, such as 20Gi or 20G; write Gi or G, not GB',
+  );
+  refuses(
+    brokerClusterKind,
+    [{ resources: { limits: { memory: '2GB' } } }],
+    '.resources.limits.memory',
+    'must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB',
+  );
+});
+
 test('Topic: rejects invalid and too long names', () => {
   takes(topicKind, { ...orders, topicName: 'orders.v1_EU-west' });
   refuses(topicKind, [{ ...orders, topicName: '..' }], '.topicName', 'a topic cannot have this name');
