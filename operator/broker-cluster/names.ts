@@ -74,7 +74,7 @@ export const authorizationAnnotation = 'caudal.dev/authorization';
 export const secretsAnnotation = 'caudal.dev/secrets-changed';
 /** Annotation of the StatefulSet of a broker that is drained because the cluster shrinks. */
 export const leavingAnnotation = 'caudal.dev/leaving';
-/** Annotation of the StatefulSet of a broker that the operator has stopped, until it serves again (restart-limiter.ts). */
+/** Annotation of the StatefulSet of a broker that the operator has stopped, until it serves again (restart-marks.ts). */
 export const restartingAnnotation = 'caudal.dev/restarting';
 /** Label that Kubernetes gives to the pods of StatefulSets. */
 export const podNameLabel = 'statefulset.kubernetes.io/pod-name';

@@ -49,7 +49,7 @@ import type { PodSpec, StatefulSet } from './objects.ts';
 import { isOwned, kindAndName } from './ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
 import { needsPreflight, noPreflight, type Preflight, preflightFor } from './preflight.ts';
-import { restartMarkSteps } from './restart-limiter.ts';
+import { restartMarkSteps } from './restart-marks.ts';
 import { type PodMarks, type RestartPlan, restartPlan, type RestartWish } from './restart-plan.ts';
 import { restorePlan } from './restore-plan.ts';
 import { type ScalePlan, scalePlan } from './scale-plan.ts';

@@ -7,8 +7,7 @@
  * not block the others forever. It no longer counts if a broker fails or the restart takes more than ten minutes. A cluster that waits
  * while all its brokers serve does not count either, so two clusters never wait for each other. A cluster that was never ready has no
  * clients yet: it does not wait, and no other one waits for it.
- *
- * A new operator finds restarting clusters by an annotation of the StatefulSet. It has the time of the restart and the uid of the old pod.
+ * A new operator finds restarting clusters by their marks (restart-marks.ts).
  */
 import type { MonotonicMs, WallMs } from '../../broker/base/brand.ts';
 import type { Clock } from '../../broker/port/clock.ts';
@@ -16,14 +15,11 @@ import { clusterLabel } from '../api/v1alpha1/group.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { keyOf, keyText } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, brokerClusters, statefulSets } from '../runtime/resources.ts';
-import { parseRfc3339, rfc3339 } from '../runtime/rfc3339.ts';
 import type { Stores } from '../runtime/store.ts';
-import { type BrokerFacts, type ClusterFacts, failureOf, isOnFailedNode, serves } from './facts.ts';
-import { restartingAnnotation } from './names.ts';
+import { type ClusterFacts, failureOf, isOnFailedNode, serves } from './facts.ts';
 import type { StatefulSet } from './objects.ts';
 import type { ClusterPlan } from './plan.ts';
-import type { RestartPlan } from './restart-plan.ts';
-import type { Step } from './steps.ts';
+import { isNew, markOf } from './restart-marks.ts';
 
 const restartTimeoutMs = 600_000;
 
@@ -37,47 +33,6 @@ export interface RestartTurnsDependencies {
   readonly clock: Pick<Clock, 'monotonic' | 'wall'>;
   readonly clustersAtOnce?: number;
 }
-
-const isNew = ({ status }: BrokerCluster): boolean => status?.operatorVersion === undefined;
-
-type Mark = Extract<Step, { readonly do: 'mark' }>;
-
-function markOf({ metadata }: StatefulSet): { readonly at: number; readonly podUid: string } | undefined {
-  const [time, podUid = ''] = metadata.annotations?.[restartingAnnotation]?.split(' ') ?? [];
-  return time === undefined ? undefined : { at: parseRfc3339(time) ?? 0, podUid };
-}
-
-const marking = (object: StatefulSet, value: string | null): Mark => ({
-  do: 'mark',
-  type: statefulSets,
-  object,
-  annotations: { [restartingAnnotation]: value },
-});
-
-/** Returns the step that precedes the restart of a broker; undefined if none is needed. */
-export function restartMark(
-  cluster: BrokerCluster,
-  facts: ClusterFacts,
-  broker: BrokerFacts,
-): Mark | undefined {
-  const set = facts.statefulSets.get(broker.id);
-  const { uid = '' } = broker.pod.metadata;
-  if (set === undefined || isNew(cluster) || !serves(broker) || markOf(set)?.podUid === uid) return undefined;
-  return marking(set, `${rfc3339(facts.now)} ${uid}`);
-}
-
-/** Removes the annotation when the broker serves again, or when it no longer has to restart. */
-export const restartMarkSteps = (
-  { brokers, statefulSets: sets }: ClusterFacts,
-  { outdated }: RestartPlan,
-): Step[] =>
-  brokers.filter(serves).flatMap((broker) => {
-    const set = sets.get(broker.id);
-    const mark = set && markOf(set);
-    if (set === undefined || mark === undefined) return [];
-    const isDue = mark.podUid === broker.pod.metadata.uid && outdated.some((wish) => wish.broker === broker);
-    return isDue ? [] : [marking(set, null)];
-  });
 
 const hasFailed = (facts: ClusterFacts): boolean =>
   facts.absentPods?.refusal !== undefined ||
