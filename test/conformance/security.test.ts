@@ -11,7 +11,7 @@ import { after, test } from 'node:test';
 import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
 import { type SaslMechanism, saslMechanisms } from '../../broker/peer/sasl/mechanisms.ts';
 import { startCaudal } from '../env/caudal.ts';
-import { Authority, pemSettings } from '../env/certificates.ts';
+import { Authority, pemSettings, withoutKeyId } from '../env/certificates.ts';
 import { OfficialTools, type ToolName } from '../env/official-tools.ts';
 import { removeFolder, temporaryFolder } from '../env/process.ts';
 import { reservePort } from '../env/reserved-port.ts';
@@ -24,7 +24,11 @@ import { clientsWithSkips, skipWithoutJava, topicName } from './fixture.ts';
 
 const folder = await temporaryFolder('security');
 const authority = Authority.create(folder);
-const alice = authority.issue('alice');
+// As during the replacement of an authority: the listener for mutual TLS first trusts another one with the same name.
+const namesake = Authority.create(folder, 'namesake', undefined, { subject: '/CN=authority' });
+const bothAuthorities = join(folder, 'both.crt');
+await writeFile(bothAuthorities, namesake.certificate + authority.certificate);
+const alice = authority.issue('alice', withoutKeyId);
 const provider = await IdentityProvider.create();
 const served = await provider.serve();
 const address = async (): Promise<string> => `127.0.0.1:${await reservePort()}`;
@@ -40,6 +44,7 @@ const broker = await startCaudal({
       'PLAINTEXT:PLAINTEXT,PLAINTEXT2:SSL,PLAINTEXT3:SSL,PLAINTEXT4:SASL_SSL,PLAINTEXT5:SASL_PLAINTEXT',
     ...pemSettings(authority, authority.issue('broker')),
     'listener.name.plaintext3.ssl.client.auth': 'required',
+    'listener.name.plaintext3.ssl.truststore.location': bothAuthorities,
     'sasl.enabled.mechanisms': saslMechanisms.join(),
     'listener.name.plaintext4.plain.sasl.jaas.config': jaasLine('PLAIN', { user_alice: 'alice-secret' }),
     'listener.name.plaintext5.sasl.enabled.mechanisms': 'SCRAM-SHA-256',

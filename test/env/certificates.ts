@@ -25,7 +25,16 @@ export interface IssueOptions {
   /** -1: the certificate has expired. */
   readonly days?: number;
   readonly isRsa?: boolean;
+  /** Default: 2048. */
+  readonly rsaBits?: number;
+  /** Of the signature. Default: sha256. */
+  readonly digest?: string;
+  /** Further lines for the extension file of OpenSSL. They replace the usual ones with their names. */
+  readonly extensions?: readonly string[];
 }
+
+/** OpenSSL 3 adds the id of the issuer's key to a certificate. Older tools do not. */
+export const withoutKeyId: IssueOptions = { extensions: ['authorityKeyIdentifier=none'] };
 
 /** A private key with its certificate, for clients and servers. */
 export class Certified {
@@ -96,7 +105,10 @@ function certify(
   issuer?: Certified,
 ): Certified {
   const made = new Certified(path);
-  const algorithm = options.isRsa === true ? ['rsa:2048'] : ['ec', '-pkeyopt', 'ec_paramgen_curve:P-256'];
+  const algorithm =
+    options.isRsa === true
+      ? [`rsa:${options.rsaBits ?? 2048}`]
+      : ['ec', '-pkeyopt', 'ec_paramgen_curve:P-256'];
   const subject = ['-utf8', '-multivalue-rdn', '-subj', options.subject ?? '/CN=test'];
   openssl(
     'req',
@@ -110,10 +122,16 @@ function certify(
     '-out',
     `${path}.csr`,
   );
-  writeFileSync(`${path}.ext`, extensions.join('\n'));
+  writeFileSync(`${path}.ext`, [...extensions, ...(options.extensions ?? [])].join('\n'));
   const signer =
     issuer === undefined ? ['-key', made.keyFile] : ['-CA', issuer.certificateFile, '-CAkey', issuer.keyFile];
-  const terms = ['-days', String(options.days ?? 30), '-extfile', `${path}.ext`];
+  const terms = [
+    '-days',
+    String(options.days ?? 30),
+    '-extfile',
+    `${path}.ext`,
+    `-${options.digest ?? 'sha256'}`,
+  ];
   openssl('x509', '-req', '-in', `${path}.csr`, ...signer, ...terms, '-out', made.certificateFile);
   writeFileSync(made.pemFile, made.key + made.certificate);
   return made;
@@ -128,10 +146,15 @@ export class Authority extends Certified {
   }
 
   /** With `issuer`, it is an intermediate authority. */
-  static create(folder: string, name = 'authority', issuer?: Authority): Authority {
+  static create(
+    folder: string,
+    name = 'authority',
+    issuer?: Authority,
+    options: IssueOptions = {},
+  ): Authority {
     mkdirSync(folder, { recursive: true });
     const extensions = ['basicConstraints=critical,CA:TRUE', 'keyUsage=critical,keyCertSign'];
-    certify(join(folder, name), { subject: `/CN=${name}`, days: 365 }, extensions, issuer);
+    certify(join(folder, name), { subject: `/CN=${name}`, days: 365, ...options }, extensions, issuer);
     return new Authority(folder, name);
   }
 

@@ -9,7 +9,7 @@ import { createTopics } from '../../client/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { describeQuorum, untilVoters } from '../../client/quorum-description.ts';
 import { caudalPeer } from '../env/caudal.ts';
-import { Authority, type Certified, pemSettings } from '../env/certificates.ts';
+import { Authority, type Certified, pemSettings, withoutKeyId } from '../env/certificates.ts';
 import { atOnceMs, longWaitMs, patienceMs } from '../env/patience.ts';
 import { removeFolder, temporaryFolder } from '../env/process.ts';
 import { reservePort } from '../env/reserved-port.ts';
@@ -51,7 +51,7 @@ class MovingCluster {
   }
 
   certify(id: number, authority: Authority): void {
-    copyFileSync(authority.issue(`node-${id}`).pemFile, join(folder, `${id}.pem`));
+    copyFileSync(authority.issue(`node-${id}`, withoutKeyId).pemFile, join(folder, `${id}.pem`));
   }
 
   async start(id: number, { brokers, controllers }: Layout): Promise<void> {
@@ -133,7 +133,7 @@ test('an open cluster moves to mutual TLS in three rolls, and then replaces its 
   context.after(() => Promise.allSettled(senders.map((sender) => sender.finish())));
 
   await cluster.roll({ brokers: ['OPEN', 'SECURE'], controllers: ['QUORUM', 'QUORUM_TLS'] });
-  senders.push(await SteadySender.start(await secureClient(first.issue('sender')), topic));
+  senders.push(await SteadySender.start(await secureClient(first.issue('sender', withoutKeyId)), topic));
   await cluster.roll({ brokers: ['SECURE', 'OPEN'], controllers: ['QUORUM_TLS', 'QUORUM'] });
   await senders[0]!.finish();
   const secured: Layout = { brokers: ['SECURE'], controllers: ['QUORUM_TLS'] };
@@ -141,7 +141,8 @@ test('an open cluster moves to mutual TLS in three rolls, and then replaces its 
   assert.deepEqual(cluster.registered, [1, 1, 1]);
 
   // Open connections would hide a mistake. So a node restarts after each step, and all others must connect to it again.
-  const second = Authority.create(folder, 'second');
+  // The new authority has the name of the old one, and no certificate tells them apart by a key id.
+  const second = Authority.create(folder, 'second', undefined, { subject: '/CN=first' });
   cluster.trust(first, second);
   await cluster.restart(1, secured);
   for (const id of [1, 2]) cluster.certify(id, second);
@@ -151,7 +152,7 @@ test('an open cluster moves to mutual TLS in three rolls, and then replaces its 
     [],
   );
   cluster.certify(3, second);
-  second.issue('sender');
+  second.issue('sender', withoutKeyId);
   cluster.trust(second);
   await cluster.restart(3, secured);
   const outdated = await secureClient(first.issue('outdated'));

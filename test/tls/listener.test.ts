@@ -44,12 +44,14 @@ const broker = await startBroker(
     }),
     ...ofListener('narrow', {
       'ssl.enabled.protocols': 'TLSv1.2,TLSv1.1',
-      'ssl.cipher.suites': 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,TLS_AES_128_GCM_SHA256',
+      'ssl.cipher.suites':
+        'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,TLS_AES_128_GCM_SHA256,TLS_EMPTY_RENEGOTIATION_INFO_SCSV,SSL_RSA_WITH_3DES_EDE_CBC_SHA',
     }),
     ...ofListener('changing', { 'ssl.keystore.location': changing }),
   },
   { warnings },
 );
+const startWarnings = warnings.join('\n');
 after(async () => {
   await broker.stop();
   await removeFolder(folder);
@@ -163,6 +165,7 @@ test('a listener offers TLS 1.2 and 1.3, or only the versions and cipher suites 
     'TLSv1.2 TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256',
   );
   assert.equal(await agreed('NARROW'), 'TLSv1.2 TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384');
+  assert.match(startWarnings, /unknown cipher suites are ignored .*NARROW.*_SCSV.*3DES/);
   await assert.rejects(agreed('NARROW', { minVersion: 'TLSv1.3' }), /protocol version/);
   await assert.rejects(agreed('NARROW', { ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' }), /handshake failure/);
   await assert.rejects(
@@ -194,6 +197,27 @@ test('a changed keystore serves new connections, an invalid one is ignored, and 
   await client.metadata([]);
   assert.equal(await client.any(), connection);
   client.close();
+});
+
+test('a dynamic configuration changes ssl.client.auth and the cipher suites of a running listener; CBC needs that', async (context) => {
+  const client = await clientWith(`127.0.0.1:${portOf('OPEN')}`, secure());
+  context.after(() => client.close());
+  const resource = { type: 'broker', name: String(broker.config.nodeId) } as const;
+  const set = new Map(
+    Object.entries(
+      ofListener('mutual', {
+        'ssl.client.auth': 'none',
+        'ssl.cipher.suites': 'TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256,TLS_AES_128_GCM_SHA256',
+      }),
+    ),
+  );
+  const onlyCbc = { maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES128-SHA256' } as const;
+  await assert.rejects(handshake('OPEN', onlyCbc), /handshake failure/);
+  await alterConfigs(client, resource, { set, remove: [] });
+  (await handshake('MUTUAL', onlyCbc)).destroy();
+  assert.equal(await principalAt('MUTUAL', secure()), 'User:ANONYMOUS');
+  await alterConfigs(client, resource, { set: new Map(), remove: [...set.keys()] });
+  await assert.rejects(principalAt('MUTUAL', secure()), { name: 'ConnectionError' });
 });
 
 test('a dynamic configuration replaces the keystore of one listener; an invalid one is refused; secrets are not described', async () => {

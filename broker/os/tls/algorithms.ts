@@ -1,4 +1,5 @@
 // Translates Kafka's lists of TLS versions and cipher suites into options of OpenSSL. As in Java, a version without a suite is not offered.
+// Lists for Java often have suites that OpenSSL lacks. These are left out, which never allows more than the list does.
 
 import { getCiphers, type SecureContextOptions } from 'node:tls';
 import type { SecuritySettings } from '../../base/security-protocol.ts';
@@ -30,6 +31,11 @@ const listOf = (settings: SecuritySettings, name: string): string[] | undefined 
     ?.trim()
     .split(/\s*,\s*/);
 
+const isKnownSuite = (suite: string): boolean => getCiphers().includes(opensslName(suite).toLowerCase());
+
+export const unknownSuites = (settings: SecuritySettings): string[] =>
+  (listOf(settings, 'ssl.cipher.suites') ?? []).filter((suite) => !isKnownSuite(suite));
+
 /** Throws TlsError. */
 export function algorithmOptions(
   settings: SecuritySettings,
@@ -38,12 +44,10 @@ export function algorithmOptions(
   const unknown = enabled.find((name) => !oldVersions.has(name) && !versions.some((one) => one === name));
   if (unknown !== undefined)
     throw new TlsError(`ssl.enabled.protocols: ${unknown} is not one of ${versions.join(', ')}`);
-  const known = new Set(getCiphers());
-  const suites = (listOf(settings, 'ssl.cipher.suites') ?? defaultSuites).map((suite) => {
-    const name = opensslName(suite).toUpperCase();
-    if (!known.has(name.toLowerCase())) throw new TlsError(`ssl.cipher.suites: ${suite} is not supported`);
-    return name;
-  });
+  const listed = listOf(settings, 'ssl.cipher.suites') ?? defaultSuites;
+  const suites = listed.filter(isKnownSuite).map((suite) => opensslName(suite).toUpperCase());
+  if (suites.length === 0)
+    throw new TlsError(`ssl.cipher.suites: ${listed[0]} is not supported, and the list has no suite that is`);
   const offered = versions.filter(
     (version) =>
       enabled.includes(version) && suites.some((name) => name.startsWith('TLS_') === (version === 'TLSv1.3')),

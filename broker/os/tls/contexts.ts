@@ -8,7 +8,8 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import type { WallMs } from '../../base/brand.ts';
 import type { SecuritySettings } from '../../base/security-protocol.ts';
 import { type CertificateInUse, TlsError, type TlsOptions } from '../../port/network.ts';
-import { algorithmOptions } from './algorithms.ts';
+import { algorithmOptions, unknownSuites } from './algorithms.ts';
+import { namesakesIn } from './namesakes.ts';
 import { parsePrincipalRules, type PrincipalRules } from './principal-rules.ts';
 import { about, loadIdentity, loadTrusted, readStoreBytes, settingOf, type StoreBytes } from './stores.ts';
 import { subjectName } from './subject-name.ts';
@@ -21,6 +22,8 @@ export interface TlsContext {
   /** The name that the certificate of a server must have. Undefined: the host of the connection. */
   readonly serverName: string | undefined;
   readonly certificates: readonly CertificateInUse[];
+  /** The trusted certificates that share their name with another one. */
+  readonly namesakes: readonly X509Certificate[];
 }
 
 const inUse = (
@@ -42,13 +45,19 @@ function clientAuthOf(settings: SecuritySettings, hasTruststore: boolean): TlsCo
   return clientAuth === 'requested' ? clientAuth : 'required';
 }
 
-function loadContext(side: TlsOptions['side'], settings: SecuritySettings, bytes: StoreBytes): TlsContext {
+function loadContext(
+  { side, listener, logger }: TlsOptions,
+  settings: SecuritySettings,
+  bytes: StoreBytes,
+): TlsContext {
   const isServer = side === 'server';
   const identity = loadIdentity(settings, bytes);
   if (isServer && identity === undefined)
     throw new TlsError('TLS needs ssl.keystore.location or ssl.keystore.key');
   const trusted = loadTrusted(settings, bytes);
   const algorithms = algorithmOptions(settings);
+  const suites = unknownSuites(settings);
+  if (suites.length > 0) logger?.warn('unknown cipher suites are ignored', { listener, suites });
   const secureContext = about('the keystore or truststore cannot be used', () =>
     createSecureContext({
       ...algorithms,
@@ -73,6 +82,7 @@ function loadContext(side: TlsOptions['side'], settings: SecuritySettings, bytes
     verifiesHost: settings.get('ssl.endpoint.identification.algorithm')?.trim() !== '',
     serverName: settingOf(settings, 'ssl.server.name'),
     certificates: [...inUse('keystore', identity?.chain), ...inUse('truststore', trusted)],
+    namesakes: namesakesIn(trusted ?? []),
   };
 }
 
@@ -95,11 +105,11 @@ export class TlsContexts {
   /** Throws TlsError. */
   constructor(options: TlsOptions) {
     this.#options = options;
-    const { side, listener } = options;
+    const { listener } = options;
     const settings = options.settings();
     try {
       const bytes = readStoreBytes(settings);
-      this.#context = loadContext(side, settings, bytes);
+      this.#context = loadContext(options, settings, bytes);
       this.#fingerprint = fingerprintOf(settings, bytes);
     } catch (error) {
       throw error instanceof TlsError && listener !== undefined
@@ -117,7 +127,7 @@ export class TlsContexts {
       const fingerprint = fingerprintOf(settings, bytes);
       if (fingerprint === this.#fingerprint) return this.#context;
       this.#fingerprint = fingerprint;
-      this.#context = loadContext(side, settings, bytes);
+      this.#context = loadContext(this.#options, settings, bytes);
       this.#problem = undefined;
       logger?.info('certificates reloaded', {
         listener,

@@ -1,9 +1,12 @@
 // The two sides of a TLS handshake on a connected socket. Each has a deadline. After any error of TLS, also a later one, the socket is destroyed.
 
+import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
-import { checkServerIdentity, connect, TLSSocket } from 'node:tls';
+import { connect, TLSSocket } from 'node:tls';
 import { addressOf, ConnectError, type ConnectTarget } from '../../port/network.ts';
 import type { TlsContext } from './contexts.ts';
+import { hostNameError } from './host-name.ts';
+import { isTrustedBy, type PeerRole } from './namesakes.ts';
 import { subjectName } from './subject-name.ts';
 
 /** The message of OpenSSL has file names and addresses around the reason. */
@@ -14,18 +17,53 @@ export const reasonOf = (error: Error & { reason?: unknown }): string =>
 export const isLost = ({ syscall, code }: NodeJS.ErrnoException): boolean =>
   syscall !== undefined || code === 'ECONNRESET';
 
-/** Node verifies the certificate of a client, but only its own server class reads the result. */
-const verifyErrorOf = (socket: TLSSocket): Error | null =>
-  (socket as unknown as { ssl: { verifyError(): Error | null } }).ssl.verifyError();
+/** Private parts of Node. It verifies the certificate of a client, but only its own server class reads the result. */
+interface TlsHandle {
+  verifyError(): NodeJS.ErrnoException | null;
+  onerror(error: Error & { library?: string }): void;
+}
+
+const handleOf = (socket: TLSSocket): TlsHandle => (socket as unknown as { ssl: TlsHandle }).ssl;
+
+/** OpenSSL may have tried the wrong one of several authorities with one name. */
+const hasSignatureError = (socket: TLSSocket): boolean =>
+  handleOf(socket).verifyError()?.code === 'CERT_SIGNATURE_FAILURE';
+
+/** Returns null if the chain of the peer is trusted. */
+function trustError(
+  socket: TLSSocket,
+  peer: X509Certificate,
+  context: TlsContext,
+  role: PeerRole,
+): Error | null {
+  return hasSignatureError(socket) && isTrustedBy(context.namesakes, peer, role)
+    ? null
+    : handleOf(socket).verifyError();
+}
+
+/**
+ * A server leaves the failed check of a signature in OpenSSL's queue of errors. Node takes that for the end of the handshake if more bytes
+ * must still arrive. After a real error, OpenSSL never completes the handshake, so ignoring this one admits nobody.
+ */
+function ignoreSignatureError(socket: TLSSocket): void {
+  const handle = handleOf(socket);
+  const report = handle.onerror.bind(handle);
+  handle.onerror = (error) => {
+    handle.onerror = report;
+    if (socket.destroyed || error.library === 'SSL routines' || !hasSignatureError(socket)) report(error);
+  };
+  socket.once('secure', () => (handle.onerror = report));
+}
 
 /** Returns the name of the user; undefined for a client without a certificate. Throws if the client must be refused. */
-function userOf(socket: TLSSocket, { clientAuth, principalRules }: TlsContext): string | undefined {
+function userOf(socket: TLSSocket, context: TlsContext): string | undefined {
+  const { clientAuth, principalRules } = context;
   const certificate = clientAuth === 'none' ? undefined : socket.getPeerX509Certificate();
   if (certificate === undefined) {
     if (clientAuth === 'required') throw new Error('the client has no certificate');
     return undefined;
   }
-  const error = verifyErrorOf(socket);
+  const error = trustError(socket, certificate, context, 'client');
   if (error !== null) throw new Error(`the certificate of the client is not trusted: ${error.message}`);
   const subject = subjectName(certificate);
   const user = principalRules(subject);
@@ -76,6 +114,7 @@ export function acceptTls(raw: Socket, { context, timeoutMs, onSecure }: ServerH
     timeoutMs,
   );
   socket.once('close', () => clearTimeout(timer));
+  if (context.namesakes.length > 0) ignoreSignatureError(socket);
   // Without its server class, Node reports errors of OpenSSL after the handshake only by this event.
   socket.on('_tlsError', (error: Error) => socket.destroy(error));
   socket.once('secure', () => {
@@ -91,6 +130,16 @@ export function acceptTls(raw: Socket, { context, timeoutMs, onSecure }: ServerH
   return socket;
 }
 
+/** Checks a server that Node has not accepted. Returns the reason if it must be refused. */
+function serverError(socket: TLSSocket, host: string, context: TlsContext): Error | undefined {
+  const certificate = socket.getPeerX509Certificate();
+  if (certificate === undefined) return new Error('the server has no certificate');
+  return (
+    trustError(socket, certificate, context, 'server') ??
+    (context.verifiesHost ? hostNameError(host, certificate.toLegacyObject()) : undefined)
+  );
+}
+
 /** Rejects with ConnectError. */
 export function connectTls(raw: Socket, target: ConnectTarget, context: TlsContext): Promise<TLSSocket> {
   const { timeoutMs } = target;
@@ -101,9 +150,9 @@ export function connectTls(raw: Socket, target: ConnectTarget, context: TlsConte
     host,
     ...(isIP(host) === 0 && { servername: host }),
     secureContext: context.secureContext,
-    // NODE_TLS_REJECT_UNAUTHORIZED has no effect here.
-    rejectUnauthorized: true,
-    checkServerIdentity: context.verifiesHost ? checkServerIdentity : () => undefined,
+    // NODE_TLS_REJECT_UNAUTHORIZED has no effect here. With namesakes, `serverError` has the last word.
+    rejectUnauthorized: context.namesakes.length === 0,
+    checkServerIdentity: context.verifiesHost ? hostNameError : () => undefined,
   });
   const fail = (code: ConnectError['code'], reason: string): void => {
     clearTimeout(timer);
@@ -116,6 +165,8 @@ export function connectTls(raw: Socket, target: ConnectTarget, context: TlsConte
     else fail('insecure', reasonOf(error));
   });
   socket.once('secureConnect', () => {
+    const error = socket.authorized ? undefined : serverError(socket, host, context);
+    if (error !== undefined) return fail('insecure', reasonOf(error));
     clearTimeout(timer);
     resolve(socket);
   });

@@ -1,6 +1,8 @@
 // Reads PEM text. Any white space may separate its lines, because a Java properties file joins continued lines with spaces.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { Asn1 } from './asn1.ts';
+import { namingOutdatedCipher, outdatedCipherOf } from './outdated-ciphers.ts';
 import type { StoreContent } from './store-content.ts';
 
 export const isPem = (bytes: Buffer): boolean => bytes.includes('-----BEGIN ');
@@ -24,7 +26,13 @@ export function readPem(text: string): StoreContent {
     const key = body.includes('Proc-Type:')
       ? block
       : `-----BEGIN ${label}-----\n${lines}\n-----END ${label}-----\n`;
-    keys.push((password) => createPrivateKey({ key, passphrase: password ?? '' }));
+    const cipherOf = (): string | undefined =>
+      label === 'ENCRYPTED PRIVATE KEY'
+        ? outdatedCipherOf(new Asn1(decoded(body)).at(0))
+        : /DEK-Info: ((?:DES|RC2|BF|IDEA|SEED)-CBC),/.exec(body)?.[1];
+    keys.push((password) =>
+      namingOutdatedCipher('key', cipherOf, () => createPrivateKey({ key, passphrase: password ?? '' })),
+    );
   }
   return { keys, certificates, trusted: certificates };
 }

@@ -10,6 +10,7 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { Asn1, asn1Tag } from './asn1.ts';
+import { namingOutdatedCipher, outdatedCipherOf } from './outdated-ciphers.ts';
 import { decryptRc2 } from './rc2.ts';
 import { passwordBytes, type StoreContent, wrongPassword } from './store-content.ts';
 
@@ -132,7 +133,14 @@ function decrypt(encrypted: Buffer, algorithm: Asn1, password: string): Buffer {
 function bagsOf(part: Asn1, password: string): Asn1[] {
   if (kindOf(part) === 'data') return new Asn1(part.at(1, 0).bytes).children;
   const encrypted = part.at(1, 0, 1);
-  return new Asn1(decrypt(encrypted.at(2).bytes, encrypted.at(1), password)).children;
+  const algorithm = encrypted.at(1);
+  // This file has its own RC2 with 40 bits.
+  const cipherOf = (): string | undefined =>
+    kindOf(algorithm) === 'rc2-40' ? undefined : outdatedCipherOf(algorithm);
+  const bags = namingOutdatedCipher('PKCS12 file', cipherOf, () =>
+    decrypt(encrypted.at(2).bytes, algorithm, password),
+  );
+  return new Asn1(bags).children;
 }
 
 export const isPkcs12 = (bytes: Buffer): boolean =>
@@ -148,7 +156,13 @@ export function readPkcs12(bytes: Buffer, password = ''): StoreContent {
     const [kind, value] = [kindOf(bag), bag.at(1, 0)];
     if (kind === 'keyBag' || kind === 'shroudedKeyBag') {
       const key = { key: value.encoded, format: 'der', type: 'pkcs8' } as const;
-      content.keys.push((keyPassword) => createPrivateKey({ ...key, passphrase: keyPassword ?? '' }));
+      const cipherOf = (): string | undefined =>
+        kind === 'keyBag' ? undefined : outdatedCipherOf(value.at(0));
+      content.keys.push((keyPassword) =>
+        namingOutdatedCipher('PKCS12 file', cipherOf, () =>
+          createPrivateKey({ ...key, passphrase: keyPassword ?? '' }),
+        ),
+      );
     } else if (kind === 'certBag') {
       const certificate = new X509Certificate(value.at(1, 0).bytes);
       const attributes = bag.children[2]?.children.map(kindOf) ?? [];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Prng } from '../../base/prng.ts';
 import { TlsError } from '../../port/network.ts';
-import { Authority, keytool, openssl, storePassword } from '../../../test/env/certificates.ts';
+import { Authority, keytool, openssl, storePassword, withoutKeyId } from '../../../test/env/certificates.ts';
 import { removeFolder, temporaryFolder } from '../../../test/env/process.ts';
 import { TlsContexts } from './contexts.ts';
 import { loadIdentity, loadTrusted, readStoreBytes } from './stores.ts';
@@ -127,6 +127,57 @@ test('PEM is read from one file, from two files, and from settings whose lines w
     });
     assert.deepEqual(chain, ['CN=own', 'CN=intermediate']);
   }
+});
+
+/** Runs the command in the error of `settings` on `file`, and returns the new file. */
+function convertedAsTold(file: string, settings: Settings, cipher: string): string {
+  let message = '';
+  assert.throws(
+    () => chainOf(settings),
+    (error: Error) => (message = error.message).includes(`is encrypted with ${cipher}, `),
+  );
+  assert.doesNotMatch(message, /password/);
+  const converted = join(folder, 'converted');
+  const files: Settings = { OLD: file, NEW: converted };
+  const args = /openssl (.*)$/.exec(message)![1]!.split(' ');
+  const passwords = ['-passin', `pass:${storePassword}`, '-passout', `pass:${storePassword}`];
+  openssl(...args.map((word) => files[word] ?? word), ...passwords);
+  return converted;
+}
+
+test('a key with an outdated cipher is refused with its name, and with a command that converts it', () => {
+  const legacy = ['-provider', 'legacy', '-provider', 'default'];
+  const forms: Readonly<Record<string, readonly string[]>> = {
+    'PBE-MD5-DES': ['pkcs8', '-topk8', '-v1', 'PBE-MD5-DES'],
+    'PBE-SHA1-RC4-128': ['pkcs8', '-topk8', '-v1', 'PBE-SHA1-RC4-128'],
+    'PBE-SHA1-RC2-40': ['pkcs8', '-topk8', '-v1', 'PBE-SHA1-RC2-40'],
+    'RC2-CBC': ['pkcs8', '-topk8', '-v2', 'rc2-cbc'],
+    'DES-CBC': ['ec', '-des'],
+  };
+  const file = join(folder, 'outdated.key');
+  const withKey = (keyFile: string): Settings => ({
+    ...keystore(own.certificateFile),
+    'ssl.keystore.key.location': keyFile,
+  });
+  for (const [cipher, args] of Object.entries(forms)) {
+    openssl(...args, ...legacy, '-in', own.keyFile, '-passout', `pass:${storePassword}`, '-out', file);
+    assert.deepEqual(chainOf(withKey(convertedAsTold(file, withKey(file), cipher))), ['CN=own'], cipher);
+  }
+  for (const part of ['-keypbe', '-certpbe']) {
+    const store = own.pkcs12File('-legacy', part, 'PBE-MD5-DES');
+    assert.deepEqual(chainOf(keystore(convertedAsTold(store, keystore(store), 'PBE-MD5-DES'))), ['CN=own']);
+  }
+});
+
+test('of two authorities with one name in a keystore, the chain has the one that has signed', () => {
+  const namesake = Authority.create(folder, 'namesake', undefined, { subject: '/CN=root' });
+  const { key, certificate } = root.issue('plain', withoutKeyId);
+  const settings = new Map([
+    ['ssl.keystore.key', key],
+    ['ssl.keystore.certificate.chain', certificate + namesake.certificate + root.certificate],
+  ]);
+  const { chain } = loadIdentity(settings, readStoreBytes(settings))!;
+  assert.deepEqual(chain.map(String), [certificate, root.certificate]);
 });
 
 test('spaces around a password are not part of it', () => {

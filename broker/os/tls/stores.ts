@@ -7,6 +7,8 @@ import type { SecuritySettings } from '../../base/security-protocol.ts';
 import { TlsError } from '../../port/network.ts';
 import { decodeText } from '../text-file.ts';
 import { isJks, readJks } from './jks.ts';
+import { isSignedBy } from './namesakes.ts';
+import { OutdatedCipherError } from './outdated-ciphers.ts';
 import { isPem, readPem } from './pem.ts';
 import { isPkcs12, readPkcs12 } from './pkcs12.ts';
 import type { StoreContent } from './store-content.ts';
@@ -115,14 +117,21 @@ export function loadIdentity(settings: SecuritySettings, bytes: StoreBytes): Ide
   } = content;
   if (decrypt === undefined) throw new TlsError(`${name}: there is no private key`);
   const password = settingOf(settings, 'ssl.key.password') ?? settingOf(settings, 'ssl.keystore.password');
-  const key = about(`${name}: the private key cannot be read with ssl.key.password`, () => decrypt(password));
+  let key: KeyObject;
+  try {
+    key = decrypt(password);
+  } catch (error) {
+    const what =
+      error instanceof OutdatedCipherError ? '' : 'the private key cannot be read with ssl.key.password: ';
+    throw new TlsError(`${name}: ${what}${(error as Error).message}`);
+  }
   const chain: X509Certificate[] = [];
   let next = certificates.find((certificate) => certificate.checkPrivateKey(key));
   if (next === undefined) throw new TlsError(`${name}: no certificate belongs to the private key`);
   while (next !== undefined) {
     const last: X509Certificate = next;
     chain.push(last);
-    next = certificates.find((one) => last.checkIssued(one) && !chain.some(({ raw }) => raw.equals(one.raw)));
+    next = certificates.find((one) => isSignedBy(last, one) && !chain.some(({ raw }) => raw.equals(one.raw)));
   }
   return { key, chain };
 }

@@ -1,0 +1,100 @@
+// Verifies a certificate chain when several trusted authorities have one name, as during the replacement of an authority. Without a key id in
+// the certificate, OpenSSL tries only the first of them. Java tries each.
+//
+// Invariant: this check accepts no chain that OpenSSL would refuse with only the right authority. OpenSSL reports only its last error, so all
+// its checks are repeated here. A chain with a restriction that this file does not evaluate, such as name constraints, is refused.
+
+import type { X509Certificate } from 'node:crypto';
+import { Asn1, asn1Tag } from './asn1.ts';
+
+/** The side that the certificate belongs to. */
+export type PeerRole = 'client' | 'server';
+
+/** Certificates below the authority. Each costs the check of a signature. */
+const chainLengthMax = 5;
+
+const extensionsTag = 0xa3;
+const [basicConstraints, keyUsage] = ['2.5.29.19', '2.5.29.15'];
+/** With the alternative names and the extended key usage. */
+const evaluated: ReadonlySet<string> = new Set([basicConstraints, keyUsage, '2.5.29.17', '2.5.29.37']);
+/** OpenSSL enforces these even if they are not critical: name constraints, Netscape's type, proxies, address and AS ranges. */
+const restrictions = /^(2\.5\.29\.30|2\.16\.840\.1\.113730\.1\.1|1\.3\.6\.1\.5\.5\.7\.1\.(7|8|14))$/;
+/** RSA and ECDSA with SHA-256, SHA-384 or SHA-512; Ed25519 and Ed448. */
+const strongSignatures =
+  /^(1\.2\.840\.113549\.1\.1\.1[123]|1\.2\.840\.10045\.4\.3\.[234]|1\.3\.101\.11[23])$/;
+const strongCurves: readonly string[] = ['prime256v1', 'secp384r1', 'secp521r1'];
+const purposes = { client: '1.3.6.1.5.5.7.3.2', server: '1.3.6.1.5.5.7.3.1' } as const;
+/** digitalSignature and keyAgreement; for a server also keyEncipherment. */
+const keyUsageBits = { client: 0x88, server: 0xa8 } as const;
+
+/** Returns the certificates that share their subject with another one. */
+export function namesakesIn(trusted: readonly X509Certificate[]): X509Certificate[] {
+  // OpenSSL ignores case and extra spaces in a name. Node has no text for an empty one.
+  const bySubject = Map.groupBy(trusted, ({ subject }) =>
+    ((subject as string | undefined) ?? '').toLowerCase().replaceAll(/[ \\]/g, ''),
+  );
+  return [...bySubject.values()].filter((all) => all.some(({ raw }) => !raw.equals(all[0]!.raw))).flat();
+}
+
+function hasStrongKey({
+  publicKey: { asymmetricKeyType: type, asymmetricKeyDetails: details },
+}: X509Certificate): boolean {
+  if (type === 'rsa') return (details?.modulusLength ?? 0) >= 2048;
+  return type === 'ec'
+    ? strongCurves.includes(details?.namedCurve ?? '')
+    : type === 'ed25519' || type === 'ed448';
+}
+
+/** `depth` is 0 for the certificate of the peer, 1 for its issuer, and so on. */
+function isUsable(certificate: X509Certificate, depth: number, role: PeerRole): boolean {
+  const now = new Date();
+  if (!(certificate.validFromDate <= now && now < certificate.validToDate) || !hasStrongKey(certificate))
+    return false;
+  // Node's `keyUsage` is the extended key usage.
+  if ((certificate.keyUsage as string[] | undefined)?.includes(purposes[role]) === false) return false;
+  const fields = new Asn1(certificate.raw).at(0).children;
+  const field = fields.find(({ tag }) => tag === extensionsTag);
+  // A root of version 1 has no extension that could mark it as an authority.
+  const isOldRoot = fields[0]?.tag !== asn1Tag.context0 && certificate.subject === certificate.issuer;
+  if (depth > 0 && !certificate.ca && !isOldRoot) return false;
+  return (field?.at(0).children ?? []).every(({ children }) => {
+    const id = children[0]!.objectId;
+    const isCritical = children.length > 2;
+    if (!evaluated.has(id)) return !isCritical && !restrictions.test(id);
+    const value = new Asn1(children.at(-1)!.bytes);
+    if (id === basicConstraints) return (value.children[1]?.integer ?? Infinity) >= depth - 1;
+    return id !== keyUsage || depth > 0 || ((value.bytes[1] ?? 0) & keyUsageBits[role]) !== 0;
+  });
+}
+
+export const isSignedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
+  certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+
+function reachesOneOf(namesakes: readonly X509Certificate[], peer: X509Certificate, role: PeerRole): boolean {
+  let certificate = peer;
+  for (let depth = 0; depth < chainLengthMax; depth++) {
+    const below = certificate;
+    if (!isUsable(below, depth, role) || !strongSignatures.test(new Asn1(below.raw).at(1, 0).objectId))
+      return false;
+    if (namesakes.some((one) => isSignedBy(below, one) && isUsable(one, depth + 1, role))) return true;
+    // The next certificate that the peer has sent. Unlike a trusted root, it must be marked as an authority.
+    const issuer = below.issuerCertificate;
+    if (issuer === undefined || !issuer.ca || !isSignedBy(below, issuer)) return false;
+    certificate = issuer;
+  }
+  return false;
+}
+
+/** True if the chain that the peer has sent leads to one of `namesakes`. */
+export function isTrustedBy(
+  namesakes: readonly X509Certificate[],
+  peer: X509Certificate,
+  role: PeerRole,
+): boolean {
+  try {
+    return reachesOneOf(namesakes, peer, role);
+  } catch {
+    // The peer has chosen bytes that cannot be read.
+    return false;
+  }
+}
