@@ -2,7 +2,18 @@
 // refused. No address in a token is ever read, and redirects are not followed.
 
 import { readFile } from 'node:fs/promises';
-import { createLocalJWKSet, errors, type JSONWebKeySet, jwtVerify, type JWTVerifyGetKey } from 'jose';
+import {
+  createLocalJWKSet,
+  decodeProtectedHeader,
+  errors,
+  type JSONWebKeySet,
+  type JWTPayload,
+  jwtVerify,
+  type JWTVerifyGetKey,
+  type JWTVerifyOptions,
+} from 'jose';
+import type { SecuritySettings } from '../base/security-protocol.ts';
+import { TlsError } from '../port/network.ts';
 import {
   TokenError,
   type TokenRequest,
@@ -11,6 +22,8 @@ import {
   type VerifiedToken,
 } from '../port/tokens.ts';
 import { decodeText } from './text-file.ts';
+import { TlsContexts } from './tls/contexts.ts';
+import { type HttpAnswer, type HttpCall, httpsRequest } from './tls/https-request.ts';
 
 const timeoutMs = 5_000;
 /** Any client can name an unknown key. So the keys are loaded at most once in this time. */
@@ -20,27 +33,47 @@ const reusedPart = 0.5;
 
 const isFile = (url: string): boolean => url.startsWith('file:');
 
-/** Rejects with TokenError. */
-async function textAt(url: string, request: RequestInit = {}): Promise<string> {
+/** Reads the text at one URL. Rejects with TokenError. */
+type UrlReader = (call?: Omit<HttpCall, 'timeoutMs'>) => Promise<string>;
+
+/** Throws TokenError. */
+function contextsOf(url: string, tls: SecuritySettings | undefined): TlsContexts | undefined {
+  if (tls === undefined || tls.size === 0 || !url.startsWith('https:')) return undefined;
   try {
-    if (isFile(url)) return decodeText(await readFile(new URL(url)));
-    const response = await fetch(url, {
-      ...request,
-      redirect: 'error',
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    const text = await response.text();
-    if (!response.ok) throw new Error(`HTTP status ${response.status}`);
-    return text;
+    return new TlsContexts({ side: 'client', settings: () => tls });
   } catch (error) {
-    const { cause, message } = error as Error;
-    throw new TokenError(`cannot read ${url}: ${cause instanceof Error ? cause.message : message}`);
+    throw error instanceof TlsError ? new TokenError(`sasl.jaas.config: ${error.message}`) : error;
   }
 }
+
+/** Throws TokenError. */
+function readerOf(url: string, tls: SecuritySettings | undefined): UrlReader {
+  const contexts = contextsOf(url, tls);
+  const ask = async (call: Parameters<UrlReader>[0]): Promise<HttpAnswer> => {
+    if (contexts !== undefined) return httpsRequest(new URL(url), { ...call, timeoutMs }, contexts.current());
+    const response = await fetch(url, { ...call, redirect: 'error', signal: AbortSignal.timeout(timeoutMs) });
+    return { status: response.status, body: await response.text() };
+  };
+  return async (call) => {
+    try {
+      if (isFile(url)) return decodeText(await readFile(new URL(url)));
+      const { status, body } = await ask(call);
+      if (status < 200 || status > 299) throw new Error(`HTTP status ${status}`);
+      return body;
+    } catch (error) {
+      const { cause, message } = error as Error;
+      throw new TokenError(`cannot read ${url}: ${cause instanceof Error ? cause.message : message}`);
+    }
+  };
+}
+
+const isAboutClaim = (error: unknown): error is Error =>
+  error instanceof errors.JWTClaimValidationFailed || error instanceof errors.JWTExpired;
 
 /** The keys of an identity provider. They stay valid while their source fails, so that its outage locks nobody out. */
 class KeySet {
   readonly #rules: TokenRules;
+  readonly #read: UrlReader;
   #keys: JWTVerifyGetKey = createLocalJWKSet({ keys: [] });
   #loadedAt = -Infinity;
   #triedAt = -Infinity;
@@ -48,14 +81,16 @@ class KeySet {
   #isFailing = false;
   #loading: Promise<void> | undefined;
 
+  /** Throws TokenError. */
   constructor(rules: TokenRules) {
     this.#rules = rules;
+    this.#read = readerOf(rules.keysUrl, rules.tls);
   }
 
   /** Rejects with TokenError. */
   async load(): Promise<void> {
     const { keysUrl } = this.#rules;
-    const text = await textAt(keysUrl);
+    const text = await this.#read();
     try {
       this.#keys = createLocalJWKSet(JSON.parse(text) as JSONWebKeySet);
     } catch {
@@ -65,19 +100,43 @@ class KeySet {
     this.#isFailing = false;
   }
 
-  readonly keyOf: JWTVerifyGetKey = async (header, token) => {
+  /** Returns the claims of a valid token. Rejects with the errors of `jose`. */
+  async claimsOf(token: string, options: JWTVerifyOptions): Promise<JWTPayload> {
     if (performance.now() - this.#loadedAt >= this.#rules.keysRefreshMs) {
       const reloading = this.#reload();
       if (!this.#isFailing) await reloading;
     }
     try {
-      return await this.#keys(header, token);
+      return await this.#verify(token, options);
     } catch (error) {
-      if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
+      // Without a key id, a wrong signature is the only sign of a new key.
+      const mayBeNewKey =
+        error instanceof errors.JWKSNoMatchingKey ||
+        (error instanceof errors.JWSSignatureVerificationFailed &&
+          decodeProtectedHeader(token).kid === undefined);
+      if (!mayBeNewKey) throw error;
       await this.#reload();
-      return this.#keys(header, token);
+      return this.#verify(token, options);
     }
-  };
+  }
+
+  /** Tries each key that may fit. Several do if the token has no key id. */
+  async #verify(token: string, options: JWTVerifyOptions): Promise<JWTPayload> {
+    try {
+      return (await jwtVerify(token, this.#keys, options)).payload;
+    } catch (candidates) {
+      if (!(candidates instanceof errors.JWKSMultipleMatchingKeys)) throw candidates;
+      for await (const key of candidates) {
+        try {
+          return (await jwtVerify(token, key, options)).payload;
+        } catch (error) {
+          // Claims are checked after the signature. Other errors concern only this key, which may be too short.
+          if (isAboutClaim(error)) throw error;
+        }
+      }
+      throw new errors.JWSSignatureVerificationFailed();
+    }
+  }
 
   async #reload(): Promise<void> {
     if (performance.now() - this.#triedAt < reloadPauseMs) return;
@@ -96,16 +155,15 @@ class KeySet {
 
 async function verify(token: string, keys: KeySet, rules: TokenRules): Promise<VerifiedToken> {
   const { issuer, audiences, clockSkewSeconds, subjectClaim } = rules;
-  const { payload } = await jwtVerify(token, keys.keyOf, {
+  const options = {
     ...(issuer !== undefined && { issuer }),
     ...(audiences.length > 0 && { audience: [...audiences] }),
     clockTolerance: clockSkewSeconds,
     requiredClaims: ['exp'],
-  }).catch((error: unknown) => {
+  };
+  const payload = await keys.claimsOf(token, options).catch((error: unknown) => {
     // Other messages of the package may repeat parts of the token.
-    const isAboutClaim =
-      error instanceof errors.JWTClaimValidationFailed || error instanceof errors.JWTExpired;
-    if (isAboutClaim) throw new TokenError(error.message);
+    if (isAboutClaim(error)) throw new TokenError(error.message);
     throw new TokenError(
       error instanceof errors.JOSEError ? error.code : 'the key of the token cannot be used',
     );
@@ -119,12 +177,19 @@ async function verify(token: string, keys: KeySet, rules: TokenRules): Promise<V
 /** The grant `client_credentials` (RFC 6749, section 4.4). */
 async function grant(
   request: TokenRequest,
+  read: UrlReader,
 ): Promise<{ readonly token: string; readonly lifetimeMs: number }> {
   const { url, clientId = '', clientSecret = '', scope } = request;
-  const text = await textAt(url, {
+  const text = await read({
     method: 'POST',
-    headers: { authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}` },
-    body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== undefined && { scope }) }),
+    headers: {
+      authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
+      'content-type': 'application/x-www-form-urlencoded;charset=UTF-8',
+    },
+    body: new URLSearchParams({
+      grant_type: 'client_credentials',
+      ...(scope !== undefined && { scope }),
+    }).toString(),
   });
   try {
     const { access_token: token, expires_in: seconds } = JSON.parse(text) as Record<string, unknown>;
@@ -143,12 +208,13 @@ export const nodeTokens: Tokens = {
     return (token) => verify(token, keys, rules);
   },
   source(request) {
-    if (isFile(request.url)) return async () => (await textAt(request.url)).trim();
+    const read = readerOf(request.url, request.tls);
+    if (isFile(request.url)) return async () => (await read()).trim();
     let cached = { token: '', until: -Infinity };
     return async () => {
       const now = performance.now();
       if (now < cached.until) return cached.token;
-      const { token, lifetimeMs } = await grant(request);
+      const { token, lifetimeMs } = await grant(request, read);
       cached = { token, until: now + reusedPart * lifetimeMs };
       return token;
     };

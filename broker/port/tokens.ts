@@ -1,5 +1,7 @@
 // Signed tokens of OAuth 2 (JWT) as a port: a broker verifies them, and a client gets them from a file or an identity provider.
 
+import type { SecuritySettings } from '../base/security-protocol.ts';
+
 /** A token is invalid, or a source of keys or tokens has failed. The message contains no secret. */
 export class TokenError extends Error {
   override readonly name = 'TokenError';
@@ -8,6 +10,8 @@ export class TokenError extends Error {
 export interface TokenRules {
   /** The public keys (JWKS), as a `file:`, `http:` or `https:` URL. */
   readonly keysUrl: string;
+  /** The `ssl.*` settings for an https URL. Without any, the public authorities are trusted. */
+  readonly tls?: SecuritySettings;
   readonly keysRefreshMs: number;
   /** Undefined accepts any issuer. */
   readonly issuer: string | undefined;
@@ -32,14 +36,16 @@ export type TokenVerifier = (token: string) => Promise<VerifiedToken>;
 export interface TokenRequest {
   /** A `file:` URL with the token, or the token endpoint for the grant `client_credentials`. */
   readonly url: string;
+  /** As in `TokenRules`. */
+  readonly tls?: SecuritySettings;
   readonly clientId: string | undefined;
   readonly clientSecret: string | undefined;
   readonly scope: string | undefined;
 }
 
 export interface Tokens {
-  /** Rejects with TokenError if the keys are in a file that cannot be read. An endpoint may become available later. */
+  /** Rejects with TokenError if the file with the keys or a store cannot be read. An endpoint may become available later. */
   verifier(rules: TokenRules): Promise<TokenVerifier>;
-  /** Returns a function that gives a current token, or rejects with TokenError. */
+  /** Returns a function that gives a current token, or rejects with TokenError. Throws TokenError if a store cannot be read. */
   source(request: TokenRequest): () => Promise<string>;
 }

@@ -1,11 +1,20 @@
 /** SASL for tests: an identity provider with one key, the settings of a listener, and our own client with a login. */
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createSecureServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type CryptoKey, exportJWK, generateKeyPair, type JWK, type JWTPayload, SignJWT } from 'jose';
+import {
+  type CryptoKey,
+  exportJWK,
+  generateKeyPair,
+  type JWK,
+  type JWSHeaderParameters,
+  type JWTPayload,
+  SignJWT,
+} from 'jose';
 import { systemClientPorts } from '../../broker/os/client-ports.ts';
 import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
 import type { SaslMechanism } from '../../broker/peer/sasl/mechanisms.ts';
@@ -39,18 +48,18 @@ export class IdentityProvider {
   }
 
   /** Returns a token that is valid for an hour, unless `claims` say otherwise. */
-  token(claims: JWTPayload): Promise<string> {
+  token(claims: JWTPayload, header: JWSHeaderParameters = { kid: this.publicKey.kid! }): Promise<string> {
     const now = Math.floor(Date.now() / 1000);
     const usual = { iss: IdentityProvider.issuer, aud: IdentityProvider.audience, iat: now, exp: now + 3600 };
     return new SignJWT({ ...usual, ...claims })
-      .setProtectedHeader({ alg: 'RS256', kid: this.publicKey.kid! })
+      .setProtectedHeader({ ...header, alg: 'RS256' })
       .sign(this.#privateKey);
   }
 
   /** Serves `/keys`, and `/token` for clients whose secret is their id with `-secret`. The caller closes it. */
-  async serve(): Promise<ServedProvider> {
+  async serve(tls?: ServerOptions): Promise<ServedProvider> {
     const requests: string[] = [];
-    const server = createServer((request, response) => {
+    const answer: RequestListener = (request, response) => {
       requests.push(request.url ?? '');
       const send = (body: object): void =>
         void response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
@@ -59,9 +68,10 @@ export class IdentityProvider {
       else if (request.url === '/moved') response.writeHead(302, { location: '/keys' }).end();
       else if (sub === undefined || secret !== `${sub}-secret`) response.writeHead(401).end('{}');
       else void this.token({ sub }).then((token) => send({ access_token: token, expires_in: 3600 }));
-    });
+    };
+    const server = tls === undefined ? createServer(answer) : createSecureServer(tls, answer);
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const url = `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${(server.address() as AddressInfo).port}`;
     return { url, requests, close: () => server.close().closeAllConnections() };
   }
 

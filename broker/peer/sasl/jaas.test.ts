@@ -44,10 +44,14 @@ test('other modules, other options and broken lines are refused without the pass
     [`${plain} required password="hunter2;`, /the value of the option password is missing/],
     [`${plain} required username="admin password="hunter2==";`, /the option number 2 is not supported/],
     [`${plain} required user_admin="\${hunter2}";`, /has a variable/],
-    [`${plain} required serviceName="hunter2";`, /the option serviceName is not supported/],
+    [`${plain} required tokenauth="hunter2";`, /the option tokenauth is not supported/],
+    [`${plain} required oauth.valid.issuer.uri="hunter2";`, /the option number 1 is not supported/],
+    [
+      jaasLine('OAUTHBEARER', { 'ssl.truststore.locaton': 'hunter2' }),
+      /the option number 1 is not supported/,
+    ],
     [`${plain} required; ${plain} required;`, /only one login module/],
     [jaasLine('SCRAM-SHA-256', { password: 'hunter2' }), /must be .*PlainLoginModule/],
-    [jaasLine('OAUTHBEARER', { unsecuredLoginStringClaim_sub: 'hunter2' }), /without a signature/],
   ];
   for (const [line, message] of cases)
     assert.throws(

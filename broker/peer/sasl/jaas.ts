@@ -2,8 +2,8 @@
 //
 //     org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="secret";
 //
-// Only Kafka's own modules and their options are accepted. The name of a module is compared, never loaded. Errors contain no values,
-// because each of them may be a password.
+// Only Kafka's own modules are accepted, with their options and some harmless ones. The name of a module is compared, never loaded.
+// Errors contain no values, because each of them may be a password.
 
 import { noKerberos, type SaslMechanism, SaslSettingsError } from './mechanisms.ts';
 
@@ -15,15 +15,23 @@ export interface JaasEntry {
 const kafka = 'org.apache.kafka.common.security';
 const scram = { module: `${kafka}.scram.ScramLoginModule`, options: /^(username|password)$/ };
 
+/** Options for the connections to an identity provider. */
+const tlsOption =
+  /^ssl\.((key|trust)store\.(location|password|type)|keystore\.(key|key\.location|certificate\.chain)|truststore\.certificates|key\.password|protocol|enabled\.protocols|cipher\.suites|endpoint\.identification\.algorithm)$/;
+
 const loginModules: Readonly<Record<SaslMechanism, { readonly module: string; readonly options: RegExp }>> = {
   PLAIN: { module: `${kafka}.plain.PlainLoginModule`, options: /^(username|password|user_.+)$/ },
   'SCRAM-SHA-256': scram,
   'SCRAM-SHA-512': scram,
   OAUTHBEARER: {
     module: `${kafka}.oauthbearer.OAuthBearerLoginModule`,
-    options: /^(clientId|clientSecret|scope|extension_[A-Za-z]+)$/,
+    options: new RegExp(`^(clientId|clientSecret|scope|extension_[A-Za-z]+)$|${tlsOption.source}`),
   },
 };
+
+/** Guides have these options in lines in which Kafka ignores them too. Any other option may be misspelled, or promise a check. */
+const harmlessOption =
+  /^(unsecured(Login|Validator)\w+|serviceName|debug|tokenauth|username|password|user_.+|ssl\.(key|trust)manager\.algorithm)$/;
 
 interface Token {
   /** `text` is a word or a quoted value. Any other kind is the character itself. */
@@ -111,10 +119,12 @@ function readEntry(tokens: Tokens): JaasEntry {
     const name = tokens.take('text');
     tokens.take('=', "'=' after the name of an option");
     const option = wellKnownOption.test(name) ? name : `number ${options.size + 1}`;
-    if (name.startsWith('unsecured')) tokens.refuse('tokens without a signature are not supported');
-    if (!allowed.test(name)) tokens.refuse(`the option ${option} is not supported`);
+    if (!allowed.test(name) && !harmlessOption.test(name))
+      tokens.refuse(`the option ${option} is not supported`);
     options.set(name, tokens.takeValue(`the option ${option}`));
   }
+  if ((options.get('tokenauth') ?? 'false') !== 'false')
+    tokens.refuse('the option tokenauth is not supported: there are no delegation tokens');
   tokens.take(';', "';' at the end of the entry");
   return { module, options };
 }
@@ -136,6 +146,14 @@ export function jaasOptions(
     tokens.refuse(`the login module must be ${loginModules[mechanism].module}`);
   return entry.options;
 }
+
+/** Returns the names of the options that have no effect for `mechanism`. */
+export const idleOptions = (options: ReadonlyMap<string, string>, mechanism: SaslMechanism): string[] =>
+  [...options.keys()].filter((name) => !loginModules[mechanism].options.test(name));
+
+/** Returns the `ssl.*` options. As in Kafka, the `ssl.*` settings outside the JAAS line do not apply to an identity provider. */
+export const tlsOptionsIn = (options: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
+  new Map([...options].filter(([name]) => tlsOption.test(name)));
 
 /** Returns the entries of each section of a JAAS file, such as `KafkaServer { ... };`. Only `wanted` ones are checked. */
 export function jaasSections(

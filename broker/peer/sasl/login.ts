@@ -1,6 +1,7 @@
 // The client side of the SASL mechanisms, from Kafka's settings.
 
 import type { Cryptography } from '../../port/cryptography.ts';
+import { TokenError } from '../../port/tokens.ts';
 import {
   type SaltedPassword,
   scramClientKey,
@@ -10,7 +11,7 @@ import {
   type ScramMechanism,
   scramMechanisms,
 } from '../../protocol/scram-credential.ts';
-import { jaasOptions } from './jaas.ts';
+import { jaasOptions, tlsOptionsIn } from './jaas.ts';
 import { mechanismNamed, type SaslMechanism, SaslSettingsError, settingsOfMechanism } from './mechanisms.ts';
 import { escapedName, exclusiveOr, randomWord, saltPassword, type ScramPassword } from './scram.ts';
 import { base64Of, bytesOfBase64, utf8Of } from './text.ts';
@@ -38,8 +39,12 @@ export async function loginOf(
   const mechanism = mechanismNamed(mechanismKey, given.get(mechanismKey));
   const settings = settingsOfMechanism(given, mechanism);
   const options = jaasOptions(settings, mechanism);
-  if (mechanism === 'OAUTHBEARER')
-    return { mechanism, run: await tokenLogin(cryptography, settings, options) };
+  if (mechanism === 'OAUTHBEARER') {
+    const run = await tokenLogin(cryptography, settings, options).catch((error: unknown) => {
+      throw error instanceof TokenError ? new SaslSettingsError(error.message) : error;
+    });
+    return { mechanism, run };
+  }
   const [name, password] = [options.get('username'), options.get('password')];
   if (name === undefined || password === undefined)
     throw new SaslSettingsError(
@@ -95,10 +100,11 @@ async function tokenLogin(
   const url = setting('token.endpoint.url') ?? '';
   if (!/^(file|https?):/.test(url) || url.includes('@'))
     throw new SaslSettingsError(
-      'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url: a file, http or https URL without a password',
+      'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url: a file, http or https URL without a password; tokens without a signature are not supported',
     );
   const token = (await cryptography.tokens()).source({
     url,
+    tls: tlsOptionsIn(options),
     clientId: setting('client.credentials.client.id') ?? options.get('clientId'),
     clientSecret: setting('client.credentials.client.secret') ?? options.get('clientSecret'),
     scope: setting('scope') ?? options.get('scope'),

@@ -6,7 +6,7 @@ import { effectiveBrokerConfig, noConfigLayers } from '../../core/metadata/effec
 import type { KeyedRecords } from '../../core/metadata/keyed-records.ts';
 import { loginLimits } from '../../limits.ts';
 import { ReceiveBudget } from '../../peer/receive-budget.ts';
-import { jaasOptions } from '../../peer/sasl/jaas.ts';
+import { idleOptions, jaasOptions, tlsOptionsIn } from '../../peer/sasl/jaas.ts';
 import {
   mechanismNamed,
   type SaslMechanism,
@@ -79,9 +79,16 @@ async function offer(options: SaslListenerOptions, name: SaslMechanism): Promise
   const settings = settingsOfMechanism(options.settings, name);
   const config = configOf(settings);
   const jaas = jaasOptions(settings, name);
+  const idle = idleOptions(jaas, name);
+  if (idle.length > 0)
+    options.ports.logger.warn('JAAS options have no effect', {
+      listener: options.name,
+      mechanism: name,
+      options: idle,
+    });
   let begin: () => Exchange;
   if (name === 'PLAIN') begin = plain(options, jaas);
-  else if (name === 'OAUTHBEARER') begin = await oauthbearer(options, config);
+  else if (name === 'OAUTHBEARER') begin = await oauthbearer(options, config, jaas);
   else begin = await scram(options, scramMechanisms[name], jaas);
   return { name, sessionMsMax: config.connectionsMaxReauthMs, begin };
 }
@@ -116,9 +123,14 @@ async function scram(
   return () => scramExchange({ cryptography, mechanism, users });
 }
 
-async function oauthbearer({ ports }: SaslListenerOptions, config: BrokerConfig): Promise<() => Exchange> {
+async function oauthbearer(
+  { ports }: SaslListenerOptions,
+  config: BrokerConfig,
+  jaas: ReadonlyMap<string, string>,
+): Promise<() => Exchange> {
   const verify = await (await ports.cryptography.tokens()).verifier({
     ...tokenRules(config),
+    tls: tlsOptionsIn(jaas),
     onKeysError: ({ message }) => ports.logger.warn('keys for tokens were not loaded', { reason: message }),
   });
   return () => oauthbearerExchange(verify);
