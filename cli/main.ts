@@ -15,7 +15,7 @@ import type { OperatorArguments } from '../operator/main.ts';
 import type { RunTasks } from './commands/operator-tasks.ts';
 import { joinStartPosition } from './consume/start-position.ts';
 import { buildProgram, commanderExitCode } from './program.ts';
-import { exitCodeOf, explain, oneLine } from './terminal/failure.ts';
+import { exitCodeOf, explain, printMessage } from './terminal/failure.ts';
 
 async function runBroker(given: BrokerArguments): Promise<void> {
   const broker = await import('../broker/main.ts');
@@ -43,10 +43,6 @@ async function runQuorumRecovery(given: QuorumRecoveryArguments): Promise<void> 
   await recovery.runQuorumRecovery(given);
 }
 
-function print(lines: string): void {
-  for (const line of lines.split('\n')) process.stderr.write(`caudal: ${oneLine(line)}\n`);
-}
-
 async function main(argv: readonly string[]): Promise<number> {
   try {
     const runs = {
@@ -61,9 +57,9 @@ async function main(argv: readonly string[]): Promise<number> {
     return 0;
   } catch (error) {
     if (error instanceof CommanderError) return commanderExitCode(error);
-    const line = explain(error);
-    if (line === undefined) throw error;
-    print(line);
+    const lines = explain(error);
+    if (lines === undefined) throw error;
+    for (const line of lines.split('\n')) printMessage(line);
     return exitCodeOf(error);
   }
 }

@@ -1,6 +1,7 @@
 // Reports an error that prevents the start of a broker, as one line for the administrator. Any other error is a bug and keeps its
 // stack trace.
 
+import { printable } from '../base/printable.ts';
 import { ConfigError } from '../config.ts';
 import { MetadataLogError } from '../host/quorum/metadata-log-error.ts';
 import { LogDirError } from '../log/log-dir.ts';
@@ -30,6 +31,6 @@ export function reportStartError(error: unknown): void {
   if (error instanceof Error && error.name === 'StartAbandonedError') return;
   const line = explain(error);
   if (line === undefined) throw error;
-  process.stderr.write(`caudal: ${line.replaceAll('\n', ' ')}\n`);
+  process.stderr.write(`caudal: ${printable(line.replaceAll('\n', ' '))}\n`);
   process.exitCode = 1;
 }

@@ -103,6 +103,20 @@ test('writes one readable line to a terminal', async () => {
   assert.match(err, /files.*3/);
 });
 
+test('control characters of a client are escaped, in JSON and on a terminal', async () => {
+  const clientId = 'a\u001b[2J\n\u009b\u202eb';
+  const { code, err } = await run(`
+    for (const pretty of [false, true]) {
+      const logger = createLogger({ level: 'info', pretty });
+      logger.info('joined', { clientId: ${JSON.stringify(clientId)} });
+      logger.flush();
+    }
+  `);
+  assert.equal(code, 0, err);
+  assert.equal(err.split(String.raw`"a\u001b[2J\n\u009b\u202eb"`).length, 3, err);
+  assert.equal(linesOf(err.split('\n')[0]!)[0]?.['clientId'], clientId);
+});
+
 test('drops and counts lines when the reader does not read, and the process continues', async () => {
   const { code, out } = await run(
     `

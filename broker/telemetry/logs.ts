@@ -8,6 +8,7 @@ import { isatty } from 'node:tty';
 import type { DestinationStream } from 'pino';
 import { pino, stdSerializers } from 'pino';
 
+import { printableJson } from '../base/printable.ts';
 import { type LogFields, type Logger, type LogLevel, logLevels } from '../port/logger.ts';
 import { LineSink } from './line-sink.ts';
 
@@ -50,7 +51,8 @@ const printable = (value: unknown): unknown => (typeof value === 'bigint' ? Stri
 export function createLogger(options: LogOptions): NodeLogger {
   const { fileDescriptor = 2, fields = {} } = options;
   const sink = new LineSink(fileDescriptor);
-  const stream = (options.pretty ?? isatty(fileDescriptor)) ? prettyStream(fileDescriptor) : sink;
+  const isPretty = options.pretty ?? isatty(fileDescriptor);
+  const stream = isPretty ? prettyStream(fileDescriptor) : sink;
   const lines = pino(
     {
       level: 'debug',
@@ -60,6 +62,8 @@ export function createLogger(options: LogOptions): NodeLogger {
       serializers: { error: stdSerializers.err },
       redact: { paths: secretFields, censor: '[hidden]' },
       messageKey: 'message',
+      // pino-pretty parses the line, so its escapes need a second backslash.
+      hooks: { streamWrite: (line) => printableJson(line, isPretty ? '\\\\u' : '\\u') },
     },
     stream,
   );

@@ -1,4 +1,5 @@
 /** `caudal acl delete` */
+import { printable } from '../../broker/base/printable.ts';
 import { aclText } from '../../broker/protocol/acl.ts';
 import { deleteAcls } from '../../client/acls.ts';
 import type { Cluster } from '../../client/cluster.ts';
@@ -19,7 +20,10 @@ export async function deleteCommand(
   const acls = await selectedAcls(cluster, patternsOf(options), { ...options, principal });
   if (acls.length === 0) throw new CommandError(`${principal} has no such rule; see \`caudal acl list\``);
   if (options.dryRun) return printAcls(options.output, acls, 'Would delete:\n');
-  if (!options.yes && !(await confirmed(`${acls.map(aclText).join('\n')}\nDelete these rules?`)))
+  if (
+    !options.yes &&
+    !(await confirmed(`${acls.map(aclText).map(printable).join('\n')}\nDelete these rules?`))
+  )
     throw new CommandError('nothing was deleted');
   await printAcls(options.output, await deleteAcls(cluster, acls), 'Deleted:\n');
 }

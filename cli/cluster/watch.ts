@@ -2,7 +2,7 @@
 import type { Cluster } from '../../client/cluster.ts';
 import { type ClusterStatus, clusterStatus } from '../../client/cluster-status.ts';
 import { KafkaClientError } from '../../client/errors.ts';
-import { explain } from '../terminal/failure.ts';
+import { explain, printMessage } from '../terminal/failure.ts';
 import { interruption } from '../terminal/interruption.ts';
 import type { OutputForm } from '../terminal/render.ts';
 import { renderStatus } from './status.ts';
@@ -35,7 +35,7 @@ export async function watchCommand(
       return await renderStatus(options.output, status);
     } catch (error) {
       if (!(error instanceof KafkaClientError)) throw error;
-      process.stderr.write(`caudal: ${explain(error) ?? error.message}\n`);
+      printMessage(explain(error) ?? error.message);
       return '';
     }
   }

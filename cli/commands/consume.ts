@@ -59,6 +59,7 @@ export function consumeCommand(): Command {
     .addOption(
       new Option('-o, --output <form>', 'json is the same as --format json').choices(['text', 'json']),
     )
+    .option('--raw', 'do not escape control characters of records on a terminal', false)
     .option('--read-committed', 'skip records of open and aborted transactions', false);
   return addClientOptions(command).action(
     async (

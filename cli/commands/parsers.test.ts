@@ -59,7 +59,7 @@ test('a table aligns its columns, with numbers to the right', () => {
 });
 
 test('oneLine escapes control characters', () => {
-  assert.equal(oneLine('a\n\u001b[31mb\u009b'), 'a \\x1b[31mb\\x9b');
+  assert.equal(oneLine('a\n\u001b[31mb\u009b'), 'a\\n\\x1b[31mb\\x9b');
 });
 
 test('the version equals the one in package.json', () => {

@@ -24,6 +24,8 @@ export interface ConsumeOptions {
   /** Stops at the current end of the log. */
   readonly exit: boolean;
   readonly format: RecordFormat;
+  /** Prints control characters also to a terminal. */
+  readonly raw: boolean;
   readonly readCommitted: boolean;
   /** Milliseconds. */
   readonly timeout: number;
@@ -67,13 +69,14 @@ async function print(
   const stop = interruption();
   const expected = expectedRecords(ranges, options.max);
   const max = options.max ?? Infinity;
+  const escapes = process.stdout.isTTY && !options.raw;
   let printed = 0;
   try {
     for await (const consumed of untilAborted(consumer.batches(ranges), stop.signal)) {
       const name = `${topic}-${consumed.partition}`;
       for (const record of await openBatch(consumed.batch, name, nodeCompression)) {
         if (record.offset < consumed.start || record.offset >= consumed.end) continue;
-        for (const part of options.format({ topic, partition: consumed.partition, record })) {
+        for (const part of options.format({ topic, partition: consumed.partition, record, escapes })) {
           const drained = output.write(part);
           if (drained !== undefined) await drained;
         }

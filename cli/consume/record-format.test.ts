@@ -73,3 +73,10 @@ test('the JSON format prints one line per record, with base64 for bytes that are
   const { key, value, valueBase64 } = JSON.parse(line) as Record<string, unknown>;
   assert.deepEqual([key, value, valueBase64], [null, undefined, '//4K']);
 });
+
+test('a terminal gets the control characters of a record as escapes, and those of the format string unchanged', () => {
+  const record = { ...withValue(text.encode('é\u001b[2J\n\u009b')), escapes: true };
+  assert.equal(String(shown(valueFormat, record)), 'é\\x1b[2J\n\\x9b\n');
+  assert.equal(String(shown(parseFormat('\\x1b[1m%S %s'), record)), '\u001b[1m9 é\\x1b[2J\n\\x9b');
+  assert.match(String(shown(jsonFormat, record)), /"é\\u001b\[2J\\n\\u009b"/);
+});

@@ -4,16 +4,19 @@
  *   %t topic  %p partition  %o offset  %k key  %s value  %T timestamp in ms  %h headers  %K %S lengths of key and value
  *   %% a percent sign;  \n \r \t \\ \0 and \xHH as in C
  *
- * Keys and values are printed unchanged, byte for byte. JSON cannot contain bytes that are not UTF-8, so they are encoded as base64
- * in a different field (`keyBase64`, `valueBase64`).
+ * Keys and values are printed unchanged, byte for byte, except to a terminal. JSON cannot contain bytes that are not UTF-8, so they
+ * are encoded as base64 in a different field (`keyBase64`, `valueBase64`).
  */
 import { withLongs } from '../../broker/base/long.ts';
+import { printableJson, printableLines } from '../../broker/base/printable.ts';
 import { exactTimestamp, type KafkaRecord } from '../../broker/protocol/record.ts';
 
 export interface PlacedRecord {
   readonly topic: string;
   readonly partition: number;
   readonly record: KafkaRecord;
+  /** Escapes the control characters of the record, which a terminal would obey. */
+  readonly escapes?: boolean;
 }
 
 /** Returns the output for a record, as parts that are printed in order. */
@@ -28,7 +31,10 @@ const none = new Uint8Array(0);
 const lineEnd: Uint8Array = Uint8Array.of(10);
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-export const valueFormat: RecordFormat = ({ record }) => [record.value ?? none, lineEnd];
+const shown = ({ escapes }: PlacedRecord, bytes: Uint8Array | null): string | Uint8Array =>
+  escapes === true ? printableLines(Buffer.from(bytes ?? none).toString()) : (bytes ?? none);
+
+export const valueFormat: RecordFormat = (placed) => [shown(placed, placed.record.value), lineEnd];
 
 /** Decodes UTF-8. Returns undefined for invalid bytes. */
 function textOf(bytes: Uint8Array): string | undefined {
@@ -45,7 +51,7 @@ function jsonField(name: string, bytes: Uint8Array | null): Record<string, strin
   return text === undefined ? { [`${name}Base64`]: Buffer.from(bytes).toString('base64') } : { [name]: text };
 }
 
-export const jsonFormat: RecordFormat = ({ topic, partition, record }) => {
+export const jsonFormat: RecordFormat = ({ topic, partition, record, escapes }) => {
   const envelope = {
     topic,
     partition,
@@ -55,7 +61,8 @@ export const jsonFormat: RecordFormat = ({ topic, partition, record }) => {
     ...jsonField('value', record.value),
     headers: record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) })),
   };
-  return [`${JSON.stringify(envelope, record.largeTimestamp === undefined ? undefined : withLongs)}\n`];
+  const json = `${JSON.stringify(envelope, record.largeTimestamp === undefined ? undefined : withLongs)}\n`;
+  return [escapes === true ? printableJson(json) : json];
 };
 
 type Part = (placed: PlacedRecord) => string | Uint8Array;
@@ -64,12 +71,12 @@ const fields: Readonly<Record<string, Part>> = {
   t: ({ topic }) => topic,
   p: ({ partition }) => String(partition),
   o: ({ record }) => String(record.offset),
-  k: ({ record }) => record.key ?? none,
-  s: ({ record }) => record.value ?? none,
+  k: (placed) => shown(placed, placed.record.key),
+  s: (placed) => shown(placed, placed.record.value),
   T: ({ record }) => String(exactTimestamp(record)),
   K: ({ record }) => String(record.key?.length ?? -1),
   S: ({ record }) => String(record.value?.length ?? -1),
-  h: ({ record }) => headersText(record),
+  h: (placed) => shown(placed, headersText(placed.record)),
 };
 
 function headersText(record: KafkaRecord): Uint8Array {
@@ -79,7 +86,7 @@ function headersText(record: KafkaRecord): Uint8Array {
   return Buffer.concat(parts.flatMap((part, index) => (index === 0 ? [part] : [Buffer.from(','), part])));
 }
 
-const escapes: Readonly<Record<string, number>> = { n: 10, r: 13, t: 9, '\\': 92, '0': 0 };
+const escapedBytes: Readonly<Record<string, number>> = { n: 10, r: 13, t: 9, '\\': 92, '0': 0 };
 
 /** Throws FormatError. */
 export function parseFormat(text: string): RecordFormat {
@@ -103,7 +110,7 @@ export function parseFormat(text: string): RecordFormat {
     } else if (token.startsWith('\\x') && token.length === 4) {
       literal.push(Buffer.from(token.slice(2), 'hex'));
     } else if (token.startsWith('\\')) {
-      const code = escapes[token.slice(1)];
+      const code = escapedBytes[token.slice(1)];
       if (code === undefined) throw new FormatError(`${token} is unknown; use \\n \\r \\t \\\\ \\0 or \\xHH`);
       literal.push(Buffer.of(code));
     } else literal.push(Buffer.from(token));

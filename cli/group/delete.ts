@@ -1,4 +1,5 @@
 /** `caudal group delete` */
+import { printable } from '../../broker/base/printable.ts';
 import { errorCode } from '../../broker/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../client/errors.ts';
@@ -16,7 +17,11 @@ export async function deleteCommand(
 ): Promise<void> {
   const groups = [...new Set(names)];
   const { dryRun, yes, ifExists } = options;
-  if (!dryRun && !yes && !(await confirmed(`Delete ${groups.join(', ')} with all committed offsets?`))) {
+  if (
+    !dryRun &&
+    !yes &&
+    !(await confirmed(`Delete ${printable(groups.join(', '))} with all committed offsets?`))
+  ) {
     throw new CommandError('nothing was deleted');
   }
   const outcomes: Outcome[] = [];
@@ -24,12 +29,12 @@ export async function deleteCommand(
   for (const name of groups) {
     try {
       await deleteOne(cluster, name, dryRun);
-      const text = dryRun ? `Would delete group ${name}.` : `Deleted group ${name}.`;
+      const text = dryRun ? `Would delete group ${printable(name)}.` : `Deleted group ${printable(name)}.`;
       outcomes.push({ name, text, value: { deleted: !dryRun } });
     } catch (error) {
       if (!(error instanceof KafkaClientError || error instanceof CommandError)) throw error;
       if (ifExists && error instanceof ApiError && error.code === errorCode.GROUP_ID_NOT_FOUND) {
-        outcomes.push({ name, text: `There is no group ${name}.`, value: { deleted: false } });
+        outcomes.push({ name, text: `There is no group ${printable(name)}.`, value: { deleted: false } });
       } else {
         failures.push({ name, error });
       }

@@ -2,6 +2,7 @@
  * `caudal group describe`: prints a summary of each group, then its partitions in the format of kafka-consumer-groups. It also
  * prints the lag in bytes and seconds. Unknown values are dashes.
  */
+import { printable } from '../../broker/base/printable.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
 import { describeGroup, type GroupDescription, type GroupMember } from '../../client/group-description.ts';
@@ -63,10 +64,10 @@ function textOf(state: GroupState, wide: boolean): string {
   const { description, partitions } = state;
   const { groupId, type, members, protocol, generation, coordinator } = description;
   const head = [
-    ['GROUP', groupId],
+    ['GROUP', printable(groupId)],
     ['TYPE', type],
     ['STATE', description.state],
-    ['PROTOCOL', protocol ?? '-'],
+    ['PROTOCOL', printable(protocol ?? '-')],
     ['GENERATION', generation ?? '-'],
     ['COORDINATOR', coordinator],
     ['MEMBERS', members.length],

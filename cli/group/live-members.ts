@@ -14,7 +14,7 @@ const nameOf = ({ clientId, memberId, host }: GroupMember): string => `${clientI
 export function rejectGroupWithMembers({ groupId, state, members }: GroupDescription, action: string): void {
   if (members.length === 0) {
     if (state === 'Empty' || state === 'Dead') return;
-    throw new CommandError(`group ${groupId} cannot be ${action}: it is ${state}, not Empty`);
+    throw new CommandError(oneLine(`group ${groupId} cannot be ${action}: it is ${state}, not Empty`));
   }
   const named = members.slice(0, namedMax).map(nameOf);
   if (members.length > namedMax) named.push(`${members.length - namedMax} more`);

@@ -2,6 +2,7 @@
  * Error messages of the command: one line with the problem and the next step. The exit code is 2 for a UsageError and 1 for other
  * operating errors. Programmer errors are not handled here: they are printed with their stack trace.
  */
+import { printable } from '../../broker/base/printable.ts';
 import { errorCode, errorName } from '../../broker/protocol/error-codes.ts';
 import {
   ApiError,
@@ -72,7 +73,7 @@ function explainApi(error: ApiError): string {
 export function explain(error: unknown): string | undefined {
   if (error instanceof UsageError || error instanceof CommandError || error instanceof SettingsError)
     return error.message;
-  if (error instanceof ApiError) return explainApi(error);
+  if (error instanceof ApiError) return oneLine(explainApi(error));
   if (error instanceof ConnectionError) {
     if (error.reason === 'insecure')
       return `${error.message}; check the settings of --command-config or of the profile`;
@@ -98,13 +99,9 @@ function isSystemError(error: unknown): error is NodeJS.ErrnoException {
 export const exitCodeOf = (error: unknown): number => (error instanceof UsageError ? 2 : 1);
 
 /** Converts external text to one line without control characters, so that it cannot change the terminal. */
-export function oneLine(text: string): string {
-  let line = '';
-  for (const character of text) {
-    const code = character.codePointAt(0) ?? 0;
-    if (character === '\n' || character === '\t') line += ' ';
-    else if (code < 32 || (code >= 127 && code < 160)) line += `\\x${code.toString(16).padStart(2, '0')}`;
-    else line += character;
-  }
-  return line.trim();
+export const oneLine = (text: string): string => printable(text.trim());
+
+/** Prints a warning or an error to stderr. */
+export function printMessage(text: string): void {
+  process.stderr.write(`caudal: ${oneLine(text)}\n`);
 }

@@ -1,10 +1,14 @@
 /** Formats a table. Columns are separated by two spaces, numbers are aligned to the right, and lines have no trailing spaces. */
 
+import { printable } from '../../broker/base/printable.ts';
+
 export type Cell = string | number | bigint;
+
+const textOf = (cell: Cell): string => printable(String(cell));
 
 export function table(header: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const widths = header.map((title, column) =>
-    rows.reduce((width, row) => Math.max(width, String(row[column] ?? '').length), title.length),
+    rows.reduce((width, row) => Math.max(width, textOf(row[column] ?? '').length), title.length),
   );
   const numeric = header.map(
     (_, column) => rows.length > 0 && rows.every((row) => ['number', 'bigint'].includes(typeof row[column])),
@@ -13,7 +17,7 @@ export function table(header: readonly string[], rows: readonly (readonly Cell[]
     cells
       .map((cell, column) => {
         const width = widths[column] ?? 0;
-        return numeric[column] === true ? String(cell).padStart(width) : String(cell).padEnd(width);
+        return numeric[column] === true ? textOf(cell).padStart(width) : textOf(cell).padEnd(width);
       })
       .join('  ')
       .trimEnd();

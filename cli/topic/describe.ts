@@ -3,6 +3,7 @@
  * is a table that also has leader epochs, offline replicas, and the start and end of each log. For a topic with
  * `caudal.performance`, both add the client settings that go with it. They also show a running fold, and the last order barrier.
  */
+import { printable } from '../../broker/base/printable.ts';
 import {
   barrierConfig,
   type BarrierState,
@@ -96,7 +97,7 @@ function textOf(described: Described): string {
     `TopicId: ${topic.topicId}`,
     `PartitionCount: ${topic.partitions.length}`,
     `ReplicationFactor: ${replicas}`,
-    `Configs: ${settings}`,
+    `Configs: ${printable(settings)}`,
   ].join('\t');
   return `${head}\n${topic.partitions.map((partition) => partitionText(topic.name, partition)).join('')}${notesOf(described)}`;
 }
@@ -164,7 +165,7 @@ async function wideText(cluster: Cluster, described: readonly Described[]): Prom
       starts.get(partition.partition) ?? '-',
       ends.get(partition.partition) ?? '-',
     ]);
-    const settings = configs.map(({ name, value }) => `  ${name}=${value ?? ''}\n`).join('');
+    const settings = configs.map(({ name, value }) => `  ${name}=${printable(value ?? '')}\n`).join('');
     blocks.push(`${topic.name}  ${topic.topicId}\n${settings}${table(header, rows)}${notesOf(one)}`);
   }
   return blocks.join('\n');

@@ -1,4 +1,5 @@
 /** Shows folds and order barriers. */
+import { printable } from '../../broker/base/printable.ts';
 import type { BarrierState } from '../../broker/base/order-barrier.ts';
 import type { Fold } from '../../broker/protocol/fold.ts';
 import type { DrainForecast } from '../../client/fold-plan.ts';
@@ -29,5 +30,5 @@ export function barrierStateText({ from, to, state, reason }: BarrierState): str
     kept: 'kept',
     'given-up': `given up, because ${reason}`,
   };
-  return `\nOrder of keys from ${from} to ${to} partitions: ${words[state]}.\n`;
+  return `\nOrder of keys from ${from} to ${to} partitions: ${printable(words[state])}.\n`;
 }

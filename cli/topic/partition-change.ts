@@ -1,4 +1,5 @@
 /** `caudal topic alter --partitions`: more partitions, a fold to fewer, or its undo. A fold shows its plan first. */
+import { printable } from '../../broker/base/printable.ts';
 import { divisorsBelow } from '../../broker/base/divisors.ts';
 import type { Fold } from '../../broker/protocol/fold.ts';
 import { createPartitions } from '../../client/admin.ts';
@@ -9,6 +10,7 @@ import { describeTopics } from '../../client/topics.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';
 import type { Outcome } from '../terminal/outcome.ts';
+import { shellWord } from '../terminal/shell-word.ts';
 import { forecastText, forecastValue } from './fold-text.ts';
 
 export interface PartitionOptions {
@@ -68,8 +70,8 @@ async function fold(cluster: Cluster, reduction: Reduction, options: PartitionOp
   const text = [
     `Fold from ${from} to ${to} partitions. Possible numbers: ${possible.join(', ')}.\n`,
     forecastText(to, forecast),
-    `Affected groups: ${names.join(', ') || 'none'}.\n`,
-    ...forecast.effects.map((effect) => `${effect}\n`),
+    `Affected groups: ${printable(names.join(', ')) || 'none'}.\n`,
+    ...forecast.effects.map((effect) => `${printable(effect)}\n`),
   ].join('');
   const unapproved = groups.filter(({ groupId, isStreams }) => isStreams && !approve.includes(groupId));
   const obstacles = [
@@ -77,7 +79,7 @@ async function fold(cluster: Cluster, reduction: Reduction, options: PartitionOp
       'the closed partitions would never be empty; give a date with --drain-until',
     !isRunning &&
       unapproved.length > 0 &&
-      `the stores and joins of Kafka Streams belong to a partition; to fold anyway, add ${unapproved.map(({ groupId }) => `--approve ${groupId}`).join(' ')}`,
+      `the stores and joins of Kafka Streams belong to a partition; to fold anyway, add ${unapproved.map(({ groupId }) => `--approve ${shellWord(groupId)}`).join(' ')}`,
   ].filter((obstacle) => obstacle !== false);
   if (obstacles.length > 0) {
     process.stderr.write(text);

@@ -1,4 +1,5 @@
 /** `caudal transaction abort`: fences the producer, so that its open transaction is aborted. */
+import { printable } from '../../broker/base/printable.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { describeTransaction, fenceProducer } from '../../client/transactions.ts';
 import { confirmed } from '../terminal/confirm.ts';
@@ -14,10 +15,15 @@ export interface AbortOptions {
 export async function abortCommand(cluster: Cluster, name: string, options: AbortOptions): Promise<void> {
   const { state, timeoutMs } = await describeTransaction(cluster, name);
   if (state !== 'Ongoing')
-    throw new CommandError(`${name} has no transaction that can be aborted: its state is ${state}`);
-  if (!options.yes && !(await confirmed(`Abort the transaction of ${name}, and fence its producer?`)))
+    throw new CommandError(
+      `${printable(name)} has no transaction that can be aborted: its state is ${state}`,
+    );
+  if (
+    !options.yes &&
+    !(await confirmed(`Abort the transaction of ${printable(name)}, and fence its producer?`))
+  )
     throw new CommandError('nothing was aborted');
   await fenceProducer(cluster, name, timeoutMs);
-  const text = `Aborted the transaction of ${name}.`;
+  const text = `Aborted the transaction of ${printable(name)}.`;
   await report(options.output, [{ name, text, value: { aborted: true } }], []);
 }

@@ -1,4 +1,5 @@
 /** `caudal transaction describe`: the producer, the timeout and the partitions of open transactions. */
+import { printable } from '../../broker/base/printable.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { describeTransaction, type TransactionDescription } from '../../client/transactions.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
@@ -21,7 +22,7 @@ export async function describeCommand(
 function textOf(one: TransactionDescription): string {
   const partitions = one.topics.flatMap(({ topic, partitions: ids }) => ids.map((id) => `${topic}-${id}`));
   const lines = [
-    ['TRANSACTIONAL-ID', one.transactionalId],
+    ['TRANSACTIONAL-ID', printable(one.transactionalId)],
     ['COORDINATOR', one.coordinator],
     ['PRODUCER-ID', one.producerId],
     ['PRODUCER-EPOCH', one.producerEpoch],
