@@ -3,6 +3,7 @@ import { InvalidArgumentError } from 'commander';
 
 import type { Endpoint } from '../../broker/port/network.ts';
 import { UsageError } from '../terminal/failure.ts';
+import { parseDateMs } from './time.ts';
 
 const defaultPort = 9092;
 
@@ -33,7 +34,7 @@ export function parseDurationMs(text: string): number {
 
 /** Converts a time such as 2030-01-31 or 2030-01-31T12:00:00Z to milliseconds since the epoch. */
 export function parseTime(text: string): number {
-  const ms = /^\d{4}-\d\d-\d\d(T|$)/.test(text) ? Date.parse(text) : NaN;
+  const ms = /^\d{4}-\d\d-\d\d(T|$)/.test(text) ? parseDateMs(text) : NaN;
   if (!(ms >= 0)) throw new InvalidArgumentError('It must be a time such as 2030-01-31T12:00:00Z.');
   return ms;
 }

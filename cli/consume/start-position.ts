@@ -2,6 +2,7 @@
 import { InvalidArgumentError } from 'commander';
 
 import { parseDurationMs } from '../commands/parsers.ts';
+import { parseDateMs, parseEpochMs } from '../commands/time.ts';
 
 export type StartPosition =
   | { readonly kind: 'start' }
@@ -17,9 +18,9 @@ const expected = 'It must be start, end, offset:N, timestamp:T or newest:N.';
 
 /** Converts a time to milliseconds since the epoch. It can be a number, ISO 8601, or a duration before now such as -15m. */
 export function parseTime(text: string, nowMs: number): number {
-  if (/^\d+$/.test(text)) return Number(text);
+  if (/^\d+$/.test(text)) return parseEpochMs(text);
   if (text.startsWith('-')) return nowMs - parseDurationMs(text.slice(1));
-  const timeMs = /^\d{4}-\d{2}-\d{2}/.test(text) ? Date.parse(text) : NaN;
+  const timeMs = parseDateMs(text);
   if (Number.isNaN(timeMs)) {
     throw new InvalidArgumentError(
       'A time is 2026-11-29T10:00:00Z, milliseconds since 1970, or a duration before now such as -15m.',
@@ -27,6 +28,12 @@ export function parseTime(text: string, nowMs: number): number {
   }
   return timeMs;
 }
+
+/** In ListOffsets, a negative time has another meaning: -1 is the end of the log. */
+export const positionAt = (timeMs: number): StartPosition => ({
+  kind: 'timestamp',
+  timestampMs: Math.max(0, Math.floor(timeMs)),
+});
 
 /** `message` is the error message for an invalid position. It lists the valid ones. */
 export function parseStartPosition(
@@ -37,7 +44,7 @@ export function parseStartPosition(
   if (text === 'start' || text === 'beginning' || text === 'earliest') return { kind: 'start' };
   if (text === 'end' || text === 'latest') return { kind: 'end' };
   const [, word, value = ''] = /^(offset|timestamp|newest)[:= ](.+)$/.exec(text) ?? [];
-  if (word === 'timestamp') return { kind: 'timestamp', timestampMs: parseTime(value, nowMs) };
+  if (word === 'timestamp') return positionAt(parseTime(value, nowMs));
   const number = /^\d+$/.test(value) ? Number(value) : NaN;
   if (!Number.isSafeInteger(number)) throw new InvalidArgumentError(message);
   return word === 'offset' ? { kind: 'offset', offset: number } : { kind: 'newest', count: number };

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander';
 
 import { parseDurationMs } from '../commands/parsers.ts';
-import { parseStartPosition, type StartPosition } from '../consume/start-position.ts';
+import { parseStartPosition, positionAt, type StartPosition } from '../consume/start-position.ts';
 
 export type ResetPosition =
   | StartPosition
@@ -16,7 +16,7 @@ const expected =
 export function parseResetPlace(text: string, nowMs: number = Date.now()): ResetPosition {
   if (text === 'current') return { kind: 'current' };
   const [, word, value = ''] = /^(shift|duration):(.+)$/.exec(text) ?? [];
-  if (word === 'duration') return { kind: 'timestamp', timestampMs: nowMs - parseDurationMs(value) };
+  if (word === 'duration') return positionAt(nowMs - parseDurationMs(value));
   if (word === 'shift') {
     const by = /^[+-]?\d+$/.test(value) ? Number(value) : NaN;
     if (!Number.isSafeInteger(by))

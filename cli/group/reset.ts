@@ -1,12 +1,14 @@
 /** `caudal group reset`: prints the new offsets, and commits them with --execute. Groups with members are rejected. */
-import { readFile } from 'node:fs/promises';
-import { text as textFrom } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 
+import { printable } from '../../broker/base/printable.ts';
+import { decodeText, readTextFile } from '../../broker/os/text-file.ts';
 import { errorCode } from '../../broker/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
 import { commitOffsets, committedOffsets } from '../../client/group-offsets.ts';
-import { CommandError, explain, UsageError } from '../terminal/failure.ts';
+import { timeText } from '../commands/time.ts';
+import { CommandError, explain, printMessage, UsageError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { findGroup, rejectGroupWithMembers } from './live-members.ts';
@@ -39,11 +41,11 @@ export async function resetCommand(
   if (offsets.length === 0) {
     throw new CommandError(
       group === undefined
-        ? `there is no group ${groupId}; --topic creates it with offsets for that topic`
-        : `group ${groupId} has no committed offsets; choose topics with --topic`,
+        ? `there is no group ${printable(groupId)}; --topic creates it with offsets for that topic`
+        : `group ${printable(groupId)} has no committed offsets; choose topics with --topic`,
     );
   }
-  for (const note of notes) process.stderr.write(`caudal: ${note}\n`);
+  for (const note of notes) printMessage(note);
   const errors = options.execute ? await commit(cluster, groupId, offsets) : [];
   const failed = new Set(errors.map(({ resource }) => resource));
   const done = offsets.filter(({ topic, partition }) => !failed.has(`${topic}-${partition}`));
@@ -53,14 +55,16 @@ export async function resetCommand(
 
 async function planOf(cluster: Cluster, groupId: string, options: GroupResetOptions): Promise<Plan> {
   const { fromFile, to, topic = [] } = options;
-  const lines = fromFile === undefined ? undefined : parseOffsets(await textIn(fromFile), groupId);
+  const file = fromFile === undefined ? undefined : parseOffsets(await textIn(fromFile), groupId);
   const planner = new ResetPlanner(cluster, await committedOffsets(cluster, groupId), new TopicLogs(cluster));
-  if (lines !== undefined) return planner.fromFile(lines);
-  return planner.to(to!, topic);
+  if (file === undefined) return planner.to(to!, topic);
+  const { offsets, notes } = await planner.fromFile(file.offsets);
+  const ignored = topic.length > 0 ? ['--topic has no effect with --from-file'] : [];
+  return { offsets, notes: [...ignored, ...file.notes, ...notes] };
 }
 
-const textIn = (file: string): Promise<string> =>
-  file === '-' ? textFrom(process.stdin) : readFile(file, 'utf8');
+const textIn = async (file: string): Promise<string> =>
+  file === '-' ? decodeText(await buffer(process.stdin)) : readTextFile(file);
 
 async function commit(
   cluster: Cluster,
@@ -84,7 +88,7 @@ function textOf(
   offsets: readonly PlannedOffset[],
   options: GroupResetOptions,
 ): Promise<string> {
-  const { execute } = options;
+  const { execute, to } = options;
   if (options.export) return Promise.resolve(offsetsText(offsets));
   return render(options.output, {
     value: {
@@ -101,9 +105,10 @@ function textOf(
     text: () => {
       const rows = offsets.map((one) => [one.topic, one.partition, one.current ?? '-', one.offset]);
       const last = execute
-        ? `Reset group ${groupId}.`
-        : `Would reset group ${groupId}. Add --execute to commit the offsets.`;
-      return `${table(['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'NEW-OFFSET'], rows)}\n${last}\n`;
+        ? `Reset group ${printable(groupId)}.`
+        : `Would reset group ${printable(groupId)}. Add --execute to commit the offsets.`;
+      const time = to?.kind === 'timestamp' ? `The time is ${timeText(to.timestampMs)} (UTC).\n` : '';
+      return `${table(['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'NEW-OFFSET'], rows)}\n${time}${last}\n`;
     },
   });
 }

@@ -307,6 +307,31 @@ test('lists groups by state and type, deletes them, and prints errors in one lin
   await fails(2, /one of Empty/, 'group', 'list', '--state', 'nonsense');
 });
 
+test('reset uses each row of a file from Excel, and shows a time as it has understood it', async () => {
+  await topicWith('sheet', [2, 2]);
+  const file = join(folder, 'sheet.csv');
+  writeFileSync(file, '\ufeff"sheet","sheet","0","1"\r\n"sheet","sheet","1","2"\r\n');
+  await done('group', 'reset', 'sheet', '--from-file', file, '--execute');
+  assert.deepEqual(await currentOffsets('sheet'), [1, 2]);
+  const args = ['group', 'reset', 'sheet', '--to', 'timestamp:2026-11-29T10:00'];
+  const plan = await succeeds(caudal, args, { env: { TZ: 'Asia/Tokyo' } });
+  assert.match(plan, /\nThe time is 2026-11-29T01:00:00\.000Z \(UTC\)\.\nWould reset/);
+});
+
+test('the name of a group is printed with escapes for its control characters', async () => {
+  await topicWith('escapes', [0]);
+  const name = 'a\u001b[2J\nb';
+  for (const args of [
+    ['reset', name, '--to', 'latest', '-t', 'escapes', '--execute'],
+    ['list'],
+    ['describe', name],
+    ['delete', name],
+  ]) {
+    const output = await done('group', ...args);
+    assert.ok(output.includes(String.raw`a\x1b[2J\nb`) && !output.includes('\u001b'), output);
+  }
+});
+
 test('exchanges offset files with kafka-consumer-groups in both directions', { skip }, async () => {
   await topicWith('files', [4, 4]);
   const tools = await OfficialTools.start();
@@ -349,7 +374,8 @@ test('exchanges offset files with kafka-consumer-groups in both directions', { s
     const { code, stderr } = await caudal(['group', 'reset', 'other', '--from-file', '-', '--execute'], {
       input: both,
     });
-    assert.deepEqual([code, stderr], [0, '']);
+    assert.equal(code, 0);
+    assert.match(stderr, /^caudal: line \d and 1 more are not used: the group is "mover"\n$/);
     assert.deepEqual(await currentOffsets('other'), [1, 1]);
     writeFileSync(file, await done('group', 'reset', 'mover', '--to', 'latest', '--export'));
     await official('--group', 'mover', '--from-file', file, '--execute');
