@@ -42,6 +42,7 @@ export function produceCommand(): Command {
     .description('write the lines of stdin or a file to a topic, one record per line')
     .argument('<topic>', 'name of the topic')
     .option('-f, --file <path>', 'read lines from a file')
+    .option('--raw', 'keep byte order marks, carriage returns and UTF-16 of text from Windows', false)
     .option('-k, --key <key>', 'key of every record')
     .option('-K, --key-delimiter <text>', 'separator of key and value in a line', parseDelimiter)
     .option(

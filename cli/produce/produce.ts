@@ -17,6 +17,7 @@ import { bytesText, countText, startProgress } from '../terminal/progress.ts';
 import { LineCutter } from './lines.ts';
 import { Partitioner } from './partitioner.ts';
 import { type LineOptions, recordOf } from './record-maker.ts';
+import { LineCleaner, withoutUtf16 } from './windows-text.ts';
 
 export interface ProduceOptions {
   /** Undefined: reads stdin. */
@@ -24,6 +25,8 @@ export interface ProduceOptions {
   readonly key?: string;
   readonly keyDelimiter?: string;
   readonly tombstone: boolean;
+  /** Keeps all bytes of text from Windows. */
+  readonly raw: boolean;
   readonly header?: readonly RecordHeader[];
   readonly partition?: number;
   readonly compression: CompressionName;
@@ -74,12 +77,16 @@ function formOf(options: ProduceOptions): LineOptions {
 async function writeLines(producer: Producer, input: Readable, options: ProduceOptions): Promise<void> {
   const form = formOf(options);
   const cutter = new LineCutter();
+  const cleaner = options.raw ? undefined : new LineCleaner();
   const partitioner = new Partitioner(producer.partitions, Math.floor(Math.random() * 2 ** 31));
   const progress = startProgress({ sharesTerminal: input === process.stdin && process.stdin.isTTY });
   const stop = interruption();
   let readBytes = 0;
-  const sendAll = async (lines: Iterable<Uint8Array>): Promise<void> => {
-    for (const line of lines) {
+  const sendAll = async (lines: Iterable<Uint8Array>, isLast = false): Promise<void> => {
+    for (const read of lines) {
+      const line = cleaner?.clean(read) ?? read;
+      // An empty file from Windows has a byte order mark, but no line.
+      if (isLast && line.length === 0) continue;
       const record = recordOf(line, form, Date.now());
       const partition = options.partition ?? partitioner.partitionOf(record.key, line.length);
       const space = producer.send(partition, record);
@@ -89,12 +96,13 @@ async function writeLines(producer: Producer, input: Readable, options: ProduceO
   try {
     // After an error, stop immediately instead of waiting for the next line.
     const ended = AbortSignal.any([stop.signal, producer.failed]);
-    for await (const chunk of stoppable(input, ended)) {
+    const chunks = stoppable(input, ended);
+    for await (const chunk of options.raw ? chunks : withoutUtf16(chunks, ended)) {
       readBytes += chunk.length;
       await sendAll(cutter.push(chunk));
       progress.update(() => `${countText(producer.delivered)} records, ${bytesText(readBytes)} read`);
     }
-    await sendAll(cutter.end());
+    await sendAll(cutter.end(), true);
     await producer.flush();
   } finally {
     progress.end();

@@ -74,6 +74,18 @@ test('writes and prints keys, headers, tombstones and custom formats', async () 
   assert.deepEqual([key, value, offset, partition], ['foobar', null, 1, at('foobar')]);
 });
 
+test('a file from Windows gives the same records as a clean one, unless --raw is set', async () => {
+  const topic = await newTopic();
+  const text = '\ufeffa:año\r\nb:\r\n';
+  await done(['produce', topic, '-K', ':', '-Z'], { input: Buffer.from(text, 'utf16le') });
+  await done(['produce', topic, '-K', ':', '-Z'], { input: '\ufeff' });
+  await done(['produce', topic, '-K', ':', '-Z', '--raw'], { input: text });
+  assert.equal(
+    await done(['consume', topic, '--from', 'start', '--exit', '-f', '%k=%s %S;']),
+    'a=año 4;b= -1;\ufeffa=año\r 5;b=\r 1;',
+  );
+});
+
 test('consumes from each kind of start position', async () => {
   const topic = await newTopic();
   await done(['produce', topic], { input: '0\n1\n2\n' });
