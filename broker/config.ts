@@ -3,7 +3,7 @@
 // be flat or nested. All problems are collected, so that one start reports all of them, each with its key, its source and the most
 // similar valid key. This module reads no file: the caller passes the parsed tree.
 
-import { brokerConfigs } from './core/metadata/config-tables.ts';
+import { brokerConfigDefinition, brokerConfigs } from './core/metadata/config-tables.ts';
 import type { BrokerConfig } from './core/metadata/config-tables.ts';
 import { brokerConfigProblem, brokerConfigsProblem } from './core/metadata/config-validation.ts';
 import { effectiveBrokerConfig, noConfigLayers } from './core/metadata/effective-config.ts';
@@ -85,6 +85,9 @@ const listenerKey = (variable: string): string | undefined =>
   variable.startsWith(environmentName('listener.name.'))
     ? keyOfVariable(variable.slice(environmentPrefix.length))
     : undefined;
+
+export const isNumberSetting = (key: string): boolean =>
+  ['int', 'short', 'long', 'double'].includes(brokerConfigDefinition(key)?.type ?? '');
 
 /** A key with its text, and the source that set it, for error messages. */
 export interface Setting {

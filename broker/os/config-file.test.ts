@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { loadConfig } from '../config.ts';
+import { isNumberSetting, loadConfig } from '../config.ts';
 import { ConfigFileError, parseConfigFile, readConfigFile } from './config-file.ts';
 
 test('flat and nested keys, lists and numbers above 2^53 reach the configuration', () => {
@@ -101,4 +101,78 @@ test("accepts a file in Kafka's format, whatever its name", (context) => {
   }
   writeFileSync(join(folder, 'bad.properties'), 'a=1\nb=\\u12');
   assert.throws(() => readConfigFile(join(folder, 'bad.properties')), /bad\.properties: line 2: /);
+});
+
+const settingsOf = (text: string): Record<string, string> => {
+  const file = parseConfigFile(text, 'x.yaml', isNumberSetting);
+  return Object.fromEntries(loadConfig({ flags: [], environment: {}, file }).static);
+};
+
+test('a text that looks like a number or a boolean in YAML stays as it was typed', () => {
+  for (const text of [
+    '012345',
+    '0x1F',
+    '0o17',
+    '1e3',
+    '1.10',
+    '+49',
+    '.inf',
+    'TRUE',
+    '123456789012345678901234.0',
+  ])
+    assert.deepEqual(
+      settingsOf(`ssl.keystore.password: ${text}\nbroker:\n  rack: ${text}\nlog.dirs: [${text}]`),
+      {
+        'ssl.keystore.password': text,
+        'broker.rack': text,
+        'log.dirs': text,
+      },
+    );
+});
+
+test('a setting that is a number accepts the numbers of YAML, but not one that may have a separator of thousands', () => {
+  assert.deepEqual(
+    settingsOf('log:\n  segment.bytes: 0x100000\n  retention.ms: 1e6\nnum.partitions: 3.0\nbroker.rack:'),
+    {
+      'log.segment.bytes': '1048576',
+      'log.retention.ms': '1000000',
+      'num.partitions': '3',
+    },
+  );
+  assert.throws(() => settingsOf('log.retention.ms: 60.000'), {
+    name: 'ConfigError',
+    message: /Invalid value 60\.000/,
+  });
+});
+
+test('empty YAML documents are ignored, and a second one with settings is refused with its line', () => {
+  for (const text of [
+    'broker.rack: a\n---\n',
+    '---\nbroker.rack: a\n---\n# End\n',
+    '---\n---\nbroker.rack: a\n...\n',
+  ])
+    assert.deepEqual(settingsOf(text), { 'broker.rack': 'a' });
+  assert.throws(() => settingsOf('broker.rack: a\n---\nnode.id: 2'), {
+    name: 'ConfigFileError',
+    message: /^x\.yaml: line 2: a second document/,
+  });
+});
+
+test('a password that YAML takes for a tag, an anchor or an alias is refused, and is not in the message', () => {
+  for (const sign of '!&*')
+    assert.throws(() => settingsOf(`node.id: 1\nssl.key.password: ${sign}hunter2`), {
+      name: 'ConfigFileError',
+      message: /^x\.yaml: line 2: (?!.*hunter2).*needs quotes/,
+    });
+  assert.deepEqual(settingsOf('ssl.key.password: &same 007\nssl.keystore.password: *same'), {
+    'ssl.key.password': '007',
+    'ssl.keystore.password': '007',
+  });
+});
+
+test('the error for a no-break space names it', () => {
+  assert.throws(() => settingsOf('node.id:\u00a01\nbroker.rack: a'), {
+    name: 'ConfigFileError',
+    message: /line 1.*no-break/,
+  });
 });

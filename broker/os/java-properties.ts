@@ -12,19 +12,29 @@ const endsInOddBackslashes = /(?<!\\)(?:\\\\)*\\$/;
 const setting = /^((?:\\.|[^\\=: \t\f])*)[ \t\f]*[=:]?[ \t\f]*(.*)$/s;
 const escapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
-export function parseJavaProperties(text: string): Record<string, string> {
+export interface Property {
+  readonly name: string;
+  readonly value: string;
+  /** Number of its first line, from 1. */
+  readonly line: number;
+}
+
+export function javaProperties(text: string): readonly Property[] {
   const lines = text.split(/\r\n|\r|\n/);
-  const settings = new Map<string, string>();
+  const properties: Property[] = [];
   for (let at = 0; at < lines.length; at++) {
     const number = at + 1;
     if (comment.test(lines[at]!)) continue;
     let line = withoutIndent(lines[at]!);
     while (endsInOddBackslashes.test(line)) line = line.slice(0, -1) + withoutIndent(lines[++at] ?? '');
     const [, name = '', value = ''] = setting.exec(line) ?? [];
-    settings.set(unescaped(name, number), unescaped(value, number));
+    properties.push({ name: unescaped(name, number), value: unescaped(value, number), line: number });
   }
-  return Object.fromEntries(settings);
+  return properties;
 }
+
+export const parseJavaProperties = (text: string): Record<string, string> =>
+  Object.fromEntries(javaProperties(text).map(({ name, value }) => [name, value]));
 
 const withoutIndent = (line: string): string => line.replace(/^[ \t\f]+/, '');
 

@@ -4,7 +4,14 @@
 import { hostname } from 'node:os';
 import { isAbsolute, resolve } from 'node:path';
 
-import { ConfigError, type ConfigInput, type LoadedConfig, loadConfig, type Setting } from '../config.ts';
+import {
+  ConfigError,
+  type ConfigInput,
+  isNumberSetting,
+  type LoadedConfig,
+  loadConfig,
+  type Setting,
+} from '../config.ts';
 import { storedNodeId } from '../log/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
 
@@ -52,18 +59,32 @@ function flagsOf(
 
 async function readFile(path: string): Promise<unknown> {
   const { readConfigFile } = await import('../os/config-file.ts');
-  return readConfigFile(path);
+  return readConfigFile(path, isNumberSetting);
+}
+
+/**
+ * Kafka and earlier releases read all properties as ISO 8859-1. So they have stored the data of `log.dirs=/año` in `/aÃ±o`. That
+ * folder stays in use while the right one has no data.
+ */
+function withMisreadFolder(input: ConfigInput): LoadedConfig {
+  const loaded = loadConfig(input);
+  const [folder = ''] = loaded.dataDirectories;
+  const misread = Buffer.from(folder).toString('latin1');
+  const hasData = (path: string): boolean => storedNodeId(nodeDisk, resolve(path)) !== undefined;
+  return misread !== folder && hasData(misread) && !hasData(folder)
+    ? loadConfig({ ...input, flags: [...input.flags, `log.dirs=${misread}`] })
+    : loaded;
 }
 
 /** If `node.id` is not set, uses the node id that is stored in the data folder. So a volume can be mounted on any machine. */
 function withStoredNodeId(input: ConfigInput): LoadedConfig {
-  const loaded = loadConfig(input);
+  const loaded = withMisreadFolder(input);
   const [directory] = loaded.dataDirectories;
   if (loaded.static.has('node.id') || directory === undefined) return loaded;
   const stored = storedNodeId(nodeDisk, resolve(directory)) ?? input.environment['CAUDAL_NEW_NODE_ID'];
   return stored === undefined
     ? loaded
-    : loadConfig({ ...input, flags: [...input.flags, `node.id=${stored}`] });
+    : withMisreadFolder({ ...input, flags: [...input.flags, `node.id=${stored}`] });
 }
 
 /** Returns the problems of a file with these settings, when there is no other source. */

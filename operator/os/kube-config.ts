@@ -76,7 +76,8 @@ function load({ file, context }: KubeConfigChoice, bounds: () => PluginBounds): 
     }
   } catch (error) {
     const where = file ?? process.env['KUBECONFIG'] ?? 'the default kubeconfig';
-    throw new KubeConfigError(`${where} cannot be read: ${(error as Error).message}`);
+    // The further lines quote the file, which has credentials.
+    throw new KubeConfigError(`${where} cannot be read: ${(error as Error).message.split('\n')[0]}`);
   }
   limitPlugins(config, bounds);
   if (context !== undefined) config.setCurrentContext(context);

@@ -15,6 +15,8 @@ import { nodeTokens } from '../../broker/os/tokens.ts';
 import { silentLogger } from '../../broker/port/logger.ts';
 import { readKafkaImage } from '../../broker/process/kafka-image.ts';
 import { settingsOfJaasFile } from '../../broker/process/sasl-arguments.ts';
+import { loadSettings } from '../../broker/process/settings.ts';
+import { brokerArguments } from '../../cli/commands/broker.ts';
 import { readCommandConfig } from '../../cli/profile/command-config.ts';
 import { readProfiles } from '../../cli/profile/profiles.ts';
 import { KubeAccess } from '../../operator/os/kube-config.ts';
@@ -58,6 +60,19 @@ test('the settings of a broker are the same as properties, YAML and JSON', async
     ['broker.json', JSON.stringify(settings, undefined, 2)],
   ] as const)
     await assertReads(name, text, readConfigFile, settings);
+});
+
+test('a data folder whose name was read as ISO 8859-1 stays in use', async () => {
+  const config = join(folder, 'folder.properties');
+  writeFileSync(config, `log.dirs=${folder}/año\n`);
+  const used = async (): Promise<unknown> =>
+    (await loadSettings(brokerArguments({ config }))).dataDirectories;
+  assert.deepEqual(await used(), [`${folder}/año`]);
+  for (const name of ['aÃ±o', 'año']) {
+    mkdirSync(join(folder, name));
+    writeFileSync(join(folder, name, 'meta.properties'), 'node.id=4\n');
+    assert.deepEqual(await used(), [join(folder, name)]);
+  }
 });
 
 test('profiles that were edited by hand are read', () => {
@@ -165,4 +180,13 @@ current-context: año
   writeFileSync(join(folder, 'first'), 'kind: Config\n');
   process.env['KUBECONFIG'] = `${join(folder, 'first')}:${join(folder, 'kubeconfig')}`;
   await assertReads('kubeconfig', text, () => read(undefined), expected);
+});
+
+test('the error for an invalid kubeconfig does not quote its token', () => {
+  const file = join(folder, 'invalid');
+  writeFileSync(file, 'users:\n- user:\n    token: sesame\n\tname: me\n');
+  assert.throws(() => new KubeAccess({ file, context: undefined }), {
+    name: 'KubeConfigError',
+    message: /^(?!.*sesame).*\(4:1\)/s,
+  });
 });

@@ -1,0 +1,34 @@
+// Warnings about a client.properties. They never contain a part of a secret.
+
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { removeFolder, temporaryFolder } from '../../test/env/process.ts';
+import { readCommandConfig } from './command-config.ts';
+
+const folder = await temporaryFolder('command-config');
+after(() => removeFolder(folder));
+
+function warningsOf(text: string): string[] {
+  const path = join(folder, 'client.properties');
+  writeFileSync(path, text);
+  const warnings: string[] = [];
+  readCommandConfig(path, (warning) => warnings.push(warning.slice(path.length + 2)));
+  return warnings;
+}
+
+test("the settings of Kafka's producer and consumer get no warning", () => {
+  assert.deepEqual(warningsOf('security.protocol=SSL\nacks=all\ngroup.id=a\nssl.truststore.type=PEM'), []);
+});
+
+test('an unknown name, quotes around a value, a missing protocol and an empty file get a warning', () => {
+  assert.deepEqual(warningsOf('# TLS\nsecurity.protocl=SSL\nssl.key.password="hunter2"\nMIIEvQIBADANBg'), [
+    "line 2 has no effect: security.protocl is not a setting of Kafka's Java clients",
+    "line 4 has no effect: its name is not a setting of Kafka's Java clients",
+    'line 3: the quotes are part of the value of ssl.key.password',
+    'security.protocol is not set, so the connection uses neither TLS nor SASL',
+  ]);
+  assert.deepEqual(warningsOf(''), ['the file has no settings']);
+});
