@@ -35,6 +35,8 @@ export interface ConfigInput {
   readonly file: unknown;
   /** Name of this machine, for addresses that other nodes connect to. Default: localhost. */
   readonly hostName?: string;
+  /** Replaces each setting before it is validated. Undefined leaves it out. */
+  readonly substitute?: (setting: Setting) => Setting | undefined;
 }
 
 export interface LoadedConfig {
@@ -81,8 +83,9 @@ const keyByEnvironmentName: ReadonlyMap<string, string> = new Map(
 export const keyOfVariable = (words: string): string =>
   words.toLowerCase().replaceAll(/_{1,3}/g, (run) => '._-'[run.length - 1]!);
 
-const listenerKey = (variable: string): string | undefined =>
-  variable.startsWith(environmentName('listener.name.'))
+/** For the keys that have the name of a listener or of a provider in them. */
+const namedKey = (variable: string): string | undefined =>
+  ['listener.name.', 'config.providers.'].some((start) => variable.startsWith(environmentName(start)))
     ? keyOfVariable(variable.slice(environmentPrefix.length))
     : undefined;
 
@@ -116,7 +119,7 @@ function collectEnvironment(environment: ConfigInput['environment'], into: Colle
   for (const [variable, text] of Object.entries(environment)) {
     if (text === undefined || !variable.startsWith(environmentPrefix) || commandVariables.has(variable))
       continue;
-    const key = keyByEnvironmentName.get(variable) ?? listenerKey(variable);
+    const key = keyByEnvironmentName.get(variable) ?? namedKey(variable);
     if (key !== undefined) {
       into.settings.push({ key, text, source: `environment ${variable}` });
     } else if (!serviceVariable.test(variable)) {
@@ -164,6 +167,9 @@ function collect({ flags, fallbacks = [], environment, file }: ConfigInput): Col
   collectFlags(flags, into);
   return into;
 }
+
+/** Returns the settings of all sources, not validated. A later one takes precedence. */
+export const givenSettings = (input: ConfigInput): readonly Setting[] => collect(input).settings;
 
 type Addresses = Pick<LoadedConfig, 'listeners' | 'advertisedListeners' | 'cluster' | 'admin'>;
 
@@ -234,7 +240,8 @@ function joinNodeId(given: Map<string, string>): string | undefined {
 export function loadConfig(input: ConfigInput): LoadedConfig {
   const { settings, problems } = collect(input);
   const given = new Map<string, string>();
-  for (const { key, text, source } of settings) {
+  const { substitute = (setting: Setting): Setting => setting } = input;
+  for (const { key, text, source } of settings.flatMap((setting) => substitute(setting) ?? [])) {
     const problem = brokerConfigProblem(key, text);
     if (problem === undefined) given.set(key, text);
     else problems.push(`${source}: ${problem}`);

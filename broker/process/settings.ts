@@ -14,6 +14,7 @@ import {
 } from '../config.ts';
 import { storedNodeId } from '../log/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
+import { withoutVariables, withProviders } from './provided-settings.ts';
 
 export interface BrokerArguments {
   readonly dataDir: string | undefined;
@@ -90,7 +91,7 @@ function withStoredNodeId(input: ConfigInput): LoadedConfig {
 /** Returns the problems of a file with these settings, when there is no other source. */
 export function settingsProblems(settings: Readonly<Record<string, string>>): readonly string[] {
   try {
-    loadConfig({ flags: [], environment: {}, file: settings });
+    loadConfig({ flags: [], environment: {}, file: withoutVariables(settings) });
     return [];
   } catch (error) {
     if (error instanceof ConfigError) return error.problems;
@@ -124,13 +125,14 @@ export async function loadSettings(
 ): Promise<LoadedConfig> {
   const path = given.configFile ?? process.env['CAUDAL_CONFIG'];
   const file = path === undefined ? undefined : await readFile(path);
-  const loaded = await withJaasFile({
+  const input = {
     ...flagsOf(given, ofImage),
     // The operator uses this second name, since it also runs older images. These refuse unknown variables that begin with CAUDAL_.
     environment: { CAUDAL_ADMIN_TOKEN_FILE: process.env['BROKER_ADMIN_TOKEN_FILE'], ...process.env },
     file,
     hostName: hostname(),
-  });
+  };
+  const loaded = await withProviders(input, withJaasFile);
   if (loaded.cluster !== undefined && !loaded.static.has('node.id'))
     throw new ConfigError(['node.id: each node of a cluster needs its own id; set --node-id']);
   const dataDirectories = loaded.dataDirectories.map((folder) =>

@@ -63,12 +63,18 @@ export interface ClusterAccess {
   /** Undefined if neither an option nor the settings have addresses. */
   readonly bootstrap: readonly Endpoint[] | undefined;
   readonly settings: SecuritySettings;
+  /** The settings with the variables of their providers, instead of the values. */
+  readonly given: SecuritySettings;
 }
 
 export async function clusterAccess(choice: ClusterChoice): Promise<ClusterAccess> {
-  const settings = await settingsOf(choice);
+  const given = await settingsOf(choice);
+  const settings = given.has('config.providers')
+    ? (await import('../profile/provided-settings.ts')).providedSettings(given)
+    : given;
   return {
     bootstrap: choice.bootstrapServer ?? endpointsIn('bootstrap.servers', settings.get('bootstrap.servers')),
     settings,
+    given,
   };
 }

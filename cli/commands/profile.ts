@@ -20,7 +20,7 @@ export function profileCommand(): Command {
           const { bootstrapServer: bootstrap, commandConfig } = options;
           await createCommand(
             name,
-            commandConfig === undefined ? { bootstrap, settings: new Map() } : await clusterAccess(options),
+            commandConfig === undefined ? { bootstrap, given: new Map() } : await clusterAccess(options),
           );
         }),
     )

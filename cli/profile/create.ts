@@ -1,16 +1,21 @@
-/** `caudal profile create`. A profile has the paths of its keystores, not their content. So it uses a renewed certificate at once. */
+/**
+ * `caudal profile create`. A profile has the paths of its keystores and the variables of its providers, not their content. So it uses a
+ * renewed certificate or password at once.
+ */
 import { resolve } from 'node:path';
 
 import { systemClientPorts } from '../../broker/os/client-ports.ts';
+import { ConfigProviders } from '../../broker/os/config-providers.ts';
 import { addressOf } from '../../broker/port/network.ts';
 import { securePorts } from '../../client/secure-ports.ts';
 import type { ClusterAccess } from '../commands/cluster-choice.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 import { readProfiles, writeProfiles } from './profiles.ts';
+import { providedSettings } from './provided-settings.ts';
 
 export async function createCommand(
   name: string,
-  { bootstrap, settings: given }: ClusterAccess,
+  { bootstrap, given }: Pick<ClusterAccess, 'bootstrap' | 'given'>,
 ): Promise<void> {
   if (!/^[\w.-]+$/.test(name))
     throw new UsageError('the name of a profile has letters, digits, dot, _ and -');
@@ -18,10 +23,13 @@ export async function createCommand(
   if (bootstrap === undefined)
     throw new UsageError('a profile needs --bootstrap-server, or bootstrap.servers in --command-config');
   settings.set('bootstrap.servers', bootstrap.map(addressOf).join());
-  for (const [key, path] of settings)
-    if (key.endsWith('.location') && path.trim() !== '') settings.set(key, resolve(path.trim()));
+  const providers = new ConfigProviders(settings);
+  for (const [key, text] of settings) {
+    if (providers.hasVariable(text)) settings.set(key, providers.withAbsolutePaths(text));
+    else if (key.endsWith('.location') && text.trim() !== '') settings.set(key, resolve(text.trim()));
+  }
   // Loads the stores and the login, so that a mistake is reported now.
-  await securePorts(systemClientPorts(), settings);
+  await securePorts(systemClientPorts(), providedSettings(settings));
   const profiles = await readProfiles();
   if (profiles.byName.has(name))
     throw new CommandError(`profile ${name} exists already; see \`caudal profile delete\``);

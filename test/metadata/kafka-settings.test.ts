@@ -44,7 +44,7 @@ const [topic, broker] = [2, 4];
 
 /** Settings for security and policies that Caudal does not have yet. */
 const securitySettings =
-  /^(sasl\.oauthbearer\.assertion|delegation\.token)\.|^(security\.providers|ssl\.(engine|provider))|^(client\.quota\.callback|principal\.builder|(create\.topic|alter\.config)\.policy)\.class|^config\.providers$/;
+  /^(sasl\.oauthbearer\.assertion|delegation\.token)\.|^(security\.providers|ssl\.(engine|provider))|^(client\.quota\.callback|principal\.builder|(create\.topic|alter\.config)\.policy)\.class/;
 /** Settings of the metadata quorum. */
 const quorumSettings = /^(controller\.|process\.roles$)/;
 
@@ -179,7 +179,7 @@ test('IncrementalAlterConfigs accepts every broker setting that Kafka can alter,
     if (securitySettings.test(fact.name) || quorumSettings.test(fact.name)) continue;
     const answer = await alter(fixture, [broker, '1'], fact);
     const returned = (await described(fixture, [broker, '1'])).get(fact.name);
-    if (returned?.readOnly === true)
+    if (returned?.readOnly === true || fact.name === 'config.providers')
       assert.match(answer, /^INVALID_REQUEST Cannot update these configs dynamically/);
     else if (answer === 'NONE') assertDescribed(returned, fact);
     else refused.push(`${fact.name}: ${answer}`);

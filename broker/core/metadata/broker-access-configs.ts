@@ -1,6 +1,16 @@
-// Broker configurations of the authorizer. Kafka's authorizer reads the last two itself, so Kafka does not list them.
+// Broker configurations of the providers of secrets, and of the authorizer. Kafka's authorizer reads the last two itself, so Kafka does
+// not list them.
 
 export const brokerAccessConfigDefinitions = [
+  {
+    name: 'config.providers',
+    type: 'list',
+    default: '',
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation:
+      'Names of the providers for variables such as ${file:PATH:KEY} in the settings of the start. A change at runtime is refused.',
+  },
   {
     name: 'authorizer.class.name',
     type: 'string',

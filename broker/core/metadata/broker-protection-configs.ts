@@ -20,7 +20,6 @@ export const brokerProtectionConfigDefinitions: readonly BrokerConfigDefinition[
       'per-broker',
     ],
     ['client.quota.callback.class', 'class', null, 'low', 'read-only'],
-    ['config.providers', 'list', '', 'low', 'cluster-wide'],
     ['create.topic.policy.class.name', 'class', null, 'low', 'read-only'],
   ]),
 ];

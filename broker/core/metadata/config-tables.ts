@@ -94,8 +94,20 @@ const perListener =
 const perMechanism =
   /^(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\.(sasl\..*|connections\..*)$/i;
 
-/** Also knows the configurations of one listener, such as `listener.name.internal.ssl.client.auth`. */
+/** As in Kafka, DescribeConfigs hides their values. */
+const perProvider = /^config\.providers\.[^.]+\.(class$|param\.)/;
+
+/** Also knows the configurations of one provider, and of one listener, such as `listener.name.internal.ssl.client.auth`. */
 export function brokerConfigDefinition(name: string): BrokerConfigDefinition | undefined {
+  if (name.startsWith('config.providers.') && perProvider.test(name))
+    return {
+      name,
+      type: 'password',
+      default: null,
+      importance: 'low',
+      scope: 'read-only',
+      documentation: '',
+    };
   if (!name.startsWith('listener.name.')) return brokerConfigs.get(name);
   const ofListener = /^listener\.name\.[\w-]+\.(.+)$/.exec(name)?.[1] ?? '';
   const general = brokerConfigs.get(perMechanism.exec(ofListener)?.[1] ?? ofListener);

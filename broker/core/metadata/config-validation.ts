@@ -197,7 +197,9 @@ export function brokerAlterProblem(
 ): string | undefined {
   const definition = brokerConfigDefinition(name);
   if (definition === undefined) return brokerConfigProblem(name, text ?? '');
-  if (definition.scope === 'read-only') return `Cannot update these configs dynamically: [${name}]`;
+  // With a provider of its own, a client could read the files and the environment of the broker.
+  if (definition.scope === 'read-only' || (name === 'config.providers' && text?.trim()))
+    return `Cannot update these configs dynamically: [${name}]`;
   if (definition.scope === 'per-broker' && !perBroker) {
     return `Cannot update these configs at default cluster level, broker id must be specified: [${name}]`;
   }

@@ -46,8 +46,8 @@ export interface BrokerConfigLayers {
   readonly broker: ReadonlyMap<string, string>;
   /** Dynamic configurations of all brokers. */
   readonly cluster: ReadonlyMap<string, string>;
-  /** Static settings from the start of this broker. */
-  readonly static: ReadonlyMap<string, string>;
+  /** Static settings from the start of this broker. The values of the names in `hidden` come from providers of secrets. */
+  readonly static: ReadonlyMap<string, string> & { readonly hidden?: ReadonlySet<string> };
 }
 
 export const noConfigLayers: BrokerConfigLayers = {
@@ -79,6 +79,7 @@ interface LayerValue {
   readonly name: string;
   /** Value in the unit of the requested configuration. */
   readonly parsed: StoredConfig;
+  readonly isHidden?: boolean;
   /** Text in the unit of `name`. */
   readonly text: string | null;
   readonly source: ConfigSource;
@@ -103,7 +104,8 @@ function findAll(synonyms: readonly ConfigSynonym[], layers: BrokerConfigLayers)
       if (definition === undefined) continue;
       const parsed = parsedOrUnset(definition, textOf(definition));
       if (parsed !== undefined) {
-        found.push({ name, parsed: scaled(parsed, scale), text: parsed.text, source });
+        const isHidden = source === configSource.staticBroker && layers.static.hidden?.has(name) === true;
+        found.push({ name, parsed: scaled(parsed, scale), text: parsed.text, source, isHidden });
       }
     }
   };
@@ -153,8 +155,8 @@ function shownOf(definition: ConfigDefinition, found: readonly LayerValue[]): re
 }
 
 function entryOf(definition: ConfigDefinition, found: readonly LayerValue[]): ConfigEntry {
-  const sensitive = isSensitive(definition.type);
   const effective = found[0];
+  const sensitive = isSensitive(definition.type) || effective?.isHidden === true;
   const text = effective === undefined ? defaultText(definition) : effective.parsed.text;
   const shown = shownOf(definition, found);
   // For a broker, the source is that of the effective value in any unit, because tools read log.retention.ms there.
@@ -168,7 +170,7 @@ function entryOf(definition: ConfigDefinition, found: readonly LayerValue[]): Co
     sensitive,
     synonyms: shown.map((each) => ({
       name: each.name,
-      value: sensitive ? null : each.text,
+      value: sensitive || each.isHidden === true ? null : each.text,
       source: each.source,
     })),
   };
