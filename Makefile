@@ -6,7 +6,7 @@ DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
 SOURCES := $(shell find broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 
-.PHONY: flink partitions faults folds worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
+.PHONY: add-release flink partitions faults folds worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
 
 $(INSTALLED): package-lock.json package.json
@@ -89,6 +89,10 @@ golden: $(INSTALLED)
 	node test/golden/vectors.ts
 	node test/transactions/comparison/answers.ts
 	node test/access/comparison/answers.ts
+
+## add-release: lists everything that COMMIT (default HEAD) offers; from then on, test/releases holds all later code to it
+add-release: $(INSTALLED)
+	node test/releases/add-release.ts $(COMMIT)
 
 ## helm-golden: renders the chart to test/helm/golden, after a change of a template
 helm-golden: $(INSTALLED)

@@ -106,6 +106,11 @@ export const suites: readonly Suite[] = [
     files: ['test/cluster/**/*.test.ts'],
     quick: ['test/cluster/failover.test.ts'],
   },
+  {
+    name: 'releases',
+    files: ['test/releases/**/*.test.ts'],
+    quick: ['test/releases/offers/*.test.ts', 'test/releases/data-folder-short.test.ts'],
+  },
   { name: 'chaos', files: ['test/chaos/**/*.test.ts'], quick: ['test/chaos/{history,two-kills}.test.ts'] },
   // Not last: its longest file uses less than one core, and would run alone at the end.
   { name: 'helm', files: ['test/helm/**/*.test.ts'], quick: [] },

@@ -14,6 +14,22 @@ const pollMs = 100;
 const tokenSettings = { 'admin.token.file': fileURLToPath(new URL('admin-tokens.txt', import.meta.url)) };
 const adminToken = 'the-token-of-the-tests';
 
+/** Waits until each broker answers that all replicas are in sync and all voters of the quorum run. */
+export async function untilReplicated(brokers: Iterable<CaudalPeer>): Promise<void> {
+  const deadline = performance.now() + patienceMs;
+  for (const { admin } of brokers) {
+    for (;;) {
+      const response = await fetch(`http://${admin}/v1/safety/recovered`, {
+        headers: { authorization: `Bearer ${adminToken}` },
+      });
+      const answer = await response.text();
+      if (response.ok && (JSON.parse(answer) as { recovered: boolean }).recovered) break;
+      assert.ok(performance.now() < deadline, `not everything is replicated: ${answer.slice(0, 2_000)}`);
+      await sleep(pollMs);
+    }
+  }
+}
+
 export class CaudalCluster {
   /** By node id, from 1 on. */
   readonly brokers: ReadonlyMap<number, CaudalPeer>;
@@ -33,6 +49,7 @@ export class CaudalCluster {
     size: number,
     settings: CaudalOptions['settings'] = {},
     hostOf: (id: number) => BrokerHost = () => thisMachine,
+    more: Pick<CaudalOptions, 'program'> = {},
   ): Promise<CaudalCluster> {
     const controllers: string[] = [];
     while (controllers.length < size)
@@ -46,7 +63,7 @@ export class CaudalCluster {
         ...settings,
         'broker.rack': `zone-${id}`,
       };
-      brokers.set(id, await caudalPeer({ args, settings: own, host: hostOf(id) }));
+      brokers.set(id, await caudalPeer({ ...more, args, settings: own, host: hostOf(id) }));
     }
     const cluster = new CaudalCluster(brokers, controllers);
     try {
@@ -70,20 +87,8 @@ export class CaudalCluster {
     return broker;
   }
 
-  /** Waits until each broker answers that all replicas are in sync and all voters of the quorum run. */
-  async untilReplicated(): Promise<void> {
-    const deadline = performance.now() + patienceMs;
-    for (const { admin } of this.brokers.values()) {
-      for (;;) {
-        const response = await fetch(`http://${admin}/v1/safety/recovered`, {
-          headers: { authorization: `Bearer ${adminToken}` },
-        });
-        const answer = await response.text();
-        if (response.ok && (JSON.parse(answer) as { recovered: boolean }).recovered) break;
-        assert.ok(performance.now() < deadline, `not everything is replicated: ${answer.slice(0, 2_000)}`);
-        await sleep(pollMs);
-      }
-    }
+  untilReplicated(): Promise<void> {
+    return untilReplicated(this.brokers.values());
   }
 
   /** Deletes the data of a broker that does not run. */

@@ -40,6 +40,8 @@ export interface CaudalOptions {
   readonly args?: readonly string[];
   /** Default: this machine. */
   readonly host?: BrokerHost;
+  /** The `caudal` command of another build. */
+  readonly program?: readonly string[];
 }
 
 /** Starts a broker; resolves when it serves. */
@@ -59,7 +61,7 @@ export async function caudalPeer(options: CaudalOptions = {}): Promise<CaudalPee
   for (const [key, value] of Object.entries(options.settings ?? {})) {
     command.push('--set', `${key}=${value}`);
   }
-  return new CaudalPeer({ workFolder, dataFolder, bootstrap, admin, command });
+  return new CaudalPeer({ workFolder, dataFolder, bootstrap, admin, command }, options.program);
 }
 
 interface LaunchOptions {
@@ -80,11 +82,14 @@ export class CaudalPeer {
   readonly #launch: LaunchOptions;
   /** The file with its stderr. */
   readonly logFile: string;
+  /** The `caudal` command of the next start. */
+  program: readonly string[];
   #child: ChildProcess | undefined;
   /** True while an exit would be a crash. */
   #isServing = false;
 
-  constructor(launch: LaunchOptions) {
+  constructor(launch: LaunchOptions, program: readonly string[] = [caudalCommand]) {
+    this.program = program;
     this.#launch = launch;
     this.logFile = join(launch.workFolder, 'broker.log');
   }
@@ -109,7 +114,9 @@ export class CaudalPeer {
   async start(): Promise<void> {
     const log = await open(this.logFile, 'a');
     const env = brokerEnvironment();
-    const [command = '', ...args] = this.#launch.command;
+    const [command = '', ...args] = this.#launch.command.flatMap((word) =>
+      word === caudalCommand ? this.program : word,
+    );
     const child = adopt(spawn(command, args, { stdio: ['ignore', 'pipe', log.fd], env }));
     const isFirst = this.#child === undefined;
     this.#child = child;

@@ -1,0 +1,52 @@
+/**
+ * Differences to releases that were examined and stay. Either they reject nothing that worked in the release, or docs/upgrades.md
+ * tells users about them.
+ */
+
+interface KnownDifferences {
+  readonly releases: readonly string[];
+  readonly reason: string;
+  /** As `differences` of offer.ts prints them. */
+  readonly differences: readonly string[];
+}
+
+const config = 'field v1alpha1/BrokerCluster.spec.config has the new rule';
+const listener = 'field v1alpha1/BrokerCluster.spec.listeners[] has the new rule';
+
+export const knownDifferences: readonly KnownDifferences[] = [
+  {
+    releases: ['000b6e7b'],
+    reason: 'The upgrade notes name them.',
+    differences: [
+      'field v1alpha1/BrokerCluster.spec.listeners has the new rule self.all(l, l.port != 9642 && l.port != 9643)',
+      'setting broker broker.heartbeat.interval.ms has the default 500, was 2000',
+      'setting broker broker.session.timeout.ms has the default 4000, was 9000',
+      'setting broker offsets.retention.minutes has the default 40320, was 10080',
+    ],
+  },
+  {
+    releases: ['000b6e7b'],
+    reason: 'A broker of the release did not start with any of the added keys.',
+    differences: [
+      `${config} self.all(k, !(k in ['listeners', 'advertised.listeners', 'listener.security.protocol.map', 'inter.broker.listener.name', 'admin.listener', 'log.dir', 'log.dirs', 'node.id', 'broker.id', 'broker.rack', 'process.roles', 'controller.listener.names', 'controller.quorum.bootstrap.servers', 'controller.quorum.voters']))`,
+      `${config} self.all(k, !(k in ['authorizer.class.name', 'super.users', 'security.inter.broker.protocol', 'ssl.transition', 'ssl.client.auth', 'ssl.client.certificate.ids', 'ssl.principal.mapping.rules'] || k.startsWith('ssl.keystore.') || k.startsWith('ssl.truststore.') || k.startsWith('admin.') && k != 'admin.listener'))`,
+    ],
+  },
+  {
+    releases: ['000b6e7b'],
+    reason: 'Each rule holds without the fields that the release lacks.',
+    differences: [
+      `${listener} !has(self.authentication) || self.authentication != 'tls' || has(self.tls) && self.tls`,
+      `${listener} !has(self.advertisedPort) || self.type != 'Internal'`,
+      `${listener} !has(self.advertisedPort) || has(self.advertisedHost)`,
+      `${listener} !(has(self.nodeAddressType) || has(self.externalTrafficPolicy)) || self.type == 'NodePort' && !has(self.advertisedHost)`,
+      `${listener} !(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges)) || self.type == 'LoadBalancer'`,
+    ],
+  },
+  {
+    releases: ['9c7b6265'],
+    reason:
+      'The release rejected this too: the port needed a host, and an Internal listener could not have one.',
+    differences: [`${listener} !has(self.advertisedPort) || self.type != 'Internal'`],
+  },
+];

@@ -1,0 +1,38 @@
+/** Everything that a release offered is still there, and is not stricter. known-differences.ts has the exceptions. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { releases, today } from '../releases.ts';
+import { offersOf } from './all-offers.ts';
+import { knownDifferences } from './known-differences.ts';
+import { differences } from './offer.ts';
+import { notSampled } from './outputs.ts';
+
+const offers = await offersOf(today);
+const kinds = 'api argument command field flag helm json metric resource route setting'.split(' ');
+
+for (const release of releases())
+  test(`today's code offers everything that ${release.name} offered`, () => {
+    const listed = new Set([...release.offers.keys()].map((name) => name.split(' ', 1)[0]!));
+    assert.deepEqual([...listed].sort(), kinds, 'the list of the release has all kinds of offers');
+    const known = knownDifferences.flatMap((one) =>
+      one.releases.includes(release.name) ? one.differences : [],
+    );
+    const found = differences(release.offers, offers);
+    assert.deepEqual(
+      found.filter((text) => !known.includes(text)),
+      [],
+    );
+    assert.deepEqual(
+      known.filter((text) => !found.includes(text)),
+      [],
+      'these known differences no longer exist',
+    );
+  });
+
+test('the fields of each command with JSON output are listed', () => {
+  const commands = [...offers].flatMap(([name, { choices }]) =>
+    choices?.includes('json') === true ? (/^flag caudal (.+) --output$/.exec(name)?.[1] ?? []) : [],
+  );
+  const missing = commands.filter((command) => !offers.has(`json caudal ${command}: `));
+  assert.deepEqual(missing.sort(), Object.keys(notSampled).sort());
+});
