@@ -66,6 +66,16 @@ test('a field with a narrower schema is stricter, and one with a wider schema is
   }
 });
 
+test('a pattern may become a CEL rule with the same expression, but not with another', () => {
+  const asRule = (pattern: string): readonly NamedOffer[] =>
+    inputOffers('x', {
+      'x-kubernetes-validations': [{ rule: `type(self) == int || self.matches(r'${pattern}')` }],
+    });
+  const before = inputOffers('x', { pattern: '^a\\.' });
+  assert.deepEqual(compared(before, asRule('^a\\.')), []);
+  assert.deepEqual(compared(before, asRule('^b')), ['x has the new rule pattern "^b"']);
+});
+
 test('a resource may not lose a version, a short name, a subresource or a field of its status', () => {
   const offersOf = (isFull: boolean, served = true): readonly NamedOffer[] => {
     const schema = {

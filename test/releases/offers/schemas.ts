@@ -60,10 +60,16 @@ function childrenOf(branches: readonly Schema[]): readonly (readonly [string, Sc
   ]);
 }
 
+/** This form of a CEL rule means the same as the keyword `pattern`, but can have a message. */
+function asPattern(rule: string): string | undefined {
+  const pattern = /^type\(self\) == int \|\| self\.matches\(r'([^']*)'\)$/.exec(rule)?.[1];
+  return pattern === undefined ? undefined : `pattern ${JSON.stringify(pattern)}`;
+}
+
 function rulesOf(schema: Schema): readonly string[] {
   return [
     ...(schema.required ?? []).map((field) => `required ${field}`),
-    ...(schema['x-kubernetes-validations'] ?? []).map(({ rule }) => rule),
+    ...(schema['x-kubernetes-validations'] ?? []).map(({ rule }) => asPattern(rule) ?? rule),
     ...(schema.additionalProperties === false ? ['no other fields'] : []),
     ...Object.entries(schema)
       .filter(([keyword]) => !noRule.has(keyword) && !isBound(keyword))
