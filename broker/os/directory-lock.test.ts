@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { test, type TestContext } from 'node:test';
 import { lockDirectory } from './directory-lock.ts';
 import { type KernelLocks, openKernelLocks } from './kernel-locks.ts';
@@ -28,7 +29,8 @@ async function startHolder(context: TestContext, folder: string, flags: readonly
   const args = [...flags, '--no-warnings', '--input-type=module', '-e', script, module, folder];
   const holder = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit', 'pipe'] });
   context.after(() => holder.stdio[3]!.destroy());
-  assert.equal(String(await once(holder.stdout!, 'data')), 'true\n');
+  const { value: said } = await createInterface({ input: holder.stdout! })[Symbol.asyncIterator]().next();
+  assert.equal(said, 'true');
   return holder;
 }
 
