@@ -1,5 +1,5 @@
-// Runs of a workload that end in a power cut or a kill, and checks of the next start. `cutRuns(seed)` first counts the durable
-// effects of one workload. Then it repeats the workload and cuts the power before, during or after each of them. Sometimes the
+// Runs of a workload that end in a power cut or a kill, and checks of the next start. A first run counts the durable
+// effects of one workload. Further runs repeat it and cut the power before, during or after each of them. Sometimes the
 // recovery is interrupted too. After each check, the recovered store continues to work and is checked again.
 
 import { Prng } from '../../broker/base/prng.ts';
@@ -103,8 +103,11 @@ async function recover(ended: Ended, prng: Prng, where: string, statistics: CutS
   }
 }
 
-/** Cuts the workload of `seed` at every durable effect, at most `cutsMax` times. Throws at the first violated guarantee. */
-export async function cutRuns(seed: number, cutsMax: number, statistics: CutStatistics): Promise<void> {
+/** Repeats a workload with one cut. Rejects at the first violated guarantee. */
+export type CutRun = (statistics: CutStatistics) => Promise<void>;
+
+/** Checks the workload of `seed` without a cut. Returns a run for each durable effect, at most `cutsMax`. They do not depend on each other. */
+export async function cutRunsOf(seed: number, cutsMax: number): Promise<readonly CutRun[]> {
   ignorePowerCutErrors();
   const whole = await runWorkload(seed, undefined);
   const clean = await boot(whole.disk.survivor(new Prng(seed)), whole.topics, new Prng(seed + 1));
@@ -112,12 +115,15 @@ export async function cutRuns(seed: number, cutsMax: number, statistics: CutStat
   const prng = new Prng(seed ^ 0x5eed);
   const numbers = Array.from({ length: whole.effects }, (_, number) => number);
   while (numbers.length > cutsMax) numbers.splice(prng.below(numbers.length), 1);
-  for (const number of numbers) {
+  return numbers.map((number) => {
     const verdict = prng.pick(['cut-before', 'cut-during', 'cut-during', 'cut-after'] as const);
-    const ended = await runWorkload(seed, { number, verdict });
-    statistics.cuts++;
-    await recover(ended, prng.fork(), `seed ${seed} ${verdict} effect ${number}`, statistics);
-  }
+    const recoveryPrng = prng.fork();
+    return async (statistics) => {
+      const ended = await runWorkload(seed, { number, verdict });
+      statistics.cuts++;
+      await recover(ended, recoveryPrng, `seed ${seed} ${verdict} effect ${number}`, statistics);
+    };
+  });
 }
 
 /** Cuts the workload of one seed after the other, up to this number of cuts. */
@@ -130,7 +136,7 @@ export async function cutWorkloads({
 }): Promise<CutStatistics> {
   const statistics: CutStatistics = { cuts: 0, recoveries: 0 };
   for (let seed = firstSeed; statistics.cuts < cuts; seed++)
-    await cutRuns(seed, cuts - statistics.cuts, statistics);
+    for (const run of await cutRunsOf(seed, cuts - statistics.cuts)) await run(statistics);
   return statistics;
 }
 

@@ -1,17 +1,17 @@
-// Cuts the power until a guarantee is violated or the budget is used up, starting with the seed CAUDAL_SEED. Exit code 9: a
-// violation was found. Exit code 0: none was found.
+// Looks for a planted bug with power cuts of the log store. A seed is one cut, so that a control run is short: seeds 1 to 60 cut the
+// workload 1, seeds 61 to 120 the workload 2, and so on.
 
-import { seedOfRun } from '../env/seed.ts';
-import { cutRuns, type CutStatistics } from './cut-runs.ts';
+import type { Simulation } from '../env/hunt/simulation-process.ts';
+import { type CutRun, cutRunsOf } from './cut-runs.ts';
 import './omitted-call.ts';
 
-const cuts = Number(process.env['CAUDAL_CUTS'] ?? 2000);
-const statistics: CutStatistics = { cuts: 0, recoveries: 0 };
-try {
-  for (let seed = seedOfRun(1); statistics.cuts < cuts; seed++) await cutRuns(seed, 60, statistics);
-  console.log(`nothing found in ${statistics.cuts} cuts`);
-} catch (error) {
-  if ((error as Error).message.includes('of mutant')) throw error;
-  console.log(`found after ${statistics.cuts} cuts: ${(error as Error).message.split('\n')[0]}`);
-  process.exitCode = 9;
-}
+const cutsPerWorkload = 60;
+const runsByWorkload = new Map<number, readonly CutRun[]>();
+
+export const run: Simulation = async (seed) => {
+  const workload = Math.ceil(seed / cutsPerWorkload);
+  const runs = runsByWorkload.get(workload) ?? (await cutRunsOf(workload, cutsPerWorkload));
+  runsByWorkload.set(workload, runs);
+  // A short workload has fewer cuts.
+  await runs[(seed - 1) % cutsPerWorkload]?.({ cuts: 0, recoveries: 0 });
+};

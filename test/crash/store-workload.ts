@@ -2,6 +2,7 @@
 // topics, checkpoints, reuse of write-ahead files. Followers also copy batches, with gaps and without the write-ahead log, truncate
 // and restart their logs, and leave the broker and return.
 
+import assert from 'node:assert/strict';
 import type { LeaderEpoch, Offset } from '../../broker/base/brand.ts';
 import { crc32c } from '../../broker/base/crc32c.ts';
 import type { Prng } from '../../broker/base/prng.ts';
@@ -180,7 +181,26 @@ export class Workload {
     const { housekeeping, topics } = this.#life;
     for (const topic of topics.values())
       topic.model.startMax = partitionOf(this.#life, topic).log.logEndOffset;
+    // Compaction makes a log smaller at any time.
+    const logs = [...topics.values()]
+      .filter(({ kind }) => kind !== 'compacted')
+      .map((topic) => partitionOf(this.#life, topic).log);
+    const starts = logs.map(({ logStartOffset }) => logStartOffset);
     await this.#withUpkeep(housekeeping.retain((stored) => stored.acknowledgeableOffset));
+    if (this.#life.disk.isDead) return;
+    for (const [
+      at,
+      {
+        topic,
+        logStartOffset,
+        size,
+        config: { retentionBytes },
+      },
+    ] of logs.entries())
+      assert.ok(
+        logStartOffset === starts[at] || (retentionBytes >= 0 && size >= retentionBytes),
+        `retention leaves only ${size} bytes of ${topic}, with retention.bytes=${retentionBytes}`,
+      );
   }
 
   /** Starts a compaction. It may continue during the next steps. */

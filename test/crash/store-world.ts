@@ -19,6 +19,7 @@ import { WriteAheadLog } from '../../broker/log/wal/write-ahead-log.ts';
 import { silentLogger } from '../../broker/port/logger.ts';
 import {
   batchBaseOffset,
+  batchBytes,
   batchLastOffset,
   batchLeaderEpoch,
   batchHeader,
@@ -195,7 +196,13 @@ export function readAll(log: PartitionLog): Uint8Array[] {
       const have = log.context.files.use(segment.logPath).readSync(bytes, 0);
       assert.equal(have, segment.size, `${segment.logPath} is as long as the segment`);
     }
-    return splitBatches(bytes);
+    const batches = splitBatches(bytes);
+    const last = batches.at(-1);
+    assert.ok(
+      last === undefined || last.length === batchBytes(last, 0),
+      `${segment.logPath} ends within a batch`,
+    );
+    return batches;
   });
 }
 

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
-import { type PlantedBug, withBug } from './planted-bug.ts';
+import { type HuntedBug, type PlantedBug, withBug } from './planted-bug.ts';
 
 const bugOf = (find: string): Parameters<typeof withBug>[1] => ({
   name: 'bug',
@@ -25,13 +25,21 @@ test('code that occurs never or twice is an error, and part of a longer name doe
   assert.equal(withBug('sync(); resync();', bugOf('sync')), 'y(); resync();');
 });
 
-test('each mutant of the repository can be planted in the code of today', async () => {
+test('each mutant of the repository has its own name, expects a named check, and can be planted in the code of today', async () => {
   const files = globSync('test/**/mutants.ts');
   assert.ok(files.length > 0);
   for (const file of files) {
     const url = pathToFileURL(resolve(file)).href;
-    const { mutants } = (await import(url)) as { readonly mutants: readonly object[] };
+    const { mutants } = (await import(url)) as { readonly mutants: readonly HuntedBug[] };
     assert.ok(mutants.length > 0, file);
+    for (const { name, expects } of mutants)
+      for (const unnamed of [
+        '',
+        'Expected values to be strictly equal:',
+        'Expected values to be strictly deep-equal:',
+      ])
+        assert.doesNotMatch(unnamed, expects, `"${name}" expects any failed assertion`);
+    assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length, `${file} has a name twice`);
     for (const bug of mutants.filter((one): one is PlantedBug => 'file' in one))
       assert.doesNotThrow(() => withBug(readFileSync(bug.file, 'utf8'), bug), file);
   }

@@ -7,7 +7,17 @@ import { registerHooks } from 'node:module';
 
 import { blanked } from '../tidy/source-text.ts';
 
-export interface PlantedBug {
+export interface HuntedBug {
+  readonly name: string;
+  /** Matches the message of the check that must find the bug. No other failure counts. */
+  readonly expects: RegExp;
+  /** A seed that finds the bug (default 1). If it no longer does, the hunt tries others. */
+  readonly seed?: number;
+  /** Arguments for `run` of the simulation, such as the name of a story. */
+  readonly words?: readonly string[];
+}
+
+export interface CodeChange {
   readonly name: string;
   /** Path from the root of the repository. */
   readonly file: string;
@@ -15,6 +25,8 @@ export interface PlantedBug {
   readonly find: string;
   readonly replace: string;
 }
+
+export type PlantedBug = HuntedBug & CodeChange;
 
 const escaped = (token: string): string => token.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
@@ -28,7 +40,7 @@ function patternOf(find: string): RegExp {
 }
 
 /** Returns `source` with the bug. */
-export function withBug(source: string, { name, file, find, replace }: PlantedBug): string {
+export function withBug(source: string, { name, file, find, replace }: CodeChange): string {
   // Blanked comments do not move the code.
   const found = [...blanked(source, 'comments').matchAll(patternOf(find))];
   if (found.length !== 1)
@@ -38,7 +50,7 @@ export function withBug(source: string, { name, file, find, replace }: PlantedBu
 }
 
 /** Plants `bug`. Its file must not be loaded yet. */
-export function plantBug(bug: PlantedBug): void {
+export function plantBug(bug: CodeChange): void {
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
@@ -46,12 +58,4 @@ export function plantBug(bug: PlantedBug): void {
       return { ...loaded, source: withBug(Buffer.from(loaded.source as Uint8Array).toString('utf8'), bug) };
     },
   });
-}
-
-/** Returns the bug that CAUDAL_MUTANT names. */
-export function bugOfRun<B extends { readonly name: string }>(bugs: readonly B[]): B {
-  const name = process.env['CAUDAL_MUTANT'];
-  const bug = bugs.find((one) => one.name === name);
-  if (bug === undefined) throw new Error(`no mutant is called ${String(name)}`);
-  return bug;
 }

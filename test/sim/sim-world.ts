@@ -1,5 +1,4 @@
 /** Simulated machines with a common network, clock and seed. */
-import assert from 'node:assert/strict';
 import { Prng } from '../../broker/base/prng.ts';
 import { sleep } from '../../broker/port/timers.ts';
 import { SimMachine } from './sim-machine.ts';
@@ -59,7 +58,9 @@ export class SimWorld {
     }
     if (this.#failure !== undefined) throw this.#failure.error;
     const awaited = this.#awaited.map(({ isTrue }) => `; it waits for ${isTrue}`).join('');
-    assert.ok(isOver, `the story has not ended after ${limitMs / 60_000} simulated minutes${awaited}`);
+    // Not an assertion: this deadline does not say which guarantee is broken, so it must not count as the find of a planted bug.
+    if (!isOver)
+      throw new Error(`the story has not ended after ${limitMs / 60_000} simulated minutes${awaited}`);
     return result;
   }
 

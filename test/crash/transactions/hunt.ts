@@ -1,5 +1,6 @@
-/** Looks for a planted bug in random transactional logs; see `../../sim/hunt.ts`. */
-import { hunt } from '../../sim/hunt.ts';
+// Looks for a planted bug in random transactional logs.
+
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
 import { runTransactions } from './transactional-log.ts';
 
-await hunt(300, (seed) => runTransactions(seed, 120));
+export const run: Simulation = (seed) => runTransactions(seed, 120);

@@ -66,7 +66,10 @@ function check(log: PartitionLog, prng: Prng, where: string): number {
   const stable = Math.min(log.producers.transactions.firstOffset(end), end);
   for (const { end: outcome, batches: offsets, producerId } of transactions)
     if (outcome === 'open')
-      assert.ok(stable <= offsets[0]!, `${where}: producer ${producerId} is open from ${offsets[0]} on`);
+      assert.ok(
+        stable <= offsets[0]!,
+        `${where}: consumers read the open transaction at ${offsets[0]} of producer ${producerId}`,
+      );
   const isWhole = log.logStartOffset === 0 && log.cleanedOffset === 0;
   if (isWhole && transactions.every((one) => one.end !== 'open'))
     assert.equal(stable, end, `${where}: no transaction is open`);
@@ -82,7 +85,7 @@ function check(log: PartitionLog, prng: Prng, where: string): number {
       assert.equal(
         isSkipped,
         outcome === 'abort',
-        `${where}: ${outcome} of producer ${producerId} at ${offset}`,
+        `${where}: consumers ${isSkipped ? 'skip' : 'read'} offset ${offset} of producer ${producerId}, whose outcome is ${outcome}`,
       );
       compared++;
     }

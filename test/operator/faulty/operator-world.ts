@@ -320,7 +320,7 @@ export class OperatorWorld {
       const leader = leaders[0]?.process.name ?? this.#leader;
       if (leader !== this.#leader) this.statistics.terms++;
       this.#leader = leader;
-      assert.deepEqual(this.#violations, []);
+      if (this.#violations.length > 0) assert.fail(this.#violations.join('\n'));
       return false;
     };
     const endsAt = this.#timers.nowMs + ms;

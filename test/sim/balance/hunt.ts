@@ -1,6 +1,6 @@
 // Looks for a planted bug with the planner on random clusters.
 
-import { hunt } from '../hunt.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
 import { RandomCluster } from './random-cluster.ts';
 
-await hunt(1_000, (seed) => new RandomCluster(seed).run());
+export const run: Simulation = (seed) => new RandomCluster(seed).run();

@@ -36,7 +36,7 @@ export class RandomCluster {
     assert.deepEqual(
       cluster.balance(),
       { elections: [], moves: [], absences: new Map(), nextAt: Infinity },
-      'it comes to an end',
+      'the planner has work left after two quiet hours',
     );
     this.#checkEnd();
     return this.#moves;
@@ -90,7 +90,10 @@ export class RandomCluster {
         added.every((id) => usable.includes(id)),
         'only usable brokers get replicas',
       );
-      assert.ok(this.#zoneCount(replicas) >= Math.min(zonesMax, this.#zoneCount(before)), 'it loses a zone');
+      assert.ok(
+        this.#zoneCount(replicas) >= Math.min(zonesMax, this.#zoneCount(before)),
+        'a move gives up a zone',
+      );
     }
   }
 
@@ -103,7 +106,7 @@ export class RandomCluster {
       const text = `replicas ${replicas.join()}, usable ${usable.join()}`;
       assert.ok(
         replicas.every((id) => usable.includes(id)),
-        text,
+        `a lost or drained broker keeps a replica: ${text}`,
       );
       assert.equal(isr.length, replicas.length, text);
       assert.equal(leader, replicas[0], text);
@@ -117,6 +120,9 @@ export class RandomCluster {
     const counts = this.cluster.replicaCounts();
     const average = usable.reduce((sum, id) => sum + counts[id]!, 0) / usable.length;
     for (const id of usable)
-      assert.ok(average - counts[id]! <= Math.max(1, average / 10), `shares ${JSON.stringify(counts)}`);
+      assert.ok(
+        average - counts[id]! <= Math.max(1, average / 10),
+        `broker ${id} has less than its share: ${JSON.stringify(counts)}`,
+      );
   }
 }

@@ -1,6 +1,6 @@
 // Looks for a planted bug with brokers and their controller.
 
-import { hunt } from '../hunt.ts';
-import { run } from './life-under-faults.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import { run as runSeed } from './life-under-faults.ts';
 
-await hunt(300, run);
+export const run: Simulation = (seed) => runSeed(seed);

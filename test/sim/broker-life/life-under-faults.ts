@@ -110,7 +110,10 @@ export class ClusterLife {
           servesSince + leaderlessMsMax.afterDeath,
           (isDead ? diedAt : silence.fromMs) + maxMs,
         );
-        if (now > latestMs) throw new Violation(`broker ${id} is not fenced`);
+        if (now > latestMs)
+          throw new Violation(
+            `broker ${id} is not fenced within ${maxMs} ms of its ${isDead ? 'death' : 'silence'}`,
+          );
       }
     }
   }

@@ -1,6 +1,6 @@
 // Looks for a planted bug with single brokers.
 
-import { hunt } from '../hunt.ts';
-import { run } from './run.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import { run as runSeed } from './run.ts';
 
-await hunt(100, run);
+export const run: Simulation = (seed) => runSeed(seed);

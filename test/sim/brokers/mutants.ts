@@ -7,17 +7,22 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/host/replication/partition-leader.ts',
     find: 'if (offset <= this.highWatermark)',
     replace: '',
+    expects: /kind: '(?:lost-write|inconsistent-offset)'/,
   },
   {
     name: 'consumers read beyond the high watermark',
     file: 'broker/host/replication/delayed-fetch.ts',
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.logEndOffset',
+    expects: /kind: 'inconsistent-offset'/,
+    seed: 38,
   },
   {
     name: 'a retried batch is stored twice',
     file: 'broker/host/replication/append-path.ts',
     find: "case 'fresh':",
     replace: "case 'fresh': case 'duplicate':",
+    expects: /kind: 'duplicate'/,
+    seed: 7,
   },
 ];

@@ -29,6 +29,8 @@ export class BrokerAgreement {
   #partitions: readonly (readonly Copy[])[] = [];
   readonly #leaders = new Map<string, Broker>();
   readonly #ledPartitions = new Set<string>();
+  /** By partition name, the highest high watermark that was noted. */
+  readonly #committed = new Map<string, number>();
 
   constructor(servers: readonly { readonly serving: Broker | undefined }[]) {
     this.#servers = servers;
@@ -57,7 +59,24 @@ export class BrokerAgreement {
       }
   }
 
+  /** The highest high watermark that any replica of the partition has had. */
+  committedEnd(partition: string): number {
+    this.#noteCommitted();
+    return this.#committed.get(partition) ?? 0;
+  }
+
+  #noteCommitted(): void {
+    for (const { topic, index } of this.#partitions.flat()) {
+      const replica = topic.replicas[index];
+      if (replica === undefined) continue;
+      const { name } = replica.stored.log;
+      this.#committed.set(name, Math.max(replica.highWatermark, this.#committed.get(name) ?? 0));
+    }
+  }
+
   #findCopies(): void {
+    // The copies of a dead broker are dropped now.
+    this.#noteCommitted();
     const copies = this.#servers.flatMap(({ serving }) => (serving === undefined ? [] : copiesOn(serving)));
     this.#partitions = [...Map.groupBy(copies, ({ topic, index }) => `${topic.id}/${index}`).values()];
   }

@@ -7,8 +7,10 @@ import type { Offset } from '../../../broker/base/brand.ts';
 import { createTopics } from '../../../client/admin.ts';
 import { committedOffsets } from '../../../client/group-offsets.ts';
 import { Auditor } from '../../chaos/auditor.ts';
-import { History } from '../../chaos/history.ts';
+import type { History, Placed } from '../../chaos/history.ts';
+import { Violation } from '../../env/violation.ts';
 import { SimWriter } from '../brokers/sim-writer.ts';
+import { CheckedHistory, type RecordEvent } from '../checked-history.ts';
 import { wholeLog } from '../replication/whole-log.ts';
 import { simEpochMs } from '../sim-clock.ts';
 import type { SimMachine } from '../sim-machine.ts';
@@ -34,7 +36,7 @@ export interface ClientPace {
 }
 
 export class BrokersUnderFaults extends FaultyCluster {
-  readonly #history: History = new History({ exactlyOnce: () => true });
+  readonly #history: History = new CheckedHistory((event, placed) => this.#checkCommitted(event, placed));
   readonly #auditor = new Auditor(this.#history, simEpochMs, [orders]);
   readonly #committed = new CommittedPositions();
   readonly #shortLived: ShortLivedTopic;
@@ -94,6 +96,12 @@ export class BrokersUnderFaults extends FaultyCluster {
     const reader = { topic: orders, auditor: this.#auditor, history, name: 'reader', pauseMs };
     world.watch(readForever({ ...reader, world, client: this.client(16) }));
     world.watch(this.#shortLived.run());
+  }
+
+  /** Writers and readers learn only of committed records. */
+  #checkCommitted(event: RecordEvent, { partition, offset }: Placed): void {
+    if (offset >= this.agreement.committedEnd(partition))
+      this.world.fail(new Violation(`offset ${offset} of ${partition} is ${event} before it is committed`));
   }
 
   #joinGroup(machine: SimMachine): void {

@@ -1,6 +1,11 @@
-// Looks for a planted bug with whole clusters. The arguments may name the kinds of faults, if the bug needs a rare combination.
+// Looks for a planted bug with whole clusters. The words may name a story, or the kinds of random faults.
 
-import { hunt } from '../hunt.ts';
-import { run } from './run.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import { play } from '../scenario/scenario.ts';
+import { run as runFaults } from './run.ts';
+import * as stories from './stories.ts';
 
-await hunt(100, (seed) => run(seed, process.argv.slice(2)));
+export const run: Simulation = (seed, words) => {
+  const story = Object.values(stories).find(({ name }) => name === words[0]);
+  return story === undefined ? runFaults(seed, words) : play(seed, story);
+};

@@ -1,52 +1,60 @@
 /** Bugs that are planted in the brokers of a cluster to test that the simulation finds them. */
-import type { HuntedBug } from '../../env/mutants.contract.ts';
 import type { PlantedBug } from '../../env/planted-bug.ts';
 
-export const mutants: readonly (PlantedBug & HuntedBug)[] = [
+export const mutants: readonly PlantedBug[] = [
   {
     name: 'a leader acknowledges records before its followers have them',
     file: 'broker/server/api/produce-append.ts',
     find: 'partition.awaitAck(',
     replace: 'partition.awaitOwnAck(',
+    expects: /is acknowledged before it is committed/,
   },
   {
     name: 'a follower truncates its log to its high watermark',
-    seed: 26,
     file: 'broker/host/replication/replica.ts',
     find: 'this.#follower = new PartitionFollower(this, image, context);',
     replace:
       'this.#follower = new PartitionFollower(this, image, context); void this.rewrite(() => context.store.truncator.truncate(this.stored, this.highWatermark)).catch(() => undefined);',
+    expects: /is in the ISR of \S+, and lacks committed records/,
+    words: ['lateHighWatermark'],
   },
   {
     name: 'the controller elects a leader outside the ISR',
-    words: ['kill', 'kill all'],
     file: 'broker/core/controller/partition-change.ts',
     find: 'if (!facts.config.uncleanLeaderElectionEnable) return { ...partition, leader: noLeader };',
     replace: '',
+    expects: /a replica without the committed records does not lead/,
+    words: ['outdatedSurvivor'],
   },
   {
     name: 'a restarted leader continues its old leader epoch',
     file: 'broker/core/controller/broker-registration.ts',
     find: 'if (!isSameProcess) {',
     replace: 'if (isSameProcess) {',
+    expects: /two processes lead/,
+    words: ['restartOfAll'],
   },
   {
     name: 'a coordinator answers before the committed offsets are replicated',
     file: 'broker/host/coordinator/held-answers.ts',
     find: 'partition.awaitAck(end, held, 0);',
     replace: 'held.onAcknowledged(0);',
+    expects: /a commit waits for all members of the ISR/,
+    words: ['commitWithoutFollower'],
   },
   {
     name: 'a follower joins the ISR before it has the committed records',
-    seed: 15,
     file: 'broker/core/partition/isr.ts',
     find: 'one.replicatedOffset >= neededOffset && ',
     replace: '',
+    expects: /is in the ISR of \S+, and lacks committed records/,
+    seed: 15,
   },
   {
     name: 'consumers read records that are not committed',
     file: 'broker/host/replication/delayed-fetch.ts',
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.writtenOffset',
+    expects: /is read before it is committed/,
   },
 ];

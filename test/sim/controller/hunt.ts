@@ -1,6 +1,6 @@
 // Looks for a planted bug with the controller.
 
-import { hunt } from '../hunt.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
 import { ControllerRun } from './run.ts';
 
-await hunt(2_000, (seed) => new ControllerRun(seed).run());
+export const run: Simulation = (seed) => new ControllerRun(seed).run();

@@ -304,11 +304,9 @@ export class ControllerRun {
         assert.ok(this.#lost.has(key), 'a partition with a complete log has a leader');
         continue;
       }
-      assert.deepEqual([...image.isr].sort(), [...image.replicas].sort());
-      assert.deepEqual(
-        [image.addingReplicas, image.removingReplicas, image.eligibleLeaderReplicas],
-        [[], [], []],
-      );
+      assert.deepEqual([...image.isr].sort(), [...image.replicas].sort(), 'all replicas come in sync');
+      assert.deepEqual([image.addingReplicas, image.removingReplicas], [[], []], 'each reassignment ends');
+      assert.deepEqual(image.eligibleLeaderReplicas, [], 'a full ISR leaves no replica in the ELR');
     }
   }
 }

@@ -41,11 +41,12 @@ export async function goneAndBack(actors: Actors): Promise<void> {
   assert.equal(await topic.askGrowth(3), 'REASSIGNMENT_IN_PROGRESS');
   await topic.send({ partition: 1, value: 'folded' });
   await topic.change(1, 'gone', 0);
-  assert.deepEqual(await counts(actors), [2, 1]);
+  assert.deepEqual(await counts(actors), [2, 1], 'only a writer sees the gone partition');
   await commit(actors, [1, 3]);
   assert.deepEqual(storedOffsets(actors), [1]);
   for (const value of ['stale', 'still stale']) {
     await cluster.world.sleep(graceMs * 0.7);
+    assert.equal(topic.fold!.phase, 'gone', 'a partition stays while a client writes to it');
     assert.equal(typeof (await topic.send({ partition: 1, value })), 'number');
   }
   const { leaderEpoch } = cluster.partitions()[1]!;
@@ -59,12 +60,13 @@ export async function goneAndBack(actors: Actors): Promise<void> {
   assert.equal(await topic.askGrowth(3), 'NONE');
   await cluster.untilWhole();
   await cluster.world.sleep(500);
-  assert.ok(cluster.partitions()[1]!.leaderEpoch > leaderEpoch);
-  assert.equal(await topic.send({ partition: 1, value: 'back' }), 3);
+  assert.ok(cluster.partitions()[1]!.leaderEpoch > leaderEpoch, 'the index returns with a new leader epoch');
+  assert.equal(await topic.send({ partition: 1, value: 'back' }), 3, 'the index returns at its old end');
   const offsets = await committedOffsets(admin.client, readers);
   assert.deepEqual(
     offsets.map(({ offset }) => offset),
     [1, 3, 0],
+    'a group starts at the first offset of each new partition',
   );
   await restart(actors, topic.leaderOf(1));
   assert.deepEqual(await topic.values(1), ['back']);
@@ -106,7 +108,11 @@ async function missRemoval(actors: Actors, uncommitted: readonly string[]): Prom
   await cluster.world.sleep(3_000);
   assert.equal(topic.leaderOf(1), 2);
   const offset = await topic.send({ partition: 1, value: 'back' });
-  assert.deepEqual([offset, await topic.values(1)], [2, ['back']]);
+  assert.deepEqual(
+    [offset, await topic.values(1)],
+    [2, ['back']],
+    'the returned index has only its new records',
+  );
   // After a power cut, the new log must not look like the old one. Broker 2 cannot copy it again from the next leader.
   cluster.cutPower(2);
   await cluster.until(() => topic.leaderOf(1) === 3);
@@ -190,7 +196,7 @@ export async function sharedSizeLimit(actors: Actors): Promise<void> {
   await topic.change(1, 'drain');
   await write(1, 2);
   await cluster.world.sleep(8_000);
-  assert.equal((await topic.values(1)).length, 2);
+  assert.equal((await topic.values(1)).length, 2, 'the source keeps its records below the size limit');
   await write(1, 3);
   await topic.until('gone');
 }
@@ -201,7 +207,7 @@ export async function openTransactionInTheDrain(actors: Actors): Promise<void> {
   await topic.send({ partition: 1, value: 'open', sender: control.sender });
   await topic.change(1, 'drain', 0);
   await actors.cluster.world.sleep(10_000);
-  assert.equal(topic.fold!.phase, 'drain');
+  assert.equal(topic.fold!.phase, 'drain', 'the drain waits for the open transaction');
   await control.end(true);
   await topic.until('gone');
 }
@@ -233,6 +239,17 @@ export async function markersInTheDrain(actors: Actors): Promise<void> {
   await topic.delete();
 }
 
+/** Both lists have records as `key: value`. */
+function assertCopied(copied: readonly string[], expected: readonly string[]): void {
+  const extra = copied.filter((one) => !expected.includes(one));
+  const missing = expected.filter((one) => !copied.includes(one));
+  assert.deepEqual(
+    copied.toSorted(),
+    expected.toSorted(),
+    `the target has the extra records [${extra.join(', ')}] and lacks [${missing.join(', ')}]`,
+  );
+}
+
 export async function moreKeysThanMemory(actors: Actors): Promise<void> {
   const topic = await FoldingTopic.create(actors, apart, { 'cleanup.policy': 'compact' });
   const keys = Array.from({ length: 40 }, (_, at) => `key ${at}`);
@@ -245,7 +262,10 @@ export async function moreKeysThanMemory(actors: Actors): Promise<void> {
   Object.assign(foldLimits, { keyMapBytesMax: 500, copiedBytesMax: 200 });
   await topic.change(1, 'gone').finally(() => Object.assign(foldLimits, limits));
   const copied = (await topic.records(0)).map(({ key, value }) => `${key}: ${value}`);
-  assert.deepEqual(copied.toSorted(), keys.map((key) => `${key}: new`).sort());
+  assertCopied(
+    copied,
+    keys.map((key) => `${key}: new`),
+  );
 }
 
 export async function compactedKeys(actors: Actors): Promise<void> {
@@ -282,17 +302,22 @@ export async function compactedKeys(actors: Actors): Promise<void> {
   await committed.end(true);
   await aborted.end(false);
   await topic.until('gone');
+  // A read ends at a transaction whose marker is still in flight.
+  await cluster.until(() => topic.isStable(0));
   const records = (await topic.records(0)).filter(
     ({ key, value }) => key !== 'clock' && value !== 'from before a growth',
   );
-  assert.deepEqual(records.flatMap(({ key, value }) => (value === null ? [] : `${key}: ${value}`)).sort(), [
-    'aborted before: old',
-    'aborted: old',
-    'committed: in a transaction',
-    'grown: old',
-    'kept: old',
-    'replaced: new',
-  ]);
+  assertCopied(
+    records.flatMap(({ key, value }) => (value === null ? [] : `${key}: ${value}`)),
+    [
+      'aborted before: old',
+      'aborted: old',
+      'committed: in a transaction',
+      'grown: old',
+      'kept: old',
+      'replaced: new',
+    ],
+  );
   assert.deepEqual(await topic.values(1), []);
   await topic.delete();
 }

@@ -118,6 +118,12 @@ export class FoldingTopic {
     return this.#actors.cluster.partitions()[partition]?.leader ?? -1;
   }
 
+  /** True if the leader of the partition has no open transaction. */
+  isStable(partition: number): boolean {
+    const replica = this.#actors.cluster.replica(this.leaderOf(partition), orders, partition);
+    return replica.lastStableOffset === replica.stored.log.logEndOffset;
+  }
+
   /** The connection of the administrator may be to a broker that was killed. */
   #ask<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> {
     const { client } = this.#actors.admin;

@@ -1,10 +1,13 @@
-// Looks for a planted bug of folds: under random faults, or in the story that the argument names.
+// Looks for a planted bug of folds: under random faults, or in the story that the word names.
 
-import { hunt } from '../hunt.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
 import { play } from '../scenario/scenario.ts';
-import { run } from './run.ts';
+import { run as runFaults } from './run.ts';
 import { quickCleanup, stories } from './stories.ts';
 
-const story = Object.values(stories).find(({ name }) => name === process.argv[2]);
-
-await (story === undefined ? hunt(30, run) : hunt(1, (seed) => play(seed, story, quickCleanup)));
+export const run: Simulation = (seed, [word]) => {
+  if (word === undefined) return runFaults(seed);
+  const story = Object.values(stories).find(({ name }) => name === word);
+  if (story === undefined) throw new ReferenceError(`no story is called ${word}`);
+  return play(seed, story, quickCleanup);
+};

@@ -4,4 +4,4 @@ import { findsEachBug } from '../../env/mutants.contract.ts';
 import { countOfRun } from '../../env/seed.ts';
 import { mutants } from './mutants.ts';
 
-findsEachBug(import.meta.url, mutants.slice(0, countOfRun('CAUDAL_MUTANTS', 5)));
+findsEachBug(import.meta.url, mutants.slice(0, countOfRun('CAUDAL_MUTANTS', 5)), 30);

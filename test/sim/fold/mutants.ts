@@ -1,13 +1,13 @@
 /** Bugs of folds that are planted in the brokers to test that the simulation finds them. Without `words`, random faults must find them. */
-import type { HuntedBug } from '../../env/mutants.contract.ts';
 import type { PlantedBug } from '../../env/planted-bug.ts';
 
-export const mutants: readonly (PlantedBug & HuntedBug)[] = [
+export const mutants: readonly PlantedBug[] = [
   {
     name: 'a target does not inherit the state of producers',
     file: 'broker/host/fold/fold-source.ts',
     find: 'fold.inherits ? leader.producer(',
     replace: 'false ? leader.producer(',
+    expects: /the target continues the sequence of the source/,
     words: ['retriesAcrossTheFold'],
   },
   {
@@ -15,6 +15,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/replication/partition-leader.ts',
     find: '&& replicated >= offset',
     replace: '&& this.highWatermark >= offset',
+    expects: /the drain waits for all replicas of the source/,
     words: ['sourceWithUnknownReplica'],
   },
   {
@@ -22,6 +23,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-target.ts',
     find: 'encodeHandover(lane)',
     replace: 'encodeHandover([])',
+    expects: /recognises the retry of a folded batch/,
     words: ['retriesAcrossTheUndo'],
   },
   {
@@ -29,6 +31,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-target.ts',
     find: '!isClosed(found.topic.image, source) ||',
     replace: '',
+    expects: /the target refuses batches after the undo/,
     words: ['sourceThatMissedTheUndo'],
   },
   {
@@ -36,6 +39,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/replication/transaction-end.ts',
     find: 'producers.transactions.openProducers()',
     replace: '[]',
+    expects: /the transaction ends in the target/,
     words: ['newTransactions'],
   },
   {
@@ -43,6 +47,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/txn/transaction-partitions.ts',
     find: 'partitions === before ? [] :',
     replace: 'partitions ? [] :',
+    expects: /the transaction ends in the target/,
     words: ['oldTransactions'],
   },
   {
@@ -50,13 +55,15 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/server/api/metadata.ts',
     find: 'writerName(clientId, connection.remoteAddress)',
     replace: "''",
+    expects: /only a writer sees the gone partition/,
     words: ['goneAndBack'],
   },
   {
     name: 'a removed index returns at offset 0',
-    file: 'broker/host/replication/replica-manager.ts',
+    file: 'broker/host/replication/stale-logs.ts',
     find: 'logEndOffset < startOffsetOf(',
     replace: 'logEndOffset < 0 * startOffsetOf(',
+    expects: /the index returns at its old end/,
     words: ['goneAndBack'],
   },
   {
@@ -64,6 +71,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/replication/stale-logs.ts',
     find: '< firstLeaderEpochOf(',
     replace: '< 0 * firstLeaderEpochOf(',
+    expects: /the returned index has only its new records/,
     words: ['missedRemoval'],
   },
   {
@@ -71,6 +79,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/key-copy.ts',
     find: 'offsetIn(slice.written, one)',
     replace: '-1',
+    expects: /extra records \[committed: old\]/,
     words: ['compactedKeys'],
   },
   {
@@ -78,6 +87,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/background-work.ts',
     find: 'cut ?? Infinity',
     replace: 'Infinity',
+    expects: /extra records \[deleted: old\]/,
     words: ['compactedKeys'],
   },
   {
@@ -85,12 +95,14 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/lane-batches.ts',
     find: 'laneStart(foldId, source) + producerId',
     replace: 'producerId',
+    expects: /producer \d+ got .*OUT_OF_ORDER_SEQUENCE_NUMBER/,
   },
   {
     name: 'a damaged batch gets a new checksum',
     file: 'broker/host/fold/lane-batches.ts',
     find: '|| batchCrc(copy, 0) !== crc32c(copy, crcStart, copy.length)',
     replace: '',
+    expects: /a damaged batch is rejected/,
     words: ['damagedBatch'],
   },
   {
@@ -98,6 +110,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-source.ts',
     find: "if (fold.phase !== 'undo') return this.isSealed(source);",
     replace: "if (fold.phase !== 'undo') return true;",
+    expects: /forwards nothing before its content is final/,
     words: ['sourceWithUnknownReplica'],
   },
   {
@@ -105,6 +118,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-target.ts',
     find: 'leader.isSettled(Math.min(end, log.logEndOffset))',
     replace: 'true',
+    expects: /a retry waits until its folded batch is committed/,
     words: ['undoWithUncommittedLane'],
   },
   {
@@ -112,6 +126,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/partition/producer-lanes.ts',
     find: 'resumeOffset < 0 ? own',
     replace: 'true ? own',
+    expects: /a sequence continues after the end of the undo/,
     words: ['retriesAcrossTheUndo'],
   },
   {
@@ -119,6 +134,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/partition/producer-lanes.ts',
     find: 'foldId + source - 1',
     replace: 'source - 1',
+    expects: /a sequence continues in a second fold/,
     words: ['retriesAcrossTheUndo'],
   },
   {
@@ -126,6 +142,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-target.ts',
     find: 'request.hasPredecessor &&',
     replace: 'false &&',
+    expects: /a batch does not overtake a refused one/,
     words: ['batchesBehindARefusedOne'],
   },
   {
@@ -133,6 +150,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/server/api/produce-append.ts',
     find: 'isBehind ? repeated : response',
     replace: 'response',
+    expects: /a batch behind a refused one can be retried/,
     words: ['batchesBehindARefusedOne'],
   },
   {
@@ -140,6 +158,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/replication/append-path.ts',
     find: 'partition.producer(producerId) ? undefined : outOfOrder',
     replace: 'outOfOrder',
+    expects: /"aborted after" is refused with OUT_OF_ORDER_SEQUENCE_NUMBER/,
     words: ['oldTransactions'],
   },
   {
@@ -147,6 +166,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/lane-batches.ts',
     find: 'if (!transaction.verifyOnly) return verifier.ask(transaction,',
     replace: 'if (source) return verifier.ask({ ...transaction, verifyOnly: false },',
+    expects: /a batch after the end of its transaction is refused/,
     words: ['oldTransactions'],
   },
   {
@@ -154,6 +174,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-survey.ts',
     find: 'isEmpty && isStable',
     replace: 'isEmpty',
+    expects: /the drain waits for the open transaction/,
     words: ['openTransactionInTheDrain'],
   },
   {
@@ -161,6 +182,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-survey.ts',
     find: 'Math.max(fold.cuts[leader.partition]!, log.logStartOffset)',
     replace: 'log.logStartOffset',
+    expects: /the source keeps its records below the size limit/,
     words: ['sharedSizeLimit'],
   },
   {
@@ -168,6 +190,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/controller/fold-phases.ts',
     find: '&& findings.haveWritersLeft && fold.writers.length === 0',
     replace: '',
+    expects: /a partition stays while a client writes to it/,
     words: ['goneAndBack'],
   },
   {
@@ -175,6 +198,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/group/new-partitions.ts',
     find: 'topic.history?.[partition]?.startOffset ?? 0',
     replace: '0',
+    expects: /a group starts at the first offset of each new partition/,
     words: ['goneAndBack'],
   },
   {
@@ -182,6 +206,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/controller/partition-growth.ts',
     find: '(fold?.history[before + index]?.leaderEpoch ?? -1) + 1',
     replace: '0',
+    expects: /the index returns with a new leader epoch/,
     words: ['goneAndBack'],
   },
   {
@@ -189,6 +214,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/key-copy.ts',
     find: 'offsetIn(slice.stable, one) < 0 &&',
     replace: '',
+    expects: /extra records \[[^\]]*replaced: old/,
     words: ['compactedKeys'],
   },
   {
@@ -196,6 +222,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/key-copies.ts',
     find: 'isCommitted: true',
     replace: 'isCommitted: false',
+    expects: /extra records \[key 0: aborted\]/,
     words: ['moreKeysThanMemory'],
   },
   {
@@ -203,6 +230,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/key-copy.ts',
     find: 'fold.cuts[leader.partition]!',
     replace: '0',
+    expects: /extra records \[\] and lacks \[grown: old\]/,
     words: ['compactedKeys'],
   },
   {
@@ -210,6 +238,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/peer/peer-pool.ts',
     find: 'const connection = await opened;',
     replace: 'const connection = opened;',
+    expects: /folded batches keep their order/,
     words: ['orderWithoutIdempotence'],
   },
   {
@@ -217,6 +246,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/fold-survey.ts',
     find: 'if (stored.log.active.baseOffset >= end) return;',
     replace: 'if (bytesMax !== 0) return;',
+    expects: /the drain does not end/,
     words: ['markersInTheDrain'],
   },
   {
@@ -224,6 +254,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/fold/key-copy.ts',
     find: 'remainder + divisor',
     replace: 'remainder',
+    expects: /extra records \[\] and lacks \[key/,
     words: ['moreKeysThanMemory'],
   },
 ];

@@ -29,7 +29,11 @@ export async function retriesAcrossTheFold(actors: Actors): Promise<void> {
   assert.equal(await topic.send(numbered(0)), 0);
   assert.equal(await topic.send({ ...numbered(0), partition: 0, value: 'own 0' }), 0);
   await topic.change(1, 'drain');
-  assert.equal(await topic.send(numbered(2)), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
+  assert.equal(
+    await topic.send(numbered(2)),
+    'OUT_OF_ORDER_SEQUENCE_NUMBER',
+    'the target continues the sequence of the source',
+  );
   assert.equal(await topic.send(numbered(1)), 1);
   assert.equal(await topic.send({ ...numbered(1), partition: 0, value: 'own 1' }), 2);
   for (const fault of [() => topic.failOver(0), () => topic.failOver(1), () => restartAll(actors)]) {
@@ -59,10 +63,10 @@ export async function sourceWithUnknownReplica(actors: Actors): Promise<void> {
   await actors.admin.beginMove([1, 3], orders, 1);
   assert.equal(await topic.askFold(1), 'NONE');
   await cluster.world.sleep(500);
-  assert.equal(topic.fold!.phase, 'fold');
+  assert.equal(topic.fold!.phase, 'fold', 'the drain waits for all replicas of the source');
   assert.equal(topic.leaderOf(1), 1);
   const sent = topic.send(numbered(1));
-  await assertPending(cluster, sent);
+  await assertPending(cluster, sent, 'the source forwards nothing before its content is final');
   cluster.machine(3).resume();
   assert.equal(await sent, 0);
 }
@@ -74,16 +78,20 @@ export async function retriesAcrossTheUndo(actors: Actors): Promise<void> {
   for (const producerId of [7, 8]) await topic.send(numbered(1, producerId));
   await topic.change(2, 'undo');
   assert.equal(await topic.send(numbered(3)), 'OUT_OF_ORDER_SEQUENCE_NUMBER');
-  assert.deepEqual([await topic.send(numbered(1)), await topic.send(numbered(2))], [0, 2]);
+  assert.deepEqual(
+    [await topic.send(numbered(1)), await topic.send(numbered(2))],
+    [0, 2],
+    'the reopened source recognises the retry of a folded batch',
+  );
   await topic.failOver(1);
   for (const [sequence, offset] of [0, 0, 2, 3].entries())
     assert.equal(await topic.send(numbered(sequence)), offset);
   assert.match(await topic.askFold(1), /^REASSIGNMENT_IN_PROGRESS .* phase undo/);
   await topic.until('done');
   // The source has not seen this producer since its first batch.
-  assert.equal(await topic.send(numbered(2, 8)), 4);
+  assert.equal(await topic.send(numbered(2, 8)), 4, 'a sequence continues after the end of the undo');
   await topic.change(1, 'drain');
-  assert.equal(await topic.send(numbered(4)), 2);
+  assert.equal(await topic.send(numbered(4)), 2, 'a sequence continues in a second fold');
   assert.deepEqual(await topic.values(0), ['7.1', '8.1', '7.4']);
   assert.deepEqual(await topic.values(1), ['7.0', '8.0', '7.2', '7.3', '8.2']);
 }
@@ -99,7 +107,7 @@ export async function undoWithUncommittedLane(actors: Actors): Promise<void> {
   assert.equal(await topic.askFold(2), 'NONE');
   await topic.until('undo', [1, 2]);
   const retry = topic.send(numbered(0));
-  await assertPending(cluster, retry);
+  await assertPending(cluster, retry, 'a retry waits until its folded batch is committed');
   cluster.machine(3).resume();
   assert.deepEqual([await first, await retry, await topic.values(1)], [0, 0, []]);
 }
@@ -119,7 +127,7 @@ export async function sourceThatMissedTheUndo(actors: Actors): Promise<void> {
   await topic.change(1, 'drain');
   assert.equal(await forward(), 'NONE');
   await topic.change(2, 'undo');
-  assert.equal(await forward(), 'NOT_LEADER_OR_FOLLOWER');
+  assert.equal(await forward(), 'NOT_LEADER_OR_FOLLOWER', 'the target refuses batches after the undo');
 }
 
 export async function batchesBehindARefusedOne(actors: Actors): Promise<void> {
@@ -137,7 +145,9 @@ export async function batchesBehindARefusedOne(actors: Actors): Promise<void> {
     assert.equal(await topic.send(numbered(first, producerId)), 'NOT_ENOUGH_REPLICAS');
     await cluster.start([3]);
     await cluster.untilWhole();
-    assert.equal(await topic.send(numbered(first + 1, producerId)), 'NOT_LEADER_OR_FOLLOWER');
+    const behind = await topic.send(numbered(first + 1, producerId));
+    assert.equal(typeof behind, 'string', 'a batch does not overtake a refused one');
+    assert.equal(behind, 'NOT_LEADER_OR_FOLLOWER', 'a batch behind a refused one can be retried');
     await Promise.all([first, first + 1].map((sequence) => topic.send(numbered(sequence, producerId))));
   }
   assert.deepEqual(await topic.values(0), ['7.1', '7.2', '8.0', '8.1']);
@@ -151,7 +161,7 @@ export async function orderWithoutIdempotence(actors: Actors): Promise<void> {
   const requests = values.map((value) => requestOf({ partition: 1, value }, actors.cluster.nowMs));
   const request = { ...requests[0]!, topicData: requests.flatMap(({ topicData }) => topicData) };
   await actors.client.ask(2, { api: produceApi, version: 12, request });
-  assert.deepEqual(await topic.values(0), values);
+  assert.deepEqual(await topic.values(0), values, 'folded batches keep their order');
 }
 
 export async function writesWithoutAcknowledgement(actors: Actors): Promise<void> {
@@ -183,7 +193,11 @@ export async function damagedBatch(actors: Actors): Promise<void> {
   const data = request.topicData[0]!.partitionData[0]!;
   data.records = withFlippedBit(data.records as Uint8Array, 68);
   const { responses } = await actors.client.ask(2, { api: produceApi, version: 12, request });
-  assert.equal(errorName(responses[0]!.partitionResponses[0]!.errorCode), 'CORRUPT_MESSAGE');
+  assert.equal(
+    errorName(responses[0]!.partitionResponses[0]!.errorCode),
+    'CORRUPT_MESSAGE',
+    'a damaged batch is rejected',
+  );
   assert.equal(await topic.send(numbered(0, 2 ** 36)), 'INVALID_RECORD');
 }
 
@@ -195,7 +209,8 @@ async function transactionsAcrossBoundaries(actors: Actors, age: ClientAge): Pro
   const write = async (value: string): Promise<void> => {
     await control.add(1);
     const sent = { partition: 1, value, sender: control.sender, sequence: sequence++ };
-    assert.equal(typeof (await topic.send(sent)), 'number', value);
+    const result = await topic.send(sent);
+    assert.equal(typeof result, 'number', `the batch "${value}" is refused with ${result}`);
   };
   const repeat = async (): Promise<void> => {
     sequence--;
@@ -204,6 +219,7 @@ async function transactionsAcrossBoundaries(actors: Actors, age: ClientAge): Pro
   const end = async (committed: boolean): Promise<void> => {
     await control.end(committed);
     await cluster.world.sleep(500);
+    assert.ok(topic.isStable(0), 'the transaction ends in the target');
     if (age === 'new') sequence = 0;
   };
   await write('aborted before');
@@ -212,7 +228,11 @@ async function transactionsAcrossBoundaries(actors: Actors, age: ClientAge): Pro
   await write('aborted after');
   const late = { partition: 1, value: 'late', sender: control.sender, sequence };
   await end(false);
-  assert.notEqual(typeof (await topic.send(late)), 'number');
+  assert.notEqual(
+    typeof (await topic.send(late)),
+    'number',
+    'a batch after the end of its transaction is refused',
+  );
   await topic.send({ partition: 0, value: 'plain' });
   assert.deepEqual([await topic.values(0), await topic.values(1)], [['plain'], []]);
   await write('folded');

@@ -1,6 +1,6 @@
 // Looks for a planted bug with the formation of clusters.
 
-import { hunt } from '../hunt.ts';
-import { run } from './formation-under-faults.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import { run as runSeed } from './formation-under-faults.ts';
 
-await hunt(2_000, run);
+export const run: Simulation = (seed) => runSeed(seed);

@@ -230,7 +230,10 @@ export class Coordinator {
     const joined = released.flatMap(({ api, response }) =>
       api === 'join' && response.errorCode === errorCode.NONE ? [response] : [],
     );
-    assert(joined.length === 0 || joined.some(({ leader, memberId }) => leader === memberId), 'no leader');
+    assert(
+      joined.length === 0 || joined.some(({ leader, memberId }) => leader === memberId),
+      'the leader has joined the new generation',
+    );
   }
 
   #schedule(): void {

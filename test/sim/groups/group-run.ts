@@ -243,11 +243,13 @@ export class GroupRun {
     assert.equal(
       consumers === undefined ? machine.group(groupId)!.state : consumerGroupState(consumers),
       'Stable',
+      'the group is stable after the faults',
     );
     const generation = consumers?.epoch ?? machine.group(groupId)!.generation;
     assert.deepEqual(
       live.map((member) => [member.state, member.generation]),
       live.map(() => ['stable', generation]),
+      'all live members are stable in the last generation',
     );
     assert.deepEqual(
       [...group.members.values()].map(({ memberId }) => memberId).sort(),

@@ -1,9 +1,7 @@
-// Simulates groups until one fails: `node test/sim/groups/hunt.ts RUNS CAST`. Prints the seed and the failure, and exits with 9.
+// Looks for a planted bug with simulated groups. The word names the protocols of the members (default: classic).
 
-import { hunt } from '../hunt.ts';
-import type { ProtocolMix } from './protocol-mix.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
 import { GroupRun } from './group-run.ts';
+import type { ProtocolMix } from './protocol-mix.ts';
 
-const runs = Number(process.argv[2] ?? 100);
-const cast = (process.argv[3] ?? 'classic') as ProtocolMix;
-await hunt(runs, (seed) => new GroupRun(seed, cast).run());
+export const run: Simulation = (seed, [cast]) => new GroupRun(seed, cast as ProtocolMix | undefined).run();

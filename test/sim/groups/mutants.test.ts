@@ -3,7 +3,4 @@
 import { findsEachBug } from '../../env/mutants.contract.ts';
 import { mutants } from './mutants.ts';
 
-findsEachBug(
-  import.meta.url,
-  mutants.map(({ name, cast = 'classic' }) => ({ name, words: ['3000', cast] })),
-);
+findsEachBug(import.meta.url, mutants, 3_000);

@@ -28,7 +28,11 @@ export async function staleProducer(actors: Actors): Promise<void> {
   await group.write(1);
   await client.write(cluster.partitions()[1]!.leader, 'newer', { partition: 1 });
   await group.commit(2);
-  assert.deepEqual(await readNew(actors), ['new']);
+  assert.deepEqual(
+    await readNew(actors),
+    ['new'],
+    'a record behind a later write of a stale producer is withheld',
+  );
   await group.commit(3);
   assert.deepEqual(await readNew(actors), ['new', 'newer']);
 }

@@ -1,19 +1,20 @@
 /** Bugs of the order barrier that are planted to test that the simulation finds them. */
-import type { HuntedBug } from '../../env/mutants.contract.ts';
 import type { PlantedBug } from '../../env/planted-bug.ts';
 
-export const mutants: readonly (PlantedBug & HuntedBug)[] = [
+export const mutants: readonly PlantedBug[] = [
   {
     name: 'a mark releases all records, also those of producers that noticed the change later',
     file: 'broker/core/partition/held-records.ts',
     find: '{ offset: highWatermark,',
     replace: '{ offset: Infinity,',
+    expects: /a record behind a later write of a stale producer is withheld/,
   },
   {
     name: 'followers withhold nothing',
     file: 'broker/host/replication/delayed-fetch.ts',
     find: 'partition.fetches.withheldFrom',
     replace: "'isr' in partition ? partition.fetches.withheldFrom : Infinity",
+    expects: /a group reads the records of a key out of order/,
     words: ['fold'],
   },
   {
@@ -21,6 +22,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/broker.ts',
     find: 'this.#topicNames(), false',
     replace: '[], false',
+    expects: /a group reads the records of a key out of order/,
     words: ['fold'],
   },
   {
@@ -28,6 +30,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/readers/topic-barrier.ts',
     find: 'return void (this.#obstacle = readers);',
     replace: 'return [];',
+    expects: /a group reads the records of a key out of order/,
     words: ['growth'],
     seed: 6,
   },
@@ -36,6 +39,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/readers/topic-barrier.ts',
     find: 'if (isReadUpTo(range, end))',
     replace: 'if (end >= 0)',
+    expects: /a group reads the records of a key out of order/,
     words: ['fold'],
   },
 ];

@@ -1,10 +1,8 @@
-// Looks for a planted bug with the metadata quorum.
+// Looks for a planted bug with the metadata quorum. With the word `joining`, its nodes join and leave.
 
-import { hunt } from '../hunt.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
 import { runJoining } from './joining-under-faults.ts';
-import { run } from './quorum-under-faults.ts';
+import { run as runFixed } from './quorum-under-faults.ts';
 
-await hunt(300, async (seed) => {
-  await run(seed);
-  await runJoining(seed);
-});
+export const run: Simulation = (seed, words) =>
+  words.includes('joining') ? runJoining(seed) : runFixed(seed);

@@ -3,4 +3,4 @@
 import { findsEachBug } from '../../env/mutants.contract.ts';
 import { mutants } from './mutants.ts';
 
-findsEachBug(import.meta.url, mutants);
+findsEachBug(import.meta.url, mutants, 300);

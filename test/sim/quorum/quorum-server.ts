@@ -3,6 +3,8 @@ import type { Offset, Uuid } from '../../../broker/base/brand.ts';
 import type { Voter } from '../../../broker/core/raft/voter-set.ts';
 import { encodeMetadataBatch } from '../../../broker/host/quorum/metadata-batch.ts';
 import { topicRecord } from '../../../broker/protocol/generated/record/topic-record.ts';
+import { MetadataLogError } from '../../../broker/host/quorum/metadata-log-error.ts';
+import { Violation } from '../../env/violation.ts';
 import { withPowerCutAsIoError } from '../../metadata/dead-disk.ts';
 import type { SimMachine } from '../sim-machine.ts';
 import type { SimWorld } from '../sim-world.ts';
@@ -38,7 +40,11 @@ export class QuorumServer {
   start(): void {
     const { disk } = this.machine;
     const starting = this.#start().catch((error: unknown) => {
-      if (!disk.isDead) throw error;
+      if (disk.isDead) return;
+      // No fault of this simulation changes durable bytes.
+      if (error instanceof MetadataLogError && error.problem === 'corrupt')
+        throw new Violation(`node ${this.self.id} has lost durable bytes: ${error.message}`);
+      throw error;
     });
     this.#world.watch(starting);
   }
@@ -55,6 +61,9 @@ export class QuorumServer {
         if (!simulated.isDead) this.#world.fail(error);
       },
     });
+    const { log, node } = this.running;
+    if (log.snapshot !== undefined && node.raft.voters.size === 0)
+      throw new Violation(`node ${this.self.id} has a snapshot, but knows no voters`);
   }
 
   kill(): void {

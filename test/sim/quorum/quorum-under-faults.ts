@@ -57,9 +57,13 @@ export class Quorum {
 
   async untilCommitted(more: number): Promise<void> {
     const wanted = this.committed.length + more;
-    const until = this.world.timers.nowMs + 30_000;
-    while (this.committed.length < wanted) {
-      if (this.world.timers.nowMs > until) throw new Violation('the quorum makes no progress');
+    await this.#until('the quorum makes no progress', () => this.committed.length >= wanted);
+  }
+
+  async #until(failure: string, isTrue: () => boolean): Promise<void> {
+    const endMs = this.world.timers.nowMs + 30_000;
+    while (!isTrue()) {
+      if (this.world.timers.nowMs > endMs) throw new Violation(failure);
       await this.world.sleep(10);
     }
   }
@@ -68,10 +72,13 @@ export class Quorum {
   async assertEqual(): Promise<void> {
     this.#isWriting = false;
     await this.#writing;
-    while (this.servers.some(({ running }) => running === undefined)) await this.world.sleep(50);
+    await this.#until('a node does not start', () =>
+      this.servers.every(({ running }) => running !== undefined),
+    );
     const end = (this.committed.at(-1)?.at ?? 0) + 1;
-    while (this.servers.some(({ running }) => running!.metadata.image.lastContainedOffset + 1 < end))
-      await this.world.sleep(50);
+    await this.#until('a node does not get all committed records', () =>
+      this.servers.every(({ running }) => running!.metadata.image.lastContainedOffset + 1 >= end),
+    );
     await this.#assertEqualLogs();
     for (const { running, self } of this.servers)
       for (const { name } of this.committed)

@@ -1,16 +1,10 @@
-// Plays all scenarios with a planted bug until a check fails. Exit code 9: a check has failed. 0: no failure was found.
+// Looks for a planted bug of Raft, in the scenario whose title starts with the word (default: random faults).
 
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
 import { play, scenarios } from './scenarios.ts';
 
-const seedsMax = 400;
-/** The other scenarios find their bugs soon. */
-const allScenariosMax = 20;
-for (let seed = 1; seed <= seedsMax; seed++)
-  for (const scenario of seed <= allScenariosMax ? scenarios : scenarios.slice(-1))
-    try {
-      await play(scenario, seed);
-    } catch (error) {
-      console.log(`found with seed ${seed}: ${(error as Error).message}`);
-      process.exit(9);
-    }
-console.log(`nothing found with ${seedsMax} seeds`);
+export const run: Simulation = (seed, [start = 'random faults']) => {
+  const scenario = scenarios.find(({ title }) => title.startsWith(start));
+  if (scenario === undefined) throw new ReferenceError(`no scenario starts with "${start}"`);
+  return play(scenario, seed);
+};

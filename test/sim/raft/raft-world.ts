@@ -171,7 +171,8 @@ export class RaftWorld implements RaftSurroundings {
     const began = this.timers.nowMs;
     const wanted = this.committed.length + 2;
     while (nodes.some(({ raft }) => (raft.highWatermark ?? 0) < wanted)) {
-      if (this.timers.nowMs - began > withinMs) this.fail(`no progress within ${withinMs} ms`);
+      if (this.timers.nowMs - began > withinMs)
+        this.fail(`the nodes commit no new record within ${withinMs} ms`);
       await this.run(10);
     }
     return this.timers.nowMs - began;

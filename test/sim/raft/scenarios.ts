@@ -91,6 +91,7 @@ export const scenarios: readonly Scenario[] = [
     run: async (world) => {
       const leader = await leaderOf(world);
       const follower = world.nodes.find((node) => node !== leader)!;
+      const { epoch } = leader.raft;
       isolate(world, follower);
       // Without new records, its log is still good enough to win an election.
       if (world.prng.chance(0.5)) await world.run(8_000);
@@ -98,7 +99,10 @@ export const scenarios: readonly Scenario[] = [
       world.heal();
       await world.rest(5_000);
       await world.untilProgress(world.nodes, electionMsMax);
-      assert.equal(world.leader, leader);
+      assert.ok(
+        world.leader === leader && leader.raft.epoch === epoch,
+        'the follower has caused an election',
+      );
     },
   },
 

@@ -1,6 +1,13 @@
-// Looks for a planted bug with replicated partitions.
+// Looks for a planted bug with replicated partitions: under random faults, or in the story that the word names.
 
-import { hunt } from '../hunt.ts';
-import { run } from './run.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import { play } from '../scenario/scenario.ts';
+import { run as runFaults } from './run.ts';
+import { stories } from './stories.ts';
 
-await hunt(100, run);
+export const run: Simulation = (seed, [word]) => {
+  if (word === undefined) return runFaults(seed);
+  const story = Object.values(stories).find(({ name }) => name === word);
+  if (story === undefined) throw new ReferenceError(`no story is called ${word}`);
+  return play(seed, story);
+};

@@ -2,6 +2,8 @@
  * Checks the logs of all replicas while they change:
  * - every running member of ISR and ELR has all committed records on its disk, whatever the leader believes
  * - every running member of the ISR has each record on its disk when its writer gets the acknowledgement
+ * - a reader gets only committed records
+ * - a leader epoch has one leader: a broker that restarts needs a new epoch
  * - an offset has only one content in one leader epoch
  */
 import assert from 'node:assert/strict';
@@ -25,6 +27,10 @@ const lastEpoch = (log: PartitionLog, end: number): LeaderEpoch | undefined =>
 export class LogInvariants {
   readonly #servers: readonly ReplicaServer[];
   readonly #committed = new Map<number, Committed>();
+  /** All replicas of each partition that were ever seen, also those of dead processes. */
+  readonly #replicas = new Map<number, Set<Replica>>();
+  /** By partition and leader epoch. */
+  readonly #leaders = new Map<string, Replica>();
 
   constructor(servers: readonly ReplicaServer[]) {
     this.#servers = servers;
@@ -42,6 +48,17 @@ export class LogInvariants {
     }
   }
 
+  /** A reader gets the record at `offset` now. */
+  checkRead(index: number, offset: number): void {
+    // A leader may have died since it advanced its high watermark, before the next check.
+    const latest = Array.from(this.#replicas.get(index) ?? [], ({ highWatermark }) => highWatermark);
+    const end = Math.max(this.#committed.get(index)?.end ?? 0, ...latest);
+    assert.ok(
+      offset < end,
+      `a reader gets offset ${offset} of partition ${index}, but only ${end} records are committed`,
+    );
+  }
+
   check(topic: string, partitions: readonly PartitionImage[]): void {
     for (const [index, image] of partitions.entries()) {
       const replicas = new Map<number, Replica>();
@@ -49,10 +66,23 @@ export class LogInvariants {
         const replica = hosted?.topicByName(topic)?.replicas[index];
         if (replica !== undefined && !replica.isRewriting) replicas.set(id, replica);
       }
-      for (const replica of replicas.values()) this.#noteCommitted(index, replica);
+      const seen = this.#replicas.get(index) ?? new Set();
+      this.#replicas.set(index, seen);
+      for (const replica of replicas.values()) {
+        seen.add(replica);
+        this.#checkLeader(index, replica);
+        this.#noteCommitted(index, replica);
+      }
       this.#checkMembers(index, image, replicas);
       checkContent(index, [...replicas.values()]);
     }
+  }
+
+  #checkLeader(index: number, replica: Replica): void {
+    if (replica.leader === undefined) return;
+    const term = `partition ${index} in leader epoch ${replica.leader.leaderEpoch}`;
+    if ((this.#leaders.get(term) ?? replica) !== replica) assert.fail(`two processes lead ${term}`);
+    this.#leaders.set(term, replica);
   }
 
   #noteCommitted(index: number, { leader, highWatermark, stored }: Replica): void {

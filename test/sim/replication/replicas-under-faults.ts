@@ -10,10 +10,11 @@ import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
 import { type AuditedTopic, Auditor } from '../../chaos/auditor.ts';
-import { History, type Placed } from '../../chaos/history.ts';
+import type { History, Placed } from '../../chaos/history.ts';
 import { Violation } from '../../env/violation.ts';
 import { uuid } from '../../metadata/images.ts';
 import { SimWriter } from '../brokers/sim-writer.ts';
+import { CheckedHistory, type RecordEvent } from '../checked-history.ts';
 import { SimClient } from '../sim-client.ts';
 import { simEpochMs } from '../sim-clock.ts';
 import type { SimMachine } from '../sim-machine.ts';
@@ -29,20 +30,6 @@ const endsPauseMs = 20;
 /** Interval between two checks of the logs. */
 const checkMs = 1;
 const healingMsMax = 60_000;
-
-class CheckedHistory extends History {
-  readonly #check: (placed: Placed) => void;
-
-  constructor(check: (placed: Placed) => void) {
-    super({ exactlyOnce: () => true });
-    this.#check = check;
-  }
-
-  override acknowledged(placed: Placed): void {
-    this.#check(placed);
-    super.acknowledged(placed);
-  }
-}
 
 export class ReplicasUnderFaults {
   readonly world: SimWorld;
@@ -63,7 +50,7 @@ export class ReplicasUnderFaults {
     this.servers = [1, 2, 3].map((id) => new ReplicaServer(world, this.metadata, id));
     this.#reader = world.machine('10.0.0.10');
     this.#invariants = new LogInvariants(this.servers);
-    this.#history = new CheckedHistory((placed) => this.#onAcknowledged(placed));
+    this.#history = new CheckedHistory((event, placed) => this.#checkRecord(event, placed));
     this.#auditor = new Auditor(this.#history, simEpochMs, [orders]);
   }
 
@@ -120,10 +107,11 @@ export class ReplicasUnderFaults {
     this.world.timers.after(checkMs, () => this.#checkLogsAgain());
   }
 
-  #onAcknowledged({ partition, offset }: Placed): void {
+  #checkRecord(event: RecordEvent, { partition, offset }: Placed): void {
     const index = Number(partition.slice(orders.topic.length + 1));
     try {
-      this.#invariants.checkAcknowledged(orders.topic, index, offset, this.partitions[index]!);
+      if (event === 'read') this.#invariants.checkRead(index, offset);
+      else this.#invariants.checkAcknowledged(orders.topic, index, offset, this.partitions[index]!);
     } catch (error) {
       this.world.fail(error);
     }

@@ -5,7 +5,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { scenario } from '../scenario/scenario.ts';
 import { run } from './run.ts';
+import { stories } from './stories.ts';
 
 const seeds = countOfRun('CAUDAL_SEEDS', 6);
 const firstSeed = seedOfRun(1);
@@ -21,3 +23,5 @@ test(`replicated partitions lose no acknowledged record under faults (${seeds} s
   t.diagnostic(`seeds from ${firstSeed}: ${acknowledgements} records acknowledged, ${faults} faults`);
   assert.ok(acknowledgements > 10 * seeds);
 });
+
+for (const [title, story] of Object.entries(stories)) scenario(title, story);

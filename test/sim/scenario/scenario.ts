@@ -99,6 +99,10 @@ export async function assertWithin(
 }
 
 /** Asserts that a request has no response after half a simulated second. */
-export async function assertPending({ world }: ScriptedCluster, response: Promise<unknown>): Promise<void> {
-  assert.equal(await Promise.race([response, world.sleep(500).then(() => 'pending')]), 'pending');
+export async function assertPending(
+  { world }: ScriptedCluster,
+  response: Promise<unknown>,
+  message = 'the request waits',
+): Promise<void> {
+  assert.equal(await Promise.race([response, world.sleep(500).then(() => 'pending')]), 'pending', message);
 }

@@ -72,5 +72,5 @@ export async function copiedRecords(stage: Stage): Promise<void> {
       await fault(member);
     }
   while ((await stableOffset(client.cluster, groupId, input)) < values.length) await world.sleep(workMs);
-  assert.equal((await stage.outcome()).values[0], values.join());
+  assert.equal((await stage.outcome()).values[0], values.join(), 'each record is copied once');
 }

@@ -1,10 +1,13 @@
-// Looks for a planted bug of transactions with whole clusters: under random faults, or in the scenario that the argument names.
+// Looks for a planted bug of transactions with whole clusters: under random faults, or in the scenario that the word names.
 
-import { run } from '../cluster/run.ts';
-import { hunt } from '../hunt.ts';
+import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import { run as runFaults } from '../cluster/run.ts';
 import { scenarios } from './scenarios.ts';
 import { Stage } from './stage.ts';
 
-const scenario = Object.values(scenarios).find(({ name }) => name === process.argv[2]);
-
-await (scenario === undefined ? hunt(100, run) : hunt(1, (seed) => Stage.play(seed, scenario)));
+export const run: Simulation = (seed, [word]) => {
+  if (word === undefined) return runFaults(seed);
+  const scenario = Object.values(scenarios).find(({ name }) => name === word);
+  if (scenario === undefined) throw new ReferenceError(`no scenario is called ${word}`);
+  return Stage.play(seed, scenario);
+};

@@ -1,13 +1,13 @@
 /** Bugs of transactions that are planted in the brokers of a cluster to test that the simulation finds them. */
-import type { HuntedBug } from '../../env/mutants.contract.ts';
 import type { PlantedBug } from '../../env/planted-bug.ts';
 
-export const mutants: readonly (PlantedBug & HuntedBug)[] = [
+export const mutants: readonly PlantedBug[] = [
   {
     name: 'a transaction has the producer epoch of the one before',
     file: 'broker/core/txn/transaction.ts',
     find: 'lastProducerEpoch: before.producerEpoch,',
     replace: 'lastProducerEpoch: before.producerEpoch, ...{ producerEpoch: before.producerEpoch },',
+    expects: /Missing expected rejection: a write with an old epoch is refused/,
     words: ['lateRequests'],
   },
   {
@@ -15,6 +15,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/transactions/txn-shard.ts',
     find: 'if (isPrepared(transaction)) this.#sendWhenCommitted(transaction);',
     replace: '',
+    expects: /the next coordinator completes a decided transaction/,
     words: ['killedCoordinator'],
   },
   {
@@ -22,54 +23,71 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/txn/producer-init.ts',
     find: "if (before.state === 'Ongoing') {",
     replace: 'if (before === null) {',
+    expects: /not within \d+ ms: an open transaction ends/,
+    words: ['rivalProducers'],
   },
   {
     name: 'a batch is stored although the coordinator has refused its partition',
     file: 'broker/host/replication/transactional-batches.ts',
     find: 'code === errorCode.NONE ? verifications',
     replace: 'code >= 0 ? verifications',
+    expects: /Missing expected rejection: a write with an old epoch is refused/,
+    words: ['lateRequests'],
   },
   {
     name: 'the marker of a transaction ends the verification of the next one',
     file: 'broker/host/replication/transaction-end.ts',
     find: 'marker.producerEpoch - (isNextEpoch ? 1 : 0)',
     replace: 'marker.producerEpoch - (isNextEpoch ? 0 : 0)',
+    expects: /was rejected: .* INVALID_TXN_STATE/,
+    seed: 8,
   },
   {
     name: 'consumers read the records of open transactions',
     file: 'broker/host/replication/replica.ts',
     find: 'return Math.min(unstable, this.highWatermark) as Offset;',
     replace: 'return this.highWatermark;',
+    expects: /consumers stop at an open transaction/,
+    words: ['vanishedClient'],
   },
   {
     name: 'aborted transactions are missing in Fetch responses',
     file: 'broker/log/transaction-index.ts',
     find: 'if (one.firstOffset < to) found.push(one);',
     replace: '',
+    expects: /consumers skip the aborted transaction/,
+    words: ['lateRequests'],
   },
   {
     name: 'transactions have no timeout',
     file: 'broker/core/txn/txn-machine.ts',
     find: "if (transaction?.state !== 'Ongoing')",
     replace: 'if (transaction !== undefined)',
+    expects: /not within \d+ ms: an open transaction ends/,
+    words: ['vanishedClient'],
   },
   {
     name: 'a group shows its old offsets while a transaction ends',
     file: 'broker/core/group/offset-fetch.ts',
     find: 'requireStable && view.pending',
     replace: 'false && view.pending',
+    expects: /a stable offset waits for the end of the transaction/,
+    words: ['pendingOffsets'],
   },
   {
     name: 'a new coordinator takes pending offsets for committed ones',
     file: 'broker/host/coordinator/group-transactions.ts',
     find: "machine.apply({ ...producer, type: 'PendingOffset', key: record.key, value: record.value });",
     replace: 'machine.apply(record);',
+    expects: /drops the offsets of an aborted transaction/,
+    words: ['pendingOffsets'],
   },
   {
     name: 'markers are sent before the decision is committed',
     file: 'broker/host/transactions/txn-shard.ts',
     find: 'partition.stored.log.logEndOffset',
     replace: 'partition.highWatermark',
+    expects: /a commit that was not replicated is visible nowhere/,
     words: ['isolatedCoordinator'],
   },
   {
@@ -77,6 +95,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/transactions/txn-shard.ts',
     find: '!this.partition.hasFollowers',
     replace: 'true',
+    expects: /a replaced coordinator gives no fatal error/,
     words: ['replacedCoordinator'],
   },
   {
@@ -84,6 +103,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/txn/txn-view.ts',
     find: 'known.producerEpoch === producer.producerEpoch',
     replace: 'known.producerEpoch >= producer.producerEpoch',
+    expects: /Missing expected rejection: a write with an old epoch is refused/,
     words: ['lateRequests'],
   },
   {
@@ -91,6 +111,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/core/group/consumer/consumer-offsets.ts',
     find: 'isTransactional && identity.isAnonymous',
     replace: 'isTransactional',
+    expects: /each record is copied once/,
     words: ['copiedRecords'],
   },
   {
@@ -98,6 +119,7 @@ export const mutants: readonly (PlantedBug & HuntedBug)[] = [
     file: 'broker/host/background-work.ts',
     find: 'lastStableOffset',
     replace: 'highWatermark',
+    expects: /consumers get the committed records that must remain/,
     words: ['rewrittenLog'],
   },
 ];

@@ -74,7 +74,11 @@ export async function replacedCoordinator(stage: Stage): Promise<void> {
     ...[sameEpoch, nextEpoch, unknown].flatMap((one) => [replaced.add(one, true), replaced.commit(one)]),
     ...[nextEpoch, unknown].map((one) => replaced.add(one, false)),
   ]);
-  assert.deepEqual(codes.map(errorName), Array(9).fill('COORDINATOR_NOT_AVAILABLE'));
+  assert.deepEqual(
+    codes.map(errorName),
+    Array(9).fill('COORDINATOR_NOT_AVAILABLE'),
+    'a replaced coordinator gives no fatal error',
+  );
   for (const one of [sameEpoch, nextEpoch, unknown]) assert.equal(await present.commit(one), 0);
 }
 

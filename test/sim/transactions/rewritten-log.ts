@@ -35,7 +35,11 @@ export async function rewrittenLog(stage: Stage): Promise<void> {
   const assertOnEachLeader = async (compacted: string, retained: string): Promise<void> => {
     await world.sleep(5_000);
     for (let moves = 0; moves < 3; moves++) {
-      assert.deepEqual([await stage.read('compacted'), await stage.read('retained')], [compacted, retained]);
+      assert.deepEqual(
+        [await stage.read('compacted'), await stage.read('retained')],
+        [compacted, retained],
+        'consumers get the committed records that must remain',
+      );
       const { leader } = stage.partition('compacted');
       await stage.restart(leader, () => removeIndexes(stage, leader));
     }

@@ -1,5 +1,6 @@
 /** Known ways in which transactions tear, hang or repeat. Random faults reach some of them only rarely. */
 import assert from 'node:assert/strict';
+import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { errorCode } from '../../../broker/protocol/error-codes.ts';
 import { describeTransaction } from '../../../client/transactions.ts';
 import type { WireIdentity } from '../../transactions/requests.ts';
@@ -21,7 +22,11 @@ const outcomeOf = (numbers: readonly number[]) => ({
 
 async function assertCannotWrite({ producer }: Stage, identity: WireIdentity): Promise<void> {
   for (const partition of [0, 1, 2])
-    await assert.rejects(producer.write(identity, { topic, partition, value: 'late' }), staleEpoch);
+    await assert.rejects(
+      producer.write(identity, { topic, partition, value: 'late' }),
+      staleEpoch,
+      'a write with an old epoch is refused',
+    );
   await assert.rejects(producer.commitOffset(identity, { topic, groupId, offset: 999 }), staleEpoch);
 }
 
@@ -37,7 +42,11 @@ async function lateRequests(stage: Stage): Promise<void> {
   const { state, topics } = await describeTransaction(client.cluster, producer.transactionalId);
   assert.deepEqual([state, topics], ['Ongoing', [{ topic, partitions: [0] }]]);
   await producer.end(second, true);
-  assert.deepEqual(await stage.outcome(), { values: ['second', '', ''], offset: 0 });
+  assert.deepEqual(
+    await stage.outcome(),
+    { values: ['second', '', ''], offset: 0 },
+    'consumers skip the aborted transaction',
+  );
 }
 
 async function vanishedClient(stage: Stage): Promise<void> {
@@ -48,7 +57,7 @@ async function vanishedClient(stage: Stage): Promise<void> {
   await producer.write(identity, { topic, value: 'abandoned' });
   await client.produce(topic, ['behind']);
   await world.sleep(timeoutMs - 2_000);
-  assert.equal(await stage.read(topic), '');
+  assert.equal(await stage.read(topic), '', 'consumers stop at an open transaction');
   await stage.restart(stage.coordinator);
   await stage.outcome();
   assert.ok(world.timers.nowMs - beganMs <= timeoutMs + 10_000, 'the next coordinator keeps the deadline');
@@ -84,6 +93,7 @@ async function rivalProducers(stage: Stage): Promise<void> {
   for (const round of rounds) {
     await stage.writeAll(zombie, 100 + round);
     const winner = await producer.init();
+    assert.deepEqual(await stage.outcome(), outcomeOf(rounds.slice(0, round - 1)));
     if (round % 2 === 0) await stage.restart(stage.coordinator);
     await assertCannotWrite(stage, zombie);
     await stage.writeAll(winner, round);
@@ -122,6 +132,10 @@ async function killedCoordinator(stage: Stage): Promise<void> {
     while (appended() < until) await stage.world.sleep(0.1);
     const isAcknowledged = killClient();
     await stage.restart(stage.coordinator);
+    await stage.untilWithin('the next coordinator completes a decided transaction', async () => {
+      const { state } = await describeTransaction(stage.client.cluster, stage.producer.transactionalId);
+      return !state.startsWith('Prepare');
+    });
     // This aborts the transaction, unless its result was decided.
     identity = await stage.producer.init();
     const outcome = await stage.outcome();
@@ -146,7 +160,30 @@ async function isolatedCoordinator(stage: Stage): Promise<void> {
   );
   await world.sleep(1_000);
   world.network.heal();
-  assert.deepEqual([await stage.outcome(), await stage.read('local')], [outcomeOf([]), '']);
+  assert.deepEqual(
+    [await stage.outcome(), await stage.read('local')],
+    [outcomeOf([]), ''],
+    'a commit that was not replicated is visible nowhere',
+  );
+}
+
+async function pendingOffsets(stage: Stage): Promise<void> {
+  const { producer, world } = stage;
+  const identity = await producer.init(60_000);
+  await stage.writeAll(identity, 1);
+  const fetched = stage.offset();
+  const early = await Promise.race([fetched, world.sleep(500)]);
+  assert.equal(early, undefined, 'a stable offset waits for the end of the transaction');
+  const next = await producer.end(identity, true);
+  assert.equal(await fetched, 1);
+  await stage.writeAll(next, 2);
+  await stage.restart(stage.partition(offsetsTopicName).leader);
+  await producer.end(next, false);
+  assert.deepEqual(
+    await stage.outcome(),
+    outcomeOf([1]),
+    'the next coordinator drops the offsets of an aborted transaction',
+  );
 }
 
 export const scenarios: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
@@ -159,6 +196,7 @@ export const scenarios: Readonly<Record<string, (stage: Stage) => Promise<void>>
     rivalProducers,
   'a transaction has one result in all partitions, at whichever step of its end the coordinator is killed':
     killedCoordinator,
+  'offsets of an open transaction are pending, also for the next coordinator of the group': pendingOffsets,
   'a commit that an isolated coordinator could not replicate reaches no partition': isolatedCoordinator,
   'a coordinator that does not know of its successor gives no fatal error to a producer': replacedCoordinator,
   'a replaced coordinator confirms no batch of a transaction that its successor has ended': endedElsewhere,

@@ -1,6 +1,7 @@
 /** A cluster for scenarios of transactions: one coordinator at a time, a topic with a partition on each broker, and a producer. */
 import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
+import { Violation } from '../../env/violation.ts';
 import { committedValues } from '../../transactions/committed-values.ts';
 import type { WireIdentity } from '../../transactions/requests.ts';
 import { ClusterOfThree } from '../cluster-of-three.ts';
@@ -11,6 +12,7 @@ export const topic = 'ledger';
 export const groupId = 'readers';
 export const sessionTimeoutMs = 3_000;
 const partitions = [0, 1, 2];
+const waitMsMax = 30_000;
 
 const settings = [
   'transaction.state.log.num.partitions=1',
@@ -56,13 +58,22 @@ export class Stage extends ClusterOfThree {
 
   /** Waits until no transaction is open in any replica. Returns what consumers then see, with the values of each partition. */
   async outcome(): Promise<{ readonly values: string[]; readonly offset: number }> {
-    await this.until(() =>
+    await this.untilWithin('an open transaction ends', () =>
       this.replicas.every(({ lastStableOffset, stored }) => lastStableOffset === stored.log.logEndOffset),
     );
     return {
       values: await Promise.all(partitions.map((one) => this.read(topic, one))),
       offset: await this.offset(),
     };
+  }
+
+  /** Like `until`, but fails with `what` after half a simulated minute. */
+  async untilWithin(what: string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
+    const endMs = this.world.timers.nowMs + waitMsMax;
+    while (!(await isTrue())) {
+      if (this.world.timers.nowMs > endMs) throw new Violation(`not within ${waitMsMax} ms: ${what}`);
+      await this.world.sleep(10);
+    }
   }
 
   async read(name: string, partition = 0): Promise<string> {
