@@ -186,8 +186,10 @@ image: build
 
 ## example-image: builds the image of the producer and the consumer in examples/kubernetes
 example-image: $(INSTALLED)
-	rm -rf build/example && mkdir -p build/example/node_modules
-	cp examples/kubernetes/app/* build/example && cp -r node_modules/kafkajs build/example/node_modules
+	rm -rf build/example && mkdir -p build/example
+	cp examples/kubernetes/app/* build/example
+	npm query '#kafkajs, #@platformatic/kafka, #@platformatic/kafka *' \
+	  | node -p 'JSON.parse(fs.readFileSync(0)).map(({ location }) => location).join("\n")' | tar -cf - -T - | tar -xf - -C build/example
 	echo '{ "type": "module" }' > build/example/package.json
 	node test/env/images.ts docker build --tag $${TAG:-caudal-example:dev} build/example
 

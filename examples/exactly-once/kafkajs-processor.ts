@@ -38,6 +38,7 @@ await consumer.run({
     if (last === undefined) return;
     const transaction = await producer.transaction();
     try {
+      // Write to only one partition in each call. With several, kafkajs can lose records when a leader changes.
       await transaction.send({
         topic: target,
         messages: messages.map(({ key, value }) => ({

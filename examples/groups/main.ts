@@ -5,6 +5,7 @@
  * `--one-group` puts the mailer into the group of the packers: it takes orders from them, and misses the orders that they get.
  * `--group-each` gives every packer its own group: each order is packed twice.
  */
+import { Producer, stringSerializers } from '@platformatic/kafka';
 import { type Consumer, Kafka, logLevel } from 'kafkajs';
 
 const brokers = (process.env['KAFKA_BOOTSTRAP_SERVERS'] ?? '127.0.0.1:9092').split(',');
@@ -45,11 +46,15 @@ class Worker {
   }
 }
 
+/** The producer of kafkajs can lose records that it sends to several partitions at once, so another client writes them. */
 async function produce(): Promise<void> {
-  const producer = kafka.producer({ allowAutoTopicCreation: false });
-  await producer.connect();
-  await producer.send({ topic, acks: -1, messages: orders.map((order) => ({ key: order, value: order })) });
-  await producer.disconnect();
+  const producer = new Producer({
+    clientId: 'groups',
+    bootstrapBrokers: brokers,
+    serializers: stringSerializers,
+  });
+  await producer.send({ acks: -1, messages: orders.map((order) => ({ topic, key: order, value: order })) });
+  await producer.close();
 }
 
 /** Waits until no worker has received a new order for two seconds. */

@@ -29,5 +29,5 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           resources:
-            requests: { cpu: 20m, memory: 64Mi }
-            limits: { memory: 128Mi }
+            requests: { cpu: 20m, memory: 128Mi }
+            limits: { memory: 256Mi }

@@ -5,6 +5,7 @@
  * `--too-late` sets them back to a time after the bad release: then some invoices stay wrong.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Producer, stringSerializers } from '@platformatic/kafka';
 import { type Consumer, Kafka, logLevel } from 'kafkajs';
 
 const brokers = (process.env['KAFKA_BOOTSTRAP_SERVERS'] ?? '127.0.0.1:9092').split(',');
@@ -33,11 +34,15 @@ const orders: Order[] = [];
 /** Produces the orders of one day. The timestamp of a record is the time of its order. */
 async function produceDay(): Promise<void> {
   const day = Array.from({ length: ordersADay }, (_, at) => ({ id: orders.length + at, net: 100 + at }));
-  const producer = kafka.producer({ allowAutoTopicCreation: false });
-  await producer.connect();
-  const messages = day.map((order) => ({ key: String(order.id), value: JSON.stringify(order) }));
-  await producer.send({ topic, acks: -1, messages });
-  await producer.disconnect();
+  // The producer of kafkajs can lose records that it sends to several partitions at once, so another client writes them.
+  const producer = new Producer({
+    clientId: 'replay',
+    bootstrapBrokers: brokers,
+    serializers: stringSerializers,
+  });
+  const messages = day.map((order) => ({ topic, key: String(order.id), value: JSON.stringify(order) }));
+  await producer.send({ acks: -1, messages });
+  await producer.close();
   orders.push(...day);
 }
 

@@ -10,11 +10,20 @@ import { after, before, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 
 import { brokerConfigs, topicConfigs } from '../../broker/core/metadata/config-tables.ts';
+import {
+  alterPartitionReassignmentsApi,
+  alterPartitionReassignmentsRequest,
+} from '../../broker/protocol/generated/alter-partition-reassignments.ts';
+import { describeTopics } from '../../client/topics.ts';
 import { kinds } from '../../operator/api/v1alpha1/kinds.ts';
+import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { CaudalCluster } from '../env/caudal-cluster.ts';
+import { ownClient } from '../env/own-client.ts';
 import { type Peer, startPeer } from '../env/peer.ts';
 import { adopt, run, stopChild } from '../env/process.ts';
 import { admit } from '../operator/admission.ts';
 import { root } from '../tidy/repository.ts';
+import { assertOrders, writtenIn } from './orders.ts';
 
 const folder = join(root, 'examples/kubernetes');
 const files = readdirSync(folder).filter((name) => name.endsWith('.yaml'));
@@ -130,8 +139,9 @@ after(() => broker?.remove());
 function start(
   program: string,
   environment: Record<string, string>,
+  bootstrap = broker.bootstrap,
 ): { child: ChildProcess; output: () => string } {
-  const env = { ...process.env, ...environment, KAFKA_BOOTSTRAP_SERVERS: broker.bootstrap };
+  const env = { ...process.env, ...environment, KAFKA_BOOTSTRAP_SERVERS: bootstrap };
   const args = ['--disable-warning=TimeoutNegativeWarning', join(folder, 'app', program)];
   const child = adopt(spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'pipe'] }));
   let text = '';
@@ -169,4 +179,38 @@ test('the producer writes, and the consumer reads in a group, which it leaves on
   const describe = ['group', 'describe', 'billing', '--bootstrap-server', broker.bootstrap, '-o', 'json'];
   const { stdout } = await run(join(root, 'bin/caudal'), describe, { timeoutMs: 60_000 });
   assert.match(stdout.toString(), /"Empty"/i, 'the consumer must have left its group');
+});
+
+/** Gives partition 0 to a broker that already leads others, while the former leader keeps its connections. */
+async function changeLeader(bootstrap: string): Promise<void> {
+  const client = ownClient(bootstrap);
+  try {
+    const { leader, replicas } = (await describeTopics(client, ['orders']))[0]!.topic!.partitions[0]!;
+    const partitions = [{ partitionIndex: 0, replicas: replicas.filter((id) => id !== leader) }];
+    const request = alterPartitionReassignmentsRequest({ topics: [{ name: 'orders', partitions }] });
+    const { responses } = await client.askAdmin(alterPartitionReassignmentsApi, request);
+    assert.equal(responses[0]?.partitions[0]?.errorCode, 0);
+  } finally {
+    client.close();
+  }
+}
+
+test('each order that the producer reports is in the topic once, also after its leaders have changed', async (t) => {
+  const cluster = await CaudalCluster.start(3);
+  t.after(() => cluster.remove());
+  await succeeds(caudalFor(cluster.bootstrap), ['topic', 'create', 'orders', '-p', '6', '-r', '3']);
+  const { child, output } = start('producer.ts', environmentOf('producer.yaml'), cluster.bootstrap);
+  t.after(() => stopChild(child, 'SIGKILL'));
+  const untilMore = (): Promise<void> => {
+    const before = writtenIn(output());
+    return until(() => writtenIn(output()) > before + 10, output);
+  };
+  await untilMore();
+  await changeLeader(cluster.bootstrap);
+  await untilMore();
+  await cluster.broker(2).stop();
+  await untilMore();
+  await stopChild(child, 'SIGTERM');
+  assert.equal(child.exitCode, 0, output());
+  await assertOrders(cluster.broker(1).bootstrap, 'orders', writtenIn(output()));
 });

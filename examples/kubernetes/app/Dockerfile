@@ -1,5 +1,5 @@
 # Image of the producer and the consumer in this folder. `make example-image` prepares the build context with these files and
-# kafkajs, so this build downloads no packages.
+# their Kafka clients, so this build downloads no packages.
 FROM node:26-bookworm-slim
 COPY . /app
 WORKDIR /app

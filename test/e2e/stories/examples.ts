@@ -6,10 +6,13 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerClusterStatus } from '../../../operator/api/v1alpha1/broker-cluster.ts';
 import type { ConsumerGroupStatus } from '../../../operator/api/v1alpha1/consumer-group.ts';
+import { patienceMs } from '../../env/patience.ts';
 import { removeFolder, temporaryFolder } from '../../env/process.ts';
 import { skipWithout } from '../../env/toolchain.ts';
+import { assertOrders, writtenIn } from '../../examples/orders.ts';
 import { type BrokerPod, fastClass, giveAddress } from '../cloud.ts';
 import { example, fileOf, longExample } from '../example-files.ts';
 import { exampleImage } from '../example-image.ts';
@@ -29,6 +32,8 @@ export const page = 'docs/kubernetes.md';
 export const readme = 'examples/kubernetes/README.md';
 export const shopNamespace = 'caudal-examples';
 const partitions = 6;
+const rolledTopic = 'rolled-orders';
+const producerPods = ['--selector', 'app.kubernetes.io/name=order-producer'];
 
 const apply = (kube: Kube, file: string): Promise<string> => kube.kubectl(['apply', '-f', fileOf(file)]);
 const reasonOf = (condition: string): string => `.status.conditions[?(@.type=="${condition}")].reason`;
@@ -59,6 +64,10 @@ export function describeExamples(shared: StoryPlatform): void {
       });
 
       example(['outside.yaml'], 'a client outside of Kubernetes reads what pods wrote', false, async () => {
+        const restricted = 'pod-security.kubernetes.io/enforce=restricted';
+        await shop.kubectl(['label', 'namespace', shopNamespace, restricted]);
+        // The new listener restarts all brokers. The next test counts what the producer has written meanwhile.
+        if (skipWithoutImage === false) await startProducer();
         await apply(shop, 'outside.yaml');
         await shop.settled('brokercluster/main');
         await shop.wait('condition=Ready', 'brokercluster/main');
@@ -68,6 +77,21 @@ export function describeExamples(shared: StoryPlatform): void {
         assert.ok((await shell.run(wide)).includes(address));
         outside = new OutsideClient(address);
         assert.equal(await outside.recordsOf('orders'), 100);
+      });
+
+      test('each order that the producer has reported during the rolling restart is in the topic once', {
+        skip: skipWithoutImage,
+      }, async () => {
+        const written = await untilWritten(writtenIn(await producerLog()));
+        const restarts = 'jsonpath={.items[*].status.containerStatuses[*].restartCount}';
+        assert.equal(await shop.kubectl(['get', 'pods', ...producerPods, '-o', restarts]), '0');
+        await shop.kubectl([
+          'delete',
+          'deployment/order-producer',
+          `topic/${rolledTopic}`,
+          '--cascade=foreground',
+        ]);
+        await assertOrders(await bootstrapOf(shop, 'outside'), rolledTopic, written);
       });
 
       example(
@@ -103,8 +127,6 @@ export function describeExamples(shared: StoryPlatform): void {
         'pods write, and others read as a group that lists them',
         skipWithoutImage,
         async () => {
-          const restricted = 'pod-security.kubernetes.io/enforce=restricted';
-          await shop.kubectl(['label', 'namespace', shopNamespace, restricted]);
           const [applied = ''] = blockOf(readme, '', 1).split('\n');
           const renamed = `${applied} --dry-run=client -o yaml | sed 's|${exampleImage}|${givenExampleImage}|' | kubectl apply -f -`;
           await shell.run(givenExampleImage === '' ? applied : renamed);
@@ -166,6 +188,30 @@ export function describeExamples(shared: StoryPlatform): void {
           await sizes.stop();
         }
       });
+
+      /** It gets a topic of its own, since the later tests need `orders` without a backlog. */
+      async function startProducer(): Promise<void> {
+        const textOf = (file: string): string =>
+          readFileSync(fileOf(file), 'utf8')
+            .replace(/(name|value): orders\b/, `$1: ${rolledTopic}`)
+            .replace(exampleImage, givenExampleImage || exampleImage);
+        await shop.kubectl(['apply', '-f', '-'], textOf('topic.yaml'));
+        await shop.wait('condition=Ready', `topic/${rolledTopic}`);
+        await shop.kubectl(['apply', '-f', '-'], textOf('producer.yaml'));
+        await untilWritten(0);
+      }
+
+      const producerLog = (): Promise<string> => shop.kubectl(['logs', ...producerPods, '--tail=5']);
+
+      /** Returns the number of written orders, as soon as it is above `before`. */
+      async function untilWritten(before: number): Promise<number> {
+        await shop.wait('condition=Available', 'deployment/order-producer');
+        for (const deadline = performance.now() + patienceMs; ; await sleep(1000)) {
+          const log = await producerLog();
+          if (writtenIn(log) > before) return writtenIn(log);
+          assert.ok(performance.now() < deadline, `the producer writes no more orders: ${log}`);
+        }
+      }
 
       const groupStatus = async (): Promise<ConsumerGroupStatus> =>
         (await shop.get<{ status: ConsumerGroupStatus }>('consumergroup/billing')).status;
