@@ -58,7 +58,7 @@ test('a cluster starts under the restricted profile, and the controller sends no
     resources: { requests: { cpu: '0.5', memory: '512Mi' }, limits: { memory: 1_073_741_824 } },
     zones: ['zone-a', 'zone-b'],
     listeners: [
-      { name: 'internal', type: 'Internal', port: 9092 },
+      { name: 'internal', type: 'Internal', port: 9092, advertisedHost: 'kafka', annotations: { note: 'z' } },
       { name: 'nodes', type: 'NodePort', port: 9094, annotations: { note: 'x' } },
     ],
     template: {
