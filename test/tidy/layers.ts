@@ -60,7 +60,7 @@ const operator: readonly Layer[] = [
   {
     path: 'operator/os',
     colour: 'real',
-    mayImport: ['broker/base', 'broker/port', 'operator/runtime', 'operator/kube'],
+    mayImport: ['broker/base', 'broker/port', 'broker/os', 'operator/runtime', 'operator/kube'],
   },
   { path: 'operator/process', colour: 'real', mayImport: wholeOperator },
   { path: 'operator/main.ts', colour: 'real', mayImport: wholeOperator },
