@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { nodeCryptography } from '../os/cryptography.ts';
-import { decodeText } from '../os/text-file.ts';
+import { decodeText } from '../base/text-decoding.ts';
 import { isEntryFor, jaasLine, jaasSections } from '../peer/sasl/jaas.ts';
 import { saslMechanisms, SaslSettingsError } from '../peer/sasl/mechanisms.ts';
 import { saltPassword } from '../peer/sasl/scram.ts';

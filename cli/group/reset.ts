@@ -2,7 +2,8 @@
 import { buffer } from 'node:stream/consumers';
 
 import { printable } from '../../broker/base/printable.ts';
-import { decodeText, readTextFile } from '../../broker/os/text-file.ts';
+import { decodeText } from '../../broker/base/text-decoding.ts';
+import { readTextFile } from '../../broker/os/text-file.ts';
 import { errorCode } from '../../broker/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';

@@ -6,7 +6,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import type { SecuritySettings } from '../../broker/base/security-protocol.ts';
-import { decodeText } from '../../broker/os/text-file.ts';
+import { decodeText } from '../../broker/base/text-decoding.ts';
 import { CommandError } from '../terminal/failure.ts';
 
 export interface Profiles {

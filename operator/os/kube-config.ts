@@ -11,7 +11,7 @@ import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { delimiter, dirname } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
-import { readTextFile } from '../../broker/os/text-file.ts';
+import { decodeText } from '../../broker/base/text-decoding.ts';
 import { type PluginBounds, startPlugin } from './exec-plugin.ts';
 
 /** The kubeconfig cannot be read, or has no usable server. */
@@ -56,7 +56,7 @@ function limitPlugins(config: KubeConfig, bounds: () => PluginBounds): void {
 /** The library reads only UTF-8. But `kubectl config view > FILE` writes UTF-16 in PowerShell, and kubectl reads that. */
 class TextKubeConfig extends KubeConfig {
   override loadFromFile(file: string): void {
-    this.loadFromString(readTextFile(file));
+    this.loadFromString(decodeText(readFileSync(file)));
     this.makePathsAbsolute(dirname(file));
   }
 }

@@ -1,0 +1,31 @@
+// Decodes the text files that people give us: settings, CSV, passwords, tokens, PEM. A file has the same text, whichever editor or shell
+// has saved it.
+
+/** Without a byte order mark, the first two characters must be ASCII. Each of them then has one zero byte. */
+function utf16Of(start: string): 'utf-16le' | 'utf-16be' | undefined {
+  if (/^fffe|^((?!00)[0-7].00){2}/.test(start)) return 'utf-16le';
+  return /^feff|^(00(?!00)[0-7].){2}/.test(start) ? 'utf-16be' : undefined;
+}
+
+function decoded(bytes: Uint8Array): string {
+  const start = Array.from(bytes.subarray(0, 4), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const utf16 = utf16Of(start);
+  if (utf16 !== undefined) return new TextDecoder(utf16).decode(bytes);
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch {
+    // The `latin1` of TextDecoder is Windows-1252, which differs from Java in 27 characters.
+    return Array.from(bytes.subarray(start.startsWith('efbbbf') ? 3 : 0), (byte) =>
+      String.fromCharCode(byte),
+    ).join('');
+  }
+}
+
+/**
+ * Decodes UTF-16, UTF-8, or else ISO 8859-1, the encoding of Java properties. All lines of the result end with a line feed alone.
+ * A byte order mark is removed from the start of each line, because `cat` leaves one for each file that it joins.
+ */
+export const decodeText = (bytes: Uint8Array): string =>
+  decoded(bytes)
+    .replaceAll(/\r\n?/g, '\n')
+    .replaceAll(/^\ufeff+/gm, '');
