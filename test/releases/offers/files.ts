@@ -57,16 +57,18 @@ export function offersOfDefinition(text: string): readonly NamedOffer[] {
 export const resourceOffers = (root: string): readonly NamedOffer[] =>
   globSync(join(root, 'crds/*.yaml')).flatMap((file) => offersOfDefinition(readFileSync(file, 'utf8')));
 
+/** The schema of the chart does not name all fields that have a default. */
+function defaultOffers(name: string, value: unknown): readonly NamedOffer[] {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return [[name, { default: JSON.stringify(value) }]];
+  return Object.entries(value).flatMap(([field, below]) => defaultOffers(`${name}.${field}`, below));
+}
+
 export function chartOffers(root: string): readonly NamedOffer[] {
   const read = (file: string): Schema =>
     parse(readFileSync(join(root, 'helm/caudal', file), 'utf8')) as Schema;
-  const values = read('values.yaml');
-  return inputOffers('helm values', read('values.schema.json')).map(([name, offer]) => {
-    const steps = name.split('.').slice(1);
-    const value = steps.reduce<unknown>((within, step) => (within as Schema | undefined)?.[step], values);
-    return [
-      name,
-      value === undefined || typeof value === 'object' ? offer : { ...offer, default: JSON.stringify(value) },
-    ];
-  });
+  return [
+    ...inputOffers('helm values', read('values.schema.json')),
+    ...defaultOffers('helm defaults', read('values.yaml')),
+  ];
 }

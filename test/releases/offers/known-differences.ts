@@ -44,6 +44,14 @@ export const knownDifferences: readonly KnownDifferences[] = [
     ],
   },
   {
+    releases: ['000b6e7b', '9c7b6265'],
+    reason: 'The image has the same user and group. The upgrade notes name this for other images.',
+    differences: [
+      'helm defaults.podSecurityContext.runAsGroup is gone',
+      'helm defaults.podSecurityContext.runAsUser is gone',
+    ],
+  },
+  {
     releases: ['9c7b6265'],
     reason:
       'The release rejected this too: the port needed a host, and an Internal listener could not have one.',
