@@ -57,4 +57,20 @@ export const mutants: readonly PlantedBug[] = [
     replace: 'partition.lastStableOffset : partition.stored.log.writtenOffset',
     expects: /is read before it is committed/,
   },
+  {
+    name: 'compaction removes a tombstone that another replica lacks',
+    file: 'broker/log/cleaner/batch-retention.ts',
+    find: '|| offset >= tombstonesBelow',
+    replace: '',
+    expects: /the replicas of \S+ serve different records/,
+    words: ['compacted'],
+  },
+  {
+    name: 'compaction removes a marker that another replica lacks',
+    file: 'broker/log/cleaner/segment-copy.ts',
+    find: '|| !this.#rules.removesMarkers',
+    replace: '',
+    expects: /all transactions end on all replicas/,
+    words: ['compacted'],
+  },
 ];
