@@ -7,6 +7,7 @@ import test from 'node:test';
 import { countOfRun, seedOfRun } from '../../test/env/seed.ts';
 import { catalog, type CatalogEntry } from '../../test/golden/catalog.ts';
 import { randomMessage } from '../../test/golden/random-message.ts';
+import { withLongs } from '../base/long.ts';
 import { Prng } from '../base/prng.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { Reader } from './reader.ts';
@@ -96,11 +97,11 @@ test(`decoders return or throw ProtocolError for ${frames} mutated frames of all
       else counts.read++;
       if (variant > 0) continue;
       // The bytes around the frame must not affect the result.
-      const before = JSON.stringify(outcome);
+      const before = JSON.stringify(outcome, withLongs);
       memory.fill(0xff, 0, margin);
       memory.fill(0x02, margin + length, margin + length + margin);
       assert.equal(
-        JSON.stringify(decode(entry, memory, length, version)),
+        JSON.stringify(decode(entry, memory, length, version), withLongs),
         before,
         `${entry.name} v${version}`,
       );
