@@ -8,7 +8,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { parse } from 'yaml';
-import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { caudalFor } from '../cli/caudal-command.ts';
 import { brokerEnvironment, caudalCommand } from '../env/caudal.ts';
 import { Authority, keytool, openssl, storePassword } from '../env/certificates.ts';
 import { CommandProcess } from '../env/command-process.ts';
@@ -176,7 +176,12 @@ suite('files of guides', { skip: await skipWithout('java') }, () => {
           name,
         ]);
         assert.equal(created.exit, 0, created.stdout + created.stderr);
-        assert.ok((await succeeds(caudal, ['topic', 'list', '-o', 'name', ...config])).includes(name));
+        const listed = await caudal(['topic', 'list', '-o', 'name', ...config]);
+        assert.equal(listed.code, 0, listed.stderr);
+        assert.ok(listed.stdout.includes(name));
+        // Guides often copy this setting of brokers into the file of a client.
+        const warning = /^caudal: [^\n]+ has no effect: ssl\.client\.auth [^\n]+\n$/;
+        assert.match(listed.stderr, name === 'client-keystores.properties' ? warning : /^$/);
       }
       const refused = await caudal(['topic', 'list', '--timeout', '5s']);
       assert.match(refused.stderr, /if the listener uses TLS or SASL/);
