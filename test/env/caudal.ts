@@ -4,7 +4,8 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, open } from 'node:fs/promises';
+import { closeSync, openSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -112,15 +113,16 @@ export class CaudalPeer {
   }
 
   async start(): Promise<void> {
-    const log = await open(this.logFile, 'a');
+    // Nothing waits before `#untilReady` listens. Otherwise a kill during the start could miss the process, or its exit.
+    const log = openSync(this.logFile, 'a');
     const env = brokerEnvironment();
     const [command = '', ...args] = this.#launch.command.flatMap((word) =>
       word === caudalCommand ? this.program : word,
     );
-    const child = adopt(spawn(command, args, { stdio: ['ignore', 'pipe', log.fd], env }));
+    const child = adopt(spawn(command, args, { stdio: ['ignore', 'pipe', log], env }));
     const isFirst = this.#child === undefined;
     this.#child = child;
-    await log.close();
+    closeSync(log);
     let isLate = false;
     const timer = setTimeout(() => {
       isLate = child.kill('SIGKILL');
