@@ -15,6 +15,20 @@ function storeAtExit(exitCode: number): void {
   if (exitCode === 0 && !(isBroker && process.argv.includes('--help'))) loader.storeCode();
 }
 
+/** On Node 20, bin/caudal.js stays as the parent. Its pipe closes only if it is killed, and that kill was meant for this process. */
+function endWithEntry(fd: number): void {
+  const { Socket } = process.getBuiltinModule('node:net');
+  const end = (): void => void process.kill(process.pid, 'SIGKILL');
+  new Socket({ fd, writable: false }).on('error', end).on('close', end).resume().unref();
+}
+
+const entryFd = process.env['CAUDAL_ENTRY_FD'];
+if (entryFd !== undefined) {
+  // Children of this process do not have the pipe.
+  delete process.env['CAUDAL_ENTRY_FD'];
+  endWithEntry(Number(entryFd));
+}
+
 process.once('exit', storeAtExit);
 setTimeout(() => {
   process.off('exit', storeAtExit);

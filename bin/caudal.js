@@ -1,0 +1,40 @@
+#!/usr/bin/env node
+// Entry point of the installed package. It runs the `caudal` command on a Node that works, and behaves like that process: the same
+// input, output, signals and exit code. The files of this folder use only syntax that Node 12 can parse, so that it prints the message.
+'use strict';
+
+const { commandLine } = require('./runtime.cjs');
+
+const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'];
+
+function fail(error) {
+  console.error(`caudal: ${error.message}`);
+  process.exit(1);
+}
+
+/** The command gets a pipe that closes when this process ends, also by SIGKILL. It then ends too (cli/launch.ts). */
+function runAsChild({ file, args, env }) {
+  let child;
+  for (const signal of forwardedSignals) process.on(signal, () => child.kill(signal));
+  child = require('child_process').spawn(file, args, {
+    env: { ...env, CAUDAL_ENTRY_FD: '3' },
+    stdio: ['inherit', 'inherit', 'inherit', 'pipe'],
+  });
+  child.on('error', fail);
+  child.on('exit', (code, signal) => {
+    if (signal === null) process.exit(code);
+    // A shell ends its loop or script only if the process itself dies of the signal.
+    process.removeAllListeners(signal);
+    process.kill(process.pid, signal);
+    process.exit(128 + require('os').constants.signals[signal]);
+  });
+}
+
+try {
+  const command = commandLine(process.argv.slice(2));
+  // Node 22.15 and later can replace this process.
+  if (process.execve) process.execve(command.file, [command.file, ...command.args], command.env);
+  else runAsChild(command);
+} catch (error) {
+  fail(error);
+}

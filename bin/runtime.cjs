@@ -1,0 +1,103 @@
+// Finds a Node that can run the bundle, and builds the command line for it. The shell script `caudal` has the same flags and variables,
+// with their reasons. A test compares the two.
+'use strict';
+
+const { existsSync } = require('fs');
+const { join, resolve } = require('path');
+
+const { userFolder } = require('./user-folder.cjs');
+
+const root = join(__dirname, '..');
+const bundle = join(root, 'dist/caudal.js');
+/** The install script puts Node here. */
+const installedNode = join(root, 'runtime/node');
+const advice = 'Install Node 24.12 or newer, or set CAUDAL_NODE to the path of such a Node';
+
+/** `version` is a text such as `24.12.0`. */
+function isAtLeast(version, major, minor) {
+  const [foundMajor, foundMinor] = version.split('.').map(Number);
+  return foundMajor > major || (foundMajor === major && foundMinor >= minor);
+}
+
+const runsBundle = (version) => isAtLeast(version, 24, 12);
+
+function checkSystem() {
+  if (process.platform === 'win32')
+    throw new Error('Caudal does not run on Windows. Install it in WSL 2, or use the container image');
+  if (!isAtLeast(process.versions.node, 20, 0))
+    throw new Error(`Node ${process.versions.node} is too old. ${advice}`);
+}
+
+function checkedNode(file) {
+  const { stdout, error } = require('child_process').spawnSync(file, ['--version'], { encoding: 'utf8' });
+  if (error) throw new Error(`CAUDAL_NODE is ${file}, which does not start (${error.code}). ${advice}`);
+  const version = /^v(\d+\.\d+\.\d+)/.exec(stdout);
+  if (version !== null && runsBundle(version[1])) return resolve(file);
+  throw new Error(`CAUDAL_NODE is ${file}, which is ${version ? `Node ${version[1]}` : 'not Node'}. ${advice}`);
+}
+
+/** Returns the path of a Node that needs no download, or undefined. */
+function presentNode() {
+  checkSystem();
+  if (process.env.CAUDAL_NODE) return checkedNode(resolve(process.env.CAUDAL_NODE));
+  // These report a version of Node too, but do not take its flags.
+  const { node, bun, deno, electron } = process.versions;
+  if (runsBundle(node) && !(bun || deno || electron)) return process.execPath;
+  // The second path exists in a checkout.
+  return [installedNode, join(root, 'node_modules/node/bin/node')].find((file) => existsSync(file));
+}
+
+/** Downloads Node to the path that `fileOf` returns for its name, unless that file exists. */
+function downloadedNode(fileOf) {
+  const { download, nodeName } = require('./node-download.cjs');
+  try {
+    const file = fileOf(nodeName);
+    if (!existsSync(file)) download(file);
+    return file;
+  } catch (error) {
+    throw new Error(`Node ${process.versions.node} cannot run Caudal, and ${error.message}. ${advice}`);
+  }
+}
+
+function fileInUserFolder(name) {
+  const folder = userFolder();
+  if (folder === undefined) throw new Error('this user has no folder of its own for a newer Node');
+  return join(folder, name);
+}
+
+/** Returns a Node that works. If the install script has not run, the first call may take some seconds for the download. */
+const nodeFile = () => presentNode() || downloadedNode(fileInUserFolder);
+
+/** The same for the install script, which may write into the package. */
+const installNode = () => presentNode() || downloadedNode(() => installedNode);
+
+function environment() {
+  const env = { ...process.env };
+  env.UV_THREADPOOL_SIZE = env.UV_THREADPOOL_SIZE || '12';
+  env.MALLOC_ARENA_MAX = env.MALLOC_ARENA_MAX || '2';
+  if (!env.NODE_COMPILE_CACHE) {
+    const folder = userFolder();
+    if (folder !== undefined) env.NODE_COMPILE_CACHE = join(folder, 'code-cache');
+  }
+  return env;
+}
+
+/** Returns what `spawn` needs to run `caudal` with `args`. Throws an error that says what to install if no Node works. */
+function commandLine(args) {
+  checkSystem();
+  if (!existsSync(bundle))
+    throw new Error(
+      `${root} has no build. Install the package from its tarball, or from git without --ignore-scripts. In a checkout, run \`make build\``,
+    );
+  const memory =
+    args[0] === 'operator'
+      ? ['--max-semi-space-size=1', '--heap-growing-percent=30']
+      : ['--max-semi-space-size=4', '--max-old-space-size-percentage=60'];
+  return {
+    file: nodeFile(),
+    args: [...memory, '--disable-warning=ExperimentalWarning', '--enable-source-maps=false', bundle, ...args],
+    env: environment(),
+  };
+}
+
+module.exports = { commandLine, installNode, nodeFile };
