@@ -10,6 +10,8 @@ const { spawnSync } = require('child_process');
 const fs = require('fs');
 const { dirname, join } = require('path');
 
+const { npmEnvironment } = require('./npm-environment.cjs');
+
 /** The same as that of `node` in package.json. */
 const version = '26.10.0';
 /** The package of each system, and its `dist.integrity`. */
@@ -34,15 +36,10 @@ const packages = {
 const system = `${process.platform}-${process.arch}`;
 const nodeName = `node-${version}-${system}`;
 
-/** An npm that started this process passes its flags in the environment. These would change what `npm pack` does. */
-const otherTask = /^npm_config_(?:global|location|workspaces?|include_workspace_root|dry_run|json)$/i;
-
 /** Throws `failure` with the first lines of the program's own message. */
 function mustRun(file, args, failure) {
-  const env = { ...process.env };
-  for (const name of Object.keys(env)) if (otherTask.test(name)) delete env[name];
   const { status, signal, error, stderr } = spawnSync(file, args, {
-    env,
+    env: npmEnvironment(),
     encoding: 'utf8',
     stdio: ['ignore', 'ignore', 'pipe'],
   });

@@ -1,9 +1,9 @@
 // `make build`: bundles the command into dist/. Without a bundle, each start would take a second to load two hundred modules and to
 // strip their types.
 //
-// Most packages are not in the bundle, and are loaded when they are needed. Two are bundled, because only a small part of each is
-// used: typebox, and the Kubernetes client in a chunk that only the operator loads. Two more are bundled, because every start needs
-// their forty files: pino and commander. dist/LICENSES.txt has the licences.
+// The `dependencies` of package.json are not in the bundle, and are loaded when they are needed. All other packages are bundled.
+// Only a small part is used of typebox, and of the Kubernetes client, which is in a chunk that only the operator loads. Every start
+// needs the forty files of pino and commander. dist/LICENSES.txt has the licences.
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
@@ -12,8 +12,7 @@ import { build, type ChunkingContext, type OutputChunk, type Plugin, rolldown } 
 const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly dependencies: Readonly<Record<string, string>>;
 };
-const bundledPackages = ['typebox', 'pino', 'commander'];
-const externalPackages = Object.keys(dependencies).filter((name) => !bundledPackages.includes(name));
+const externalPackages = Object.keys(dependencies);
 
 /**
  * Packages that the Kubernetes client needs to send requests. The operator uses this client only to load credentials, so these
