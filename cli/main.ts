@@ -12,6 +12,7 @@ import type { BrokerArguments } from '../broker/main.ts';
 import type { KafkaImportArguments } from '../broker/offline/kafka-import.ts';
 import type { QuorumRecoveryArguments } from '../broker/offline/quorum-recovery.ts';
 import type { OperatorArguments } from '../operator/main.ts';
+import { separateToolArguments } from './commands/kafka-tool.ts';
 import type { RunTasks } from './commands/operator-tasks.ts';
 import { joinStartPosition } from './consume/start-position.ts';
 import { buildProgram, commanderExitCode } from './program.ts';
@@ -53,7 +54,7 @@ async function main(argv: readonly string[]): Promise<number> {
       quorumRecovery: runQuorumRecovery,
     };
     const program = buildProgram(runs, argv[0]);
-    await program.parseAsync(joinStartPosition(argv), { from: 'user' });
+    await program.parseAsync(separateToolArguments(joinStartPosition(argv)), { from: 'user' });
     return 0;
   } catch (error) {
     if (error instanceof CommanderError) return commanderExitCode(error);

@@ -11,6 +11,7 @@ import { consumeCommand } from './commands/consume.ts';
 import { featureCommand } from './commands/feature.ts';
 import { groupCommand } from './commands/group.ts';
 import { importKafkaLogsCommand, type RunKafkaImport } from './commands/import-kafka-logs.ts';
+import { kafkaToolCommand } from './commands/kafka-tool.ts';
 import { operatorCommand, type RunOperator } from './commands/operator.ts';
 import type { RunTasks } from './commands/operator-tasks.ts';
 import { produceCommand } from './commands/produce.ts';
@@ -43,6 +44,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   quorum: (runs) => quorumCommand(runs.quorumRecovery),
   operator: (runs) => operatorCommand(runs.operator, runs.tasks),
   'import-kafka-logs': (runs) => importKafkaLogsCommand(runs.kafkaImport),
+  'kafka-tool': kafkaToolCommand,
 };
 
 /** If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start. */

@@ -33,6 +33,8 @@ export interface NewTopic {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly configs: ReadonlyMap<string, string>;
+  /** The brokers of each partition. With it, both counts must be -1. */
+  readonly assignments?: readonly number[][] | undefined;
 }
 
 export interface TopicResult {
@@ -82,6 +84,8 @@ export async function createTopics(
         name: topic.name,
         numPartitions: topic.partitions,
         replicationFactor: topic.replicationFactor,
+        assignments:
+          topic.assignments?.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })) ?? [],
         configs: [...topic.configs].map(([name, value]) => createTopicsRequestConfig({ name, value })),
       }),
     ),
@@ -111,15 +115,19 @@ export async function deleteTopics(cluster: Cluster, names: readonly string[]): 
   return resultsOf(names, response.responses).map(({ name, error }) => ({ name, error }));
 }
 
-/** Increases the number of partitions of each topic to its value in `counts`. */
+/** Increases the number of partitions of each topic to its value in `counts`. `assignments` has the brokers of each new partition. */
 export async function createPartitions(
   cluster: Cluster,
   counts: ReadonlyMap<string, number>,
-  options: { readonly validateOnly?: boolean } = {},
+  options: { readonly validateOnly?: boolean; readonly assignments?: readonly number[][] | undefined } = {},
 ): Promise<TopicResult[]> {
   const request = createPartitionsRequest({
     topics: [...counts].map(([name, count]) =>
-      createPartitionsRequestTopic({ name, count, assignments: null }),
+      createPartitionsRequestTopic({
+        name,
+        count,
+        assignments: options.assignments?.map((brokerIds) => ({ brokerIds })) ?? null,
+      }),
     ),
     timeoutMs: operationTimeoutMs,
     validateOnly: options.validateOnly ?? false,

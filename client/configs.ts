@@ -41,17 +41,24 @@ export interface ConfigEntry {
   readonly source: ConfigSource;
 }
 
-/** Returns the configuration of each topic, in the order of the response. Topics with an error are left out. */
+export interface DescribeConfigsOptions {
+  /** By default, a resource with an error is left out. */
+  readonly rejectsErrors?: boolean;
+}
+
+/** Returns the configuration of each topic, in the order of the response. */
 export const describeTopicConfigs = (
   cluster: Cluster,
   names: readonly string[],
-): Promise<Map<string, readonly ConfigEntry[]>> => describeConfigs(cluster, 'topic', names);
+  options?: DescribeConfigsOptions,
+): Promise<Map<string, readonly ConfigEntry[]>> => describeConfigs(cluster, 'topic', names, options);
 
 /** Like `describeTopicConfigs`, for resources of any type. */
 export async function describeConfigs(
   cluster: Cluster,
   type: ConfigResourceType,
   names: readonly string[],
+  options: DescribeConfigsOptions = {},
 ): Promise<Map<string, readonly ConfigEntry[]>> {
   const connection = await cluster.any();
   const resourceType = resourceTypes[type];
@@ -60,7 +67,9 @@ export async function describeConfigs(
   );
   const response = await connection.request(describeConfigsApi, describeConfigsRequest({ resources }));
   const found = new Map<string, readonly ConfigEntry[]>();
-  for (const { resourceName, errorCode: code, configs } of response.results) {
+  for (const { resourceName, errorCode: code, errorMessage, configs } of response.results) {
+    if (code !== errorCode.NONE && options.rejectsErrors === true)
+      throw new ApiError(code, resourceName, errorMessage);
     if (code !== errorCode.NONE) continue;
     const entries = configs.map(({ name, value, configSource }) => ({
       name,

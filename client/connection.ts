@@ -38,14 +38,14 @@ export interface RequestOptions {
 
 export class Connection {
   readonly address: string;
+  readonly served: ServedVersions;
   readonly #peer: PeerConnection;
-  readonly #served: ServedVersions;
   readonly #requestTimeoutMs: number;
 
   private constructor(peer: PeerConnection, served: ServedVersions, requestTimeoutMs: number) {
     this.address = peer.address;
     this.#peer = peer;
-    this.#served = served;
+    this.served = served;
     this.#requestTimeoutMs = requestTimeoutMs;
   }
 
@@ -66,9 +66,9 @@ export class Connection {
 
   /** Returns the version that `request` would use. Throws UnsupportedApiError. */
   version<Q, R>(api: Api<Q, R>, versionMax?: number): number {
-    const version = commonVersion(api, this.#served, versionMax);
+    const version = commonVersion(api, this.served, versionMax);
     if (version !== undefined) return version;
-    const range = this.#served.get(api.key);
+    const range = this.served.get(api.key);
     const what =
       range === undefined
         ? `does not serve ${api.name}`
@@ -78,7 +78,7 @@ export class Connection {
 
   /** Returns true if broker and client support a common version of the API. */
   serves<Q, R>(api: Api<Q, R>): boolean {
-    return commonVersion(api, this.#served) !== undefined;
+    return commonVersion(api, this.served) !== undefined;
   }
 
   /** Rejects with a KafkaClientError. */

@@ -28,7 +28,7 @@ export const commandConfigOption = (): Option =>
 export const profileOption = (): Option =>
   new Option('--profile <name>', 'use this profile instead of the current one').conflicts('commandConfig');
 
-function endpointsIn(source: string, text: string | undefined): readonly Endpoint[] | undefined {
+export function endpointsIn(source: string, text: string | undefined): readonly Endpoint[] | undefined {
   if (text === undefined || text.trim() === '') return undefined;
   try {
     // Kafka's clients ignore the name of a listener in front of an address.

@@ -16,17 +16,13 @@ import { type ConfigEntry, describeTopicConfigs } from '../../client/configs.ts'
 import { type DrainForecast, forecastDrain } from '../../client/fold-plan.ts';
 import { describeFolds, isDraining } from '../../client/folds.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
-import {
-  describeTopics,
-  listTopics,
-  type PartitionDescription,
-  type TopicDescription,
-} from '../../client/topics.ts';
+import { describeTopics, listTopics, type TopicDescription } from '../../client/topics.ts';
 import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { clientSettingsText } from './client-settings.ts';
 import { barrierStateText, foldText, forecastValue } from './fold-text.ts';
+import { partitionLine, topicLine } from './kafka-lines.ts';
 
 interface Described {
   readonly topic: TopicDescription;
@@ -90,35 +86,14 @@ const valueIn = (configs: readonly ConfigEntry[], key: string): string | undefin
 
 function textOf(described: Described): string {
   const { topic, configs } = described;
-  const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(',');
-  const replicas = topic.partitions[0]?.replicas.length ?? 0;
-  const head = [
-    `Topic: ${topic.name}`,
-    `TopicId: ${topic.topicId}`,
-    `PartitionCount: ${topic.partitions.length}`,
-    `ReplicationFactor: ${replicas}`,
-    `Configs: ${printable(settings)}`,
-  ].join('\t');
-  return `${head}\n${topic.partitions.map((partition) => partitionText(topic.name, partition)).join('')}${notesOf(described)}`;
+  const partitions = topic.partitions.map((partition) => partitionLine(topic.name, partition));
+  return topicLine(topic, configs) + partitions.join('') + notesOf(described);
 }
 
 function notesOf({ configs, fold, forecast, barrier }: Described): string {
   const level = valueIn(configs, 'caudal.performance');
   const advice = level && `\n${clientSettingsText(level)}`;
   return [fold && foldText(fold, forecast), barrier && barrierStateText(barrier), advice].join('');
-}
-
-function partitionText(name: string, partition: PartitionDescription): string {
-  const fields = [
-    `Topic: ${name}`,
-    `Partition: ${partition.partition}`,
-    `Leader: ${partition.leader < 0 ? 'none' : partition.leader}`,
-    `Replicas: ${partition.replicas.join(',')}`,
-    `Isr: ${partition.isr.join(',')}`,
-    `Elr: ${partition.elr?.join(',') ?? 'N/A'}`,
-    `LastKnownElr: ${partition.lastKnownElr?.join(',') ?? 'N/A'}`,
-  ];
-  return `\t${fields.join('\t')}\n`;
 }
 
 function valueOf({ topic, configs, fold, forecast, barrier }: Described): unknown {
