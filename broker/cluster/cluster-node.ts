@@ -37,7 +37,7 @@ import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import { alwaysAdmit } from '../server/admission.ts';
 import type { AdminDependencies } from '../server/api/admin-dependencies.ts';
-import type { AnyRoute } from '../server/api/route.ts';
+import type { AnyRoute, RouteGuard } from '../server/api/route.ts';
 import { saslAuthenticateRoute } from '../server/api/sasl-authenticate.ts';
 import { saslHandshakeRoute } from '../server/api/sasl-handshake.ts';
 import { clusterCommandRoutes } from '../server/command-routes.ts';
@@ -81,6 +81,11 @@ interface ClusterNodeParts {
   readonly security: (listener: string) => ListenerSecurity;
 }
 
+function guardedUnless(isOpen: () => boolean, route: AnyRoute, guard: RouteGuard): AnyRoute {
+  const guarded = guard(route);
+  return { ...guarded, handle: (request, context) => (isOpen() ? route : guarded).handle(request, context) };
+}
+
 export class ClusterNode {
   /** The broker of this node uses them too. */
   readonly quotas: ClientQuotas;
@@ -102,6 +107,13 @@ export class ClusterNode {
     this.#networks = networks;
     this.quotas = new ClientQuotas(ports.clock, loaded.config);
     this.#incarnationId = ports.random.uuid();
+    const guard = options.authorizer?.controllerGuard;
+    // The only controller asks itself before it founds its cluster. There are no access rules yet, so they cannot close the cluster.
+    const isOpen = (): boolean =>
+      loaded.config.allowEveryoneIfNoAclFound &&
+      options.cluster.peers.length === 1 &&
+      formation.status()?.clusterId === undefined;
+    const describeNode = formationRoute(formation);
     this.endpoint = new KafkaEndpoint({
       ports,
       config: () => loaded.config,
@@ -109,8 +121,9 @@ export class ClusterNode {
       credentials: () => (this.quorum?.publisher.image() ?? emptyImage).keyed,
       clusterId: () => this.#clusterId,
       precedesMetadata: true,
-      routes: [formationRoute(formation), saslHandshakeRoute(), saslAuthenticateRoute()],
-      guard: options.authorizer?.controllerGuard,
+      routes: [describeNode, saslHandshakeRoute(), saslAuthenticateRoute()],
+      guard:
+        guard && ((route) => (route === describeNode ? guardedUnless(isOpen, route, guard) : guard(route))),
       admission: alwaysAdmit,
       observer: noObserver,
       pool: new ChunkPool({ chunkBytesMin: connectionLimits.carryBytesMin, freeBytesMax: 0 }),
