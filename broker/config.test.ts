@@ -56,7 +56,6 @@ test('reads lists, booleans, large numbers and empty values from the file, and v
     flags: ['broker.rack=a=b'],
   });
   assert.deepEqual(loaded.dataDirectories, ['/a']);
-  assert.throws(() => load({ file: { 'log.dirs': ['/a', '/b'] } }), /one folder/);
   assert.equal(loaded.config.autoCreateTopicsEnable, false);
   assert.equal(loaded.static.get('log.flush.interval.messages'), '9223372036854775807');
   assert.equal(loaded.config.brokerRack, 'a=b');

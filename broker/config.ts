@@ -5,13 +5,19 @@
 
 import { brokerConfigDefinition, brokerConfigs } from './core/metadata/config-tables.ts';
 import type { BrokerConfig } from './core/metadata/config-tables.ts';
-import { brokerConfigProblem, brokerConfigsProblem } from './core/metadata/config-validation.ts';
+import {
+  brokerConfigProblem,
+  brokerConfigsProblem,
+  nearestBrokerConfigName,
+} from './core/metadata/config-validation.ts';
 import { effectiveBrokerConfig, noConfigLayers } from './core/metadata/effective-config.ts';
 import type { BrokerConfigLayers } from './core/metadata/effective-config.ts';
 import { type ClusterConfig, clusterConfig, controllerNames } from './core/metadata/controller-config.ts';
+import { asksForProtection, isForeignKey } from './core/metadata/foreign-settings.ts';
+import { fromKafkaSpelling, listenersOfOldKeys } from './core/metadata/kafka-spellings.ts';
 import type { HostPort, ListenerAddress } from './core/metadata/listener-config.ts';
 import { advertisedProblem, parseHostPort, parseListeners } from './core/metadata/listener-config.ts';
-import { clientAuthProblem, protocolProblem } from './core/metadata/listener-protocols.ts';
+import { clientAuthProblem, protocolOf, protocolProblem } from './core/metadata/listener-protocols.ts';
 import { nearestName } from './core/metadata/nearest-name.ts';
 import type { UserScramCredentialRecord } from './protocol/generated/record/user-scram-credential-record.ts';
 
@@ -33,6 +39,8 @@ export interface ConfigInput {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The parsed file; undefined without a file. */
   readonly file: unknown;
+  /** The file is a `server.properties`. */
+  readonly isKafkaFile?: boolean;
   /** Name of this machine, for addresses that other nodes connect to. Default: localhost. */
   readonly hostName?: string;
   /** Replaces each setting before it is validated. Undefined leaves it out. */
@@ -50,6 +58,10 @@ export interface LoadedConfig {
   /** Undefined for a single broker without a listener for controllers. */
   readonly cluster: ClusterConfig | undefined;
   readonly dataDirectories: readonly string[];
+  /** The folders of `log.dirs` after the first one. */
+  readonly unusedDirectories?: readonly string[];
+  /** Keys that were given, but are no settings. */
+  readonly unusedKeys?: readonly string[];
   /** Undefined when the admin listener is disabled. */
   readonly admin: HostPort | undefined;
   /** The users of `--add-scram`. */
@@ -97,6 +109,8 @@ export interface Setting {
   readonly key: string;
   readonly text: string;
   readonly source: string;
+  /** The source was written for Kafka, which ignores unknown keys. */
+  readonly isForKafka?: boolean;
 }
 
 interface Collected {
@@ -156,12 +170,15 @@ function collectFile(tree: unknown, path: readonly string[], into: Collected): v
   }
 }
 
-function collect({ flags, fallbacks = [], environment, file }: ConfigInput): Collected {
+function collect({ flags, fallbacks = [], environment, file, isKafkaFile }: ConfigInput): Collected {
   const into: Collected = { settings: [...fallbacks], problems: [] };
   if (file !== null && file !== undefined && (typeof file !== 'object' || Array.isArray(file))) {
     into.problems.push('file: it must hold settings by name, in YAML or as Java properties');
   } else {
-    collectFile(file, [], into);
+    const ofFile: Collected = { settings: [], problems: into.problems };
+    collectFile(file, [], ofFile);
+    for (const setting of ofFile.settings)
+      into.settings.push(isKafkaFile ? { ...setting, isForKafka: true } : setting);
   }
   collectEnvironment(environment, into);
   collectFlags(flags, into);
@@ -218,9 +235,29 @@ function readAddresses(input: AddressInput, problems: string[]): Addresses {
   return { listeners, advertisedListeners, cluster, admin };
 }
 
+/**
+ * Kafka's brokers meet at the listener PLAINTEXT, wherever it is in the list. The first listener stays the default if the brokers can
+ * use it and it is protected.
+ */
+function kafkasDefaultListener(config: BrokerConfig, given: ReadonlyMap<string, string>): string | null {
+  const controllers = controllerNames(config);
+  const names = config.listeners
+    .map((item) => item.split(':')[0]!.toUpperCase())
+    .filter((name) => !controllers.has(name));
+  if (!names.includes('PLAINTEXT')) return null;
+  const protocol = protocolOf(config, names[0]!);
+  const isProtected =
+    protocol === 'SSL' || (protocol !== 'PLAINTEXT' && given.has('sasl.mechanism.inter.broker.protocol'));
+  return isProtected ? null : 'PLAINTEXT';
+}
+
 /** `security.inter.broker.protocol` names the listener for brokers, if `inter.broker.listener.name` does not. */
 function withInterBrokerListener({ config, given }: AddressInput, problems: string[]): BrokerConfig {
-  if (!given.has('security.inter.broker.protocol')) return config;
+  if (!given.has('security.inter.broker.protocol'))
+    return {
+      ...config,
+      interBrokerListenerName: config.interBrokerListenerName ?? kafkasDefaultListener(config, given),
+    };
   if (config.interBrokerListenerName !== null)
     problems.push('Only one of inter.broker.listener.name and security.inter.broker.protocol should be set.');
   return { ...config, interBrokerListenerName: config.securityInterBrokerProtocol };
@@ -236,16 +273,44 @@ function joinNodeId(given: Map<string, string>): string | undefined {
   return undefined;
 }
 
-/** Returns the settings of the broker. Throws ConfigError with all problems. */
-export function loadConfig(input: ConfigInput): LoadedConfig {
-  const { settings, problems } = collect(input);
-  const given = new Map<string, string>();
-  const { substitute = (setting: Setting): Setting => setting } = input;
-  for (const { key, text, source } of settings.flatMap((setting) => substitute(setting) ?? [])) {
-    const problem = brokerConfigProblem(key, text);
-    if (problem === undefined) given.set(key, text);
+/** Returns undefined if the broker can start without this unknown key. */
+function unknownKeyProblem({ key, text, isForKafka }: Setting): string | undefined {
+  const nearest = isForeignKey(key) ? undefined : nearestBrokerConfigName(key);
+  if (nearest === undefined && asksForProtection(key, text))
+    return `${key} asks for a protection that Caudal does not have; remove it to start without`;
+  return isForeignKey(key) || (isForKafka && nearest === undefined)
+    ? undefined
+    : brokerConfigProblem(key, text);
+}
+
+/** Returns the valid settings, and the keys that are left out. */
+function validSettings(
+  input: ConfigInput,
+  { settings, problems }: Collected,
+): { given: Map<string, string>; unusedKeys: string[] } {
+  const [given, unknown] = [new Map<string, string>(), new Map<string, string>()];
+  const { substitute = (setting: Setting): Setting => setting, hostName = 'localhost' } = input;
+  for (const setting of settings.flatMap((one) => substitute(one) ?? [])) {
+    const { key, source, isForKafka } = setting;
+    const text = isForKafka ? fromKafkaSpelling(key, setting.text, hostName) : setting.text;
+    const isKnown = brokerConfigDefinition(key) !== undefined;
+    const problem = isKnown ? brokerConfigProblem(key, text) : unknownKeyProblem(setting);
+    if (problem === undefined) (isKnown ? given : unknown).set(key, text);
     else problems.push(`${source}: ${problem}`);
   }
+  if (!given.has('listeners')) {
+    const old = listenersOfOldKeys(unknown, hostName);
+    for (const [key, text] of old.settings) if (!given.has(key)) given.set(key, text);
+    for (const key of old.used) unknown.delete(key);
+  }
+  return { given, unusedKeys: [...unknown.keys()] };
+}
+
+/** Returns the settings of the broker. Throws ConfigError with all problems. */
+export function loadConfig(input: ConfigInput): LoadedConfig {
+  const collected = collect(input);
+  const { problems } = collected;
+  const { given, unusedKeys } = validSettings(input, collected);
   const twoIds = joinNodeId(given);
   if (twoIds !== undefined) problems.push(twoIds);
   const layers: BrokerConfigLayers = { ...noConfigLayers, static: given };
@@ -253,10 +318,15 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   const together = brokerConfigsProblem(layers);
   if (together !== undefined) problems.push(together);
   const addresses = readAddresses({ config, given, hostName: input.hostName ?? 'localhost' }, problems);
-  const dataDirectories = config.logDirs ?? config.logDir;
-  if (dataDirectories.length === 0) problems.push('log.dirs: at least one folder is needed');
-  if (dataDirectories.length > 1)
-    problems.push('log.dirs: a broker keeps its data in one folder; run one for each disk');
+  const folders = config.logDirs ?? config.logDir;
+  if (folders.length === 0) problems.push('log.dirs: at least one folder is needed');
   if (problems.length > 0) throw new ConfigError(problems);
-  return { config, static: given, ...addresses, dataDirectories };
+  return {
+    config,
+    static: given,
+    ...addresses,
+    dataDirectories: folders.slice(0, 1),
+    unusedDirectories: folders.slice(1),
+    unusedKeys,
+  };
 }

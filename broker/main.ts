@@ -3,13 +3,15 @@
 
 import { quickstart, readyLine } from './process/ready-message.ts';
 import { BrokerProcess } from './process/broker-process.ts';
+import { replacesKafkaImage } from './process/image-signs.ts';
 import type { KafkaImage } from './process/kafka-image.ts';
-import { requireIdentity } from './log/log-dir.ts';
+import { requireIdentity, storedNodeId } from './log/log-dir.ts';
 import { nodeDisk } from './os/disk.ts';
 import { keepHeapSmall } from './os/heap.ts';
 import { watchSignals } from './os/shutdown.ts';
-import type { LogLevel } from './port/logger.ts';
+import type { Logger, LogLevel } from './port/logger.ts';
 import { reportStartError } from './process/start-error.ts';
+import { checkUnusedSettings } from './process/start-warnings.ts';
 import { type BrokerArguments, loadSettings } from './process/settings.ts';
 import { createLogger } from './telemetry/logs.ts';
 
@@ -18,10 +20,16 @@ export type { BrokerArguments } from './process/settings.ts';
 
 const logLevels: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
 
-/** Undefined unless the environment describes the listeners of a node, as it does for Kafka's container image. */
-async function kafkaImage(): Promise<KafkaImage | undefined> {
-  if (!process.env['KAFKA_LISTENERS'] && !process.env['KAFKA_ADVERTISED_LISTENERS']) return undefined;
-  return (await import('./process/kafka-image.ts')).readKafkaImage(process.env);
+/** Undefined unless the environment describes a node, as it does for Kafka's container images. */
+async function kafkaImage(logger: Logger): Promise<KafkaImage | undefined> {
+  if (!replacesKafkaImage(process.env)) return undefined;
+  const image = (await import('./process/kafka-image.ts')).readKafkaImage(process.env);
+  if (image.ignored.length > 0) logger.warn('variables have no effect', { names: image.ignored.join(', ') });
+  if (image.defaultPasswords.length > 0)
+    logger.warn("users have Bitnami's default password, which everybody knows", {
+      missing: image.defaultPasswords.join(', '),
+    });
+  return image;
 }
 const exitMsMax = 100;
 
@@ -31,9 +39,9 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
   const ending = watchSignals();
   let running: BrokerProcess;
   try {
-    const image = await kafkaImage();
-    if (image?.ignored.length) logger.warn('variables have no effect', { names: image.ignored.join(', ') });
-    const loaded = await loadSettings(given, image?.settings);
+    const image = await kafkaImage(logger);
+    const loaded = await loadSettings(given, image?.settings, image?.scramUsers);
+    checkUnusedSettings(loaded, logger);
     // On Kubernetes, a pod annotation sets this variable. It is empty until the pod has the annotation.
     const expected = process.env['CAUDAL_EXPECTED_CLUSTER_ID'] || undefined;
     const [folder] = loaded.dataDirectories;
@@ -41,7 +49,9 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
     const isAlone = (loaded.cluster?.peers.length ?? 0) === 0;
     if (expected !== undefined && folder !== undefined && isAlone)
       requireIdentity(nodeDisk, folder, expected);
-    const clusterId = expected ?? given.clusterId ?? image?.clusterId;
+    const isNew = image !== undefined && storedNodeId(nodeDisk, folder!) === undefined;
+    const clusterId =
+      expected ?? given.clusterId ?? image?.clusterId ?? (isNew ? image.newClusterId : undefined);
     running = await BrokerProcess.start({
       loaded,
       clusterId,

@@ -98,7 +98,13 @@ function parseProperties(text: string, path: string): unknown {
   }
 }
 
-export function readConfigFile(path: string, isNumber?: IsNumber): unknown {
+export const readConfigFile = (path: string, isNumber?: IsNumber): unknown =>
+  readWithFormat(path, isNumber).file;
+
+export function readWithFormat(
+  path: string,
+  isNumber?: IsNumber,
+): { readonly file: unknown; readonly isKafkaFile: boolean } {
   let text: string;
   try {
     text = readTextFile(path);
@@ -106,5 +112,9 @@ export function readConfigFile(path: string, isNumber?: IsNumber): unknown {
     throw new ConfigFileError(error instanceof Error ? error.message : String(error));
   }
   if (text.length > fileBytesMax) throw new ConfigFileError(`${path}: larger than ${fileBytesMax} bytes`);
-  return isProperties(text, path) ? parseProperties(text, path) : parseConfigFile(text, path, isNumber);
+  const isKafkaFile = isProperties(text, path);
+  return {
+    file: isKafkaFile ? parseProperties(text, path) : parseConfigFile(text, path, isNumber),
+    isKafkaFile,
+  };
 }

@@ -39,10 +39,11 @@ export async function withProviders(
   const providers = new ConfigProviders(new Map([...effective].map(([key, { text }]) => [key, text])));
   const resolved = new Map<string, Setting>();
   const problems: string[] = [];
-  for (const [key, { text, source }] of effective) {
+  for (const [key, setting] of effective) {
+    const { text, source } = setting;
     if (!providers.hasVariable(text)) continue;
     try {
-      resolved.set(key, { key, source, text: providers.resolve(text) });
+      resolved.set(key, { ...setting, text: providers.resolve(text) });
     } catch (error) {
       if (!(error instanceof ProviderError)) throw error;
       problems.push(`${source}: ${key}: ${error.message}`);

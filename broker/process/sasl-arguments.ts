@@ -12,6 +12,7 @@ import {
   scramCredential,
   scramIterationsMax,
   scramIterationsMin,
+  type ScramMechanismName,
   scramMechanisms,
 } from '../protocol/scram-credential.ts';
 
@@ -56,6 +57,21 @@ export async function firstCredential(argument: string): Promise<UserScramCreden
   if (password !== undefined || salt === undefined || saltedPassword === undefined)
     refuse(`user ${name} needs either a password, or salt and saltedpassword`);
   return scramCredential(nodeCryptography, mechanism, { name, iterations, salt, saltedPassword });
+}
+
+export interface ScramUser {
+  readonly mechanism: ScramMechanismName;
+  readonly name: string;
+  readonly password: string;
+}
+
+export async function credentialOf({
+  mechanism: name,
+  ...user
+}: ScramUser): Promise<UserScramCredentialRecord> {
+  const mechanism = scramMechanisms[name];
+  const salted = await saltPassword(nodeCryptography, mechanism, { ...user, iterations: scramIterationsMin });
+  return scramCredential(nodeCryptography, mechanism, salted);
 }
 
 /**

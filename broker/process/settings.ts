@@ -15,6 +15,7 @@ import {
 import { storedNodeId } from '../log/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
 import { withoutVariables, withProviders } from './provided-settings.ts';
+import type { ScramUser } from './sasl-arguments.ts';
 
 export interface BrokerArguments {
   readonly dataDir: string | undefined;
@@ -58,9 +59,9 @@ function flagsOf(
   return { flags, fallbacks: [...(listeners.size > 1 ? [plaintext] : []), ...ofImage] };
 }
 
-async function readFile(path: string): Promise<unknown> {
-  const { readConfigFile } = await import('../os/config-file.ts');
-  return readConfigFile(path, isNumberSetting);
+async function readFile(path: string): Promise<Pick<ConfigInput, 'file' | 'isKafkaFile'>> {
+  const { readWithFormat } = await import('../os/config-file.ts');
+  return readWithFormat(path, isNumberSetting);
 }
 
 /**
@@ -109,27 +110,31 @@ async function withJaasFile(input: ConfigInput): Promise<LoadedConfig> {
   return { ...loaded, static: new Map([...(await settingsOfJaasFile(path, listeners)), ...loaded.static]) };
 }
 
-async function firstCredentialsOf({
-  scramUsers,
-}: BrokerArguments): Promise<NonNullable<LoadedConfig['firstCredentials']>> {
+async function firstCredentialsOf(
+  { scramUsers }: BrokerArguments,
+  ofImage: readonly ScramUser[],
+): Promise<NonNullable<LoadedConfig['firstCredentials']>> {
   const users = [...scramUsers, ...(process.env['CAUDAL_ADD_SCRAM']?.match(/\S.*/g) ?? [])];
-  if (users.length === 0) return [];
-  const { firstCredential } = await import('./sasl-arguments.ts');
-  return Promise.all(users.map(firstCredential));
+  if (users.length + ofImage.length === 0) return [];
+  const { credentialOf, firstCredential } = await import('./sasl-arguments.ts');
+  const own = await Promise.all(users.map(firstCredential));
+  const others = ofImage.filter((user) => !own.some(({ name }) => name === user.name));
+  return [...own, ...(await Promise.all(others.map(credentialOf)))];
 }
 
 /** Rejects with ConfigError, ConfigFileError and SaslSettingsError. */
 export async function loadSettings(
   given: BrokerArguments,
   ofImage: readonly Setting[] = [],
+  usersOfImage: readonly ScramUser[] = [],
 ): Promise<LoadedConfig> {
   const path = given.configFile ?? process.env['CAUDAL_CONFIG'];
-  const file = path === undefined ? undefined : await readFile(path);
+  const file = path === undefined ? { file: undefined } : await readFile(path);
   const input = {
     ...flagsOf(given, ofImage),
     // The operator uses this second name, since it also runs older images. These refuse unknown variables that begin with CAUDAL_.
     environment: { CAUDAL_ADMIN_TOKEN_FILE: process.env['BROKER_ADMIN_TOKEN_FILE'], ...process.env },
-    file,
+    ...file,
     hostName: hostname(),
   };
   const loaded = await withProviders(input, withJaasFile);
@@ -138,5 +143,5 @@ export async function loadSettings(
   const dataDirectories = loaded.dataDirectories.map((folder) =>
     isAbsolute(folder) ? folder : resolve(folder),
   );
-  return { ...loaded, dataDirectories, firstCredentials: await firstCredentialsOf(given) };
+  return { ...loaded, dataDirectories, firstCredentials: await firstCredentialsOf(given, usersOfImage) };
 }
