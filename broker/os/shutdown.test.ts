@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 
-/** Runs `code` in a process that watches its signals as `ending`, and lasts for a minute. */
+/** Runs `code` in a process that watches its signals as `ending`, and lasts for a minute. Its clock is `nowMs`. */
 const run = (code: string): { readonly status: number | null; readonly stdout: string } =>
   spawnSync(
     process.execPath,
@@ -12,6 +12,8 @@ const run = (code: string): { readonly status: number | null; readonly stdout: s
       '--input-type=module',
       '--eval',
       `import { watchSignals } from ${JSON.stringify(new URL('shutdown.ts', import.meta.url))};
+       let nowMs = 0;
+       performance.now = () => nowMs;
        const ending = watchSignals();
        setTimeout(() => {}, 60_000);
        ${code}`,
@@ -35,8 +37,19 @@ for (const [signal, code] of [
     const { status } = run(`
       process.kill(process.pid, 'SIGTERM');
       await ending.requested;
+      nowMs += 1_000;
       process.kill(process.pid, '${signal}');`);
     assert.equal(status, code);
+  });
+
+  test(`a copy of the first ${signal}, as npx forwards it, does not end the shutdown`, () => {
+    const { status } = run(`
+      process.kill(process.pid, '${signal}');
+      await ending.requested;
+      process.on('${signal}', () => process.exit(7));
+      nowMs += 100;
+      process.kill(process.pid, '${signal}');`);
+    assert.equal(status, 7);
   });
 
   test(`the first ${signal} after a fatal error ends the process with exit code ${code}`, () => {

@@ -17,6 +17,9 @@ export interface ShutdownRequest {
 /** Exit codes of a process that a signal ends, as in a shell: 128 and the number of the signal. */
 export const signalExitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
 
+/** A terminal signals the whole process group, and wrappers such as npx forward the same signal again. This copy arrives within this time. */
+export const sameSignalMs = 300;
+
 export function watchSignals(): ShutdownRequest {
   const { promise: requested, resolve } = Promise.withResolvers<EndReason>();
   let isEnding = false;
@@ -24,10 +27,14 @@ export function watchSignals(): ShutdownRequest {
     isEnding = true;
     resolve(reason);
   };
-  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    let firstMs = -Infinity;
     process.on(signal, () => {
+      if (performance.now() - firstMs <= sameSignalMs) return;
       if (isEnding) process.exit(signalExitCodes[signal]);
+      firstMs = performance.now();
       request({ text: signal, failed: false });
     });
+  }
   return { requested, request };
 }

@@ -4,9 +4,7 @@
  * npx forward the same signal again.
  */
 
-import { signalExitCodes } from '../../broker/os/shutdown.ts';
-
-const sameSignalMs = 300;
+import { sameSignalMs, signalExitCodes } from '../../broker/os/shutdown.ts';
 
 export interface Interruption {
   readonly signal: AbortSignal;

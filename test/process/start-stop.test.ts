@@ -124,7 +124,8 @@ test('without --node-id, the broker uses the ID in its data folder; settings/che
 test('a second signal ends the process immediately with exit code 130', async (context) => {
   const command = await started(context, { dataDir: join(folderFor(context), 'data') });
   const waiting = await longPoll(command.address('kafka'));
-  command.child.kill('SIGINT');
+  // The same signal twice within 300 ms would count as one.
+  command.child.kill('SIGTERM');
   await command.until(() => command.log('broker stops') !== undefined);
   // The exit code of a graceful shutdown is 0.
   assert.equal((await command.end('SIGINT')).code, 130);
