@@ -363,6 +363,7 @@ export class Broker {
       brokerId: brokerId(loaded.config.nodeId),
       staticConfigs: loaded.static,
       firstCredentials: loaded.firstCredentials,
+      diskIgnoresCase: false,
     };
     const configs = new ConfigCache(owner);
     const directory = loaded.dataDirectories[0]!;
@@ -405,6 +406,7 @@ export class Broker {
       throw error;
     });
     delete reasons.recovery;
+    owner.diskIgnoresCase = storage.ignoresCase;
     if (node === undefined) authorizer?.load(storage.metadata.view);
     const broker = new Broker(options, storage, configs, { node, authorizer });
     try {

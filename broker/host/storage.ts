@@ -3,7 +3,7 @@
 
 import { brokerId, type Uuid } from '../base/brand.ts';
 import type { ConfigCache } from '../core/metadata/config-cache.ts';
-import { LogDirError, type LogDirIdentity, openLogDir } from '../log/log-dir.ts';
+import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/log-dir.ts';
 import { closeLogStore } from '../log/store-open.ts';
 import { DiskError } from '../port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
@@ -29,6 +29,8 @@ export interface Storage extends PartitionLogs {
   readonly identity: LogDirIdentity;
   readonly directoryId: Uuid;
   readonly metadata: NodeMetadata;
+  /** The file system ignores upper and lower case in names, as that of macOS does by default. */
+  readonly ignoresCase: boolean;
   /** Makes everything durable and writes the marker of a clean shutdown. Rejects with DiskError. */
   close(brokerEpoch: number): Promise<void>;
 }
@@ -60,6 +62,7 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<S
   });
   let metadata: NodeMetadata | undefined;
   try {
+    const ignoresCase = ports.disk.exists(`${directory}/${identityFileName.toUpperCase()}`);
     metadata = await options.openMetadata(identity, withoutReserve);
     let fail: (error: Error) => void = options.onDiskFailure;
     const opened = await openPartitionLogs({
@@ -80,6 +83,7 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<S
       identity,
       directoryId: identity.directoryId,
       metadata,
+      ignoresCase,
       close: async (brokerEpoch) => {
         try {
           await closeLogStore(opened.store, opened.checkpointer, brokerEpoch);

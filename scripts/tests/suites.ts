@@ -69,6 +69,7 @@ export const suites: readonly Suite[] = [
       'test/cli/{topic,records}.test.ts',
     ],
   },
+  { name: 'package', files: ['test/package/**/*.test.ts'], quick: [] },
   { name: 'tls', files: ['test/tls/**/*.test.ts'], quick: ['test/tls/listener.test.ts'] },
   {
     name: 'traps',

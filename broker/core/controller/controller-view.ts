@@ -13,6 +13,8 @@ export interface ControllerView {
   readonly nodeId: BrokerId;
   /** The users that a new cluster starts with. */
   readonly firstCredentials: readonly UserScramCredentialRecord[];
+  /** The disk of this node ignores upper and lower case in names. */
+  readonly diskIgnoresCase: boolean;
   /** Offset that the first record of this decision will have. */
   readonly nextOffset: Offset;
   /**

@@ -174,6 +174,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
       configs: this.#configs,
       nodeId: this.#owner.brokerId,
       firstCredentials: this.#owner.firstCredentials ?? [],
+      diskIgnoresCase: this.#owner.diskIgnoresCase ?? false,
       nextOffset: offsetAdd(nextOffset, first.length),
       registrationOffset: (id) => this.#registrationOffsets.get(id) ?? this.#firstOffset,
     };

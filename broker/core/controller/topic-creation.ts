@@ -58,6 +58,8 @@ interface RequestState {
   readonly duplicates: ReadonlySet<string>;
   /** Collision keys of the topics accepted so far, with their names. */
   readonly newNames: Map<string, string>;
+  /** The names of all topics, also the new ones, by their lower case. Undefined unless the disk ignores case. */
+  readonly byLowerCase: Map<string, string> | undefined;
   readonly records: MetadataRecord[];
   readonly room: PartitionLimit;
   created: number;
@@ -92,6 +94,7 @@ export function decideTopicCreation(
     defaults,
     duplicates: duplicatesOf(command.topics.map((topic) => topic.name)),
     newNames: new Map(),
+    byLowerCase: view.diskIgnoresCase ? namesByLowerCase(view) : undefined,
     records: [],
     room: new PartitionLimit(view),
     created: 0,
@@ -107,6 +110,11 @@ export function decideTopicCreation(
     response.push(decideTopic(state, topic));
   }
   return { records: command.validateOnly ? [] : state.records, response };
+}
+
+function namesByLowerCase({ image }: ControllerView): Map<string, string> {
+  const names = [metadataTopicName, ...Array.from(image.topics.byName.values(), ({ name }) => name)];
+  return new Map(names.map((name) => [name.toLowerCase(), name]));
 }
 
 export function duplicatesOf(names: readonly string[]): Set<string> {
@@ -135,6 +143,7 @@ function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {
   const noRoom = state.room.take(topic.name, partitions);
   if (noRoom !== undefined) return failed(topic, noRoom);
   state.newNames.set(collisionKey(topic.name), topic.name);
+  state.byLowerCase?.set(topic.name.toLowerCase(), topic.name);
   state.created++;
   pushRecords(state.records, topic, partitions, configs);
   return {
@@ -157,6 +166,11 @@ function nameError(state: RequestState, name: string): ApiError | undefined {
   const { topics } = state.view.image;
   if (topics.byName.has(name)) {
     return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
+  }
+  const inOtherCase = state.byLowerCase?.get(name.toLowerCase());
+  if (inOtherCase !== undefined) {
+    const message = `Topic '${name}' collides with existing topic: ${inOtherCase}. The disk of the broker ignores case.`;
+    return apiError('INVALID_TOPIC_EXCEPTION', message);
   }
   if (!mayCollide(name)) return undefined;
   const key = collisionKey(name);
