@@ -7,6 +7,7 @@ import { Command, type CommanderError, Help } from 'commander';
 import { aclCommand } from './commands/acl.ts';
 import { brokerCommand, type RunBroker } from './commands/broker.ts';
 import { clusterCommand } from './commands/cluster.ts';
+import { completionCommand } from './commands/completion.ts';
 import { consumeCommand } from './commands/consume.ts';
 import { featureCommand } from './commands/feature.ts';
 import { groupCommand } from './commands/group.ts';
@@ -45,6 +46,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   operator: (runs) => operatorCommand(runs.operator, runs.tasks),
   'import-kafka-logs': (runs) => importKafkaLogsCommand(runs.kafkaImport),
   'kafka-tool': kafkaToolCommand,
+  completion: (runs) => completionCommand(() => buildProgram(runs)),
 };
 
 /** If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start. */
