@@ -121,6 +121,11 @@ partitions: build
 	CAUDAL_PARTITIONS=load node --test test/cluster/partition-count.test.ts
 	CAUDAL_PARTITIONS=bestEffort node --test test/cluster/partition-count.test.ts
 
+.PHONY: installs
+## installs: tests `npm install -g` from git, and the package on Node 24.12 and Node 12
+installs: build
+	node --test test/package/long-installs.ts
+
 ## flink: tests the exactly-once sink of Apache Flink
 flink: build
 	node --test test/ecosystem/flink/sink.ts

@@ -24,7 +24,7 @@ const runsBundle = (version) => isAtLeast(version, 24, 12);
 function checkSystem() {
   if (process.platform === 'win32')
     throw new Error('Caudal does not run on Windows. Install it in WSL 2, or use the container image');
-  if (!isAtLeast(process.versions.node, 20, 0))
+  if (!isAtLeast(process.versions.node, 20, 0) && !process.env.CAUDAL_NODE)
     throw new Error(`Node ${process.versions.node} is too old. ${advice}`);
 }
 
@@ -73,6 +73,8 @@ const installNode = () => presentNode() || downloadedNode(() => installedNode);
 
 function environment() {
   const env = { ...process.env };
+  // A broker takes it for a misspelled setting.
+  delete env.CAUDAL_NODE;
   env.UV_THREADPOOL_SIZE = env.UV_THREADPOOL_SIZE || '12';
   env.MALLOC_ARENA_MAX = env.MALLOC_ARENA_MAX || '2';
   if (!env.NODE_COMPILE_CACHE) {

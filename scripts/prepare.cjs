@@ -3,7 +3,7 @@
 
 const { execFileSync } = require('child_process');
 const fs = require('fs');
-const { join, relative } = require('path');
+const { join } = require('path');
 
 const { npmEnvironment } = require('../bin/npm-environment.cjs');
 const { nodeFile } = require('../bin/runtime.cjs');
@@ -13,8 +13,7 @@ const { env } = process;
 const isRoot = (path) => fs.existsSync(path) && fs.realpathSync(path) === root;
 
 /** `npm pack` prints the name of the tarball to stdout, so other output goes to stderr. */
-const run = (file, args, stdout = 2) =>
-  execFileSync(file, args, { cwd: root, env: npmEnvironment(), stdio: ['ignore', stdout, 2] });
+const run = (file, args) => execFileSync(file, args, { cwd: root, env: npmEnvironment(), stdio: ['ignore', 2, 2] });
 
 function needsBuild() {
   if (env.npm_command === 'pack' || env.npm_command === 'publish') return true;
@@ -34,10 +33,11 @@ function linkToTemporaryClone() {
 }
 
 function copyDependencies(target) {
-  const listed = run('npm', ['ls', '--omit=dev', '--all', '--parseable'], 'pipe').toString();
-  // The first line is the package itself.
-  for (const folder of listed.trim().split('\n').slice(1))
-    fs.cpSync(folder, join(target, relative(root, folder)), { recursive: true, verbatimSymlinks: true });
+  for (const [path, { dev }] of Object.entries(require('../package-lock.json').packages)) {
+    // The empty path is the package itself. Native packages of other systems are not installed.
+    if (path === '' || dev || !fs.existsSync(join(root, path))) continue;
+    fs.cpSync(join(root, path), join(target, path), { recursive: true, verbatimSymlinks: true });
+  }
 }
 
 const link = linkToTemporaryClone();

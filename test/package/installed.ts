@@ -30,9 +30,9 @@ export interface InstalledPackage {
 }
 
 /** Runs the system's npm, and returns its output. */
-export async function npm(cwd: string, args: readonly string[]): Promise<string> {
-  const env = { ...userEnv, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
-  return (await mustRun('npm', args, { cwd, env, timeoutMs: 1_200_000 })).stdout.toString();
+export async function npm(cwd: string, args: readonly string[], more = {}): Promise<string> {
+  const env = { ...userEnv, ...more, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
+  return (await mustRun('npm', args, { cwd, env, timeoutMs: 2_400_000 })).stdout.toString();
 }
 
 export async function installedPackage(): Promise<InstalledPackage> {
