@@ -45,7 +45,8 @@ test('each package that the bundle loads is installed with it', () => {
   );
   assert.ok(names.includes('fastify'));
   const require = createRequire(chunks[0]!);
-  for (const name of new Set(names))
+  // The package `debug` tries this one, and goes on without it.
+  for (const name of new Set(names).difference(new Set(['supports-color'])))
     assert.ok(isBuiltin(name) || require.resolve(name).startsWith(installed.folder), name);
 });
 
