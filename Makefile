@@ -21,11 +21,11 @@ build: dist/caudal.js
 
 ## run: starts a broker on 127.0.0.1:9092, with the admin endpoint on 127.0.0.1:9644 and its data in ./data
 run: build
-	@CAUDAL_QUICKSTART=1 exec bin/caudal broker --data-dir $(DATA) --listener 127.0.0.1:9092 --admin 127.0.0.1:9644
+	@exec bin/caudal dev --data-dir $(DATA)
 
 ## cluster: starts three brokers on this machine, with their data and logs in ./data/cluster; prints commands to try
 cluster: build
-	@exec node scripts/run-cluster.ts --data $(DATA)/cluster
+	@exec bin/caudal dev --brokers 3 --data-dir $(DATA)/cluster
 
 ## test: tests all claims of the README that need no Kubernetes, in a short form
 test: lint build

@@ -9,6 +9,7 @@ import { brokerCommand, type RunBroker } from './commands/broker.ts';
 import { clusterCommand } from './commands/cluster.ts';
 import { completionCommand } from './commands/completion.ts';
 import { consumeCommand } from './commands/consume.ts';
+import { devCommand } from './commands/dev.ts';
 import { featureCommand } from './commands/feature.ts';
 import { groupCommand } from './commands/group.ts';
 import { importKafkaLogsCommand, type RunKafkaImport } from './commands/import-kafka-logs.ts';
@@ -33,6 +34,7 @@ export interface Runs {
 
 const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   broker: (runs) => brokerCommand(runs.broker),
+  dev: devCommand,
   topic: topicCommand,
   group: groupCommand,
   transaction: transactionCommand,

@@ -3,19 +3,27 @@
  * The ports are fixed, so this test cannot run beside `make cluster`.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { brokerEnvironment } from '../env/caudal.ts';
 import { CommandProcess } from '../env/command-process.ts';
 import { patienceMs } from '../env/patience.ts';
 import { mustRun, removeFolder, temporaryFolder } from '../env/process.ts';
 import { root } from '../tidy/repository.ts';
 
+/** Runs the command of a target of the Makefile, without the build before it. */
+async function spawnRecipe(target: string, data: string): Promise<ChildProcess> {
+  const dryRun = ['--dry-run', '--no-print-directory', '--old-file=build', target, `DATA=${data}`];
+  const { stdout } = await mustRun('make', dryRun, { cwd: root, env: { MAKEFLAGS: '' } });
+  return spawn('bash', ['-c', stdout.toString()], { cwd: root, env: brokerEnvironment() });
+}
+
 test('the printed commands work, also with a killed broker, and SIGINT stops all brokers', async (context) => {
   const folder = await temporaryFolder('cluster');
-  const script = join(root, 'scripts/run-cluster.ts');
-  const child = spawn(process.execPath, [script, '--data', folder], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = await spawnRecipe('cluster', folder);
   const cluster = new CommandProcess(child, 'cluster', patienceMs);
   context.after(async () => {
     child.kill('SIGINT');
@@ -37,4 +45,9 @@ test('the printed commands work, also with a killed broker, and SIGINT stops all
 
   child.kill('SIGINT');
   assert.equal(await cluster.ended, 0);
+  assert.ok(
+    commands.includes('  export CAUDAL_BOOTSTRAP_SERVERS=127.0.0.1:9192,127.0.0.1:9292,127.0.0.1:9392'),
+  );
+  const files = ['1', '2', '3', 'broker-1.log', 'broker-2.log', 'broker-3.log'];
+  assert.deepEqual((await readdir(join(folder, 'cluster'))).toSorted(), files);
 });

@@ -146,6 +146,14 @@ export const layers: readonly Layer[] = [
   // A Kafka client of our own, for the command, the operator and simulations.
   { path: 'client', colour: 'portable', mayImport: [...ground, 'broker/peer'] },
   ...operator,
+  // Writes JAAS lines and certificates for its brokers.
+  {
+    path: 'cli/dev',
+    colour: 'real',
+    mayImport: [...ground, 'cli', 'client', 'broker/os', 'broker/peer', 'operator/os'],
+  },
+  // Runs in the test process of a user, so it loads no other code of Caudal.
+  { path: 'cli/testing', colour: 'real', mayImport: [] },
   {
     path: 'cli',
     colour: 'real',

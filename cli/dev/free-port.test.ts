@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { test } from 'node:test';
 
-import { rangeOutside, reservePort } from './reserved-port.ts';
+import { rangeOutside, reserveFreePort } from './free-port.ts';
 
 test('ports are reserved outside the range of outgoing connections', () => {
   assert.deepEqual(rangeOutside('32768\t60999\n'), { min: 10_000, max: 29_999 });
@@ -15,7 +15,7 @@ test('ports are reserved outside the range of outgoing connections', () => {
 });
 
 test('a reserved port cannot be reserved again while its process runs', async () => {
-  const port = await reservePort();
+  const port = await reserveFreePort();
   const other = createSocket('udp4');
   other.bind(port, '127.0.0.1');
   const [error] = (await once(other, 'error')) as [NodeJS.ErrnoException];

@@ -1,0 +1,36 @@
+/** `make run` and `make cluster` keep the ports, folders and settings that earlier releases had. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { planBrokers } from './broker-plan.ts';
+
+const defaults = { brokers: 1, tls: false, control: false, output: 'text' } as const;
+
+test('one broker with a data folder uses the ports 9092 and 9644, the folder itself, and no further setting', async () => {
+  const plans = await planBrokers({ ...defaults, dataDir: 'data' }, 'data', undefined);
+  assert.deepEqual(
+    plans.map(({ args }) => args),
+    [['--data-dir=data', '--admin=127.0.0.1:9644', '--listener=127.0.0.1:9092']],
+  );
+});
+
+test('the brokers of a cluster have ports that are 100 apart, and a zone and a folder each', async () => {
+  const plans = await planBrokers({ ...defaults, brokers: 3, dataDir: 'data' }, 'data', undefined);
+  assert.deepEqual(plans[1]?.args, [
+    '--data-dir=data/2',
+    '--node-id=2',
+    '--admin=127.0.0.1:9844',
+    '--peers=127.0.0.1:9193,127.0.0.1:9293,127.0.0.1:9393',
+    '--set=broker.rack=zone-b',
+    '--listener=127.0.0.1:9292',
+    '--controller=127.0.0.1:9293',
+  ]);
+});
+
+test('--set replaces a setting of a temporary broker', async () => {
+  const key = 'group.initial.rebalance.delay.ms';
+  const delays = async (set: ReadonlyMap<string, string>): Promise<string[] | undefined> =>
+    (await planBrokers({ ...defaults, set }, 'data', undefined))[0]?.args.filter((arg) => arg.includes(key));
+  assert.deepEqual(await delays(new Map()), [`--set=${key}=0`]);
+  assert.deepEqual(await delays(new Map([[key, '5']])), [`--set=${key}=5`]);
+});

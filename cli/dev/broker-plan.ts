@@ -1,0 +1,102 @@
+/** The addresses, folder and command line of each broker of `caudal dev`. */
+import { join } from 'node:path';
+
+import { addressOf, type Endpoint } from '../../broker/port/network.ts';
+import { type DevOptions, replicasFor } from './dev-options.ts';
+import { reserveFreePort } from './free-port.ts';
+import type { DevSecurity } from './security.ts';
+
+export interface BrokerPlan {
+  readonly id: number;
+  readonly client: Endpoint;
+  /** A listener without TLS and SASL, for the other brokers and for this command. Without security, it is `client`. */
+  readonly internal: Endpoint;
+  readonly admin: Endpoint;
+  /** The arguments after `caudal broker`. */
+  readonly args: readonly string[];
+}
+
+interface Listeners extends Omit<BrokerPlan, 'args'> {
+  readonly controller: Endpoint | undefined;
+}
+
+const host = '127.0.0.1';
+/** Distances from the port for clients. A broker on 9092 has its admin endpoint on 9644. */
+const portOffsets = { client: 0, controller: 1, internal: 2, admin: 552, nextBroker: 100 } as const;
+
+async function listenersOf(id: number, options: DevOptions, isSecure: boolean): Promise<Listeners> {
+  const isCluster = options.brokers > 1;
+  // The default ports differ, so that a broker and a cluster can run at the same time.
+  const { port: first = isCluster ? 9192 : 9092 } = options;
+  const endpoint = async (offset: number): Promise<Endpoint> => ({
+    host,
+    port: first === 0 ? await reserveFreePort() : first + (id - 1) * portOffsets.nextBroker + offset,
+  });
+  const client = await endpoint(portOffsets.client);
+  return {
+    id,
+    client,
+    internal: isSecure ? await endpoint(portOffsets.internal) : client,
+    controller: isCluster ? await endpoint(portOffsets.controller) : undefined,
+    admin: await endpoint(portOffsets.admin),
+  };
+}
+
+/** A temporary cluster is for tests: groups start at once, and all topics have replicas. */
+const temporarySettings = (brokers: number): Readonly<Record<string, number>> => ({
+  'group.initial.rebalance.delay.ms': 0,
+  'offsets.topic.num.partitions': brokers,
+  'transaction.state.log.num.partitions': brokers,
+  'default.replication.factor': replicasFor(brokers),
+});
+
+function listenerArguments({ client, internal, controller }: Listeners, security?: DevSecurity): string[] {
+  if (security === undefined)
+    return [
+      `--listener=${addressOf(client)}`,
+      ...(controller ? [`--controller=${addressOf(controller)}`] : []),
+    ];
+  const listeners = [`CLIENTS://${addressOf(client)}`, `INTERNAL://${addressOf(internal)}`];
+  if (controller !== undefined) listeners.push(`CONTROLLER://${addressOf(controller)}`);
+  return [
+    `--set=listeners=${listeners.join()}`,
+    `--set=listener.security.protocol.map=CLIENTS:${security.protocol},INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT`,
+    '--set=inter.broker.listener.name=INTERNAL',
+    ...(controller ? ['--set=controller.listener.names=CONTROLLER'] : []),
+    ...security.args,
+  ];
+}
+
+/** `folder` has the data of all brokers. */
+export async function planBrokers(
+  options: DevOptions,
+  folder: string,
+  security: DevSecurity | undefined,
+): Promise<readonly BrokerPlan[]> {
+  const all: Listeners[] = [];
+  while (all.length < options.brokers)
+    all.push(await listenersOf(all.length + 1, options, security !== undefined));
+  const peers = all.flatMap(({ controller }) => (controller ? [addressOf(controller)] : []));
+  const isTemporary = options.dataDir === undefined;
+  return all.map((listeners) => {
+    const { id, client, internal, admin } = listeners;
+    const settings = Object.entries({
+      ...(isTemporary && temporarySettings(all.length)),
+      ...(all.length > 1 && { 'broker.rack': `zone-${'abcde'[id - 1]}` }),
+      ...security?.settings,
+      ...Object.fromEntries(options.set ?? []),
+    });
+    // The folder of a single broker also works with `caudal broker`, which may have stored another ID in it.
+    const isWholeFolder = !isTemporary && all.length === 1;
+    const args = [
+      ...(isWholeFolder
+        ? [`--data-dir=${folder}`]
+        : [`--data-dir=${join(folder, String(id))}`, `--node-id=${id}`]),
+      `--admin=${addressOf(admin)}`,
+      ...(peers.length > 0 ? [`--peers=${peers.join()}`] : []),
+      ...settings.map(([key, value]) => `--set=${key}=${value}`),
+      ...listenerArguments(listeners, security),
+    ];
+    return { id, client, internal, admin, args };
+  });
+}
