@@ -9,6 +9,8 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { basename, join, relative } from 'node:path';
 import { build, type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'rolldown';
 
+import { buildTesting } from './build-testing.ts';
+
 const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly dependencies: Readonly<Record<string, string>>;
 };
@@ -120,6 +122,7 @@ await build({
   },
   output: { file: 'dist/caudal.js', format: 'cjs', strict: true, comments: false },
 });
+await buildTesting();
 writeFileSync('dist/package.json', '{ "type": "commonjs" }\n');
 writeFileSync('dist/LICENSES.txt', licencesOf(chunks));
 writeFileSync('dist/modules.json', JSON.stringify(modulesOf(chunks)));

@@ -70,6 +70,7 @@ export const suites: readonly Suite[] = [
     ],
   },
   { name: 'package', files: ['test/package/**/*.test.ts'], quick: [] },
+  { name: 'testing', files: ['test/testing/*.test.ts'], quick: ['test/testing/one-broker.test.ts'] },
   { name: 'tls', files: ['test/tls/**/*.test.ts'], quick: ['test/tls/listener.test.ts'] },
   {
     name: 'traps',

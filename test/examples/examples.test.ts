@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { root } from '../tidy/repository.ts';
 import { commandsOf, examples, testExamples } from './examples.ts';
 
-/** kubernetes.test.ts tests the folder `kubernetes`. */
+/** The folders `kubernetes` and `pytest` have test files of their own. */
 const folders = readdirSync(join(root, 'examples'), { withFileTypes: true }).filter(
-  (entry) => entry.isDirectory() && entry.name !== 'kubernetes',
+  (entry) => entry.isDirectory() && !['kubernetes', 'pytest'].includes(entry.name),
 );
 
 test('every folder of examples/ is tested, with every command of its README', () => {
