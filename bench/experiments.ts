@@ -24,6 +24,7 @@ import { replicated } from './rows/replicated.ts';
 import { smallServers } from './rows/small-servers.ts';
 import { start } from './rows/start.ts';
 import { sustained } from './rows/sustained.ts';
+import { testBroker } from './rows/test-broker.ts';
 import { tls } from './rows/tls.ts';
 import { transactions } from './rows/transactions.ts';
 import { unbatched } from './rows/unbatched.ts';
@@ -38,6 +39,7 @@ export const experiments: readonly Experiment[] = [
   sustained,
   footprint,
   start,
+  testBroker,
   partitionCounts,
   groupRows,
   compaction,
