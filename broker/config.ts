@@ -13,7 +13,7 @@ import {
 import { effectiveBrokerConfig, noConfigLayers } from './core/metadata/effective-config.ts';
 import type { BrokerConfigLayers } from './core/metadata/effective-config.ts';
 import { type ClusterConfig, clusterConfig, controllerNames } from './core/metadata/controller-config.ts';
-import { asksForProtection, isForeignKey } from './core/metadata/foreign-settings.ts';
+import { asksForProtection, isAboutSecurity, isForeignKey } from './core/metadata/foreign-settings.ts';
 import { fromKafkaSpelling, listenersOfOldKeys } from './core/metadata/kafka-spellings.ts';
 import type { HostPort, ListenerAddress } from './core/metadata/listener-config.ts';
 import { advertisedProblem, parseHostPort, parseListeners } from './core/metadata/listener-config.ts';
@@ -276,7 +276,7 @@ function joinNodeId(given: Map<string, string>): string | undefined {
 /** Returns undefined if the broker can start without this unknown key. */
 function unknownKeyProblem({ key, text, isForKafka }: Setting): string | undefined {
   const nearest = isForeignKey(key) ? undefined : nearestBrokerConfigName(key);
-  if (nearest === undefined && asksForProtection(key, text))
+  if (nearest === undefined && (asksForProtection(key, text) || isAboutSecurity(key, text)))
     return `${key} asks for a protection that Caudal does not have; remove it to start without`;
   return isForeignKey(key) || (isForKafka && nearest === undefined)
     ? undefined

@@ -169,4 +169,6 @@ test('mounted files are read: a server.properties with the precedence of its ima
   assert.deepEqual([read().get('num.partitions'), read().get('node.id')], ['2', '5']);
   mount('bitnami/kafka/config/server.properties', 'num.partitions=3');
   assert.equal(read().get('num.partitions'), '3');
+  const { settings } = readKafkaImage({ ...variables, KAFKA_TLS_CLIENT_AUTH: 'required' }, root);
+  assert.equal(settings.findLast(({ key }) => key === 'ssl.client.auth')?.text, 'required');
 });

@@ -8,15 +8,14 @@ import { brokerConfigDefinition } from '../core/metadata/config-tables.ts';
 import { asksForProtection } from '../core/metadata/foreign-settings.ts';
 import { parseJavaProperties } from '../os/java-properties.ts';
 import { readPasswordFile, readTextFile } from '../os/text-file.ts';
-import { type BitnamiSettings, bitnamiVariable, listenerProtocols, readBitnami } from './bitnami-image.ts';
+import { type BitnamiSettings, readBitnami } from './bitnami-image.ts';
+import { bitnamiVariable, listenerProtocols } from './bitnami-variables.ts';
 import { bitnamiFolders, isServiceVariable, mountedFiles } from './image-signs.ts';
 
 export interface KafkaImage extends BitnamiSettings {
   readonly clusterId: string | undefined;
   /** As in Bitnami's image, this id applies only to an empty data folder. */
   readonly newClusterId: string | undefined;
-  /** Names of the variables without a meaning here. */
-  readonly ignored: readonly string[];
 }
 
 type Variables = Record<string, string>;
@@ -171,7 +170,7 @@ export function readKafkaImage(environment: NodeJS.ProcessEnv, root = '/'): Kafk
   });
   return {
     ...bitnami,
-    settings: [...below, ...read.settings, ...bitnami.settings, ...above],
+    settings: [...below, ...read.settings, ...above, ...bitnami.settings],
     clusterId: variables['CLUSTER_ID'] || undefined,
     newClusterId: variables['KAFKA_CLUSTER_ID'] || variables['KAFKA_KRAFT_CLUSTER_ID'] || undefined,
     ignored: [...read.ignored, ...bitnami.ignored],

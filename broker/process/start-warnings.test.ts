@@ -35,6 +35,8 @@ test("keys of other products, of clients, and Kafka's internal and removed keys 
     'cruise.control.metrics.topic',
     'our.plugin.endpoint',
     'log.initial.task.delay.ms',
+    'group.streams.num.warmup.replicas',
+    'ssl.keystore.filename',
     'unstable.api.versions.enable',
     'log.message.format.version',
     'max.request.size',
@@ -63,6 +65,8 @@ for (const [line, problem] of [
   ['confluent.security.event.logger.enable=true', /asks for a protection/],
   ['strimzi.authorization.client.id=kafka', /asks for a protection/],
   ['ldap.java.naming.provider.url=ldap://users', /asks for a protection/],
+  ['confluent.security.revoked.certificate.ids=1', /asks for a protection/],
+  ['tls.only=true', /asks for a protection/],
   ['enable.fips=true', /asks for a protection/],
   ['delegation.token.master.key=secret', /delegation\.token\.master\.key/],
 ] as const)

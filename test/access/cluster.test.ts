@@ -133,3 +133,21 @@ test('nodes that are no super users form no cluster, even if missing rules allow
     /^User:node: .* must be in super\.users$/,
   );
 });
+
+test('the only controller founds its cluster without being a super user only if missing rules allow everything', async () => {
+  for (const isOpen of [true, false]) {
+    const { world, machines } = new ClusterOfThree(1);
+    const settings = [
+      ...memberSettings(1),
+      ...settingsWith('User:admin'),
+      'controller.quorum.bootstrap.servers=10.0.0.1:9093',
+      `allow.everyone.if.no.acl.found=${isOpen}`,
+    ];
+    let hasStarted = false;
+    await world.run(async () => {
+      world.watch(startBroker(machines[0]!, { settings }).then(() => (hasStarted = true)));
+      await world.sleep(10_000);
+    });
+    assert.equal(hasStarted, isOpen);
+  }
+});

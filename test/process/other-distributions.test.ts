@@ -244,11 +244,23 @@ test('one node with the authorizer serves everybody while there are no rules, an
   await stop(broker, 'SIGTERM');
   assert.doesNotMatch(broker.err.join('\n'), /denied/);
 
-  await start(context, 'open', variables);
+  const restarted = await start(context, 'open', variables);
   await withAdmin(client, async (admin) => {
     await assert.rejects(admin.fetchTopicMetadata({ topics: ['orders'] }), {
       type: 'TOPIC_AUTHORIZATION_FAILED',
     });
     assert.equal(await admin.createTopics({ topics: [{ topic: 'other' }] }), true);
+    await admin.createAcls({
+      acl: [{ ...rule, resourceType: AclResourceTypes.CLUSTER, resourceName: 'kafka-cluster' }],
+    });
   });
+  // A rule on the cluster also closes the request with which the node has founded it.
+  const listeners = `PLAINTEXT://${await freeAddress()}`;
+  launch(context, 'late', {
+    ...variables,
+    KAFKA_NODE_ID: '2',
+    KAFKA_PROCESS_ROLES: 'broker',
+    KAFKA_LISTENERS: listeners,
+  });
+  await restarted.until(() => restarted.err.some((line) => /"denied".*"DescribeNode"/.test(line)));
 });

@@ -25,7 +25,7 @@ export const brokerLogConfigDefinitions = [
     default: null,
     importance: 'high',
     scope: 'read-only',
-    documentation: 'Data folders, one per disk.',
+    documentation: 'Data folder. Of several folders, only the first one is used.',
   },
   {
     name: 'log.cleanup.policy',

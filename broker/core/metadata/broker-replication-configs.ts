@@ -108,7 +108,7 @@ export const brokerReplicationConfigDefinitions = [
     importance: 'medium',
     scope: 'read-only',
     documentation:
-      'Name of the listener that other brokers use. If not set, it is the first one that is not for controllers.',
+      'Name of the listener that other brokers use. If not set, it is the first one that is not for controllers, or PLAINTEXT if the first one has neither SSL nor a SASL login for brokers.',
   },
   {
     name: 'auto.leader.rebalance.enable',

@@ -1,5 +1,5 @@
 // The authorizer of a node. It puts a guard before each route. Until `load` is called, it knows no rules and allows only super users, also
-// with `allow.everyone.if.no.acl.found`. The listeners for clients open later.
+// with `allow.everyone.if.no.acl.found`. The listeners for clients open later. cluster-node.ts has the one exception.
 
 import { addressRange } from '../../base/address-range.ts';
 import { assert } from '../../base/assert.ts';
