@@ -12,6 +12,7 @@ import {
   incrementalAlterConfigsRequestResource,
 } from '../broker/protocol/generated/incremental-alter-configs.ts';
 import type { Cluster } from './cluster.ts';
+import type { Connection } from './connection.ts';
 import { ApiError } from './errors.ts';
 
 /** Numbers of the resource types in the protocol. */
@@ -39,12 +40,26 @@ export interface ConfigEntry {
   /** Null for sensitive values, which brokers do not return. */
   readonly value: string | null;
   readonly source: ConfigSource;
+  /** These two are only set with `withSynonyms`. */
+  readonly isSensitive?: boolean;
+  readonly synonyms?: readonly ConfigEntry[];
 }
 
 export interface DescribeConfigsOptions {
   /** By default, a resource with an error is left out. */
   readonly rejectsErrors?: boolean;
+  readonly withSynonyms?: boolean;
 }
+
+const entryOf = ({ name, value }: Omit<ConfigEntry, 'source'>, source: number): ConfigEntry => ({
+  name,
+  value,
+  source: sources[source] ?? 'unknown',
+});
+
+/** Returns the connection to the broker that a resource names. Undefined for any other resource. */
+const ownerOf = (cluster: Cluster, type: ConfigResourceType, name = ''): Promise<Connection> | undefined =>
+  type === 'broker' && /^\d+$/.test(name) ? cluster.node(Number(name)) : undefined;
 
 /** Returns the configuration of each topic, in the order of the response. */
 export const describeTopicConfigs = (
@@ -60,21 +75,24 @@ export async function describeConfigs(
   names: readonly string[],
   options: DescribeConfigsOptions = {},
 ): Promise<Map<string, readonly ConfigEntry[]>> {
-  const connection = await cluster.any();
+  const connection = await (ownerOf(cluster, type, names[0]) ?? cluster.any());
+  const includeSynonyms = options.withSynonyms ?? false;
   const resourceType = resourceTypes[type];
   const resources = names.map((resourceName) =>
     describeConfigsRequestResource({ resourceType, resourceName, configurationKeys: null }),
   );
-  const response = await connection.request(describeConfigsApi, describeConfigsRequest({ resources }));
+  const response = await connection.request(
+    describeConfigsApi,
+    describeConfigsRequest({ resources, includeSynonyms }),
+  );
   const found = new Map<string, readonly ConfigEntry[]>();
   for (const { resourceName, errorCode: code, errorMessage, configs } of response.results) {
     if (code !== errorCode.NONE && options.rejectsErrors === true)
       throw new ApiError(code, resourceName, errorMessage);
     if (code !== errorCode.NONE) continue;
-    const entries = configs.map(({ name, value, configSource }) => ({
-      name,
-      value,
-      source: sources[configSource] ?? 'unknown',
+    const entries = configs.map(({ name, value, configSource, isSensitive, synonyms }) => ({
+      ...entryOf({ name, value }, configSource),
+      ...(includeSynonyms && { isSensitive, synonyms: synonyms.map((one) => entryOf(one, one.source)) }),
     }));
     found.set(resourceName, entries);
   }
@@ -92,6 +110,8 @@ export interface ConfigChange {
 
 export interface AlterConfigsOptions {
   readonly validateOnly?: boolean;
+  /** Sends the change of a broker to that broker, which can check its files. By default, the broker need not run. */
+  readonly atBroker?: boolean;
 }
 
 /** Changes only the given keys of a topic. Rejects with ApiError. */
@@ -131,7 +151,9 @@ export async function alterConfigs(
     resources: [resource],
     validateOnly: options.validateOnly ?? false,
   });
-  const response = await cluster.askAdmin(incrementalAlterConfigsApi, request);
+  const owner = options.atBroker === true ? ownerOf(cluster, type, resourceName) : undefined;
+  const connection = await (owner ?? cluster.admin());
+  const response = await connection.request(incrementalAlterConfigsApi, request);
   const answer = response.responses.find((one) => one.resourceName === resourceName);
   const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
   if (code !== errorCode.NONE) throw new ApiError(code, resourceName, answer?.errorMessage);

@@ -32,6 +32,8 @@ export interface ConsumerOptions {
   readonly readCommitted: boolean;
   /** Called when the records from `from` to before `to` were deleted before they could be read. */
   readonly onGap?: (partition: number, from: number, to: number) => void;
+  /** Called when the caller has processed all batches before `offset`. It also passes markers and aborted batches. */
+  readonly onPosition?: (partition: number, offset: number) => void;
 }
 
 export interface ConsumedBatch {
@@ -64,6 +66,7 @@ export class Consumer {
   /** Failed attempts since the last successful fetch. */
   #attempt = 0;
   #failingSince: number | undefined;
+  #isStopped = false;
 
   constructor(cluster: Cluster, route: TopicRoute, options: ConsumerOptions) {
     this.#cluster = cluster;
@@ -76,14 +79,20 @@ export class Consumer {
     for (const { partition, start, end = Infinity } of ranges) {
       if (start < end) this.#positions.set(partition, { next: start, end });
     }
-    while (this.#positions.size > 0) {
+    while (this.#positions.size > 0 && !this.#isStopped) {
       this.#startFetches();
       const result = await this.#nextResult();
       const batches = await this.#processResult(result);
       // Send the next request before the caller processes these batches.
       if (batches.length > 0) this.#startFetches();
       yield* batches;
+      for (const [partition, { next }] of this.#positions) this.#options.onPosition?.(partition, next);
     }
+  }
+
+  /** Ends `batches` after the next response. */
+  stop(): void {
+    this.#isStopped = true;
   }
 
   /** Sends a fetch to each leader that has none in flight. */

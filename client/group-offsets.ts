@@ -1,4 +1,4 @@
-/** Reads all committed offsets of a group, and commits offsets for a group without members. */
+/** Reads all committed offsets of a group, commits offsets, and deletes them. */
 import type { Long } from '../broker/base/long.ts';
 import { errorCode } from '../broker/protocol/error-codes.ts';
 import {
@@ -7,6 +7,7 @@ import {
   offsetCommitRequestPartition,
   offsetCommitRequestTopic,
 } from '../broker/protocol/generated/offset-commit.ts';
+import { offsetDeleteApi } from '../broker/protocol/generated/offset-delete.ts';
 import {
   offsetFetchApi,
   offsetFetchRequest,
@@ -86,13 +87,14 @@ export interface OffsetToCommit {
 }
 
 /**
- * Commits offsets without a member ID. The coordinator rejects this while the group has members. Returns the errors of single
+ * Commits offsets. Without `member`, the coordinator rejects this while the group has members. Returns the errors of single
  * partitions.
  */
 export function commitOffsets(
   cluster: Cluster,
   groupId: string,
   offsets: readonly OffsetToCommit[],
+  member?: { readonly memberId: string; readonly generationIdOrMemberEpoch: number },
 ): Promise<ApiError[]> {
   return atCoordinator(cluster, groupId, async ({ connection }) => {
     const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([name, places]) =>
@@ -107,7 +109,7 @@ export function commitOffsets(
         ),
       }),
     );
-    const request = offsetCommitRequest({ groupId, topics });
+    const request = offsetCommitRequest({ groupId, topics, ...member });
     const response = await connection.request(offsetCommitApi, request, { versionMax: byNameVersionMax });
     const errors = response.topics.flatMap(({ name, partitions }) =>
       partitions
@@ -119,6 +121,20 @@ export function commitOffsets(
       errors.length === offsets.length ? errors.find(({ code }) => isGroupError(code)) : undefined;
     if (groupError !== undefined) throw new ApiError(groupError.code, `group ${groupId}`);
     return errors;
+  });
+}
+
+/** Deletes the offsets of one topic. Returns the error code of each partition. Rejects with ApiError for an error of the group. */
+export function deleteOffsets(
+  cluster: Cluster,
+  groupId: string,
+  { topic: name, partitions }: { readonly topic: string; readonly partitions: readonly number[] },
+): Promise<Map<number, number>> {
+  const topics = [{ name, partitions: partitions.map((partitionIndex) => ({ partitionIndex })) }];
+  return atCoordinator(cluster, groupId, async ({ connection }) => {
+    const response = await connection.request(offsetDeleteApi, { groupId, topics });
+    if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `group ${groupId}`);
+    return new Map(response.topics[0]?.partitions.map((one) => [one.partitionIndex, one.errorCode]));
   });
 }
 

@@ -9,17 +9,27 @@ import { ApiError } from './errors.ts';
 export type QuotaOwner = Readonly<Partial<Record<'user' | 'client-id' | 'ip', string | null>>>;
 
 /** Returns the quotas of exactly this owner, by key. Rejects with ApiError. */
-export async function describeQuotas(cluster: Cluster, owner: QuotaOwner): Promise<Map<string, number>> {
-  const components = Object.entries(owner).map(([entityType, match]) => ({
+export const describeQuotas = async (cluster: Cluster, owner: QuotaOwner): Promise<Map<string, number>> =>
+  (await listQuotas(cluster, owner))[0]?.quotas ?? new Map();
+
+/** Returns the owners that have exactly the types of `query`. The name `undefined` matches all names. Rejects with ApiError. */
+export async function listQuotas(
+  cluster: Cluster,
+  query: Readonly<Record<string, string | null | undefined>>,
+): Promise<{ readonly owner: QuotaOwner; readonly quotas: Map<string, number> }[]> {
+  const components = Object.entries(query).map(([entityType, match]) => ({
     entityType,
-    matchType: match === null ? 1 : 0,
-    match,
+    matchType: match === undefined ? 2 : match === null ? 1 : 0,
+    match: match ?? null,
   }));
   const connection = await cluster.any();
   const response = await connection.request(describeClientQuotasApi, { components, strict: true });
   if (response.errorCode !== errorCode.NONE)
     throw new ApiError(response.errorCode, 'quotas', response.errorMessage);
-  return new Map(response.entries?.[0]?.values.map(({ key, value }) => [key, value]));
+  return (response.entries ?? []).map(({ entity, values }) => ({
+    owner: Object.fromEntries(entity.map(({ entityType, entityName }) => [entityType, entityName])),
+    quotas: new Map(values.map(({ key, value }) => [key, value])),
+  }));
 }
 
 /** Changes only the given keys; `undefined` removes a quota. Rejects with ApiError. */

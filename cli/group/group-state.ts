@@ -31,7 +31,7 @@ export interface GroupState {
 const lookupsMax = 16;
 const codecs = { crc32c: nodeCrc32c, compression: nodeCompression };
 
-interface Place {
+export interface Place {
   readonly topic: string;
   readonly partition: number;
   committed?: CommittedOffset;
@@ -55,7 +55,7 @@ export async function groupState(
 }
 
 /** Returns all partitions that have a committed offset or an assigned member. */
-function placesOf({ members }: GroupDescription, committed: readonly CommittedOffset[]): Place[] {
+export function placesOf({ members }: GroupDescription, committed: readonly CommittedOffset[]): Place[] {
   const places = new Map<string, Place>();
   const placeOf = (topic: string, partition: number): Place => {
     const key = `${topic}\0${partition}`;

@@ -27,6 +27,15 @@ export function toolSettings(
   return settings.has('config.providers') ? new Map(providedSettings(settings)) : settings;
 }
 
+export const isTrue = (settings: ToolSettings, name: string): boolean =>
+  settings.get(name)?.trim().toLowerCase() === 'true';
+
+/** Refuses settings that would change the result, and that this client lacks. */
+export function rejectSettings(settings: ToolSettings, names: readonly string[]): void {
+  const name = names.find((one) => settings.has(one));
+  if (name !== undefined) throw new UsageError(`Caudal's version of this tool does not support ${name}`);
+}
+
 export function integerSetting(settings: ToolSettings, name: string, fallback: number): number {
   const text = settings.get(name);
   return text === undefined ? fallback : integerOf(name, text.trim());

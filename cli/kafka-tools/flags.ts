@@ -2,6 +2,8 @@
  * Parses a command line like Kafka's tools: `--flag value`, `--flag=value` and `-flag value`. The word after a flag with a value is
  * always its value, so `--shift-by -2` works.
  */
+import { parseJavaProperties, PropertiesError } from '../../broker/os/java-properties.ts';
+import { readTextFile } from '../../broker/os/text-file.ts';
 import { UsageError } from '../terminal/failure.ts';
 
 export interface FlagTable {
@@ -37,7 +39,7 @@ function nameOf(table: FlagTable, typed: string): string {
 export class Flags<Name extends string = string> {
   /** Arguments that belong to no flag. */
   readonly words: string[] = [];
-  readonly #values = new Map<string, string[]>();
+  readonly #given: (readonly [name: string, value: string])[] = [];
 
   constructor(table: FlagTable, given: readonly string[]) {
     for (let at = 0; at < given.length; at++) {
@@ -52,16 +54,21 @@ export class Flags<Name extends string = string> {
       const takesNext = isOptional ? given[at + 1]?.startsWith('-') === false : placeholder !== '';
       const value = attached ?? (takesNext ? given[++at] : '');
       if (value === undefined) throw new UsageError(`Option ${name} requires an argument`);
-      this.#values.set(name, [...(this.#values.get(name) ?? []), value]);
+      this.#given.push([name, value]);
     }
   }
 
   has(name: Name | 'help' | 'version'): boolean {
-    return this.#values.has(name);
+    return this.#given.some(([one]) => one === name);
   }
 
   all(name: Name): readonly string[] {
-    return this.#values.get(name) ?? [];
+    return this.inOrder([name]).map(([, value]) => value);
+  }
+
+  /** Returns the uses of these flags, in the order of the command line. */
+  inOrder(names: readonly Name[]): (readonly [name: string, value: string])[] {
+    return this.#given.filter(([name]) => names.includes(name as Name));
   }
 
   text(name: Name): string | undefined {
@@ -90,6 +97,17 @@ export class Flags<Name extends string = string> {
         return [text.slice(0, at), text.slice(at + 1)];
       }),
     );
+  }
+
+  /** Returns the properties in the file that the flag `file` names. The values of the flag `pairs` replace them. */
+  properties(file: Name, pairs?: Name): Map<string, string> {
+    const path = this.text(file);
+    try {
+      const read = path === undefined ? {} : parseJavaProperties(readTextFile(path));
+      return new Map([...Object.entries(read), ...(pairs === undefined ? [] : this.pairs(pairs))]);
+    } catch (error) {
+      throw error instanceof PropertiesError ? new UsageError(`${path}: ${error.message}`) : error;
+    }
   }
 
   /** Returns the one of `names` that is given, or undefined. Throws if there are more. */

@@ -6,9 +6,9 @@ function hashOf(text: string): number {
   return hash ^ (hash >>> 16);
 }
 
-/** `items` must be all entries of the map, in the order of their insertion. */
-export function inHashOrder<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
-  let buckets = 16;
+/** `items` must be all entries of the map, in the order of their insertion. `capacity` is that of the empty map. */
+export function inHashOrder<T>(items: readonly T[], keyOf: (item: T) => string, capacity = 16): T[] {
+  let buckets = capacity;
   while (items.length > buckets * 0.75) buckets *= 2;
   const bucketOf = (item: T): number => hashOf(keyOf(item)) & (buckets - 1);
   return items.toSorted((left, right) => bucketOf(left) - bucketOf(right));

@@ -8,6 +8,10 @@ import { type KafkaTool, printErrorLine, printLine } from './tool.ts';
 
 const tools: Readonly<Record<KafkaToolName, () => Promise<{ readonly tool: KafkaTool }>>> = {
   'kafka-topics': () => import('./topics.ts'),
+  'kafka-console-producer': () => import('./console-producer.ts'),
+  'kafka-console-consumer': () => import('./console-consumer.ts'),
+  'kafka-consumer-groups': () => import('./consumer-groups.ts'),
+  'kafka-configs': () => import('./configs.ts'),
   'kafka-broker-api-versions': () => import('./broker-api-versions.ts'),
   'kafka-cluster': () => import('./cluster.ts'),
 };

@@ -19,10 +19,9 @@ export function printErrorLine(text: string): void {
   process.stderr.write(`${printable(text)}\n`);
 }
 
+export type ToolRow = readonly (string | number | null)[];
+
 /** Prints a table. Each cell is filled with spaces to the width of its column. */
-export function printRows(
-  widths: readonly number[],
-  rows: readonly (readonly (string | number | null)[])[],
-): void {
+export function printRows(widths: readonly number[], rows: readonly ToolRow[]): void {
   for (const row of rows) printLine(row.map((cell, at) => String(cell).padEnd(widths[at] ?? 0)).join(' '));
 }

@@ -111,7 +111,7 @@ async function writeLines(producer: Producer, input: Readable, options: ProduceO
 }
 
 /** Yields chunks of `input` until it ends or the signal is aborted. */
-async function* stoppable(input: Readable, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+export async function* stoppable(input: Readable, signal: AbortSignal): AsyncGenerator<Uint8Array> {
   const end = (): void => void input.destroy();
   signal.addEventListener('abort', end, { once: true });
   try {

@@ -31,7 +31,15 @@ export class Comparison {
   }
 
   static async start(options?: CaudalOptions): Promise<Comparison> {
-    return new Comparison(...(await Promise.all([startCaudal(options), OfficialTools.start()])));
+    return new Comparison(
+      ...(await Promise.all([
+        startCaudal({
+          ...options,
+          settings: { 'group.initial.rebalance.delay.ms': '0', ...options?.settings },
+        }),
+        OfficialTools.start(),
+      ])),
+    );
   }
 
   words(line: string, side = 'node'): string[] {

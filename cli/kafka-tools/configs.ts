@@ -1,0 +1,149 @@
+/** `kafka-configs`: the settings of topics, brokers and groups, the quotas of users, clients and addresses, and SCRAM credentials. */
+import type { Cluster } from '../../client/cluster.ts';
+import type { ConfigChange } from '../../client/configs.ts';
+import { UsageError } from '../terminal/failure.ts';
+import { connectionFlags, toolSettings, withBrokers } from './connection.ts';
+import type { Flags } from './flags.ts';
+import { alterOwner, type OwnerQuery, printOwners } from './owner-configs.ts';
+import { alterResource, printResources } from './resource-configs.ts';
+import { type KafkaTool, printLine } from './tool.ts';
+
+const configFlags = {
+  ...connectionFlags,
+  describe: '',
+  all: '',
+  alter: '',
+  'add-config': 'KEY=VALUE,KEY=[VALUE,VALUE],...',
+  'add-config-file': 'FILE',
+  'delete-config': 'KEY,...',
+  'entity-type': 'topics|brokers|groups|users|clients|ips',
+  'entity-name': 'NAME',
+  'entity-default': '',
+  topic: 'NAME',
+  broker: 'ID',
+  group: 'ID',
+  user: 'NAME',
+  client: 'ID',
+  ip: 'ADDRESS',
+  'broker-defaults': '',
+  'user-defaults': '',
+  'client-defaults': '',
+  'ip-defaults': '',
+} as const;
+
+type ConfigFlags = Flags<keyof typeof configFlags>;
+
+const entityTypes = ['topic', 'client', 'user', 'broker', 'ip', 'group'] as const;
+
+interface ConfigEntity {
+  readonly type: (typeof entityTypes)[number];
+  /** Null for the default of the type, and undefined for all entities. */
+  readonly name: string | null | undefined;
+}
+
+function entitiesOf(flags: ConfigFlags): readonly [ConfigEntity, ...ConfigEntity[]] {
+  // The order of the command line pairs each type with a name.
+  const names = flags
+    .inOrder(['entity-name', 'entity-default'])
+    .map(([flag, value]) => (flag === 'entity-name' ? value : null));
+  const entities: ConfigEntity[] = flags.all('entity-type').map((plural, at) => {
+    const type = entityTypes.find((one) => `${one}s` === plural);
+    if (type === undefined)
+      throw new UsageError(`--entity-type must be one of ${configFlags['entity-type']}`);
+    return { type, name: names[at] };
+  });
+  if (names.length > entities.length)
+    throw new UsageError('Each --entity-name and --entity-default needs an --entity-type');
+  for (const type of entityTypes) {
+    if (flags.has(type)) entities.push({ type, name: flags.text(type) });
+    if (type !== 'topic' && type !== 'group' && flags.has(`${type}-defaults`))
+      entities.push({ type, name: null });
+  }
+  const [first, ...others] = entities;
+  if (first === undefined) throw new UsageError('At least one entity type must be specified');
+  if (
+    others.length > 0 &&
+    entities
+      .map(({ type }) => type)
+      .sort()
+      .join() !== 'client,user'
+  )
+    throw new UsageError("Only 'users' and 'clients' entity types may be specified together");
+  for (const { type, name } of entities) {
+    if (
+      name === '' ||
+      (name === undefined && flags.has('alter')) ||
+      (name === null && (type === 'topic' || type === 'group'))
+    )
+      throw new UsageError(`An entity name must be specified for ${type}s`);
+    if (type === 'broker' && !/^\d+$/.test(name ?? '0'))
+      throw new UsageError('The name of a broker is its id');
+  }
+  return [first, ...others];
+}
+
+/** Errors do not show the text, because it may have a password. */
+function changeOf(flags: ConfigFlags): ConfigChange {
+  flags.choice(['add-config', 'add-config-file']);
+  const set = flags.properties('add-config-file');
+  // A comma in brackets belongs to the value.
+  for (const pair of flags
+    .text('add-config')
+    ?.split(/,(?![^[]*\])/)
+    .filter((text) => text !== '') ?? []) {
+    const [, key, value] = /^\s*([\w.$-]+)\s*=(.*)$/s.exec(pair) ?? [];
+    if (key === undefined || value === undefined)
+      throw new UsageError(
+        '--add-config takes KEY=VALUE, separated by commas; a value with commas needs brackets',
+      );
+    set.set(
+      key,
+      value
+        .trim()
+        .replace(/^\[(.*)\]$/s, '$1')
+        .trim(),
+    );
+  }
+  const remove = flags.all('delete-config').flatMap((keys) => keys.split(',').map((key) => key.trim()));
+  if (set.size + remove.length === 0)
+    throw new UsageError('--alter needs --add-config, --add-config-file or --delete-config');
+  return { set, remove };
+}
+
+function actionOf(flags: ConfigFlags): (cluster: Cluster) => Promise<void> {
+  const isAlter = flags.action(['describe', 'alter']) === 'alter';
+  flags.onlyWith(['alter'], ['add-config', 'add-config-file', 'delete-config']);
+  const entities = entitiesOf(flags);
+  const [{ type, name }] = entities;
+  const isResource = type === 'topic' || type === 'broker' || type === 'group';
+  const owner: OwnerQuery = Object.fromEntries(
+    entities.map((one) => [one.type === 'client' ? 'client-id' : one.type, one.name]),
+  );
+  if (!isAlter)
+    return (cluster) =>
+      isResource
+        ? printResources(cluster, type, name === null ? '' : name, flags.has('all'))
+        : printOwners(cluster, owner);
+  const change = changeOf(flags);
+  return async (cluster) => {
+    await (isResource
+      ? alterResource(cluster, { type, name: name ?? '' }, change)
+      : alterOwner(cluster, owner, change));
+    printLine(
+      name === null
+        ? `Completed updating default config for ${type}s in the cluster.`
+        : `Completed updating config for ${type} ${name}.`,
+    );
+  };
+}
+
+export const tool: KafkaTool = {
+  summary: 'describes and alters settings, quotas and SCRAM credentials',
+  flags: configFlags,
+  missing: ['bootstrap-controller', 'broker-logger', 'client-metrics'],
+  async run(flags: ConfigFlags) {
+    const action = actionOf(flags);
+    await withBrokers(toolSettings(flags), action);
+    return 0;
+  },
+};
