@@ -14,7 +14,7 @@ before(async () => {
     settings: {
       'group.consumer.min.heartbeat.interval.ms': '100',
       'group.consumer.heartbeat.interval.ms': '200',
-'group.consumer.min.session.timeout.ms': '1000',
+      'group.consumer.min.session.timeout.ms': '1000',
     },
   });
 });
@@ -144,16 +144,26 @@ test('two consumers of a group share the partitions, and one takes over when the
 });
 
 test('a consumer that was paused for longer than its session joins the group again', async () => {
-  const alter = 'kafka-configs --bootstrap-server BROKER --alter --group paused --add-config consumer.session.timeout.ms=';
+  const alter =
+    'kafka-configs --bootstrap-server BROKER --alter --group paused --add-config consumer.session.timeout.ms=';
   assert.equal((await tools.official(`${alter}1500`)).exit, 0);
   await tools.official(`${produce} --topic pauses`, 'before\n');
-  const consumer = new RunningCommand('', tools.words(`kafka-tool ${consume} --topic pauses --group paused --from-beginning`));
+  const consumer = new RunningCommand(
+    '',
+    tools.words(`kafka-tool ${consume} --topic pauses --group paused --from-beginning`),
+  );
   await consumer.untilRead('the first record', (text) => text.includes('before'));
   consumer.child.kill('SIGSTOP');
-  await untilOfficial('kafka-consumer-groups --bootstrap-server BROKER --describe --group paused --state', /Empty/);
+  await untilOfficial(
+    'kafka-consumer-groups --bootstrap-server BROKER --describe --group paused --state',
+    /Empty/,
+  );
   await tools.official(`${alter}45000`);
   consumer.child.kill('SIGCONT');
-  await untilOfficial('kafka-consumer-groups --bootstrap-server BROKER --describe --group paused --state', /Stable/);
+  await untilOfficial(
+    'kafka-consumer-groups --bootstrap-server BROKER --describe --group paused --state',
+    /Stable/,
+  );
   await tools.official(`${produce} --topic pauses`, 'after\n');
   await consumer.untilRead('the second record', (text) => text.includes('after'));
   consumer.child.kill('SIGTERM');

@@ -18,7 +18,14 @@ after(() => tools.close());
 const groups = 'kafka-consumer-groups --bootstrap-server BROKER';
 const configs = 'kafka-configs --bootstrap-server BROKER';
 /** The official tools print rows in the order of a hash table, and warn of a time after the last record. */
-const anyOrder = { tidy: (text: string): string => text.replaceAll(/\nWarn: .*\n/g, '').split('\n').sort().join('\n') };
+const anyOrder = {
+  tidy: (text: string): string =>
+    text
+      .replaceAll(/\nWarn: .*\n/g, '')
+      .split('\n')
+      .sort()
+      .join('\n'),
+};
 
 test('kafka-consumer-groups resets, describes, lists and deletes', async () => {
   const produce =
