@@ -297,3 +297,30 @@ test('native snappy and lz4 survive hostile input', () => {
   assert.equal(child.status, 0, child.stderr);
   assert.ok(Number(child.stdout) > 1000);
 });
+
+test('a missing native package breaks only its own codec, and is not reported as corrupt data', () => {
+  const script = `
+    import { registerHooks } from 'node:module';
+    registerHooks({
+      resolve: (name, context, next) => (name === process.argv[1] ? next('missing-package', context) : next(name, context)),
+    });
+    const { nodeCompression } = await import(${JSON.stringify(import.meta.resolve('./compression.ts'))});
+    const outcome = (promise) => promise.then(() => 'ok', (error) => error.code);
+    const results = {};
+    for (const [name, codec] of Object.entries({ gzip: 1, snappy: 2, lz4: 3, zstd: 4 }))
+      results[name] = await outcome(nodeCompression.compress(codec, Uint8Array.of(7)));
+    results.fromSnappy = await outcome(nodeCompression.decompress(2, Uint8Array.of(1, 0, 7), 10));
+    console.log(JSON.stringify(results));
+  `;
+  const without = (name: string): unknown => {
+    const child = spawnSync(process.execPath, ['--input-type=module', '-e', script, name], {
+      encoding: 'utf8',
+    });
+    assert.equal(child.status, 0, child.stderr);
+    return JSON.parse(child.stdout);
+  };
+  const all = { gzip: 'ok', snappy: 'ok', lz4: 'ok', zstd: 'ok', fromSnappy: 'ok' };
+  const missing = 'ERR_MODULE_NOT_FOUND';
+  assert.deepEqual(without('snappy'), { ...all, snappy: missing, fromSnappy: missing });
+  assert.deepEqual(without('lz4-napi'), { ...all, lz4: missing });
+});

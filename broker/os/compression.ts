@@ -7,11 +7,11 @@
 //   nearly all cases the size is known, and the output is in memory only once.
 // - Every input results in bytes or in a DecompressionError.
 // - The caller must not change `bytes` until the promise settles, since native code reads them.
+// - Each native package is loaded at its first use. If it is missing, only its codec fails, with the error of the import.
 
 import { constants, gunzip, gzip, zstdCompress, zstdDecompress } from 'node:zlib';
 
-import { compressFrame as lz4CompressFrame } from 'lz4-napi';
-import { compress as snappyCompress, uncompress as snappyUncompress } from 'snappy';
+import type * as Snappy from 'snappy';
 
 import type { Compression, CompressionCodec } from '../port/compression.ts';
 import { compressionCodec, DecompressionError } from '../port/compression.ts';
@@ -72,6 +72,10 @@ function unpackError(error: (Error & { code?: string }) | null, maxBytes: number
   return new DecompressionError('corrupt', error.message);
 }
 
+let snappy: Promise<typeof Snappy> | undefined;
+/** A batch has many blocks, and an import for each would be slow. */
+const loadSnappy = (): Promise<typeof Snappy> => (snappy ??= import('snappy'));
+
 async function unpackSnappy(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
   const blocks = snappyBlocks(bytes, maxBytes);
   const pieces: Uint8Array[] = [];
@@ -93,8 +97,9 @@ async function unpackSnappy(bytes: Uint8Array, maxBytes: number): Promise<Uint8A
 }
 
 async function snappyPiece(block: Uint8Array): Promise<Uint8Array> {
+  const { uncompress } = await loadSnappy();
   try {
-    return (await snappyUncompress(block, { asBuffer: true })) as Uint8Array;
+    return (await uncompress(block, { asBuffer: true })) as Uint8Array;
   } catch (error) {
     throw new DecompressionError('corrupt', error instanceof Error ? error.message : 'snappy');
   }
@@ -122,6 +127,7 @@ function pack(call: (done: (error: Error | null, output: Uint8Array) => void) =>
 }
 
 async function packSnappy(bytes: Uint8Array): Promise<Uint8Array> {
+  const { compress: snappyCompress } = await loadSnappy();
   const blocks: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += xerialBlockBytes) {
     blocks.push(await snappyCompress(bytes.subarray(at, at + xerialBlockBytes)));
@@ -155,7 +161,7 @@ async function compress(codec: CompressionCodec, bytes: Uint8Array, level?: numb
     case compressionCodec.snappy:
       return packSnappy(bytes);
     case compressionCodec.lz4:
-      return lz4CompressFrame(bytes);
+      return (await import('lz4-napi')).compressFrame(bytes);
     case compressionCodec.zstd: {
       const params = level === undefined ? {} : { [constants.ZSTD_c_compressionLevel]: level };
       return pack((done) => zstdCompress(bytes, { params, pledgedSrcSize: bytes.length }, done));
