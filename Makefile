@@ -186,7 +186,7 @@ faults: $(INSTALLED)
 	CAUDAL_SEEDS=200 node --test test/operator/broker-cluster.test.ts
 
 ## image: builds a container image
-image: build
+image: $(INSTALLED)
 	node test/env/images.ts node scripts/image.ts $${TAG:-caudal:dev}
 
 ## example-image: builds the image of the producer and the consumer in examples/kubernetes
@@ -213,8 +213,9 @@ deploy: $(INSTALLED)
 undeploy: $(INSTALLED)
 	$(KUBE_TOOLS) helm uninstall $(RELEASE) --namespace $(NAMESPACE) --wait --ignore-not-found
 
-test-image: build
-	node --test test/image/image.test.ts
+## test-image: runs the image by itself, under the Kafka modules of Testcontainers, and in compose files for Kafka's images
+test-image: $(INSTALLED)
+	node --test --test-concurrency=1 test/image/*.test.ts
 
 clean:
 	rm -rf dist build

@@ -20,7 +20,8 @@ build:
             - cli/**
             - bin/**
             - scripts/build.ts
-            - scripts/image.ts
+            - scripts/image*.ts
+            - image/**
             - Dockerfile
             - package-lock.json
           ignore:

@@ -6,7 +6,8 @@
 import { lstat, mkdtemp, readdir, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { stageImage } from '../scripts/image.ts';
+import { stageCode } from '../scripts/image-code.ts';
+import { stagePackages } from '../scripts/image-packages.ts';
 import { kafkaJars } from '../test/env/java.ts';
 import type { PeerName } from '../test/env/peer.ts';
 import { mustRun, run } from '../test/env/process.ts';
@@ -23,7 +24,7 @@ export async function installedBytes(kind: PeerName): Promise<number> {
 async function caudalBytes(): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), 'caudal-size-'));
   try {
-    stageImage(folder);
+    for (const stage of [stageCode, stagePackages]) stage(dirname(import.meta.dirname), folder);
     return (await bytesUnder(folder)) + (await bytesUnder(await realpath(process.execPath)));
   } finally {
     await rm(folder, { recursive: true, force: true });

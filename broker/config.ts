@@ -78,6 +78,7 @@ const commandVariables = new Set([
   'CAUDAL_LOG_LEVEL',
   'CAUDAL_BOOTSTRAP_SERVERS',
   'CAUDAL_QUICKSTART',
+  'CAUDAL_KAFKA_START_LINES',
 ]);
 /** Kubernetes sets these variables in every pod for a Service named `caudal` (or `caudal-...`). They are not settings. */
 const serviceVariable =

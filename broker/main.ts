@@ -1,7 +1,7 @@
 // Runs the broker as a process. `runBroker` resolves when the broker has stopped. If the broker cannot start, it prints one line to
 // stderr and exits with a non-zero code.
 
-import { quickstart, readyLine } from './process/ready-message.ts';
+import { kafkaStartLines, quickstart, readyLine } from './process/ready-message.ts';
 import { BrokerProcess } from './process/broker-process.ts';
 import { replacesKafkaImage } from './process/image-signs.ts';
 import type { KafkaImage } from './process/kafka-image.ts';
@@ -65,6 +65,7 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
   }
   process.stdout.write(readyLine(running.addresses));
   if (process.env['CAUDAL_QUICKSTART'] === '1') process.stdout.write(quickstart(running.addresses));
+  if (process.env['CAUDAL_KAFKA_START_LINES'] === '1') process.stdout.write(kafkaStartLines(running.nodeId));
   running.startTelemetry();
   keepHeapSmall();
   const reason = await ending.requested;

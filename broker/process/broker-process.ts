@@ -173,6 +173,10 @@ export class BrokerProcess {
     return this.#broker && new ClusterSafety(this.#broker);
   }
 
+  get nodeId(): number {
+    return this.#options.loaded.config.nodeId;
+  }
+
   get addresses(): Addresses {
     const { listeners, storage } = this.#broker!;
     return {

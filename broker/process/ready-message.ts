@@ -16,6 +16,12 @@ export function readyLine({ kafka, admin, dataDirectory }: Addresses): string {
   return `caudal ready ${serves.join(' ')} data=${dataDirectory}\n`;
 }
 
+/** Testcontainers and scripts for Kafka's images wait for one of these lines. The start scripts of our image ask for them. */
+export const kafkaStartLines = (nodeId: number): string =>
+  `[BrokerLifecycleManager id=${nodeId}] Transitioning from RECOVERY to RUNNING\n` +
+  `[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)\n` +
+  `[KafkaRaftServer nodeId=${nodeId}] Kafka Server started\n`;
+
 export function quickstart({ kafka: [kafka], admin }: Addresses): string {
   const lines = [
     `  echo hello | bin/caudal produce greetings --bootstrap-server ${kafka}`,

@@ -1,6 +1,6 @@
 /**
- * The image under test, as an archive for the nodes of a cluster. It is built from the output of `make build`, and cached until
- * that changes. The archive also has a later image for upgrades, which differs only in its version. If a Docker engine was started
+ * The image under test, as an archive for the nodes of a cluster. It is cached until the output of `make build` or the
+ * image's files change. The archive also has a later image for upgrades, which differs only in its version. If a Docker engine was started
  * for the build, it is stopped afterwards.
  */
 import { globSync } from 'node:fs';
@@ -37,9 +37,12 @@ USER 1000:1000
 
 /** Returns the path of the archive with both images. */
 export async function imageArchive(): Promise<string> {
-  const inputs = globSync(['dist/**/*.*', 'bin/*', 'Dockerfile', 'package-lock.json', 'scripts/image.ts'], {
-    cwd: repository,
-  });
+  const inputs = globSync(
+    ['dist/**/*.*', 'bin/*', 'image/**/*.sh', 'Dockerfile', 'package-lock.json', 'scripts/image*.ts'],
+    {
+      cwd: repository,
+    },
+  );
   const stamp = await stampOf(
     inputs.toSorted().map((file) => join(repository, file)),
     `${imageName} ${laterDockerfile}`,

@@ -85,7 +85,8 @@ async function installAndStart(): Promise<ChildProcess> {
 function startEngine(logFile: string): ChildProcess {
   const log = openSync(logFile, 'w');
   const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-  const engine = adopt(spawn('dockerd', [], { env, stdio: ['ignore', log, log] }));
+  // Testcontainers names no address for the ports that it publishes.
+  const engine = adopt(spawn('dockerd', ['--ip', '127.0.0.1'], { env, stdio: ['ignore', log, log] }));
   closeSync(log);
   return engine;
 }

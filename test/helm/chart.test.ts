@@ -177,7 +177,7 @@ test(
   options,
   async () => {
     assert.match(await renderText('defaults'), /- --admin=:8080\n/);
-    assert.match(readFileSync(join(root, 'Dockerfile'), 'utf8'), /"--admin", ":9644"/);
+    assert.match(readFileSync(join(root, 'image/launch.sh'), 'utf8'), /--admin :9644/);
   },
 );
 

@@ -1,24 +1,22 @@
 /**
  * The container image: it runs without root and with a read-only file system, serves kcat from outside, and exits on `docker stop`.
- * The test builds it from the output of `make build`. It needs a Docker engine, which test/env/docker-engine.ts starts if possible.
+ * It needs a Docker engine, which test/env/docker-engine.ts starts if possible.
  */
 import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { StartedTestContainer } from 'testcontainers';
 import { GenericContainer, Wait } from 'testcontainers';
-import { buildImage } from '../../scripts/image.ts';
-import { docker, type DockerEngine, ensureDocker, skipWithoutDocker } from '../env/docker-engine.ts';
-import { ensureBaseImage } from '../env/images.ts';
+import manifest from '../../package.json' with { type: 'json' };
+import { docker, type DockerEngine, skipWithoutDocker } from '../env/docker-engine.ts';
 import { installKcat, kcat } from '../env/kcat.ts';
 import { patienceMs } from '../env/patience.ts';
-import { run } from '../env/process.ts';
 import { reservePort } from '../env/reserved-port.ts';
+import { engineWithImage, imageTimeoutMs, testImage as tag } from './test-image.ts';
 
 // Testcontainers would need another image for its cleanup. This suite removes its containers itself.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
 
-const tag = 'caudal:test';
 const brokerPort = 9092;
 const adminPort = 9644;
 const stopSeconds = 10;
@@ -62,17 +60,15 @@ async function statusOf(url: string): Promise<number> {
 
 const skip = await skipWithoutDocker();
 
-suite('the image', { skip, timeout: 600_000 }, () => {
+suite('the image', { skip, timeout: imageTimeoutMs }, () => {
   let engine: DockerEngine;
   let container: StartedTestContainer;
   let address: string;
   let adminAddress: string;
 
   before(async () => {
-    engine = await ensureDocker();
-    await ensureBaseImage();
     await installKcat();
-    buildImage({ tag, quiet: true });
+    engine = await engineWithImage();
     const [port, admin] = [await reservePort(), await reservePort()];
     address = `127.0.0.1:${port}`;
     adminAddress = `127.0.0.1:${admin}`;
@@ -94,13 +90,17 @@ suite('the image', { skip, timeout: 600_000 }, () => {
 
   after(async () => {
     await container?.stop({ removeVolumes: true });
-    await run('docker', ['image', 'rm', '--force', tag]);
     await engine?.stop();
   });
 
   test('runs as user 1000, not as root', async () => {
     const { output } = await container.exec(['id', '-u']);
     assert.equal(output.trim(), '1000');
+  });
+
+  test('Node is process 1, in the version of package.json', async () => {
+    const { output } = await container.exec(['/proc/1/exe', '--version']);
+    assert.equal(output.trim(), `v${manifest.devDependencies.node}`);
   });
 
   test('has compiled code that Node accepts', async () => {
@@ -134,6 +134,21 @@ suite('the image', { skip, timeout: 600_000 }, () => {
     assert.equal(consumed.code, 0, consumed.stderr);
     const read = consumed.stdout.toString().trimEnd().split('\n');
     assert.deepEqual(read.toSorted(), lines.split('\n').toSorted());
+  });
+
+  test('the broker decompresses and compresses with each codec', async () => {
+    // Each topic stores its batches with the next codec, so the broker must convert them.
+    const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
+    const value = 'compressible '.repeat(100);
+    for (const [at, codec] of codecs.entries()) {
+      const config = `compression.type=${codecs[(at + 1) % codecs.length]}`;
+      const create = ['topic', 'create', codec, '--config', config, '--bootstrap-server', address];
+      await docker(['run', '--rm', '--network', 'host', tag, ...create]);
+      const produced = await kcat(['-P', '-b', address, '-t', codec, '-z', codec], { input: value });
+      assert.equal(produced.code, 0, produced.stderr);
+      const consumed = await kcat(['-C', '-b', address, '-t', codec, '-c', '1', '-q']);
+      assert.equal(consumed.stdout.toString(), `${value}\n`, codec);
+    }
   });
 
   test('/livez and /readyz on the admin port return 200', async () => {

@@ -1,6 +1,6 @@
 # Image of the producer and the consumer in this folder. `make example-image` prepares the build context with these files and
 # their Kafka clients, so this build downloads no packages.
-FROM node:26-bookworm-slim
+FROM node:26.10.0-bookworm-slim
 COPY . /app
 WORKDIR /app
 ENV NODE_ENV=production
