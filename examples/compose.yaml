@@ -1,0 +1,28 @@
+# One broker and the topic `orders`. In a clone: docker compose -f examples/compose.yaml up
+# Clients on this machine connect to 127.0.0.1:9092, and other services to kafka:19092. See docs/docker.md.
+services:
+  kafka:
+    image: caudal:0.1.0
+    build: ..
+    ports: ["127.0.0.1:${PORT:-9092}:9092"]
+    volumes: ["data:/var/lib/caudal"]
+    environment:
+      KAFKA_LISTENERS: SERVICES://:19092,HOST://:9092
+      KAFKA_ADVERTISED_LISTENERS: SERVICES://kafka:19092,HOST://127.0.0.1:${PORT:-9092}
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SERVICES:PLAINTEXT,HOST:PLAINTEXT
+      KAFKA_INTER_BROKER_LISTENER_NAME: SERVICES
+    healthcheck:
+      test: ["CMD", "caudal", "topic", "list", "--bootstrap-server", "kafka:19092"]
+      interval: 5s
+      timeout: 30s
+
+  init:
+    image: caudal:0.1.0
+    # The service above builds the image.
+    pull_policy: never
+    depends_on:
+      kafka: { condition: service_healthy }
+    command: kafka-topics --bootstrap-server kafka:19092 --create --if-not-exists --topic orders --partitions 3
+
+volumes:
+  data:
