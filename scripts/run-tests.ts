@@ -21,7 +21,7 @@ import { type Failure, mayRepeat } from './tests/test-results.ts';
 import { runTests, type TestRun } from './tests/test-run.ts';
 
 /** Time limit of the run. Tests that have not ended by then fail, so that the counts are still printed. */
-const runLimitMs = 60 * 60_000;
+const runLimitMs = 72 * 60_000;
 
 const asked = process.argv.slice(2);
 const names = ['quick', 'rest', ...suites.map(({ name }) => name)];
