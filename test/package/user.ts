@@ -63,6 +63,7 @@ export const brokerArguments = (dataDir: string): readonly string[] => [
   'broker',
   `--data-dir=${dataDir}`,
   '--listener=127.0.0.1:0',
+  '--admin=127.0.0.1:0',
 ];
 
 /** The record goes in through stdin and comes out through stdout. Its codec needs a native package. */
