@@ -39,11 +39,12 @@ export class BundleLoader {
   load(name: string): object {
     let exports = this.#exports.get(name);
     if (exports !== undefined) return exports;
+    const filename = join(this.#folder, name);
+    // First, so that a file which is missing during a build can be loaded later.
+    const run = this.#compile(filename, name).runInThisContext() as CommonJsFile;
     // Exports are getters. V8 inlines them only if no other object with the same prototype has getters of the same names.
     exports = Object.create({}) as object;
     this.#exports.set(name, exports);
-    const filename = join(this.#folder, name);
-    const run = this.#compile(filename, name).runInThisContext() as CommonJsFile;
     run(exports, (id) => (id.startsWith('./') ? this.load(id.slice(2)) : this.#requirePackage(id)), filename);
     return exports;
   }
