@@ -2,17 +2,19 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
-import { cp, writeFile } from 'node:fs/promises';
+import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { createRequire, isBuiltin } from 'node:module';
 import { type AddressInfo, createServer } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
 import { mustRun } from '../env/process.ts';
-import { installedPackage } from './installed.ts';
-import { assertWorks, folderFor, started } from './user.ts';
+import { root, trackedFiles } from '../tidy/repository.ts';
+import { installedPackage, npm, userEnv } from './installed.ts';
+import { assertWorks, folderFor, runCaudal, started } from './user.ts';
 
 const installed = await installedPackage();
+const timeoutMs = 600_000;
 
 const filesOf = async (tarball: string): Promise<string[]> =>
   (await mustRun('tar', ['-tzf', tarball])).stdout.toString().trim().split('\n').sort();
@@ -34,6 +36,21 @@ test('the tarball holds only what runs, and is smaller than 10 MB', async () => 
     (path) => statSync(join(installed.packageFolder, path.replace('package/', ''))).size,
   );
   assert.ok(sizes.reduce((sum, size) => sum + size) < 10_000_000);
+});
+
+test('`npm pack` builds first, and packs the same files', async (context) => {
+  const clone = await folderFor(context);
+  for (const { path, text } of trackedFiles().filter((file) => !/^(?:test|bench)\//.test(file.path))) {
+    await mkdir(dirname(join(clone, path)), { recursive: true });
+    await writeFile(join(clone, path), text);
+  }
+  await symlink(join(root, 'node_modules'), join(clone, 'node_modules'));
+  await mkdir(join(clone, 'dist'));
+  await writeFile(join(clone, 'dist/caudal.js'), 'an old build');
+  const name = (await npm(clone, ['pack', '--silent'])).trim();
+  const withoutHashes = async (tarball: string): Promise<string[]> =>
+    (await filesOf(tarball)).map((path) => path.replace(/-[\w-]{8}\.js$/, '')).sort();
+  assert.deepEqual(await withoutHashes(join(clone, name)), await withoutHashes(installed.tarball));
 });
 
 test('each package that the bundle loads is installed with it', () => {
@@ -100,4 +117,27 @@ test('the operator starts, and connects to the server of its kubeconfig', async 
   assert.match(await (await fetch(`http://${operator.address('admin')}/metrics`)).text(), /^process_/m);
   operator.child.kill('SIGTERM');
   assert.equal(await operator.ended, 0);
+});
+
+test("`import 'caudal'` and `require('caudal')` find the test library", async () => {
+  const script =
+    "import('caudal').then((found) => console.log(typeof found.startBroker, typeof require('caudal').startBroker))";
+  const { stdout } = await mustRun('node', ['--eval', script], {
+    cwd: installed.folder,
+    env: userEnv,
+    timeoutMs,
+  });
+  assert.equal(stdout.toString(), 'function function\n');
+});
+
+test('`npm install -g --ignore-scripts` gives a working `caudal`, which needs npm only at its first start', async (context) => {
+  const cwd = await folderFor(context);
+  await npm(cwd, ['install', '--global', '--ignore-scripts', '--prefix', cwd, installed.tarball]);
+  const words = [join(cwd, 'bin/caudal')] as const;
+  const first = await runCaudal({ words, cwd, env: { XDG_CACHE_HOME: cwd } }, ['--version']);
+  assert.equal(first.code, 0, first.stderr);
+  assert.match(first.stdout.toString(), /^[\d.]+\n$/);
+  const offline = { XDG_CACHE_HOME: cwd, npm_config_offline: 'true', npm_config_cache: join(cwd, 'empty') };
+  await assertWorks(context, { words, cwd, env: offline });
+  assert.ok(!existsSync(join(cwd, 'lib/node_modules/caudal/runtime')));
 });
