@@ -7,7 +7,7 @@ async function viaKafkaJsApi(producer, consumer, subscription, topic) {
     await producer.send({ topic, messages: [{ value: topic }] });
     await consumer.connect();
     await consumer.subscribe(subscription);
-    let running;
+    let running = Promise.resolve();
     const value = await new Promise((resolve, reject) => {
       running = consumer.run({ eachMessage: async ({ message }) => resolve(String(message.value)) }).catch(reject);
     });
