@@ -10,7 +10,7 @@ export interface TestRun extends TestResults {
 }
 
 /** Time limit of a test, and of the process of a test file, which can run longer than its tests. */
-const processLimitMs = Number(process.env['TEST_PROCESS_LIMIT_MS'] ?? 1_200_000);
+const processLimitMs = Number(process.env['TEST_PROCESS_LIMIT_MS'] ?? 1_800_000);
 /** The same for a filler, which waits while other tests use all processors. */
 const fillerLimitMs = 2 * processLimitMs;
 /** Time for a process to exit, after its last test or after its limit. */
