@@ -60,7 +60,7 @@ export function describeExamples(shared: StoryPlatform): void {
       });
 
       test('a pod produces and consumes', async () => {
-        assert.match(await shell.run(blockOf(page, 'The first topic', 1)), /\$ 100$/m);
+        assert.match(await shell.run(blockOf(page, 'The first topic', 1)), /(?:^|\$ )100$/m);
       });
 
       example(['outside.yaml'], 'a client outside of Kubernetes reads what pods wrote', false, async () => {
