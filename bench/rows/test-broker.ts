@@ -61,6 +61,8 @@ export const testBroker: Experiment = {
       unit: 'ms',
       metric: 'start in a test to first record of a group',
       target: { ratio: 'at most', value: 0.05 },
+      limit:
+        '`startBroker` takes more than four fifths of the time. It starts two Node processes one after the other, `caudal dev` and the broker, and then creates the topic.',
     },
   ],
   run: async (side) => {
