@@ -4,7 +4,7 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 SHELL := /bin/bash
 DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
-SOURCES := $(shell find broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
+SOURCES := $(shell find common broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 
 .PHONY: add-release flink partitions faults folds worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
@@ -41,7 +41,7 @@ test-all:
 
 ## kubernetes: installs the Kubernetes programs for the tests into the cache, before any test timeout starts
 kubernetes: $(INSTALLED)
-	@node test/env/kubernetes/binaries.ts >/dev/null || echo "the Kubernetes programs could not be installed; the tests that need them are skipped with the reason"
+	@node test/support/kubernetes/binaries.ts >/dev/null || echo "the Kubernetes programs could not be installed; the tests that need them are skipped with the reason"
 
 ## e2e: end-to-end tests on Kubernetes: the chart, the examples, the documented commands, and faults under load. For another cluster:
 ## KUBECONFIG=... IMAGE=repository:tag EXAMPLE_IMAGE=repository:tag
@@ -52,8 +52,8 @@ e2e: build $(if $(OTHER_CLUSTER),,kubernetes)
 ## e2e-all: the same with all examples, then all faults with one and with three brokers, and 50 random orders of creation, scaling and deletion
 e2e-all:
 	CAUDAL_E2E_ALL=1 $(MAKE) e2e
-	$(OTHER_CLUSTER) node --test --test-concurrency=1 test/e2e/long/*.ts
-	CAUDAL_SEEDS=50 node --test test/operator/any-order.test.ts
+	$(OTHER_CLUSTER) node --test --test-concurrency=1 test/kubernetes/e2e/long/*.ts
+	CAUDAL_SEEDS=50 node --test test/kubernetes/operator/any-order.test.ts
 
 ## suite: runs some suites, such as `make suite SUITES="unit crash"`
 suite: build
@@ -84,51 +84,51 @@ generate: $(INSTALLED)
 	node scripts/chart-files.ts
 	node scripts/reference-docs.ts
 
-## golden: generates the test vectors in test/golden with Kafka's Java classes, and records its answers on transactions and access rules
+## golden: generates the test vectors in test/clients/golden with Kafka's Java classes, and records its answers on transactions and access rules
 golden: $(INSTALLED)
-	node test/golden/vectors.ts
-	node test/transactions/comparison/answers.ts
-	node test/access/comparison/answers.ts
+	node test/clients/golden/vectors.ts
+	node test/process/transactions/comparison/answers.ts
+	node test/clients/access/comparison/answers.ts
 
-## add-release: lists everything that COMMIT (default HEAD) offers; from then on, test/releases holds all later code to it
+## add-release: lists everything that COMMIT (default HEAD) offers; from then on, test/process/releases holds all later code to it
 add-release: $(INSTALLED)
-	node test/releases/add-release.ts $(COMMIT)
+	node test/process/releases/add-release.ts $(COMMIT)
 
-## helm-golden: renders the chart to test/helm/golden, after a change of a template
+## helm-golden: renders the chart to test/kubernetes/helm/golden, after a change of a template
 helm-golden: $(INSTALLED)
-	node test/helm/write-golden.ts
+	node test/kubernetes/helm/write-golden.ts
 
 ## conformance: runs all group scenarios with all clients, and writes the table in docs/protocol-matrix.md
 conformance: build
-	CAUDAL_WRITE_TABLE=1 node --test test/conformance/matrix.test.ts
+	CAUDAL_WRITE_TABLE=1 node --test test/clients/conformance/matrix.test.ts
 
 ## conformance-cluster: runs them on three brokers, while one at a time is killed
 conformance-cluster: build
-	CAUDAL_SCENARIO=. node --test test/conformance/cluster-matrix.test.ts
+	CAUDAL_SCENARIO=. node --test test/clients/conformance/cluster-matrix.test.ts
 
 ## conformance-security: connects each client by TLS, mutual TLS and each SASL mechanism
 conformance-security: build
-	CAUDAL_SECURITY=. node --test test/conformance/security.test.ts
+	CAUDAL_SECURITY=. node --test test/clients/conformance/security.test.ts
 
 ## logins: sends 300,000 damaged logins, and measures the latency of a client beside 10,000 failing logins a minute
 logins: build
-	CAUDAL_LOGINS=300000 node --test test/sasl/before-login.test.ts
-	node --test test/sasl/failing-logins.ts
+	CAUDAL_LOGINS=300000 node --test test/sim/sasl/before-login.test.ts
+	node --test test/process/sasl/failing-logins.ts
 
 ## partitions: five real clients use a topic that grows and folds, while a broker is killed in each phase; then under load, and the control run without order
 partitions: build
-	CAUDAL_PARTITIONS=full node --test test/cluster/partition-count.test.ts
-	CAUDAL_PARTITIONS=load node --test test/cluster/partition-count.test.ts
-	CAUDAL_PARTITIONS=bestEffort node --test test/cluster/partition-count.test.ts
+	CAUDAL_PARTITIONS=full node --test test/clients/cluster/partition-count.test.ts
+	CAUDAL_PARTITIONS=load node --test test/clients/cluster/partition-count.test.ts
+	CAUDAL_PARTITIONS=bestEffort node --test test/clients/cluster/partition-count.test.ts
 
 .PHONY: installs
 ## installs: tests `npm install -g` from git, and the package on Node 24.12 and Node 12
 installs: build
-	node --test test/package/long-installs.ts
+	node --test test/process/package/long-installs.ts
 
 ## flink: tests the exactly-once sink of Apache Flink
 flink: build
-	node --test test/ecosystem/flink/sink.ts
+	node --test test/clients/ecosystem/flink/sink.ts
 
 ## bench: compares Caudal with Apache Kafka, and writes bench/RESULTS.md; ROWS=1,5,9 PAIRS=3 for a part
 bench: build
@@ -143,26 +143,26 @@ bench-smoke: build
 
 ## fuzz: sends five million invalid frames
 fuzz: build
-	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test broker/protocol/decode-fuzz.test.ts
-	CAUDAL_FRAMES=5000000 node --test test/hostile/frames.test.ts
+	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/decode-fuzz.test.ts
+	CAUDAL_FRAMES=5000000 node --test test/process/hostile/frames.test.ts
 
 ## chaos: kills a broker 300 times while real clients use it, and runs chaos-cluster
 chaos: chaos-cluster
-	CAUDAL_ROUNDS=2 node --test test/cluster/faults.test.ts
-	CAUDAL_KILLS=300 node --test test/chaos/kill.test.ts
-	CAUDAL_RECOVERY_MB=2048 node --test test/chaos/recovery.test.ts
-	CAUDAL_MINUTES=30 node --test test/cluster/transaction-chain.test.ts
-	CAUDAL_RECORDS=100000 node --test test/cluster/franz-go.test.ts
+	CAUDAL_ROUNDS=2 node --test test/clients/cluster/faults.test.ts
+	CAUDAL_KILLS=300 node --test test/clients/chaos/kill.test.ts
+	CAUDAL_RECOVERY_MB=2048 node --test test/process/chaos/recovery.test.ts
+	CAUDAL_MINUTES=30 node --test test/clients/cluster/transaction-chain.test.ts
+	CAUDAL_RECORDS=100000 node --test test/clients/cluster/franz-go.test.ts
 
 ## chaos-cluster: causes faults of the network, processes and disks of 3 and 5 brokers; MINUTES=120 repeats that for two hours
 chaos-cluster: build
 	for ((run = 0; run < 2 || SECONDS < 60 * $${MINUTES:-0}; run++)); do \
-		CAUDAL_BROKERS=$$((3 + run % 2 * 2)) CAUDAL_ROUNDS=2 node --test test/cluster/network-faults.test.ts || exit; \
+		CAUDAL_BROKERS=$$((3 + run % 2 * 2)) CAUDAL_ROUNDS=2 node --test test/clients/cluster/network-faults.test.ts || exit; \
 	done
 
 ## cuts: tests 16,000 power cuts on the simulated disk
 cuts: $(INSTALLED)
-	CAUDAL_CUTS=16000 CAUDAL_SEED=$${SEED:-1} node --test test/crash/store-crash.test.ts
+	CAUDAL_CUTS=16000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/crash/store-crash.test.ts
 
 ## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, with random faults
 worlds: $(INSTALLED)
@@ -182,12 +182,12 @@ hours: $(INSTALLED)
 
 ## faults: tests the operator with 200,000 faults of API server, network and processes
 faults: $(INSTALLED)
-	CAUDAL_FAULTS=200000 CAUDAL_SEED=$${SEED:-1} node --test test/operator/faulty/faults.test.ts
-	CAUDAL_SEEDS=200 node --test test/operator/broker-cluster.test.ts
+	CAUDAL_FAULTS=200000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/operator/faulty/faults.test.ts
+	CAUDAL_SEEDS=200 node --test test/sim/operator/broker-cluster.test.ts
 
 ## image: builds a container image
 image: $(INSTALLED)
-	node test/env/images.ts node scripts/image.ts $${TAG:-caudal:dev}
+	node test/support/programs/images.ts node scripts/image.ts $${TAG:-caudal:dev}
 
 ## example-image: builds the image of the producer and the consumer in examples/kubernetes
 example-image: $(INSTALLED)
@@ -196,10 +196,10 @@ example-image: $(INSTALLED)
 	npm query '#kafkajs, #@platformatic/kafka, #@platformatic/kafka *' \
 	  | node -p 'JSON.parse(fs.readFileSync(0)).map(({ location }) => location).join("\n")' | tar -cf - -T - | tar -xf - -C build/example
 	echo '{ "type": "module" }' > build/example/package.json
-	node test/env/images.ts docker build --tag $${TAG:-caudal-example:dev} build/example
+	node test/support/programs/images.ts docker build --tag $${TAG:-caudal-example:dev} build/example
 
 # Uses kubectl and helm of this machine, or else those of the tests.
-KUBE_TOOLS = PATH="$$PATH:$$(node test/env/kubernetes/tools.ts)"
+KUBE_TOOLS = PATH="$$PATH:$$(node test/support/kubernetes/tools.ts)"
 NAMESPACE ?= caudal
 RELEASE ?= caudal
 
@@ -215,7 +215,7 @@ undeploy: $(INSTALLED)
 
 ## test-image: runs the image by itself, under the Kafka modules of Testcontainers, and in compose files for Kafka's images
 test-image: $(INSTALLED)
-	node --test --test-concurrency=1 test/image/*.test.ts
+	node --test --test-concurrency=1 test/clients/image/*.test.ts
 
 clean:
 	rm -rf dist build

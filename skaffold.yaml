@@ -14,6 +14,7 @@ build:
         buildCommand: make image TAG=$IMAGE
         dependencies:
           paths:
+            - common/**
             - broker/**
             - client/**
             - operator/**

@@ -8,34 +8,34 @@
  * code, except the methods that poll until the error has passed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { crc32c } from '../broker/base/crc32c.ts';
-import { systemClientPorts } from '../broker/os/client-ports.ts';
-import { errorName } from '../broker/protocol/error-codes.ts';
+import { crc32c } from '../common/base/hash/crc32c.ts';
+import { systemClientPorts } from '../common/os/client-ports.ts';
+import { errorName } from '../common/protocol/error-codes.ts';
 import {
   alterPartitionReassignmentsApi,
   alterPartitionReassignmentsRequest,
-} from '../broker/protocol/generated/alter-partition-reassignments.ts';
+} from '../common/protocol/generated/alter-partition-reassignments.ts';
 import {
   createTopicsApi,
   type CreateTopicsRequestAssignment,
   createTopicsRequestAssignment,
   createTopicsRequestTopic,
-} from '../broker/protocol/generated/create-topics.ts';
-import { deleteTopicsApi, deleteTopicsRequest } from '../broker/protocol/generated/delete-topics.ts';
-import { findCoordinatorApi, findCoordinatorRequest } from '../broker/protocol/generated/find-coordinator.ts';
+} from '../common/protocol/generated/create-topics.ts';
+import { deleteTopicsApi, deleteTopicsRequest } from '../common/protocol/generated/delete-topics.ts';
+import { findCoordinatorApi, findCoordinatorRequest } from '../common/protocol/generated/find-coordinator.ts';
 import {
   incrementalAlterConfigsApi,
   incrementalAlterConfigsRequestResource,
-} from '../broker/protocol/generated/incremental-alter-configs.ts';
-import { listOffsetsApi, listOffsetsRequestPartition } from '../broker/protocol/generated/list-offsets.ts';
+} from '../common/protocol/generated/incremental-alter-configs.ts';
+import { listOffsetsApi, listOffsetsRequestPartition } from '../common/protocol/generated/list-offsets.ts';
 import {
   offsetFetchApi,
   offsetFetchRequest,
   offsetFetchRequestTopic2,
-} from '../broker/protocol/generated/offset-fetch.ts';
-import { produceApi, produceRequest, produceRequestTopicData } from '../broker/protocol/generated/produce.ts';
-import { crcStart, setBatchCrc } from '../broker/protocol/record-batch.ts';
-import { encodeBatch } from '../broker/protocol/record.ts';
+} from '../common/protocol/generated/offset-fetch.ts';
+import { produceApi, produceRequest, produceRequestTopicData } from '../common/protocol/generated/produce.ts';
+import { crcStart, setBatchCrc } from '../common/protocol/record-batch.ts';
+import { encodeBatch } from '../common/protocol/record.ts';
 import { Connection } from '../client/connection.ts';
 
 const answerLimitMs = 120_000;

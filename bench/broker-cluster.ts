@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../client/cluster.ts';
 import { KafkaClientError } from '../client/errors.ts';
-import { describeQuorum } from '../client/quorum-description.ts';
-import { describeTopics } from '../client/topics.ts';
-import { ownClient } from '../test/env/own-client.ts';
+import { describeQuorum } from '../client/admin/quorum-description.ts';
+import { describeTopics } from '../client/admin/topics.ts';
+import { ownClient } from '../test/support/own-client.ts';
 import type { Broker } from './broker.ts';
 
 const pollMs = 10;

@@ -1,5 +1,5 @@
 /** A running broker of either kind: creates topics for a regime, and connects admin clients. */
-import type { Peer, PeerName } from '../test/env/peer.ts';
+import type { Peer, PeerName } from '../test/support/peer.ts';
 import { AdminClient } from './admin-client.ts';
 
 /** Where records must be before the broker acknowledges them. */

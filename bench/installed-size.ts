@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { stageCode } from '../scripts/image-code.ts';
 import { stagePackages } from '../scripts/image-packages.ts';
-import { kafkaJars } from '../test/env/java.ts';
-import type { PeerName } from '../test/env/peer.ts';
-import { mustRun, run } from '../test/env/process.ts';
+import { kafkaJars } from '../test/support/programs/java.ts';
+import type { PeerName } from '../test/support/peer.ts';
+import { mustRun, run } from '../test/support/process.ts';
 
 /** Parts of a JDK that a Java runtime does not have. */
 const developmentOnly = ['jmods', 'include', 'man', 'lib/src.zip', 'lib/ct.sym', 'demo'];

@@ -10,9 +10,9 @@ import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { installPackage } from '../test/env/debian-package.ts';
-import { buildGo } from '../test/env/go.ts';
-import { adopt, mustRun, stopChild } from '../test/env/process.ts';
+import { installPackage } from '../test/support/programs/debian-package.ts';
+import { buildGo } from '../test/support/programs/go.ts';
+import { adopt, mustRun, stopChild } from '../test/support/process.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
 const sourceFolder = join(here, 'load');

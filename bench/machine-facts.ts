@@ -1,8 +1,8 @@
 /** Facts about the machine, printed above the results. */
 import { readFile } from 'node:fs/promises';
 import { cpus, release, totalmem } from 'node:os';
-import { kafkaVersion } from '../test/env/java.ts';
-import { run } from '../test/env/process.ts';
+import { kafkaVersion } from '../test/support/programs/java.ts';
+import { run } from '../test/support/process.ts';
 import { produceLoad, withFloor } from './load-tools.ts';
 
 export interface Floor {

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { mustRun } from '../test/env/process.ts';
+import { mustRun } from '../test/support/process.ts';
 import type { Experiment } from './experiment.ts';
 import { experiments } from './experiments.ts';
 import { keep, keptFiles, reportOf, scratchFolder } from './kept-results.ts';

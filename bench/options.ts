@@ -8,7 +8,7 @@
  * - SHARE=1: factor for the number of groups, members, commits and restarts; less than 1 only for smoke tests
  * - SIDES=kafka,caudal: the brokers to compare, theirs first
  */
-import type { PeerName } from '../test/env/peer.ts';
+import type { PeerName } from '../test/support/peer.ts';
 
 export interface Options {
   /** Undefined: all rows. */

@@ -4,11 +4,11 @@
  * Experiments use only this class, so the benchmark can be tested with the same kind of broker on both sides. Each side has at most
  * one long-lived, warmed-up broker, and one such cluster of three brokers. Experiments that need a new process start their own.
  */
-import { startCaudal } from '../test/env/caudal.ts';
-import { CaudalCluster } from '../test/env/caudal-cluster.ts';
-import { KafkaCluster } from '../test/env/kafka-cluster.ts';
-import { startKafka } from '../test/env/kafka-peer.ts';
-import type { Peer, PeerName } from '../test/env/peer.ts';
+import { startCaudal } from '../test/support/caudal.ts';
+import { CaudalCluster } from '../test/support/caudal-cluster.ts';
+import { KafkaCluster } from '../test/support/programs/kafka-cluster.ts';
+import { startKafka } from '../test/support/programs/kafka-peer.ts';
+import type { Peer, PeerName } from '../test/support/peer.ts';
 import { Broker, type Durability, type RegimeConfigs } from './broker.ts';
 import { BrokerCluster } from './broker-cluster.ts';
 

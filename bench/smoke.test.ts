@@ -8,9 +8,9 @@ import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
-import { skipWithoutApiServer } from '../test/env/kubernetes/packages.ts';
-import { run } from '../test/env/process.ts';
-import { skipWithout } from '../test/env/toolchain.ts';
+import { skipWithoutApiServer } from '../test/support/kubernetes/packages.ts';
+import { run } from '../test/support/process.ts';
+import { skipWithout } from '../test/support/toolchain.ts';
 import { experiments } from './experiments.ts';
 import {
   fetchLoad,

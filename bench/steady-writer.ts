@@ -3,13 +3,13 @@
  * success. It retries at once, so the result is the time of the brokers, not a back-off of the client.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nodeCrc32c } from '../broker/os/checksum.ts';
+import { nodeCrc32c } from '../common/os/checksum.ts';
 import { encodeProduceBatch } from '../client/batch-encoder.ts';
 import type { Cluster } from '../client/cluster.ts';
 import { KafkaClientError } from '../client/errors.ts';
 import { sendProduce } from '../client/produce-request.ts';
 import type { TopicRoute } from '../client/route.ts';
-import { ownClient } from '../test/env/own-client.ts';
+import { ownClient } from '../test/support/own-client.ts';
 
 /** Pause after a success, and after a failure. */
 const pauseMs = 5;

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startBroker } from '../test/sim/sim-broker.ts';
-import { SimWorld } from '../test/sim/sim-world.ts';
+import { startBroker } from '../test/sim/world/sim-broker.ts';
+import { SimWorld } from '../test/sim/world/sim-world.ts';
 
 test('a stop closes the partition logs and releases the folder, even if the metadata log fails to close', async () => {
   const world = new SimWorld(1);

@@ -3,23 +3,23 @@
 // be flat or nested. All problems are collected, so that one start reports all of them, each with its key, its source and the most
 // similar valid key. This module reads no file: the caller passes the parsed tree.
 
-import { brokerConfigDefinition, brokerConfigs } from './core/metadata/config-tables.ts';
-import type { BrokerConfig } from './core/metadata/config-tables.ts';
+import { brokerConfigDefinition, brokerConfigs } from './core/config/config-tables.ts';
+import type { BrokerConfig } from './core/config/config-tables.ts';
 import {
   brokerConfigProblem,
   brokerConfigsProblem,
   nearestBrokerConfigName,
-} from './core/metadata/config-validation.ts';
-import { effectiveBrokerConfig, noConfigLayers } from './core/metadata/effective-config.ts';
-import type { BrokerConfigLayers } from './core/metadata/effective-config.ts';
-import { type ClusterConfig, clusterConfig, controllerNames } from './core/metadata/controller-config.ts';
-import { asksForProtection, isAboutSecurity, isForeignKey } from './core/metadata/foreign-settings.ts';
-import { fromKafkaSpelling, listenersOfOldKeys } from './core/metadata/kafka-spellings.ts';
-import type { HostPort, ListenerAddress } from './core/metadata/listener-config.ts';
-import { advertisedProblem, parseHostPort, parseListeners } from './core/metadata/listener-config.ts';
-import { clientAuthProblem, protocolOf, protocolProblem } from './core/metadata/listener-protocols.ts';
-import { nearestName } from './core/metadata/nearest-name.ts';
-import type { UserScramCredentialRecord } from './protocol/generated/record/user-scram-credential-record.ts';
+} from './core/config/config-validation.ts';
+import { effectiveBrokerConfig, noConfigLayers } from './core/config/effective-config.ts';
+import type { BrokerConfigLayers } from './core/config/effective-config.ts';
+import { type ClusterConfig, clusterConfig, controllerNames } from './core/config/controller-config.ts';
+import { asksForProtection, isAboutSecurity, isForeignKey } from './core/config/foreign-settings.ts';
+import { fromKafkaSpelling, listenersOfOldKeys } from './core/config/kafka-spellings.ts';
+import type { HostPort, ListenerAddress } from './core/config/listener-config.ts';
+import { advertisedProblem, parseHostPort, parseListeners } from './core/config/listener-config.ts';
+import { clientAuthProblem, protocolOf, protocolProblem } from './core/config/listener-protocols.ts';
+import { nearestName } from './core/config/nearest-name.ts';
+import type { UserScramCredentialRecord } from '../common/protocol/generated/record/user-scram-credential-record.ts';
 
 /** The settings of the broker are invalid. `message` has one problem per line. */
 export class ConfigError extends Error {

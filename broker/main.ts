@@ -5,15 +5,15 @@ import { kafkaStartLines, quickstart, readyLine } from './process/ready-message.
 import { BrokerProcess } from './process/broker-process.ts';
 import { replacesKafkaImage } from './process/image-signs.ts';
 import type { KafkaImage } from './process/kafka-image.ts';
-import { requireIdentity, storedNodeId } from './log/log-dir.ts';
+import { requireIdentity, storedNodeId } from './log/files/log-dir.ts';
 import { nodeDisk } from './os/disk.ts';
 import { keepHeapSmall } from './os/heap.ts';
-import { watchSignals } from './os/shutdown.ts';
-import type { Logger, LogLevel } from './port/logger.ts';
+import { watchSignals } from '../common/os/shutdown.ts';
+import type { Logger, LogLevel } from '../common/port/logger.ts';
 import { reportStartError } from './process/start-error.ts';
 import { checkUnusedSettings } from './process/start-warnings.ts';
 import { type BrokerArguments, loadSettings } from './process/settings.ts';
-import { createLogger } from './telemetry/logs.ts';
+import { createLogger } from '../common/telemetry/logs.ts';
 
 /** The arguments of the command line. */
 export type { BrokerArguments } from './process/settings.ts';

@@ -1,14 +1,14 @@
-// All external dependencies of one broker. Production passes the adapters of broker/os, a simulation passes its own.
+// All external dependencies of one broker. Production passes the adapters of common/os, a simulation passes its own.
 
-import type { Crc32c } from './port/checksum.ts';
-import type { Clock } from './port/clock.ts';
-import type { Compression } from './port/compression.ts';
-import type { Cryptography } from './port/cryptography.ts';
-import type { Disk } from './port/disk.ts';
-import type { Logger } from './port/logger.ts';
-import type { Network } from './port/network.ts';
-import type { Random } from './port/random.ts';
-import type { Timers } from './port/timers.ts';
+import type { Crc32c } from '../common/port/checksum.ts';
+import type { Clock } from '../common/port/clock.ts';
+import type { Compression } from '../common/port/compression.ts';
+import type { Cryptography } from '../common/port/cryptography.ts';
+import type { Disk } from '../common/port/disk.ts';
+import type { Logger } from '../common/port/logger.ts';
+import type { Network } from '../common/port/network.ts';
+import type { Random } from '../common/port/random.ts';
+import type { Timers } from '../common/port/timers.ts';
 
 export interface BrokerPorts {
   readonly clock: Clock;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { removeFolder, temporaryFolder } from '../test/env/process.ts';
+import { removeFolder, temporaryFolder } from '../test/support/process.ts';
 import { BundleLoader } from './bundle-loader.ts';
 
 test('a file that was missing is loaded when it is back', async (context) => {

@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { crc32c } from '../broker/base/crc32c.ts';
-import { encodeBatch } from '../broker/protocol/record.ts';
-import { attribute, crcStart, setBatchCrc } from '../broker/protocol/record-batch.ts';
+import { crc32c } from '../common/base/hash/crc32c.ts';
+import { encodeBatch } from '../common/protocol/record.ts';
+import { attribute, crcStart, setBatchCrc } from '../common/protocol/record-batch.ts';
 import { AbortedFilter } from './aborted.ts';
 import { splitBatches } from './batch-decoder.ts';
 

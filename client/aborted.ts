@@ -3,8 +3,8 @@
  * These are the batches of a producer from the first offset of the aborted transaction to its abort marker. `accepts` must be
  * called for all batches in offset order.
  */
-import { isTransactionalBatch } from '../broker/protocol/record-batch.ts';
-import { markerIn } from '../broker/protocol/transaction-marker.ts';
+import { isTransactionalBatch } from '../common/protocol/record-batch.ts';
+import { markerIn } from '../common/protocol/transaction-marker.ts';
 import type { FetchedBatch } from './batch-decoder.ts';
 
 export interface AbortedTransaction {

@@ -2,14 +2,14 @@
  * Version negotiation. The client sends ApiVersions in its newest version. A broker that does not support this version returns
  * UNSUPPORTED_VERSION in version 0 of the response, with the versions that it supports. Then the client sends the request again.
  */
-import { errorCode } from '../broker/protocol/error-codes.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
 import {
   type ApiVersionsResponse,
   apiVersionsApi,
   readApiVersionsResponse,
-} from '../broker/protocol/generated/api-versions.ts';
-import { Reader } from '../broker/protocol/reader.ts';
-import type { Api } from '../broker/protocol/schema.ts';
+} from '../common/protocol/generated/api-versions.ts';
+import { Reader } from '../common/protocol/reader.ts';
+import type { Api } from '../common/protocol/schema.ts';
 
 export interface VersionRange {
   readonly min: number;

@@ -6,10 +6,10 @@
  * - The decompressed size is bounded.
  * - Records are decoded lazily, so a header with a wrong, very large record count costs nothing.
  */
-import type { Crc32c } from '../broker/port/checksum.ts';
-import { type Compression, compressionCodec, DecompressionError } from '../broker/port/compression.ts';
-import { ProtocolError } from '../broker/protocol/protocol-error.ts';
-import { batchPayload, decodeRecords, type KafkaRecord } from '../broker/protocol/record.ts';
+import type { Crc32c } from '../common/port/checksum.ts';
+import { type Compression, compressionCodec, DecompressionError } from '../common/port/compression.ts';
+import { ProtocolError } from '../common/protocol/protocol-error.ts';
+import { batchPayload, decodeRecords, type KafkaRecord } from '../common/protocol/record.ts';
 import {
   batchBytes,
   batchCodec,
@@ -21,7 +21,7 @@ import {
   crcStart,
   currentMagic,
   isControlBatch,
-} from '../broker/protocol/record-batch.ts';
+} from '../common/protocol/record-batch.ts';
 import { CorruptBatchError } from './errors.ts';
 
 /** Maximum decompressed size of a batch. */

@@ -1,8 +1,8 @@
 /** Encodes record batches for Produce. Records are stored uncompressed if compression does not make them smaller. */
-import type { Crc32c } from '../broker/port/checksum.ts';
-import { type Compression, compressionCodec, type CompressionName } from '../broker/port/compression.ts';
-import { encodeRecords, headerFor, type KafkaRecord, type RecordHeader } from '../broker/protocol/record.ts';
-import { buildBatch, crcStart, setBatchCrc } from '../broker/protocol/record-batch.ts';
+import type { Crc32c } from '../common/port/checksum.ts';
+import { type Compression, compressionCodec, type CompressionName } from '../common/port/compression.ts';
+import { encodeRecords, headerFor, type KafkaRecord, type RecordHeader } from '../common/protocol/record.ts';
+import { buildBatch, crcStart, setBatchCrc } from '../common/protocol/record-batch.ts';
 
 export interface NewRecord {
   readonly key: Uint8Array | null;

@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { crc32c } from '../broker/base/crc32c.ts';
-import { Prng } from '../broker/base/prng.ts';
-import { nodeCompression } from '../broker/os/compression.ts';
-import type { CompressionName } from '../broker/port/compression.ts';
-import { crcStart, placeBatch, setBatchCrc } from '../broker/protocol/record-batch.ts';
-import { freshSeed } from '../test/env/seed.ts';
+import { crc32c } from '../common/base/hash/crc32c.ts';
+import { Prng } from '../common/base/prng.ts';
+import { nodeCompression } from '../common/os/compression.ts';
+import type { CompressionName } from '../common/port/compression.ts';
+import { crcStart, placeBatch, setBatchCrc } from '../common/protocol/record-batch.ts';
+import { freshSeed } from '../test/support/seed.ts';
 import { openBatch, splitBatches } from './batch-decoder.ts';
 import { encodeProduceBatch, type NewRecord } from './batch-encoder.ts';
 import { CorruptBatchError } from './errors.ts';

@@ -6,15 +6,15 @@
  * - No connection is opened after `close`.
  * - `route` always requests fresh metadata. Callers cache the result.
  */
-import { addressOf, type Endpoint } from '../broker/port/network.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
+import { addressOf, type Endpoint } from '../common/port/network.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
 import {
   metadataApi,
   metadataRequest,
   metadataRequestTopic,
   type MetadataResponse,
-} from '../broker/protocol/generated/metadata.ts';
-import type { Api } from '../broker/protocol/schema.ts';
+} from '../common/protocol/generated/metadata.ts';
+import type { Api } from '../common/protocol/schema.ts';
 import { Connection, type ConnectionOptions, type RequestOptions } from './connection.ts';
 import { ApiError, ClientClosedError, ConnectionError, PartitionError } from './errors.ts';
 import type { ClientPorts } from './ports.ts';

@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Prng } from '../broker/base/prng.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
-import { apiVersionsApi, apiVersionsResponse } from '../broker/protocol/generated/api-versions.ts';
+import { Prng } from '../common/base/prng.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
+import { apiVersionsApi, apiVersionsResponse } from '../common/protocol/generated/api-versions.ts';
 import {
   metadataApi,
   metadataRequest,
@@ -14,11 +14,11 @@ import {
   metadataResponseBroker,
   metadataResponsePartition,
   metadataResponseTopic,
-} from '../broker/protocol/generated/metadata.ts';
-import { deleteTopicsApi, deleteTopicsRequest } from '../broker/protocol/generated/delete-topics.ts';
-import { Writer } from '../broker/protocol/writer.ts';
-import { patienceMs } from '../test/env/patience.ts';
-import { freshSeed } from '../test/env/seed.ts';
+} from '../common/protocol/generated/metadata.ts';
+import { deleteTopicsApi, deleteTopicsRequest } from '../common/protocol/generated/delete-topics.ts';
+import { Writer } from '../common/protocol/writer.ts';
+import { patienceMs } from '../test/support/patience.ts';
+import { freshSeed } from '../test/support/seed.ts';
 import { Connection } from './connection.ts';
 import {
   BadResponseError,
@@ -33,7 +33,7 @@ import {
   type Reply,
   scriptedPorts,
   versionsAnswer,
-} from '../test/env/scripted-broker.ts';
+} from '../test/support/scripted-broker.ts';
 
 const endpoint = { host: 'scripted', port: 9092 };
 const options = { clientId: 'test', connectTimeoutMs: patienceMs, requestTimeoutMs: patienceMs };

@@ -1,14 +1,14 @@
 /**
- * A connection to a broker with negotiated API versions and typed requests, responses and errors. broker/peer/peer-connection.ts
+ * A connection to a broker with negotiated API versions and typed requests, responses and errors. common/peer/peer-connection.ts
  * matches responses to requests, and has the timeouts and bounds.
  */
-import { version as softwareVersion } from '../broker/base/version.ts';
-import { PeerConnection, PeerError, type PeerPorts } from '../broker/peer/peer-connection.ts';
-import { addressOf, ConnectError, type Endpoint } from '../broker/port/network.ts';
-import { apiVersionsApi, apiVersionsRequest } from '../broker/protocol/generated/api-versions.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
-import { ProtocolError } from '../broker/protocol/protocol-error.ts';
-import type { Api } from '../broker/protocol/schema.ts';
+import { version as softwareVersion } from '../common/base/version.ts';
+import { PeerConnection, PeerError, type PeerPorts } from '../common/peer/peer-connection.ts';
+import { addressOf, ConnectError, type Endpoint } from '../common/port/network.ts';
+import { apiVersionsApi, apiVersionsRequest } from '../common/protocol/generated/api-versions.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
+import { ProtocolError } from '../common/protocol/protocol-error.ts';
+import type { Api } from '../common/protocol/schema.ts';
 import {
   commonVersion,
   olderVersion,

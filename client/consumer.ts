@@ -7,9 +7,9 @@
  * - Each leader has at most one response that is being processed, and one request in flight.
  * - After a leader change or a lost connection, reading continues within the retry timeout. Other errors end the stream.
  */
-import { sleep } from '../broker/port/timers.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
-import type { Crc32c } from '../broker/port/checksum.ts';
+import { sleep } from '../common/port/timers.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
+import type { Crc32c } from '../common/port/checksum.ts';
 import { AbortedFilter } from './aborted.ts';
 import { type FetchedBatch, splitBatches } from './batch-decoder.ts';
 import type { Cluster } from './cluster.ts';

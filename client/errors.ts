@@ -2,8 +2,8 @@
  * Error types of the client. All are operating errors: their message has the address, API or resource that a user needs. The
  * application catches them in one place.
  */
-import type { ConnectErrorCode } from '../broker/port/network.ts';
-import { errorName, isRetriable } from '../broker/protocol/error-codes.ts';
+import type { ConnectErrorCode } from '../common/port/network.ts';
+import { errorName, isRetriable } from '../common/protocol/error-codes.ts';
 
 /** Base class of all errors of the client. */
 export abstract class KafkaClientError extends Error {

@@ -1,12 +1,12 @@
 /** Sends a Fetch request without a fetch session to a leader, and returns one result per partition. */
-import { errorCode } from '../broker/protocol/error-codes.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
 import {
   fetchApi,
   fetchRequest,
   fetchRequestPartition,
   fetchRequestTopic,
-} from '../broker/protocol/generated/fetch.ts';
-import { wholeRecordBytes } from '../broker/protocol/writer.ts';
+} from '../common/protocol/generated/fetch.ts';
+import { wholeRecordBytes } from '../common/protocol/writer.ts';
 import type { AbortedTransaction } from './aborted.ts';
 import type { Cluster } from './cluster.ts';
 import { ApiError } from './errors.ts';

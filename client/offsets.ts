@@ -1,12 +1,12 @@
 /** Looks up offsets with ListOffsets: the start or end of a log, or the first record at or after a timestamp. */
-import { errorCode } from '../broker/protocol/error-codes.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
 import {
   listOffsetsApi,
   listOffsetsRequest,
   listOffsetsRequestPartition,
   listOffsetsRequestTopic,
   type ListOffsetsResponsePartition,
-} from '../broker/protocol/generated/list-offsets.ts';
+} from '../common/protocol/generated/list-offsets.ts';
 import type { Cluster } from './cluster.ts';
 import { PartitionError } from './errors.ts';
 import { byLeader } from './route.ts';

@@ -1,12 +1,12 @@
 /** One Produce request to one leader, with the result of each batch. */
-import { errorCode } from '../broker/protocol/error-codes.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
 import {
   produceApi,
   produceRequest,
   produceRequestPartitionData,
   produceRequestTopicData,
   type ProduceResponse,
-} from '../broker/protocol/generated/produce.ts';
+} from '../common/protocol/generated/produce.ts';
 import type { Cluster } from './cluster.ts';
 import { KafkaClientError, PartitionError } from './errors.ts';
 import { hasTopicId, type TopicRoute } from './route.ts';

@@ -8,10 +8,10 @@
  * - The first error that cannot be retried ends the producer. All later calls reject with it.
  * - With acks=all, the producer is idempotent (KIP-98): a retried batch is stored once.
  */
-import { sleep } from '../broker/port/timers.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
-import { initProducerIdApi, initProducerIdRequest } from '../broker/protocol/generated/init-producer-id.ts';
-import type { CompressionName } from '../broker/port/compression.ts';
+import { sleep } from '../common/port/timers.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
+import { initProducerIdApi, initProducerIdRequest } from '../common/protocol/generated/init-producer-id.ts';
+import type { CompressionName } from '../common/port/compression.ts';
 import { type BatchCodecs, encodeProduceBatch, type NewRecord, recordBytesBound } from './batch-encoder.ts';
 import type { Cluster } from './cluster.ts';
 import { ApiError, KafkaClientError } from './errors.ts';

@@ -1,7 +1,7 @@
 /** Finds the timestamp of the first record at or after an offset. */
-import type { Crc32c } from '../broker/port/checksum.ts';
-import type { Compression } from '../broker/port/compression.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
+import type { Crc32c } from '../common/port/checksum.ts';
+import type { Compression } from '../common/port/compression.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
 import { openBatch, splitBatches } from './batch-decoder.ts';
 import type { Cluster } from './cluster.ts';
 import { sendFetch } from './fetch-request.ts';

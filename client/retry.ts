@@ -1,5 +1,5 @@
 /** Retries with exponential back-off until a deadline. Errors that are not retriable are thrown at once. */
-import { sleep } from '../broker/port/timers.ts';
+import { sleep } from '../common/port/timers.ts';
 import { KafkaClientError } from './errors.ts';
 import type { ClientPorts } from './ports.ts';
 

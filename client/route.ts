@@ -1,8 +1,8 @@
 /** The leaders of the partitions of a topic, from a Metadata response. */
-import type { TopicId } from '../broker/base/brand.ts';
-import { zeroUuid } from '../broker/base/uuid.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
-import type { MetadataResponse } from '../broker/protocol/generated/metadata.ts';
+import type { TopicId } from '../common/base/brand.ts';
+import { zeroUuid } from '../common/base/uuid.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
+import type { MetadataResponse } from '../common/protocol/generated/metadata.ts';
 import { ApiError } from './errors.ts';
 
 export interface PartitionRoute {

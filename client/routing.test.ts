@@ -3,40 +3,40 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { crc32c } from '../broker/base/crc32c.ts';
-import { errorCode } from '../broker/protocol/error-codes.ts';
-import { allApis } from '../broker/protocol/generated/all.ts';
-import { apiVersionsApi } from '../broker/protocol/generated/api-versions.ts';
+import { crc32c } from '../common/base/hash/crc32c.ts';
+import { errorCode } from '../common/protocol/error-codes.ts';
+import { allApis } from '../common/protocol/generated/all.ts';
+import { apiVersionsApi } from '../common/protocol/generated/api-versions.ts';
 import {
   fetchApi,
   type FetchRequest,
   fetchResponse,
   fetchResponsePartition,
   fetchResponseResponse,
-} from '../broker/protocol/generated/fetch.ts';
-import { initProducerIdApi, initProducerIdResponse } from '../broker/protocol/generated/init-producer-id.ts';
+} from '../common/protocol/generated/fetch.ts';
+import { initProducerIdApi, initProducerIdResponse } from '../common/protocol/generated/init-producer-id.ts';
 import {
   metadataApi,
   metadataResponse,
   metadataResponseBroker,
   metadataResponsePartition,
   metadataResponseTopic,
-} from '../broker/protocol/generated/metadata.ts';
+} from '../common/protocol/generated/metadata.ts';
 import {
   produceApi,
   type ProduceRequest,
   produceResponse,
   produceResponsePartitionResponse,
   produceResponseResponse,
-} from '../broker/protocol/generated/produce.ts';
-import { encodeBatch } from '../broker/protocol/record.ts';
+} from '../common/protocol/generated/produce.ts';
+import { encodeBatch } from '../common/protocol/record.ts';
 import {
   batchBaseSequence,
   batchRecordsCount,
   crcStart,
   setBatchCrc,
-} from '../broker/protocol/record-batch.ts';
-import { uuidFromBytes } from '../broker/base/uuid.ts';
+} from '../common/protocol/record-batch.ts';
+import { uuidFromBytes } from '../common/base/uuid.ts';
 import { Cluster } from './cluster.ts';
 import { Consumer } from './consumer.ts';
 import { ApiError } from './errors.ts';
@@ -47,8 +47,8 @@ import {
   type Reply,
   scriptedPorts,
   versionsAnswer,
-} from '../test/env/scripted-broker.ts';
-import { patienceMs } from '../test/env/patience.ts';
+} from '../test/support/scripted-broker.ts';
+import { patienceMs } from '../test/support/patience.ts';
 
 const topicId = uuidFromBytes(Uint8Array.from({ length: 16 }, (_, index) => index + 1));
 

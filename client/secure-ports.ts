@@ -3,10 +3,10 @@ import {
   parseSecurityProtocol,
   securityProtocols,
   type SecuritySettings,
-} from '../broker/base/security-protocol.ts';
-import { SaslSettingsError } from '../broker/peer/sasl/mechanisms.ts';
-import { secureNetwork, type SecurityPorts } from '../broker/peer/secure-network.ts';
-import { TlsError } from '../broker/port/network.ts';
+} from '../common/base/security-protocol.ts';
+import { SaslSettingsError } from '../common/peer/sasl/mechanisms.ts';
+import { secureNetwork, type SecurityPorts } from '../common/peer/secure-network.ts';
+import { TlsError } from '../common/port/network.ts';
 import { SettingsError } from './errors.ts';
 import type { ClientPorts } from './ports.ts';
 

@@ -3,24 +3,24 @@
  * on stderr. After such an error, or a lost lease, the exit code is not zero.
  */
 import { hostname } from 'node:os';
-import { systemClock } from '../broker/os/clock.ts';
-import { watchSignals } from '../broker/os/shutdown.ts';
-import { systemRandom } from '../broker/os/random.ts';
-import { systemTimers } from '../broker/os/timers.ts';
-import { version } from '../broker/base/version.ts';
-import { addressOf, ListenError } from '../broker/port/network.ts';
-import type { LogLevel } from '../broker/port/logger.ts';
-import { createLogger } from '../broker/telemetry/logs.ts';
-import { watchProcess } from '../broker/telemetry/process-metrics.ts';
-import { prometheusText } from '../broker/telemetry/prometheus.ts';
+import { systemClock } from '../common/os/clock.ts';
+import { watchSignals } from '../common/os/shutdown.ts';
+import { systemRandom } from '../common/os/random.ts';
+import { systemTimers } from '../common/os/timers.ts';
+import { version } from '../common/base/version.ts';
+import { addressOf, ListenError } from '../common/port/network.ts';
+import type { LogLevel } from '../common/port/logger.ts';
+import { createLogger } from '../common/telemetry/logs.ts';
+import { watchProcess } from '../common/telemetry/process-metrics.ts';
+import { prometheusText } from '../common/telemetry/prometheus.ts';
 import { type HttpEndpoint, openEndpoint } from './os/http-endpoint.ts';
 import { HttpsTransport } from './os/https-transport.ts';
 import { KubeAccess, type KubeConfigChoice, KubeConfigError } from './os/kube-config.ts';
 import { withKubernetes } from './process/one-time-tasks.ts';
 import { type ControllerOptions, createControllers } from './process/controllers.ts';
 import { OperatorProcess } from './process/operator-process.ts';
-import { TaskError, installDefinitions } from './runtime/definitions.ts';
-import { cleanUpForUninstall } from './runtime/uninstall-cleanup.ts';
+import { TaskError, installDefinitions } from './runtime/installation/definitions.ts';
+import { cleanUpForUninstall } from './runtime/installation/uninstall-cleanup.ts';
 import { KubeError, type ObjectKey } from './runtime/kubernetes.ts';
 
 /** Options from the command line. */

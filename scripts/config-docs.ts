@@ -4,8 +4,8 @@ import {
   type ConfigDefinition,
   meaningOf,
   type OverridableConfigDefinition,
-} from '../broker/core/metadata/config-definition.ts';
-import { brokerConfigs, groupConfigs, topicConfigs } from '../broker/core/metadata/config-tables.ts';
+} from '../broker/core/config/config-definition.ts';
+import { brokerConfigs, groupConfigs, topicConfigs } from '../broker/core/config/config-tables.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
 
 function validText({ valid }: ConfigDefinition): string {

@@ -7,10 +7,10 @@ import { dirname, join } from 'node:path';
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-import { layerOf } from '../test/tidy/layers.ts';
+import { layerOf } from '../test/rules/tidy/layers.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const mapped = /^(broker|client|operator|cli|scripts|bench|test|examples)\/.*\.ts$/;
+const mapped = /^(common|broker|client|operator|cli|scripts|bench|test|examples)\/.*\.ts$/;
 const leftOut = /\.test\.ts$|\.contract\.ts$|\/generated\/|\/vectors\//;
 
 /** Returns the first sentence of the header. */

@@ -1,4 +1,4 @@
-// `make generate`: writes broker/protocol/generated/ from broker/protocol/schema/. `--check` only compares, and fails if a file is
+// `make generate`: writes common/protocol/generated/ from common/protocol/schema/. `--check` only compares, and fails if a file is
 // missing, stale or has no schema. The folders api and record have Kafka's schemas, own and own-record have ours.
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { generate } from './protocol-codegen.ts';
 import { parseSchema, type Schema } from './protocol-grammar.ts';
 
-const protocol = join(dirname(fileURLToPath(import.meta.url)), '../broker/protocol');
+const protocol = join(dirname(fileURLToPath(import.meta.url)), '../common/protocol');
 const camel = (name: string): string => name.charAt(0).toLowerCase() + name.slice(1);
 
 function registry(entries: ReadonlyArray<{ schema: Schema; module: string }>): string {
@@ -38,7 +38,7 @@ export function generateAll(): Map<string, string> {
   const entries: Array<{ schema: Schema; module: string }> = [];
   for (const kind of ['api', 'record', 'own', 'own-record'] as const) {
     for (const name of readdirSync(join(protocol, 'schema', kind)).sort()) {
-      const source = `broker/protocol/schema/${kind}/${name}`;
+      const source = `common/protocol/schema/${kind}/${name}`;
       const schema = parseSchema(readFileSync(join(protocol, 'schema', kind, name), 'utf8'), source);
       const module = (kind.endsWith('record') ? 'record/' : '') + name.replace(/\.schema$/, '');
       if (!kind.startsWith('own')) entries.push({ schema, module });

@@ -1,7 +1,7 @@
 /** `make image`: runs `docker build` with the version and the commit for the labels, and with the npm registry of this machine. */
 import { spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
-import { version } from '../broker/base/version.ts';
+import { version } from '../common/base/version.ts';
 
 export interface ImageOptions {
   /** Repository and tag of the result. */

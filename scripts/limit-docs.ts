@@ -1,15 +1,16 @@
 /**
- * The tables of limits in docs/limits-and-differences.md, from broker/limits.ts: the current values, with the comments of their
+ * The tables of limits in docs/limits-and-differences.md, from the two `limits.ts`: the current values, with the comments of their
  * declarations.
  */
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import * as limits from '../broker/limits.ts';
+import { connectionLimits } from '../common/peer/limits.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
 
-const source = join(dirname(fileURLToPath(import.meta.url)), '../broker/limits.ts');
+const sources = ['../common/peer/limits.ts', '../broker/limits.ts'].map(
+  (path) => new URL(path, import.meta.url),
+);
 
 interface Bound {
   readonly names: string[];
@@ -39,7 +40,7 @@ function valueText(name: string, value: number): string {
 }
 
 function body(): string {
-  const all = bounds(readFileSync(source, 'utf8'));
+  const all = sources.flatMap((source) => bounds(readFileSync(source, 'utf8')));
   const section = (title: string, values: Readonly<Record<string, unknown>>): string => {
     const rows = all.flatMap(({ names, comment }) => {
       const mine = names.filter((name) => typeof values[name] === 'number');
@@ -50,7 +51,7 @@ function body(): string {
     return `## ${title}\n\n${table(['Name', 'Value', 'Meaning'], rows)}\n`;
   };
   return [
-    section('Limits of connections', { ...limits.connectionLimits }),
+    section('Limits of connections', { ...connectionLimits }),
     section('Limits of logins', { ...limits.loginLimits }),
     section('Limits of storage', { ...limits.storageLimits }),
     section('Other limits', { ...limits }),

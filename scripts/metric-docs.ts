@@ -1,18 +1,18 @@
 /** docs/metrics.md: every metric of a broker and of the operator, from the tables of their definitions. */
-import type { MetricDefinition } from '../broker/base/metrics.ts';
+import type { MetricDefinition } from '../common/base/metrics.ts';
 import {
   cleanerMetrics,
   endpointMetrics,
   partitionMetrics,
-  processMetrics,
   storageMetrics,
   topicMetrics,
-} from '../broker/port/broker-metrics.ts';
-import { quorumMetrics, replicationMetrics } from '../broker/port/cluster-metrics.ts';
-import { foldMetrics } from '../broker/port/fold-metrics.ts';
-import { groupMetrics } from '../broker/port/group-metrics.ts';
-import { quotaMetrics } from '../broker/port/quota-metrics.ts';
-import { transactionMetrics } from '../broker/port/transaction-metrics.ts';
+} from '../broker/observe/tables/broker-metrics.ts';
+import { quorumMetrics, replicationMetrics } from '../broker/observe/tables/cluster-metrics.ts';
+import { processMetrics } from '../common/telemetry/process-metric-table.ts';
+import { foldMetrics } from '../broker/observe/tables/fold-metrics.ts';
+import { groupMetrics } from '../broker/observe/tables/group-metrics.ts';
+import { quotaMetrics } from '../broker/observe/tables/quota-metrics.ts';
+import { transactionMetrics } from '../broker/observe/tables/transaction-metrics.ts';
 import {
   clientMetrics,
   eventMetrics,

@@ -4,11 +4,11 @@
  */
 import { Broker } from '../broker/broker.ts';
 import { loadConfig } from '../broker/config.ts';
-import { allApis } from '../broker/protocol/generated/all.ts';
-import type { AnyApi } from '../broker/protocol/schema.ts';
-import type { AnyRoute } from '../broker/server/api/route.ts';
+import { allApis } from '../common/protocol/generated/all.ts';
+import type { AnyApi } from '../common/protocol/schema.ts';
+import type { AnyRoute } from '../broker/server/route.ts';
 import { noTraffic } from '../broker/server/traffic.ts';
-import { SimWorld } from '../test/sim/sim-world.ts';
+import { SimWorld } from '../test/sim/world/sim-world.ts';
 import { type GeneratedPage, table } from './generated-page.ts';
 
 /** The dispatch table of a broker with default settings. */

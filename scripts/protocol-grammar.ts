@@ -1,4 +1,4 @@
-// The grammar of broker/protocol/schema/**/*.schema, one file per API or persisted record:
+// The grammar of common/protocol/schema/**/*.schema, one file per API or persisted record:
 //
 //   # description
 //   api Fetch 1                       name, key            (record files: `record OffsetCommitKey 1`, type id optional)

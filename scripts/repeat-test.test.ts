@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { removeFolder, run, temporaryFolder } from '../test/env/process.ts';
+import { removeFolder, run, temporaryFolder } from '../test/support/process.ts';
 import { failedTests } from './repeat-test.ts';
 
 test('a failed test is reported with its suites, and a suite that failed by itself is reported alone', () => {

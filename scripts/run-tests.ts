@@ -5,16 +5,16 @@
  *   node scripts/run-tests.ts NAME...    whole suites by name (scripts/tests/suites.ts)
  *   node scripts/run-tests.ts FILE...    single test files
  *
- * A failed test fails the run, and a broken guarantee of the product (test/env/violation.ts) ends it at once. A file runs a second time
- * only if each of its failures is a named fault of the machine (test/env/machine-fault.ts). It then runs alone and with the same seed,
+ * A failed test fails the run, and a broken guarantee of the product (test/support/violation.ts) ends it at once. A file runs a second time
+ * only if each of its failures is a named fault of the machine (test/support/machine-fault.ts). It then runs alone and with the same seed,
  * at the end, and the summary names the fault.
  *
  * NO_SKIPS=1 makes a skipped test a failure, for machines on which everything is installed. TEST_TOTALS names a file in which
  * consecutive runs add up their counts.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { loadPerProcessor, overloadPerProcessor } from '../test/env/machine-fault.ts';
-import { freshSeed, propertySeed } from '../test/env/seed.ts';
+import { loadPerProcessor, overloadPerProcessor } from '../test/support/machine-fault.ts';
+import { freshSeed, propertySeed } from '../test/support/seed.ts';
 import { thisMachine, withFillers } from './tests/side-by-side.ts';
 import { jobsOf, suites, type TestJob } from './tests/suites.ts';
 import { type Failure, mayRepeat } from './tests/test-results.ts';

@@ -6,8 +6,8 @@ import { once } from 'node:events';
 import { Agent, createServer as createHttpServer, request, type Server as HttpServer } from 'node:http';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
-import { adminPort } from '../../operator/broker-cluster/names.ts';
-import type { CaudalPeer } from '../../test/env/caudal.ts';
+import { adminPort } from '../../operator/broker-cluster/objects/names.ts';
+import type { CaudalPeer } from '../../test/support/caudal.ts';
 
 export class BrokerFront {
   /** Derived from the process ID, so that benchmarks and tests that run at the same time do not conflict. */

@@ -12,16 +12,21 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { bootstrapName, podHost, podName, statefulSetName } from '../../operator/broker-cluster/names.ts';
+import {
+  bootstrapName,
+  podHost,
+  podName,
+  statefulSetName,
+} from '../../operator/broker-cluster/objects/names.ts';
 import { conditionOf } from '../../operator/runtime/conditions.ts';
 import { type BrokerCluster, brokerClusters } from '../../operator/runtime/resources.ts';
-import { OperatorCommand } from '../../test/env/caudal-operator.ts';
-import { type CaudalPeer, startCaudal } from '../../test/env/caudal.ts';
-import { type ApiServer, apiServer } from '../../test/env/kubernetes/api-server.ts';
-import { kubectl } from '../../test/env/kubernetes/tools.ts';
-import { removeFolder, stopChild, temporaryFolder } from '../../test/env/process.ts';
-import { Administrator } from '../../test/operator/administrator.ts';
-import { NodeStandIn } from '../../test/operator/node-stand-in.ts';
+import { OperatorCommand } from '../../test/support/caudal-operator.ts';
+import { type CaudalPeer, startCaudal } from '../../test/support/caudal.ts';
+import { type ApiServer, apiServer } from '../../test/support/kubernetes/api-server.ts';
+import { kubectl } from '../../test/support/kubernetes/tools.ts';
+import { removeFolder, stopChild, temporaryFolder } from '../../test/support/process.ts';
+import { Administrator } from '../../test/kubernetes/operator/administrator.ts';
+import { NodeStandIn } from '../../test/kubernetes/operator/node-stand-in.ts';
 import { BrokerFront } from './broker-front.ts';
 
 export const namespace = 'bench';

@@ -5,8 +5,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
-import { kubernetesTools } from '../../test/env/kubernetes/tools.ts';
-import { adopt, stopChild } from '../../test/env/process.ts';
+import { kubernetesTools } from '../../test/support/kubernetes/tools.ts';
+import { adopt, stopChild } from '../../test/support/process.ts';
 
 const columns = 'NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status';
 const restartDelayMs = 200;

@@ -1,9 +1,9 @@
 /** Row 49: the cost of SASL and of 10,000 access rules for the smallest Produce request. Each side has one broker with both, and an open one. */
-import { rule, withAuthorizer } from '../../test/access/rules.ts';
-import { ownClient } from '../../test/env/own-client.ts';
-import { reservePort } from '../../test/env/reserved-port.ts';
-import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
-import { createAcls } from '../../client/acls.ts';
+import { rule, withAuthorizer } from '../../test/sim/access/rules.ts';
+import { ownClient } from '../../test/support/own-client.ts';
+import { reservePort } from '../../test/support/reserved-port.ts';
+import { jaasLine } from '../../common/peer/sasl/jaas.ts';
+import { createAcls } from '../../client/admin/acls.ts';
 import type { Broker } from '../broker.ts';
 import type { Experiment, Size } from '../experiment.ts';
 import { produceLoad } from '../load-tools.ts';

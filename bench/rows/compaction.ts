@@ -1,7 +1,7 @@
 /** Row 25: speed of the compaction of one partition. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { segmentSizesIn } from '../../test/env/log-bytes.ts';
-import { partitionFolders } from '../../test/env/peer.ts';
+import { segmentSizesIn } from '../../test/support/log-bytes.ts';
+import { partitionFolders } from '../../test/support/peer.ts';
 import type { Experiment } from '../experiment.ts';
 import { produceLoad } from '../load-tools.ts';
 import { OwnBrokers } from '../own-brokers.ts';

@@ -5,15 +5,21 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { nodeCrc32c } from '../../broker/os/checksum.ts';
+import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { Producer } from '../../client/producer.ts';
-import { laterImage } from '../../test/e2e/image.ts';
-import { Kube } from '../../test/e2e/kube.ts';
-import { platform } from '../../test/e2e/platform.ts';
-import { operatorPod } from '../../test/e2e/pods.ts';
-import { bootstrapOf, brokerCluster, consumerGroup, topic, untilWhole } from '../../test/e2e/resources.ts';
-import { ownClient } from '../../test/env/own-client.ts';
-import { patienceMs } from '../../test/env/patience.ts';
+import { laterImage } from '../../test/kubernetes/e2e/image.ts';
+import { Kube } from '../../test/kubernetes/e2e/kube.ts';
+import { platform } from '../../test/kubernetes/e2e/platform.ts';
+import { operatorPod } from '../../test/kubernetes/e2e/pods.ts';
+import {
+  bootstrapOf,
+  brokerCluster,
+  consumerGroup,
+  topic,
+  untilWhole,
+} from '../../test/kubernetes/e2e/resources.ts';
+import { ownClient } from '../../test/support/own-client.ts';
+import { patienceMs } from '../../test/support/patience.ts';
 import type { Experiment, Reading } from '../experiment.ts';
 import { sumOf } from '../kubernetes/metric-sums.ts';
 import { SteadyWriter } from '../steady-writer.ts';

@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { AdminClient } from '../admin-client.ts';
 import { Cluster } from '../../client/cluster.ts';
-import { commitOffsets } from '../../client/group-offsets.ts';
-import { systemClientPorts } from '../../broker/os/client-ports.ts';
+import { commitOffsets } from '../../client/groups/group-offsets.ts';
+import { systemClientPorts } from '../../common/os/client-ports.ts';
 import type { Experiment, Measure, Reading, Target } from '../experiment.ts';
 import { groupManifest, namespace, OperatorWorld, topicManifest } from '../kubernetes/operator-world.ts';
 import { ReadyWatch } from '../kubernetes/ready-watch.ts';

@@ -1,7 +1,7 @@
 /** Row 20 of the report: creation of 2,000 partitions, and memory use with 10,000. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kafkaClassPath, smallJvm } from '../../test/env/java.ts';
-import { mustRun } from '../../test/env/process.ts';
+import { kafkaClassPath, smallJvm } from '../../test/support/programs/java.ts';
+import { mustRun } from '../../test/support/process.ts';
 import type { Experiment } from '../experiment.ts';
 import { OwnBrokers } from '../own-brokers.ts';
 import { residentBytesOf } from '../process-facts.ts';

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { compileJava, smallJvm } from '../../test/env/java.ts';
+import { compileJava, smallJvm } from '../../test/support/programs/java.ts';
 import type { Broker } from '../broker.ts';
 import type { Experiment } from '../experiment.ts';
 import { OwnBrokers } from '../own-brokers.ts';

@@ -1,7 +1,7 @@
 /** Row 78: the time that a test waits for a broker of its own, from the call that starts it to the first record that a group reads. */
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
-import { start } from '../../test/testing/library.ts';
+import { start } from '../../test/process/testing/library.ts';
 import type { Experiment } from '../experiment.ts';
 import type { Side } from '../side.ts';
 

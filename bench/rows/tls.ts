@@ -2,9 +2,9 @@
  * Rows 76 and 77: produce and fetch over TLS. Each side has one broker with a second listener for TLS, which is warmed up over that
  * listener. With TLS, Kafka cannot send from the page cache either.
  */
-import { Authority, pemSettings } from '../../test/env/certificates.ts';
-import { removeFolder, temporaryFolder } from '../../test/env/process.ts';
-import { reservePort } from '../../test/env/reserved-port.ts';
+import { Authority, pemSettings } from '../../test/support/certificates.ts';
+import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
+import { reservePort } from '../../test/support/reserved-port.ts';
 import type { Broker } from '../broker.ts';
 import type { Experiment, Measure, Size } from '../experiment.ts';
 import { fetchLoad, produceLoad } from '../load-tools.ts';

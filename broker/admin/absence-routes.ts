@@ -3,8 +3,8 @@
 import type { FastifyInstance } from 'fastify';
 import { type Static, Type } from 'typebox';
 
-import { AbsenceRefusal, absenceReasons } from '../port/absence-control.ts';
-import type { BrokerView } from '../port/broker-view.ts';
+import { AbsenceRefusal, absenceReasons } from '../../common/admin-api/absence-control.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import { problemResponse, sendProblem, unavailableResponse } from './problem.ts';
 
 const paramsSchema = Type.Object({ broker: Type.Integer({ minimum: 0, description: 'ID of the broker.' }) });

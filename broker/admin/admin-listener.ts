@@ -4,12 +4,12 @@
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { createServer } from 'node:net';
 
-import { bind } from '../os/bind.ts';
-import type { Logger } from '../port/logger.ts';
-import { addressOf, listenError } from '../port/network.ts';
+import { bind } from '../../common/os/bind.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import { addressOf, listenError } from '../../common/port/network.ts';
 import type { AdminSecurity } from './callers.ts';
 import type { AdminServer } from './server.ts';
-import type { BrokerView } from '../port/broker-view.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 
 /** Maximum number of connections that wait while the server loads. */
 const waitingMax = 64;

@@ -2,8 +2,8 @@
 
 import type { Socket } from 'node:net';
 
-import type { Principal } from '../base/principal.ts';
-import type { Audit } from '../port/audit.ts';
+import type { Principal } from '../../common/base/principal.ts';
+import type { Audit } from '../../common/port/audit.ts';
 
 /** A reader may only send GET and HEAD requests. */
 export type AdminRole = 'reader' | 'administrator';

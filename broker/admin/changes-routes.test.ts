@@ -5,10 +5,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { ChangeFeed } from '../host/changes/change-feed.ts';
-import { systemTimers } from '../os/timers.ts';
-import type { BrokerView } from '../port/broker-view.ts';
-import type { Changes } from '../port/change-view.ts';
-import { silentLogger } from '../port/logger.ts';
+import { systemTimers } from '../../common/os/timers.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import type { Changes } from '../../common/admin-api/change-view.ts';
+import { silentLogger } from '../../common/port/logger.ts';
 import { AdminListener } from './admin-listener.ts';
 import { buildAdmin } from './server.ts';
 

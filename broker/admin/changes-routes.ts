@@ -4,7 +4,7 @@
 import type { FastifyInstance } from 'fastify';
 import { type Static, Type } from 'typebox';
 
-import type { BrokerView } from '../port/broker-view.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import { sendProblem, unavailableResponse } from './problem.ts';
 
 /** Maximum wait of a request. */

@@ -4,8 +4,12 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 
-import type { BrokerView } from '../port/broker-view.ts';
-import { ControlRefusal, type ControlRefusalKind, type ResetRequest } from '../port/group-control.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import {
+  ControlRefusal,
+  type ControlRefusalKind,
+  type ResetRequest,
+} from '../../common/admin-api/group-control.ts';
 import { problemResponse, sendProblem, unavailableResponse } from './problem.ts';
 
 /** Enough for about 10,000 partitions with their names. */

@@ -6,10 +6,10 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { type Static, Type } from 'typebox';
 
-import { withLongs } from '../base/long.ts';
+import { withLongs } from '../../common/base/long.ts';
 import { groupsAskedMax } from '../limits.ts';
-import type { BrokerView } from '../port/broker-view.ts';
-import type { GroupStatusView } from '../port/group-status.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import type { GroupStatusView } from '../../common/admin-api/group-status.ts';
 import { nextTurn } from './next-turn.ts';
 import { sendProblem, unavailableResponse } from './problem.ts';
 

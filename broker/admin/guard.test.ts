@@ -1,4 +1,4 @@
-// Who may use the admin endpoint: the loopback rule, tokens with their roles, and the audit log. TLS is in test/admin/security.test.ts.
+// Who may use the admin endpoint: the loopback rule, tokens with their roles, and the audit log. TLS is in test/process/admin/security.test.ts.
 
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
@@ -7,10 +7,10 @@ import { after, test } from 'node:test';
 
 import type { FastifyInstance, InjectOptions } from 'fastify';
 
-import { removeFolder, temporaryFolder } from '../../test/env/process.ts';
-import type { AuditEvent } from '../port/audit.ts';
-import type { BrokerView } from '../port/broker-view.ts';
-import { silentLogger } from '../port/logger.ts';
+import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
+import type { AuditEvent } from '../../common/port/audit.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import { silentLogger } from '../../common/port/logger.ts';
 import { loopbackOnly } from './callers.ts';
 import { buildAdmin } from './server.ts';
 import { TokenFile } from './token-file.ts';

@@ -9,8 +9,8 @@ import { BlockList, isIPv6, type Socket } from 'node:net';
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
-import { anonymous, principalText } from '../base/principal.ts';
-import type { AuditEvent } from '../port/audit.ts';
+import { anonymous, principalText } from '../../common/base/principal.ts';
+import type { AuditEvent } from '../../common/port/audit.ts';
 import type { AdminCaller, AdminRole, AdminSecurity, SecureConnection } from './callers.ts';
 import { sendProblem } from './problem.ts';
 

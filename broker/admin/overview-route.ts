@@ -3,7 +3,7 @@
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 
-import type { BrokerView } from '../port/broker-view.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import { sendProblem, unavailableResponse } from './problem.ts';
 
 const brokerSchema = Type.Object({

@@ -4,8 +4,8 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 
-import type { BrokerView } from '../port/broker-view.ts';
-import type { SafetyView } from '../port/safety-view.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import type { SafetyView } from '../../common/admin-api/safety-view.ts';
 import { sendProblem, unavailableResponse } from './problem.ts';
 
 const problemsSchema = Type.Array(

@@ -4,18 +4,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { withoutIpv6 } from '../../test/env/without-ipv6.ts';
-import { MetricRegistry } from '../base/metrics.ts';
-import { partitionMetrics, topicMetrics } from '../port/broker-metrics.ts';
-import { prometheusText } from '../telemetry/prometheus.ts';
-import type { LogFields, Logger } from '../port/logger.ts';
-import { silentLogger } from '../port/logger.ts';
-import { ListenError } from '../port/network.ts';
-import type { SafetyView } from '../port/safety-view.ts';
+import { withoutIpv6 } from '../../test/support/without-ipv6.ts';
+import { MetricRegistry } from '../../common/base/metrics.ts';
+import { partitionMetrics, topicMetrics } from '../observe/tables/broker-metrics.ts';
+import { prometheusText } from '../../common/telemetry/prometheus.ts';
+import type { LogFields, Logger } from '../../common/port/logger.ts';
+import { silentLogger } from '../../common/port/logger.ts';
+import { ListenError } from '../../common/port/network.ts';
+import type { SafetyView } from '../../common/admin-api/safety-view.ts';
 import { AdminListener } from './admin-listener.ts';
-import { AbsenceRefusal } from '../port/absence-control.ts';
+import { AbsenceRefusal } from '../../common/admin-api/absence-control.ts';
 import { buildAdmin } from './server.ts';
-import type { BrokerView, HealthCheck } from '../port/broker-view.ts';
+import type { BrokerView, HealthCheck } from '../../common/admin-api/broker-view.ts';
 
 const ok: HealthCheck = { name: 'loop', state: 'ok', reason: '' };
 const full: HealthCheck = {

@@ -8,7 +8,7 @@ import swagger from '@fastify/swagger';
 import type { FastifyError, FastifyInstance } from 'fastify';
 import { fastify } from 'fastify';
 
-import type { Logger } from '../port/logger.ts';
+import type { Logger } from '../../common/port/logger.ts';
 import { problem, problemContentType, problemSchema } from './problem.ts';
 import { registerAbsenceRoutes } from './absence-routes.ts';
 import { type AdminSecurity, type Handshake, loopbackOnly } from './callers.ts';
@@ -21,7 +21,7 @@ import { registerOverviewRoute } from './overview-route.ts';
 import { registerRoutes } from './routes.ts';
 import { registerSafetyRoutes } from './safety-routes.ts';
 import { registerSettingsRoutes } from './settings-routes.ts';
-import type { BrokerView } from '../port/broker-view.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 
 /** Default limit for request bodies. Routes with larger bodies set their own limit. */
 const bodyBytesMax = 16 * 1024;

@@ -4,7 +4,7 @@
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 
-import type { BrokerView } from '../port/broker-view.ts';
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 
 /** Enough for a few hundred settings with long values. */
 const bodyBytesMax = 1024 * 1024;

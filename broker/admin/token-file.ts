@@ -5,9 +5,9 @@
 
 import { hash } from 'node:crypto';
 
-import { userPrincipal } from '../base/principal.ts';
-import { readTextFile } from '../os/text-file.ts';
-import type { Logger } from '../port/logger.ts';
+import { userPrincipal } from '../../common/base/principal.ts';
+import { readTextFile } from '../../common/os/text-file.ts';
+import type { Logger } from '../../common/port/logger.ts';
 import type { AdminCaller } from './callers.ts';
 
 /** A random token of this length cannot be guessed, so failed attempts need no delay. */

@@ -1,11 +1,11 @@
 // The ports with which a node connects to others. Controllers and brokers may have different security protocols.
 
-import type { ListenerSecurity } from '../base/security-protocol.ts';
-import type { ClusterConfig } from '../core/metadata/controller-config.ts';
-import { connectionLimits } from '../limits.ts';
-import { SaslSettingsError } from '../peer/sasl/mechanisms.ts';
-import { secureNetwork } from '../peer/secure-network.ts';
-import { ConnectError, TlsError } from '../port/network.ts';
+import type { ListenerSecurity } from '../../common/base/security-protocol.ts';
+import type { ClusterConfig } from '../core/config/controller-config.ts';
+import { connectionLimits } from '../../common/peer/limits.ts';
+import { SaslSettingsError } from '../../common/peer/sasl/mechanisms.ts';
+import { secureNetwork } from '../../common/peer/secure-network.ts';
+import { ConnectError, TlsError } from '../../common/port/network.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { LogLimiter } from '../server/log-limiter.ts';
 

@@ -1,14 +1,14 @@
 // Periodic background work: checkpoints, retention, compaction, and the release of unused memory. A pass starts only after the previous one has ended.
 
-import type { Offset } from '../base/brand.ts';
-import type { BrokerConfig } from '../core/metadata/config-tables.ts';
+import type { Offset } from '../../common/base/brand.ts';
+import type { BrokerConfig } from '../core/config/config-tables.ts';
 import type { StoredPartition } from '../log/stored-partition.ts';
 import { CompactionProgress } from './replication/compaction-progress.ts';
 import type { ReplicaManager } from './replication/replica-manager.ts';
 import { storageLimits as limits } from '../limits.ts';
 import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts';
 import { Housekeeping } from '../log/housekeeping.ts';
-import type { TimerHandle } from '../port/timers.ts';
+import type { TimerHandle } from '../../common/port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Readers } from './readers/readers.ts';
 import type { Storage } from './storage.ts';

@@ -1,11 +1,11 @@
 // Requests from this broker to others, by broker id. Addresses come from the metadata.
 
-import type { BrokerId } from '../base/brand.ts';
+import type { BrokerId } from '../../common/base/brand.ts';
 import { endpointOn } from '../core/metadata/brokers.ts';
-import { PeerError, type PeerPorts } from '../peer/peer-connection.ts';
-import { PeerPool } from '../peer/peer-pool.ts';
-import type { Api } from '../protocol/schema.ts';
-import type { MetadataView } from './quorum/metadata-view.ts';
+import { PeerError, type PeerPorts } from '../../common/peer/peer-connection.ts';
+import { PeerPool } from '../../common/peer/peer-pool.ts';
+import type { Api } from '../../common/protocol/schema.ts';
+import type { MetadataView } from './metadata/metadata-view.ts';
 
 export interface BrokerPeersOptions {
   readonly ports: PeerPorts;

@@ -1,20 +1,20 @@
 // Opens the partition logs of a data folder and the write-ahead log that they share, with the limits of a broker.
 
-import type { TopicId } from '../base/brand.ts';
-import { ChunkPool } from '../base/chunk.ts';
-import type { ConfigCache } from '../core/metadata/config-cache.ts';
+import type { TopicId } from '../../common/base/brand.ts';
+import { ChunkPool } from '../../common/base/chunk.ts';
+import type { ConfigCache } from '../core/config/config-cache.ts';
 import { isRetired } from '../core/metadata/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { batchBytesMax, storageLimits as limits } from '../limits.ts';
-import { FilePool } from '../log/file-pool.ts';
+import { FilePool } from '../log/segment/file-pool.ts';
 import {
   type KnownPartition,
   type OpenedStore,
   openLogStore,
   type OpenStoreOptions,
   readClosedAt,
-} from '../log/store-open.ts';
-import { TailCache } from '../log/tail-cache.ts';
+} from '../log/recovery/store-open.ts';
+import { TailCache } from '../log/read/tail-cache.ts';
 import type { WalLimits } from '../log/wal/wal-ring.ts';
 import { WriteAheadLog } from '../log/wal/write-ahead-log.ts';
 import type { BrokerPorts } from '../ports.ts';

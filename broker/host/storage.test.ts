@@ -2,16 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startBroker } from '../../test/sim/sim-broker.ts';
-import { SimClient } from '../../test/sim/sim-client.ts';
-import type { SimDisk } from '../../test/sim/sim-disk.ts';
-import type { SimMachine } from '../../test/sim/sim-machine.ts';
-import { SimWorld } from '../../test/sim/sim-world.ts';
-import { brokerId } from '../base/brand.ts';
-import { Prng } from '../base/prng.ts';
-import { ConfigCache } from '../core/metadata/config-cache.ts';
-import type { DiskFile } from '../port/disk.ts';
-import { openOwnMetadata } from './quorum/node-metadata.ts';
+import { startBroker } from '../../test/sim/world/sim-broker.ts';
+import { SimClient } from '../../test/sim/world/sim-client.ts';
+import type { SimDisk } from '../../test/sim/world/sim-disk.ts';
+import type { SimMachine } from '../../test/sim/world/sim-machine.ts';
+import { SimWorld } from '../../test/sim/world/sim-world.ts';
+import { brokerId } from '../../common/base/brand.ts';
+import { Prng } from '../../common/base/prng.ts';
+import { ConfigCache } from '../core/config/config-cache.ts';
+import type { DiskFile } from '../../common/port/disk.ts';
+import { openOwnMetadata } from './metadata/node-metadata.ts';
 import { openStorage } from './storage.ts';
 
 const directory = '/data';

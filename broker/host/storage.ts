@@ -1,16 +1,16 @@
 // Opens the broker's storage: the data folder, the metadata log, the write-ahead log and the partition logs. Closes them in reverse
 // order.
 
-import { brokerId, type Uuid } from '../base/brand.ts';
-import type { ConfigCache } from '../core/metadata/config-cache.ts';
-import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/log-dir.ts';
-import { closeLogStore } from '../log/store-open.ts';
-import { DiskError } from '../port/disk.ts';
+import { brokerId, type Uuid } from '../../common/base/brand.ts';
+import type { ConfigCache } from '../core/config/config-cache.ts';
+import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
+import { closeLogStore } from '../log/recovery/store-open.ts';
+import { DiskError } from '../../common/port/disk.ts';
 import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs } from './partition-logs.ts';
-import { metadataFolderName } from './quorum/metadata-folder.ts';
-import { removeReserve } from './quorum/metadata-reserve.ts';
-import type { NodeMetadata } from './quorum/node-metadata.ts';
+import { metadataFolderName } from './metadata-log/metadata-folder.ts';
+import { removeReserve } from './metadata-log/metadata-reserve.ts';
+import type { NodeMetadata } from './metadata/node-metadata.ts';
 
 export interface StorageOptions {
   readonly ports: BrokerPorts;

@@ -1,7 +1,7 @@
 // Copies the folder of a partition, durably. It creates no links: the broker appends to the active segment, and the source must
 // stay as Apache Kafka has left it.
 
-import type { Disk } from '../port/disk.ts';
+import type { Disk } from '../../common/port/disk.ts';
 
 const chunkBytes = 1 << 20;
 /** Files that Apache Kafka was about to delete, or had not finished. */

@@ -1,17 +1,17 @@
 // Decides which topics of a folder are imported. A topic is imported completely, or left out with a reason. Data that this release
 // would serve differently from Apache Kafka must not be served without notice.
 
-import type { TopicId } from '../base/brand.ts';
+import type { TopicId } from '../../common/base/brand.ts';
 import { configResourceType, configValuesOf, type ConfigValues } from '../core/metadata/configs.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import type { TopicImage } from '../core/metadata/topics.ts';
-import { readFileIfAny, readTextIfAny } from '../log/atomic-file.ts';
-import { partitionFolderName } from '../log/partition-folder.ts';
-import { decodePartitionMetadata, partitionMetadataName } from '../log/partition-metadata.ts';
-import { decodeProducerSnapshot } from '../log/producer-snapshot.ts';
-import { segmentBaseOffset } from '../log/segment.ts';
-import type { Crc32c } from '../port/checksum.ts';
-import type { Disk } from '../port/disk.ts';
+import { readFileIfAny, readTextIfAny } from '../log/files/atomic-file.ts';
+import { partitionFolderName } from '../log/files/partition-folder.ts';
+import { decodePartitionMetadata, partitionMetadataName } from '../log/files/partition-metadata.ts';
+import { decodeProducerSnapshot } from '../log/files/producer-snapshot.ts';
+import { segmentBaseOffset } from '../log/segment/segment.ts';
+import type { Crc32c } from '../../common/port/checksum.ts';
+import type { Disk } from '../../common/port/disk.ts';
 
 export interface PlannedTopic {
   readonly name: string;

@@ -1,36 +1,39 @@
 // Imports on the simulated disk: the records that Apache Kafka's metadata log may contain, topics that are left out, and power cuts
-// during an import. The target becomes a data folder only when the import is complete. test/conformance imports folders of a real
+// during an import. The target becomes a data folder only when the import is complete. test/clients/conformance imports folders of a real
 // Apache Kafka.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { SimClock } from '../../test/sim/sim-clock.ts';
-import { type EffectVerdict, PowerCutError, SimDisk } from '../../test/sim/sim-disk.ts';
-import { SimRandom } from '../../test/sim/sim-random.ts';
-import { crc32c } from '../base/crc32c.ts';
-import type { TopicId } from '../base/brand.ts';
-import { Prng } from '../base/prng.ts';
-import { encodeProducerSnapshot } from '../log/producer-snapshot.ts';
-import { encodePartitionMetadata } from '../log/partition-metadata.ts';
-import { silentLogger } from '../port/logger.ts';
-import { abortTransactionRecordSchema } from '../protocol/generated/record/abort-transaction-record.ts';
+import { SimClock } from '../../test/sim/world/sim-clock.ts';
+import { type EffectVerdict, PowerCutError, SimDisk } from '../../test/sim/world/sim-disk.ts';
+import { SimRandom } from '../../test/sim/world/sim-random.ts';
+import { crc32c } from '../../common/base/hash/crc32c.ts';
+import type { TopicId } from '../../common/base/brand.ts';
+import { Prng } from '../../common/base/prng.ts';
+import { encodeProducerSnapshot } from '../log/files/producer-snapshot.ts';
+import { encodePartitionMetadata } from '../log/files/partition-metadata.ts';
+import { silentLogger } from '../../common/port/logger.ts';
+import { abortTransactionRecordSchema } from '../../common/protocol/generated/record/abort-transaction-record.ts';
 import {
   accessControlEntryRecord,
   accessControlEntryRecordSchema,
-} from '../protocol/generated/record/access-control-entry-record.ts';
-import { beginTransactionRecordSchema } from '../protocol/generated/record/begin-transaction-record.ts';
-import { endTransactionRecordSchema } from '../protocol/generated/record/end-transaction-record.ts';
-import { partitionRecord, partitionRecordSchema } from '../protocol/generated/record/partition-record.ts';
+} from '../../common/protocol/generated/record/access-control-entry-record.ts';
+import { beginTransactionRecordSchema } from '../../common/protocol/generated/record/begin-transaction-record.ts';
+import { endTransactionRecordSchema } from '../../common/protocol/generated/record/end-transaction-record.ts';
+import {
+  partitionRecord,
+  partitionRecordSchema,
+} from '../../common/protocol/generated/record/partition-record.ts';
 import {
   producerIdsRecord,
   producerIdsRecordSchema,
-} from '../protocol/generated/record/producer-ids-record.ts';
-import { topicRecord, topicRecordSchema } from '../protocol/generated/record/topic-record.ts';
-import type { RecordSchema } from '../protocol/schema.ts';
-import { crcStart, setBatchCrc } from '../protocol/record-batch.ts';
-import { encodeBatch, type KafkaRecord } from '../protocol/record.ts';
-import { Writer } from '../protocol/writer.ts';
+} from '../../common/protocol/generated/record/producer-ids-record.ts';
+import { topicRecord, topicRecordSchema } from '../../common/protocol/generated/record/topic-record.ts';
+import type { RecordSchema } from '../../common/protocol/schema.ts';
+import { crcStart, setBatchCrc } from '../../common/protocol/record-batch.ts';
+import { encodeBatch, type KafkaRecord } from '../../common/protocol/record.ts';
+import { Writer } from '../../common/protocol/writer.ts';
 import { KafkaImportError } from './import-error.ts';
 import { importKafkaFolder, type KafkaImportReport } from './kafka-import.ts';
 

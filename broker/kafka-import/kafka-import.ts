@@ -6,24 +6,29 @@
 //
 // An interrupted import leaves a folder without `meta.properties`, which no broker opens.
 
-import { brokerId, type BrokerId, type Uuid } from '../base/brand.ts';
-import { ConfigCache } from '../core/metadata/config-cache.ts';
+import { brokerId, type BrokerId, type Uuid } from '../../common/base/brand.ts';
+import { ConfigCache } from '../core/config/config-cache.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { openPartitionLogs } from '../host/partition-logs.ts';
-import { ControllerHost } from '../host/quorum/controller-host.ts';
-import { MetadataPublisher } from '../host/quorum/metadata-view.ts';
-import { MetadataLog } from '../host/quorum/metadata-log.ts';
-import { readTextIfAny } from '../log/atomic-file.ts';
+import { ControllerHost } from '../host/controller/controller-host.ts';
+import { MetadataPublisher } from '../host/metadata/metadata-view.ts';
+import { MetadataLog } from '../host/metadata-log/metadata-log.ts';
+import { readTextIfAny } from '../log/files/atomic-file.ts';
 import { logStartCheckpointName, recoveryPointCheckpointName } from '../log/checkpointer.ts';
-import { identityFileName, parseProperties, writeIdentity, type LogDirIdentity } from '../log/log-dir.ts';
-import { readOffsetCheckpoint, writeOffsetCheckpoint } from '../log/offset-checkpoint.ts';
-import { parsePartitionFolder, partitionFolderName } from '../log/partition-folder.ts';
-import { cleanShutdownName, closeLogStore } from '../log/store-open.ts';
-import type { Crc32c } from '../port/checksum.ts';
-import type { Clock } from '../port/clock.ts';
-import type { DirectoryLock, Disk } from '../port/disk.ts';
-import type { Logger } from '../port/logger.ts';
-import type { Random } from '../port/random.ts';
+import {
+  identityFileName,
+  parseProperties,
+  writeIdentity,
+  type LogDirIdentity,
+} from '../log/files/log-dir.ts';
+import { readOffsetCheckpoint, writeOffsetCheckpoint } from '../log/files/offset-checkpoint.ts';
+import { parsePartitionFolder, partitionFolderName } from '../log/files/partition-folder.ts';
+import { cleanShutdownName, closeLogStore } from '../log/recovery/store-open.ts';
+import type { Crc32c } from '../../common/port/checksum.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { DirectoryLock, Disk } from '../../common/port/disk.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
 import { copyFolder } from './folder-copy.ts';
 import { KafkaImportError } from './import-error.ts';
 import { type LeftOutTopic, type PlannedTopic, planImport } from './import-plan.ts';

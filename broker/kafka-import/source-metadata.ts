@@ -1,33 +1,38 @@
 // Reads topics, their configurations and producer ids from the metadata log of Apache Kafka: the newest snapshot, then the segments
 // after it. The log is never changed. Relevant records of other types are counted, so that nothing is skipped without notice.
 
-import { offset } from '../base/brand.ts';
+import { offset } from '../../common/base/brand.ts';
 import { MetadataDelta } from '../core/metadata/delta.ts';
 import { emptyImage, type MetadataImage } from '../core/metadata/image.ts';
 import { readMetadataRecord, type MetadataRecord } from '../core/metadata/metadata-record.ts';
-import { isWholeBatch } from '../host/quorum/metadata-batch.ts';
-import { metadataFolderName } from '../host/quorum/metadata-folder.ts';
-import { segmentBase } from '../host/quorum/metadata-segment.ts';
-import { snapshotIdOf } from '../host/quorum/metadata-snapshot.ts';
-import type { Crc32c } from '../port/checksum.ts';
-import type { Disk } from '../port/disk.ts';
-import { abortTransactionRecordSchema } from '../protocol/generated/record/abort-transaction-record.ts';
-import { accessControlEntryRecordSchema } from '../protocol/generated/record/access-control-entry-record.ts';
-import { beginTransactionRecordSchema } from '../protocol/generated/record/begin-transaction-record.ts';
-import { clientQuotaRecordSchema } from '../protocol/generated/record/client-quota-record.ts';
-import { delegationTokenRecordSchema } from '../protocol/generated/record/delegation-token-record.ts';
-import { configRecordSchema } from '../protocol/generated/record/config-record.ts';
-import { endTransactionRecordSchema } from '../protocol/generated/record/end-transaction-record.ts';
-import { partitionChangeRecordSchema } from '../protocol/generated/record/partition-change-record.ts';
-import { partitionRecordSchema } from '../protocol/generated/record/partition-record.ts';
-import { producerIdsRecordSchema } from '../protocol/generated/record/producer-ids-record.ts';
-import { removeTopicRecordSchema } from '../protocol/generated/record/remove-topic-record.ts';
-import { topicRecordSchema } from '../protocol/generated/record/topic-record.ts';
-import { userScramCredentialRecordSchema } from '../protocol/generated/record/user-scram-credential-record.ts';
-import { ProtocolError } from '../protocol/protocol-error.ts';
-import { Reader } from '../protocol/reader.ts';
-import { batchBytes, batchHeader, batchLastOffset, isControlBatch } from '../protocol/record-batch.ts';
-import { batchPayload, decodeRecords } from '../protocol/record.ts';
+import { isWholeBatch } from '../host/metadata-log/metadata-batch.ts';
+import { metadataFolderName } from '../host/metadata-log/metadata-folder.ts';
+import { segmentBase } from '../host/metadata-log/metadata-segment.ts';
+import { snapshotIdOf } from '../host/metadata-log/metadata-snapshot.ts';
+import type { Crc32c } from '../../common/port/checksum.ts';
+import type { Disk } from '../../common/port/disk.ts';
+import { abortTransactionRecordSchema } from '../../common/protocol/generated/record/abort-transaction-record.ts';
+import { accessControlEntryRecordSchema } from '../../common/protocol/generated/record/access-control-entry-record.ts';
+import { beginTransactionRecordSchema } from '../../common/protocol/generated/record/begin-transaction-record.ts';
+import { clientQuotaRecordSchema } from '../../common/protocol/generated/record/client-quota-record.ts';
+import { delegationTokenRecordSchema } from '../../common/protocol/generated/record/delegation-token-record.ts';
+import { configRecordSchema } from '../../common/protocol/generated/record/config-record.ts';
+import { endTransactionRecordSchema } from '../../common/protocol/generated/record/end-transaction-record.ts';
+import { partitionChangeRecordSchema } from '../../common/protocol/generated/record/partition-change-record.ts';
+import { partitionRecordSchema } from '../../common/protocol/generated/record/partition-record.ts';
+import { producerIdsRecordSchema } from '../../common/protocol/generated/record/producer-ids-record.ts';
+import { removeTopicRecordSchema } from '../../common/protocol/generated/record/remove-topic-record.ts';
+import { topicRecordSchema } from '../../common/protocol/generated/record/topic-record.ts';
+import { userScramCredentialRecordSchema } from '../../common/protocol/generated/record/user-scram-credential-record.ts';
+import { ProtocolError } from '../../common/protocol/protocol-error.ts';
+import { Reader } from '../../common/protocol/reader.ts';
+import {
+  batchBytes,
+  batchHeader,
+  batchLastOffset,
+  isControlBatch,
+} from '../../common/protocol/record-batch.ts';
+import { batchPayload, decodeRecords } from '../../common/protocol/record.ts';
 import { KafkaImportError } from './import-error.ts';
 
 export interface SourceMetadata {

@@ -4,24 +4,24 @@
 //
 // The order matters: segments and folders first, then the checkpoint files, then the release.
 
-import { offset as toOffset, type Offset, type PartitionId, type TopicId } from '../base/brand.ts';
-import { DiskError } from '../port/disk.ts';
-import { abortedChecksums } from './aborted-transactions.ts';
-import { writeCheckedFile } from './atomic-file.ts';
-import { encodeLeaderEpochs, leaderEpochCheckpointName } from './leader-epoch-checkpoint.ts';
-import { nextOffsetOf, nothingRead, readTail } from './log-reader.ts';
+import { offset as toOffset, type Offset, type PartitionId, type TopicId } from '../../common/base/brand.ts';
+import { DiskError } from '../../common/port/disk.ts';
+import { abortedChecksums } from './recovery/aborted-transactions.ts';
+import { writeCheckedFile } from './files/atomic-file.ts';
+import { encodeLeaderEpochs, leaderEpochCheckpointName } from './files/leader-epoch-checkpoint.ts';
+import { nextOffsetOf, nothingRead, readTail } from './read/log-reader.ts';
 import type { LogStore } from './log-store.ts';
-import { type CheckpointEntry, writeOffsetCheckpoint } from './offset-checkpoint.ts';
+import { type CheckpointEntry, writeOffsetCheckpoint } from './files/offset-checkpoint.ts';
 import { processInParallel } from './parallel-work.ts';
 import type { PartitionLog } from './partition-log.ts';
-import { partitionMetadataName } from './partition-metadata.ts';
-import { encodeProducerSnapshot } from './producer-snapshot.ts';
+import { partitionMetadataName } from './files/partition-metadata.ts';
+import { encodeProducerSnapshot } from './files/producer-snapshot.ts';
 import {
   type RecoveryPoint,
   recoveryCheckpointName,
   writeRecoveryCheckpoint,
-} from './recovery-checkpoint.ts';
-import { fileNames, removeSnapshots, snapshotPath } from './snapshot-files.ts';
+} from './files/recovery-checkpoint.ts';
+import { fileNames, removeSnapshots, snapshotPath } from './files/snapshot-files.ts';
 import type { StoredPartition } from './stored-partition.ts';
 import { WalOverflowError } from './wal/write-ahead-log.ts';
 

@@ -4,9 +4,9 @@
 // have all records, `replace` makes room for a new copy.
 
 import type { Checkpointer } from './checkpointer.ts';
-import { setAside } from './folder-changes.ts';
+import { setAside } from './files/folder-changes.ts';
 import type { LogStore, PartitionIdentity } from './log-store.ts';
-import { partitionFolderName } from './partition-folder.ts';
+import { partitionFolderName } from './files/partition-folder.ts';
 
 export interface Damage {
   readonly reason: string;

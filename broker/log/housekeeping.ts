@@ -1,16 +1,16 @@
 // Periodic maintenance of a disk's logs: checkpoints before the write-ahead log is full, retention, deletion of files, eviction of
 // indexes, expiry of producers. Each task is a plain method; the host schedules them.
 
-import type { Offset } from '../base/brand.ts';
-import { DiskError } from '../port/disk.ts';
+import type { Offset } from '../../common/base/brand.ts';
+import { DiskError } from '../../common/port/disk.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import { CorruptLogError } from './corrupt-log.ts';
 import type { LogStore } from './log-store.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { expiredSegments, type RetentionFacts } from './retention.ts';
-import { sealedSegments } from './sealed-segments.ts';
-import type { Segment } from './segment.ts';
-import { firstTime, retentionTime } from './segment-age.ts';
+import { sealedSegments } from './segment/sealed-segments.ts';
+import type { Segment } from './segment/segment.ts';
+import { firstTime, retentionTime } from './segment/segment-age.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
 export interface HousekeepingLimits {

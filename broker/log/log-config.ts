@@ -1,7 +1,7 @@
 // Topic configuration that a partition log uses. The names are those of Kafka's topic configurations in camel case, so a topic's
 // effective configuration can be passed without conversion.
 
-import { murmur2 } from '../base/murmur2.ts';
+import { murmur2 } from '../../common/base/hash/murmur2.ts';
 
 export interface LogConfig {
   readonly segmentBytes: number;

@@ -11,22 +11,22 @@
 //
 // Only `drop` removes folders, after the deletion of that topic id was committed.
 
-import { assert } from '../base/assert.ts';
-import type { LeaderEpoch, Offset, PartitionId, TopicId } from '../base/brand.ts';
-import type { Chunk } from '../base/chunk.ts';
-import type { Crc32c } from '../port/checksum.ts';
-import type { Clock } from '../port/clock.ts';
-import { DiskError } from '../port/disk.ts';
+import { assert } from '../../common/base/assert.ts';
+import type { LeaderEpoch, Offset, PartitionId, TopicId } from '../../common/base/brand.ts';
+import type { Chunk } from '../../common/base/chunk.ts';
+import type { Crc32c } from '../../common/port/checksum.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import { DiskError } from '../../common/port/disk.ts';
 import { DirtyLogs } from './dirty-logs.ts';
-import type { FilePool } from './file-pool.ts';
-import { ensureFolder, type FolderContext, markAsDeleted, setAside } from './folder-changes.ts';
+import type { FilePool } from './segment/file-pool.ts';
+import { ensureFolder, type FolderContext, markAsDeleted, setAside } from './files/folder-changes.ts';
 import type { LogConfig } from './log-config.ts';
 import { LogTruncator } from './log-truncator.ts';
-import { partitionFolderName } from './partition-folder.ts';
+import { partitionFolderName } from './files/partition-folder.ts';
 import { PartitionLog, type PartitionLogState, type PlacedBatch } from './partition-log.ts';
 import { ScheduledDeletions } from './scheduled-deletions.ts';
 import { StoredPartition } from './stored-partition.ts';
-import type { TailCache } from './tail-cache.ts';
+import type { TailCache } from './read/tail-cache.ts';
 import { WalOverflowError, type WriteAheadLog } from './wal/write-ahead-log.ts';
 
 export interface LogStoreContext extends FolderContext {

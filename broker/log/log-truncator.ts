@@ -1,10 +1,10 @@
 // Truncates the logs of followers so that a crash at any step is safe. An entry in the write-ahead log must be durable first, and only
 // then do the files change (`truncation.ts`). Until the truncation ends, no checkpoint covers the log or releases that entry.
 
-import type { Offset } from '../base/brand.ts';
-import type { Clock } from '../port/clock.ts';
-import { DiskError } from '../port/disk.ts';
-import { ensureFolder, type FolderContext } from './folder-changes.ts';
+import type { Offset } from '../../common/base/brand.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import { DiskError } from '../../common/port/disk.ts';
+import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import type { ScheduledDeletions } from './scheduled-deletions.ts';
 import type { StoredPartition } from './stored-partition.ts';
 import { rebuildProducers, restartLog, truncatedEnd, truncateLog } from './truncation.ts';

@@ -1,7 +1,7 @@
 // Processes a list with several workers, for I/O that should overlap. All workers have ended when the promise settles, so the caller
 // can safely repeat the work, close the files or release the lock of the folder.
 
-import { DiskError } from '../port/disk.ts';
+import { DiskError } from '../../common/port/disk.ts';
 
 const isTemporary = (error: unknown): boolean => error instanceof DiskError && error.code === 'no-space';
 

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LogFixture, timedBatch } from '../../test/log/log-fixture.ts';
-import type { LeaderEpoch } from '../base/brand.ts';
-import { DiskError } from '../port/disk.ts';
+import { LogFixture, timedBatch } from '../../test/sim/log/log-fixture.ts';
+import type { LeaderEpoch } from '../../common/base/brand.ts';
+import { DiskError } from '../../common/port/disk.ts';
 
 const bases = ({ log }: LogFixture): number[] => log.segments.map((segment) => segment.baseOffset);
 

@@ -8,14 +8,14 @@
 //
 // The segment list is never empty. Only the last segment grows.
 
-import { assert } from '../base/assert.ts';
-import type { LeaderEpoch, Offset, TopicId, WallMs } from '../base/brand.ts';
-import type { Chunk } from '../base/chunk.ts';
+import { assert } from '../../common/base/assert.ts';
+import type { LeaderEpoch, Offset, TopicId, WallMs } from '../../common/base/brand.ts';
+import type { Chunk } from '../../common/base/chunk.ts';
 import { applyToProducers } from '../core/partition/batch-producers.ts';
-import { LeaderEpochs } from '../base/leader-epochs.ts';
+import { LeaderEpochs } from '../../common/base/leader-epochs.ts';
 import { ProducerState } from '../core/partition/producer-state.ts';
-import type { Crc32c } from '../port/checksum.ts';
-import { DiskError } from '../port/disk.ts';
+import type { Crc32c } from '../../common/port/checksum.ts';
+import { DiskError } from '../../common/port/disk.ts';
 import {
   batchBaseOffset,
   batchBytes,
@@ -26,12 +26,12 @@ import {
   placeBatch,
   setBatchCrc,
   stampLogAppendTime,
-} from '../protocol/record-batch.ts';
+} from '../../common/protocol/record-batch.ts';
 import type { CorruptLogError } from './corrupt-log.ts';
 import { type LogConfig, segmentAgeMax } from './log-config.ts';
-import { type AppendedBatch, type MaxTimestamp, Segment, type SegmentContext } from './segment.ts';
-import { activeAge } from './segment-age.ts';
-import { type TailCache, TailRanges, type TailSlice } from './tail-cache.ts';
+import { type AppendedBatch, type MaxTimestamp, Segment, type SegmentContext } from './segment/segment.ts';
+import { activeAge } from './segment/segment-age.ts';
+import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 
 export interface PartitionLogOptions {
   readonly topic: string;

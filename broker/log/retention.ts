@@ -8,7 +8,7 @@
 // Time and size apply only with cleanup.policy=delete. A segment with records at or above the high watermark never expires.
 
 import type { LogConfig } from './log-config.ts';
-import type { SealedSegment } from './sealed-segments.ts';
+import type { SealedSegment } from './segment/sealed-segments.ts';
 
 /** A sealed segment. It does not expire by time while its newest timestamp is unknown. */
 export type RetainedSegment = Omit<SealedSegment, 'firstTimestamp'> & Partial<SealedSegment>;

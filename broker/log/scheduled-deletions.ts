@@ -1,6 +1,6 @@
 // Files and folders that were renamed and will be deleted later, because a reader may still have them open.
 
-import type { Disk } from '../port/disk.ts';
+import type { Disk } from '../../common/port/disk.ts';
 
 interface ScheduledDeletion {
   readonly path: string;

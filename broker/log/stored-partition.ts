@@ -12,7 +12,7 @@
 // A log leaves the write-ahead log at once. Only a checkpoint can bring it back (checkpointer.ts), because new entries must continue
 // synced records without a gap.
 
-import type { Offset } from '../base/brand.ts';
+import type { Offset } from '../../common/base/brand.ts';
 import type { LogConfig } from './log-config.ts';
 import type { PartitionLog } from './partition-log.ts';
 import type { WalClient } from './wal/wal-group.ts';

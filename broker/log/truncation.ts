@@ -1,13 +1,13 @@
 // Truncates a log while it is open, and rebuilds its producer state: from the newest producer snapshot and the batches after it.
 
-import type { Offset } from '../base/brand.ts';
+import type { Offset } from '../../common/base/brand.ts';
 import { applyToProducers } from '../core/partition/batch-producers.ts';
-import { batchBaseOffset, batchLastOffset } from '../protocol/record-batch.ts';
+import { batchBaseOffset, batchLastOffset } from '../../common/protocol/record-batch.ts';
 import { CorruptLogError } from './corrupt-log.ts';
 import type { PartitionLog } from './partition-log.ts';
-import { batchesOf } from './segment-batches.ts';
-import { indexedTimestamp, type MaxTimestamp, noTimestamp, type Segment } from './segment.ts';
-import { fileNames, newestSnapshot, removeSnapshots } from './snapshot-files.ts';
+import { batchesOf } from './segment/segment-batches.ts';
+import { indexedTimestamp, type MaxTimestamp, noTimestamp, type Segment } from './segment/segment.ts';
+import { fileNames, newestSnapshot, removeSnapshots } from './files/snapshot-files.ts';
 
 /** The end of a batch, or the start of a segment. */
 interface Place {

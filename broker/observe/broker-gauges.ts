@@ -1,13 +1,13 @@
 // Metrics of the state of a broker, computed when they are read.
 
-import type { MetricDefinition, MetricRegistry, MetricSample } from '../base/metrics.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { Storage } from '../host/storage.ts';
-import { endpointMetrics, storageMetrics } from '../port/broker-metrics.ts';
-import type { Clock } from '../port/clock.ts';
-import { type Disk, DiskError } from '../port/disk.ts';
-import type { CertificateInUse } from '../port/network.ts';
+import { endpointMetrics, storageMetrics } from './tables/broker-metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import { type Disk, DiskError } from '../../common/port/disk.ts';
+import type { CertificateInUse } from '../../common/port/network.ts';
 import type { KafkaEndpoint } from '../server/kafka-endpoint.ts';
-import type { FetchSessionCache } from '../server/fetch-session-cache.ts';
+import type { FetchSessionCache } from '../server/api/fetch/fetch-session-cache.ts';
 import { type CleanerSources, observeCleaner } from './cleaner-gauges.ts';
 import { type FoldSources, observeFolds } from './fold-gauges.ts';
 import { GroupGauges, type GroupSources } from './group-gauges.ts';

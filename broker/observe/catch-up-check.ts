@@ -1,10 +1,10 @@
 // Readiness of a broker that has been away. It is ready when all its replicas are in sync. So Kubernetes does not evict the next broker
 // before that, even if no operator runs. Once ready, the broker stays ready: slow replicas must not take it away from its clients.
 
-import type { BrokerId } from '../base/brand.ts';
+import type { BrokerId } from '../../common/base/brand.ts';
 import { noLeader, originalReplicas, type PartitionImage } from '../core/metadata/partition-image.ts';
-import type { MetadataView } from '../host/quorum/metadata-view.ts';
-import type { HealthCheck } from '../port/broker-view.ts';
+import type { MetadataView } from '../host/metadata/metadata-view.ts';
+import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
 
 const name = 'replicas';
 

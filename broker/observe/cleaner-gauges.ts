@@ -1,12 +1,12 @@
 // Metrics of the log cleaner: dirty ratio of compacted logs, completed cleanings, and logs that cannot be cleaned.
 
-import type { MetricDefinition, MetricRegistry, MetricSample } from '../base/metrics.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { Storage } from '../host/storage.ts';
 import type { LogCleaner } from '../log/cleaner/log-cleaner.ts';
 import { dirtyRatio } from '../log/cleaner/cleaning-facts.ts';
 import { isCompacted } from '../log/log-config.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { cleanerMetrics as metrics } from '../port/broker-metrics.ts';
+import { cleanerMetrics as metrics } from './tables/broker-metrics.ts';
 
 export interface CleanerSources {
   readonly storage: Storage;

@@ -1,14 +1,14 @@
 // Metrics of a broker in a cluster: replication, brokers and the metadata quorum. Names and meanings are those of Kafka. Only a broker
 // with other brokers loads this file.
 
-import { brokerId } from '../base/brand.ts';
-import type { MetricDefinition, MetricRegistry, MetricSample } from '../base/metrics.ts';
+import { brokerId } from '../../common/base/brand.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import { isReassigning, minIsrOf, noLeader } from '../core/metadata/partition-image.ts';
-import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
-import type { QuorumNode } from '../host/quorum/quorum-node.ts';
-import { partitionMetrics } from '../port/broker-metrics.ts';
-import { quorumMetrics, replicationMetrics as metrics } from '../port/cluster-metrics.ts';
-import type { Clock } from '../port/clock.ts';
+import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
+import type { QuorumNode } from '../host/raft/quorum-node.ts';
+import { partitionMetrics } from './tables/broker-metrics.ts';
+import { quorumMetrics, replicationMetrics as metrics } from './tables/cluster-metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
 import { countIsrChanges } from './isr-changes.ts';
 import { countPartitions, type PartitionSources } from './partition-gauges.ts';
 

@@ -1,10 +1,10 @@
 // Metrics of folds, computed when they are read.
 
-import type { MetricRegistry, MetricSample } from '../base/metrics.ts';
+import type { MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { Folds } from '../host/fold/folds.ts';
-import type { Clock } from '../port/clock.ts';
-import { foldMetrics as metrics } from '../port/fold-metrics.ts';
-import type { Fold } from '../protocol/fold.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import { foldMetrics as metrics } from './tables/fold-metrics.ts';
+import type { Fold } from '../../common/protocol/fold.ts';
 import type { PartitionSources } from './partition-gauges.ts';
 
 export interface FoldSources extends Pick<PartitionSources, 'metadata'> {

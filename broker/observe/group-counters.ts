@@ -1,10 +1,10 @@
 // Counts events of the group coordinator. Rebalances are counted per group: the first rebalance creates the series, and they are
 // removed with the group.
 
-import type { MetricCell, MetricHistogram, MetricRegistry } from '../base/metrics.ts';
+import type { MetricCell, MetricHistogram, MetricRegistry } from '../../common/base/metrics.ts';
 import { type RebalanceReason, rebalanceReasons } from '../core/group/rebalance-reason.ts';
 import type { GroupObserver } from '../host/coordinator/group-observer.ts';
-import { groupMetrics } from '../port/group-metrics.ts';
+import { groupMetrics } from './tables/group-metrics.ts';
 
 export class GroupCounters implements GroupObserver {
   readonly #registry: MetricRegistry;

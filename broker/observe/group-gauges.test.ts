@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GroupFixture } from '../../test/groups/group-fixture.ts';
-import { type MetricDefinition, MetricRegistry, type MetricSample } from '../base/metrics.ts';
+import { GroupFixture } from '../../test/sim/groups/group-fixture.ts';
+import { type MetricDefinition, MetricRegistry, type MetricSample } from '../../common/base/metrics.ts';
 import type { Broker } from '../broker.ts';
 import type { AnyGroup } from '../core/group/group-overview.ts';
-import { zeroUuid } from '../base/uuid.ts';
+import { zeroUuid } from '../../common/base/uuid.ts';
 import { groupPartitionsShownMax, groupsShownMax } from '../limits.ts';
-import { groupMetrics as metrics } from '../port/group-metrics.ts';
+import { groupMetrics as metrics } from './tables/group-metrics.ts';
 import { GroupGauges } from './group-gauges.ts';
 
 /** A broker with one group machine and one topic. Metrics read only the high watermarks of the topic. */

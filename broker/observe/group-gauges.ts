@@ -4,7 +4,7 @@
 // limited; a metric counts the groups that are left out. Nothing waits for the disk: a lag in seconds that is not known from memory
 // is left out.
 
-import type { MetricDefinition, MetricRegistry, MetricSample } from '../base/metrics.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { GroupMachine } from '../core/group/group-machine.ts';
 import {
   groupOverview,
@@ -14,11 +14,11 @@ import {
 } from '../core/group/group-overview.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import type { Readers } from '../host/readers/readers.ts';
-import type { LeaderOffsets } from '../host/replication/leader-offsets.ts';
+import type { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { groupPartitionsShownMax, groupsShownMax } from '../limits.ts';
-import { groupMetrics as metrics } from '../port/group-metrics.ts';
-import type { GroupRetention } from '../port/group-status.ts';
+import { groupMetrics as metrics } from './tables/group-metrics.ts';
+import type { GroupRetention } from '../../common/admin-api/group-status.ts';
 import { secondsBehind } from './partition-lag.ts';
 import {
   noCommittedOffset,

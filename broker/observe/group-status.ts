@@ -1,7 +1,7 @@
 // Current status of the groups that this broker coordinates. Nothing waits for the disk or for other brokers, so a lag may be unknown at
 // first: while `log-end-reader.ts` reads the end of a log, or until the leader of a partition has responded.
 
-import type { BrokerId } from '../base/brand.ts';
+import type { BrokerId } from '../../common/base/brand.ts';
 import type { GroupMachine } from '../core/group/group-machine.ts';
 import { type AnyGroup, groupOverview, isConsumerGroup } from '../core/group/group-overview.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
@@ -9,9 +9,9 @@ import { isRetired } from '../core/metadata/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
 import type { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
-import type { MetadataView } from '../host/quorum/metadata-view.ts';
+import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { RetentionWatch } from '../host/readers/retention-watch.ts';
-import type { LeaderOffsets, PartitionEnds } from '../host/replication/leader-offsets.ts';
+import type { LeaderOffsets, PartitionEnds } from '../host/replication/read/leader-offsets.ts';
 import type { HostedTopic, ReplicaManager } from '../host/replication/replica-manager.ts';
 import type {
   GroupLag,
@@ -20,7 +20,7 @@ import type {
   GroupStatus,
   GroupStatusView,
   KnownGroup,
-} from '../port/group-status.ts';
+} from '../../common/admin-api/group-status.ts';
 import type { LogEndReader } from './log-end-reader.ts';
 import { consumableLag } from './partition-lag.ts';
 import {

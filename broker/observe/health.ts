@@ -1,7 +1,7 @@
 // Health of the broker and its parts. After a disk failure or with damaged data, the broker is `degraded`, with a reason, because
 // it can still serve other requests. It is not ready only while it starts or stops.
 
-import type { HealthCheck, HealthState } from '../port/broker-view.ts';
+import type { HealthCheck, HealthState } from '../../common/admin-api/broker-view.ts';
 import type { Storage } from '../host/storage.ts';
 
 type Phase = 'starting' | 'serving' | 'stopping';

@@ -1,12 +1,12 @@
 // Counts changes of the ISR and unclean elections, as the committed metadata tells them.
 
-import type { BrokerId } from '../base/brand.ts';
-import type { MetricRegistry } from '../base/metrics.ts';
+import type { BrokerId } from '../../common/base/brand.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
 import type { MetadataDelta } from '../core/metadata/delta.ts';
 import { noLeader, type PartitionImage } from '../core/metadata/partition-image.ts';
-import type { MetadataView } from '../host/quorum/metadata-view.ts';
-import { partitionMetrics } from '../port/broker-metrics.ts';
-import { replicationMetrics } from '../port/cluster-metrics.ts';
+import type { MetadataView } from '../host/metadata/metadata-view.ts';
+import { partitionMetrics } from './tables/broker-metrics.ts';
+import { replicationMetrics } from './tables/cluster-metrics.ts';
 
 export function countIsrChanges(metadata: MetadataView, here: BrokerId, registry: MetricRegistry): void {
   const shrinks = registry.cell(replicationMetrics.isrShrinks);

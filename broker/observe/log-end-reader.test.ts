@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { patienceMs } from '../../test/env/patience.ts';
-import { LogFixture, timedBatch } from '../../test/log/log-fixture.ts';
-import { batchOf, record } from '../../test/wire/batch.ts';
-import { crc32c } from '../base/crc32c.ts';
-import { readCold, readTail } from '../log/log-reader.ts';
+import { patienceMs } from '../../test/support/patience.ts';
+import { LogFixture, timedBatch } from '../../test/sim/log/log-fixture.ts';
+import { batchOf, record } from '../../test/support/wire/batch.ts';
+import { crc32c } from '../../common/base/hash/crc32c.ts';
+import { readCold, readTail } from '../log/read/log-reader.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { attribute } from '../protocol/record-batch.ts';
+import { attribute } from '../../common/protocol/record-batch.ts';
 import { LogEndReader } from './log-end-reader.ts';
 
 const marker = (): Uint8Array =>

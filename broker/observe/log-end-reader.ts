@@ -4,7 +4,7 @@
 //
 // A range of more than `markersMax` offsets is not read. It counts as lag.
 
-import { type ColdReader, markersMax, readDataEnd } from '../log/data-end.ts';
+import { type ColdReader, markersMax, readDataEnd } from '../log/read/data-end.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 
 /** The end of the data in the range [from, limit). */

@@ -1,14 +1,14 @@
 // Counts batches that cannot be decompressed, because their data is invalid or because they would exceed the size limit.
 
-import type { MetricRegistry } from '../base/metrics.ts';
-import { storageMetrics } from '../port/broker-metrics.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import { storageMetrics } from './tables/broker-metrics.ts';
 import {
   type Compression,
   type CompressionCodec,
   type CompressionName,
   compressionCodec,
   DecompressionError,
-} from '../port/compression.ts';
+} from '../../common/port/compression.ts';
 
 const nameOf = (codec: CompressionCodec): CompressionName =>
   (Object.keys(compressionCodec) as CompressionName[]).find((name) => compressionCodec[name] === codec)!;

@@ -1,9 +1,9 @@
 // Measures the calls of a disk, for metrics: duration of syncs, bytes written to the write-ahead log, bytes read from log files,
 // and errors. It does not change the calls.
 
-import type { MetricCell, MetricHistogram, MetricRegistry } from '../base/metrics.ts';
-import { storageMetrics } from '../port/broker-metrics.ts';
-import type { Clock } from '../port/clock.ts';
+import type { MetricCell, MetricHistogram, MetricRegistry } from '../../common/base/metrics.ts';
+import { storageMetrics } from './tables/broker-metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
 import {
   type DirectoryEntry,
   type DirectoryLock,
@@ -13,7 +13,7 @@ import {
   type DiskFile,
   type DiskSpace,
   type OpenMode,
-} from '../port/disk.ts';
+} from '../../common/port/disk.ts';
 
 type FileKind = 'wal' | 'metadata' | 'log' | 'checkpoint';
 

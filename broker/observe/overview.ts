@@ -1,12 +1,12 @@
 // Counts the partitions of each broker, from the metadata that this broker has. Loaded at the first request.
 
-import type { BrokerId } from '../base/brand.ts';
-import { absenceOf, isDraining } from '../core/metadata/broker-marks.ts';
+import type { BrokerId } from '../../common/base/brand.ts';
+import { absenceOf, isDraining } from '../core/config/broker-marks.ts';
 import { brokerStateOf } from '../core/metadata/brokers.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import { originalReplicas, targetReplicas } from '../core/metadata/partition-image.ts';
-import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
-import type { BrokerOverview, ClusterOverview } from '../port/cluster-overview.ts';
+import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
+import type { BrokerOverview, ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 
 /** Maximum number of topics that are named. */
 const namedMax = 20;

@@ -2,18 +2,18 @@
 // kafka_exporter. Samples are generated one by one, so that the reader can pause between them: there may be ten thousand
 // partitions.
 
-import type { MetricDefinition, MetricRegistry, MetricSample } from '../base/metrics.ts';
-import type { ConfigCache } from '../core/metadata/config-cache.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
+import type { ConfigCache } from '../core/config/config-cache.ts';
 import { listedCount } from '../core/metadata/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
 import type { PartitionImage } from '../core/metadata/partition-image.ts';
 import { noLeader, originalReplicas } from '../core/metadata/partition-image.ts';
-import type { MetadataView } from '../host/quorum/metadata-view.ts';
-import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
+import type { MetadataView } from '../host/metadata/metadata-view.ts';
+import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
 import type { Replica } from '../host/replication/replica.ts';
 import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import type { Storage } from '../host/storage.ts';
-import { partitionMetrics as metrics } from '../port/broker-metrics.ts';
+import { partitionMetrics as metrics } from './tables/broker-metrics.ts';
 
 export interface PartitionSources {
   readonly metadata: MetadataView;

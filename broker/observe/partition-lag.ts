@@ -4,10 +4,10 @@
 // the last stable offset. Transaction markers at the end do not count.
 
 import type { Replica } from '../host/replication/replica.ts';
-import { bytesFrom, dataEnd } from '../log/bytes-behind.ts';
+import { bytesFrom, dataEnd } from '../log/read/bytes-behind.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { timestampNear } from '../log/record-age.ts';
-import type { GroupLag } from '../port/group-status.ts';
+import { timestampNear } from '../log/read/record-age.ts';
+import type { GroupLag } from '../../common/admin-api/group-status.ts';
 import type { LogEndReader } from './log-end-reader.ts';
 
 const unknownLag: GroupLag = { records: undefined, bytes: undefined, seconds: undefined };

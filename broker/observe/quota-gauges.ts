@@ -1,8 +1,8 @@
 // Metrics of quotas, computed when they are read.
 
-import type { MetricRegistry, MetricSample, MetricSource } from '../base/metrics.ts';
+import type { MetricRegistry, MetricSample, MetricSource } from '../../common/base/metrics.ts';
 import { quotaAccountsShownMax } from '../limits.ts';
-import { quotaMetrics as metrics } from '../port/quota-metrics.ts';
+import { quotaMetrics as metrics } from './tables/quota-metrics.ts';
 import type { KafkaEndpoint } from '../server/kafka-endpoint.ts';
 import type { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { QuotaAccount } from '../server/quota/quota-ledger.ts';

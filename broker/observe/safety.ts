@@ -1,7 +1,7 @@
 // Tells which brokers can stop, from the metadata that this broker has. Loaded at the first request.
 
-import { brokerId } from '../base/brand.ts';
-import type { ConfigCache } from '../core/metadata/config-cache.ts';
+import { brokerId } from '../../common/base/brand.ts';
+import type { ConfigCache } from '../core/config/config-cache.ts';
 import {
   type ClusterState,
   lossesWithout,
@@ -10,9 +10,9 @@ import {
   waitHelps,
 } from '../core/metadata/availability.ts';
 import { type BrokersImage, brokerStateOf } from '../core/metadata/brokers.ts';
-import type { MetadataView } from '../host/quorum/metadata-view.ts';
-import type { QuorumMetadata } from '../host/quorum/quorum-metadata.ts';
-import type { SafetyProblem, SafetyView } from '../port/safety-view.ts';
+import type { MetadataView } from '../host/metadata/metadata-view.ts';
+import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
+import type { SafetyProblem, SafetyView } from '../../common/admin-api/safety-view.ts';
 
 export interface SafetySources {
   readonly metadata: MetadataView;

@@ -2,10 +2,10 @@
 // first traffic of a topic creates its series, and they are removed with the topic. Callers pass only names of existing topics, so
 // that clients cannot create series.
 
-import type { MetricCell, MetricHistogram, MetricRegistry } from '../base/metrics.ts';
-import { endpointMetrics, topicMetrics } from '../port/broker-metrics.ts';
-import { apiKey } from '../protocol/api-keys.ts';
-import { errorCode as codes, errorName } from '../protocol/error-codes.ts';
+import type { MetricCell, MetricHistogram, MetricRegistry } from '../../common/base/metrics.ts';
+import { endpointMetrics, topicMetrics } from './tables/broker-metrics.ts';
+import { apiKey } from '../../common/protocol/api-keys.ts';
+import { errorCode as codes, errorName } from '../../common/protocol/error-codes.ts';
 import type { ConnectionEnd, LoginResult, ObservedRequest } from '../server/request-observer.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { GroupCounters } from './group-counters.ts';

@@ -1,11 +1,11 @@
 // Metrics of transactions, computed when they are read.
 
-import type { MetricRegistry, MetricSample } from '../base/metrics.ts';
+import type { MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import { isOpen, type Transaction } from '../core/txn/transaction.ts';
 import type { Replica } from '../host/replication/replica.ts';
 import type { Transactions } from '../host/transactions/transactions.ts';
-import type { Clock } from '../port/clock.ts';
-import { transactionMetrics as metrics } from '../port/transaction-metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import { transactionMetrics as metrics } from './tables/transaction-metrics.ts';
 import type { PartitionSources } from './partition-gauges.ts';
 
 /** Time that the markers of an expired transaction may need. The same as in Apache Kafka. */

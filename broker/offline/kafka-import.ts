@@ -1,11 +1,11 @@
-// `caudal import-kafka-logs` on the adaptors of broker/os. It prints imported topics to stdout and skipped ones to stderr. The exit
+// `caudal import-kafka-logs` on the adaptors of common/os. It prints imported topics to stdout and skipped ones to stderr. The exit
 // code is 0 only if all user topics were imported.
 
 import { resolve } from 'node:path';
 
 import { KafkaImportError } from '../kafka-import/import-error.ts';
 import { importKafkaFolder, type KafkaImportReport } from '../kafka-import/kafka-import.ts';
-import { createLogger } from '../telemetry/logs.ts';
+import { createLogger } from '../../common/telemetry/logs.ts';
 import { portsFor } from '../process/adaptors.ts';
 import { reportStartError } from '../process/start-error.ts';
 

@@ -1,12 +1,18 @@
-// `caudal quorum recover` on the adaptors of broker/os. Without `execute`, it only tells what the data folder has.
+// `caudal quorum recover` on the adaptors of common/os. Without `execute`, it only tells what the data folder has.
 
 import { resolve } from 'node:path';
 
-import { brokerId } from '../base/brand.ts';
+import { brokerId } from '../../common/base/brand.ts';
 import type { PartitionImage } from '../core/metadata/partition-image.ts';
-import { makeOnlyVoter, readQuorum, type StoredQuorum } from '../host/quorum/quorum-recovery.ts';
-import { isNewLogDir, LogDirError, type LogDirIdentity, openLogDir, storedNodeId } from '../log/log-dir.ts';
-import { createLogger } from '../telemetry/logs.ts';
+import { makeOnlyVoter, readQuorum, type StoredQuorum } from '../host/raft/quorum-recovery.ts';
+import {
+  isNewLogDir,
+  LogDirError,
+  type LogDirIdentity,
+  openLogDir,
+  storedNodeId,
+} from '../log/files/log-dir.ts';
+import { createLogger } from '../../common/telemetry/logs.ts';
 import { portsFor } from '../process/adaptors.ts';
 import { reportStartError } from '../process/start-error.ts';
 

@@ -4,8 +4,8 @@
 
 import { type Document, isPair, isScalar, parseAllDocuments, visit } from 'yaml';
 
-import { parseJavaProperties, PropertiesError } from './java-properties.ts';
-import { readTextFile } from './text-file.ts';
+import { parseJavaProperties, PropertiesError } from '../../common/os/java-properties.ts';
+import { readTextFile } from '../../common/os/text-file.ts';
 
 /** The file cannot be read or is in neither format; the message names the file and the line. */
 export class ConfigFileError extends Error {

@@ -17,7 +17,7 @@
 
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import type { DirectoryLock } from '../port/disk.ts';
+import type { DirectoryLock } from '../../common/port/disk.ts';
 import { errnoOf } from './disk-errors.ts';
 import { type KernelLocks, openKernelLocks } from './kernel-locks.ts';
 

@@ -1,6 +1,6 @@
 // Converts the errors of Node to those of the disk port.
 
-import { DiskError, type DiskErrorCode } from '../port/disk.ts';
+import { DiskError, type DiskErrorCode } from '../../common/port/disk.ts';
 
 const codeOfErrno = new Map<string, DiskErrorCode>([
   ['ENOENT', 'not-found'],

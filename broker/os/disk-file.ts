@@ -5,10 +5,10 @@
 // On macOS, O_DSYNC leaves the bytes in the cache of the drive. So a durable write is followed by `fdatasync`, for which libuv uses F_FULLFSYNC.
 
 import * as fs from 'node:fs';
-import { assert } from '../base/assert.ts';
-import { DiskError, type DiskFile, type OpenMode } from '../port/disk.ts';
+import { assert } from '../../common/base/assert.ts';
+import { DiskError, type DiskFile, type OpenMode } from '../../common/port/disk.ts';
 import { blockBytes, isAligned } from './aligned-memory.ts';
-import { withoutFirstBytes } from './byte-lists.ts';
+import { withoutFirstBytes } from '../../common/os/byte-lists.ts';
 import { type AppendedFile, deviceWaits } from './device-waits.ts';
 import { withDiskErrors, errnoOf, callInThreadPool } from './disk-errors.ts';
 import type { DirectWrite, QuickWrites } from './quick-writes.ts';

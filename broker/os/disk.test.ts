@@ -1,4 +1,4 @@
-// Differences of platforms that the disk adaptor hides. The platform is imitated; test/contract has the rules for all disks.
+// Differences of platforms that the disk adaptor hides. The platform is imitated; test/process/contract has the rules for all disks.
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

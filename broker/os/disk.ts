@@ -14,8 +14,8 @@ import {
   type DiskFile,
   type DiskSpace,
   type OpenMode,
-} from '../port/disk.ts';
-import type { Logger } from '../port/logger.ts';
+} from '../../common/port/disk.ts';
+import type { Logger } from '../../common/port/logger.ts';
 import { allocateAligned } from './aligned-memory.ts';
 import { deviceWaits } from './device-waits.ts';
 import { lockDirectory } from './directory-lock.ts';

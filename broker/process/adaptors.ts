@@ -1,19 +1,20 @@
-// The ports of a broker process, implemented by the adaptors of broker/os.
+// The ports of a broker process, implemented by the adaptors of common/os.
 
 import { receiveBufferBytes, tlsHandshakeMs } from '../limits.ts';
-import { nodeCrc32c } from '../os/checksum.ts';
-import { systemClock } from '../os/clock.ts';
-import { nodeCryptography } from '../os/cryptography.ts';
+import { nodeCrc32c } from '../../common/os/checksum.ts';
+import { systemClock } from '../../common/os/clock.ts';
+import { nodeCryptography } from '../../common/os/cryptography.ts';
 import { nodeDiskWith } from '../os/disk.ts';
-import { systemRandom } from '../os/random.ts';
-import { TcpNetwork } from '../os/tcp.ts';
-import { systemTimers } from '../os/timers.ts';
-import type { Compression } from '../port/compression.ts';
-import type { Logger } from '../port/logger.ts';
+import { systemRandom } from '../../common/os/random.ts';
+import { TcpNetwork } from '../../common/os/tcp.ts';
+import { systemTimers } from '../../common/os/timers.ts';
+import type { Compression } from '../../common/port/compression.ts';
+import type { Logger } from '../../common/port/logger.ts';
 import type { BrokerPorts } from '../ports.ts';
 
 /** Loads the codecs when they are first needed: they take 6 MB, and the broker seldom decompresses a batch. */
-const codecs = async (): Promise<Compression> => (await import('../os/compression.ts')).nodeCompression;
+const codecs = async (): Promise<Compression> =>
+  (await import('../../common/os/compression.ts')).nodeCompression;
 
 const lazyCompression: Compression = {
   decompress: async (codec, bytes, maxBytes) => (await codecs()).decompress(codec, bytes, maxBytes),

@@ -4,12 +4,12 @@ import type { Socket } from 'node:net';
 
 import type { AdminCaller, AdminRole, AdminSecurity, Handshake } from '../admin/callers.ts';
 import { TokenFile } from '../admin/token-file.ts';
-import { principalText, userPrincipal } from '../base/principal.ts';
+import { principalText, userPrincipal } from '../../common/base/principal.ts';
 import { ConfigError, type LoadedConfig } from '../config.ts';
-import { noConfigLayers } from '../core/metadata/effective-config.ts';
-import { listenerSettings } from '../core/metadata/listener-settings.ts';
-import { systemClock } from '../os/clock.ts';
-import type { Logger } from '../port/logger.ts';
+import { noConfigLayers } from '../core/config/effective-config.ts';
+import { listenerSettings } from '../core/config/listener-settings.ts';
+import { systemClock } from '../../common/os/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
 import { AuditLog } from '../server/access/audit-log.ts';
 
 const listener = 'ADMIN';
@@ -30,8 +30,8 @@ async function handshakeOf(
   roles: ReadonlyMap<string, AdminRole>,
   logger: Logger,
 ): Promise<Handshake> {
-  const { TlsContexts } = await import('../os/tls/contexts.ts');
-  const { acceptTls, detectTls, reasonOf } = await import('../os/tls/handshake.ts');
+  const { TlsContexts } = await import('../../common/os/tls/contexts.ts');
+  const { acceptTls, detectTls, reasonOf } = await import('../../common/os/tls/handshake.ts');
   // Probes have no certificate. So one is never required, and it is only requested if it can have a role.
   const settings = new Map(listenerSettings({ ...noConfigLayers, static: loaded.static }, listener));
   settings.set('ssl.client.auth', roles.size === 0 ? 'none' : 'requested');

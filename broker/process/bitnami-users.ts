@@ -2,7 +2,7 @@
 // credentials. A JAAS line or file that the user has written takes precedence.
 
 import { ConfigError } from '../config.ts';
-import { jaasLine } from '../peer/sasl/jaas.ts';
+import { jaasLine } from '../../common/peer/sasl/jaas.ts';
 import { type BitnamiVariables, itemsOf } from './bitnami-variables.ts';
 import type { ScramUser } from './sasl-arguments.ts';
 

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { configResourceType, ConfigsDelta, emptyConfigs } from '../core/metadata/configs.ts';
-import { effectiveBrokerConfig, noConfigLayers } from '../core/metadata/effective-config.ts';
-import { silentLogger } from '../port/logger.ts';
-import { configRecord } from '../protocol/generated/record/config-record.ts';
+import { effectiveBrokerConfig, noConfigLayers } from '../core/config/effective-config.ts';
+import { silentLogger } from '../../common/port/logger.ts';
+import { configRecord } from '../../common/protocol/generated/record/config-record.ts';
 import { warnOfIdleValues } from './idle-values.ts';
 
 test('a start names each stored setting that is not valid once, and each unknown assignor', () => {

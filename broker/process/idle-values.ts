@@ -1,14 +1,14 @@
 // A start warns of settings that are kept but do not have their full effect, such as values that another release has stored.
 
 import { isAssignor } from '../core/group/assignors/assignors.ts';
-import type { BrokerConfig } from '../core/metadata/config-tables.ts';
+import type { BrokerConfig } from '../core/config/config-tables.ts';
 import {
   brokerConfigProblem,
   groupConfigProblem,
   topicConfigProblem,
-} from '../core/metadata/config-validation.ts';
+} from '../core/config/config-validation.ts';
 import { configResourceType, type ConfigsImage } from '../core/metadata/configs.ts';
-import type { Logger } from '../port/logger.ts';
+import type { Logger } from '../../common/port/logger.ts';
 
 const kinds = [
   ['topic', topicConfigProblem],

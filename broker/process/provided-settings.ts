@@ -2,8 +2,8 @@
 // variable instead, and DescribeConfigs hides the settings with free text.
 
 import { ConfigError, type ConfigInput, givenSettings, type LoadedConfig, type Setting } from '../config.ts';
-import { brokerConfigDefinition } from '../core/metadata/config-tables.ts';
-import { ConfigProviders, ProviderError } from '../os/config-providers.ts';
+import { brokerConfigDefinition } from '../core/config/config-tables.ts';
+import { ConfigProviders, ProviderError } from '../../common/os/config-providers.ts';
 
 /** Shorter texts, such as `1`, are also in the other words of a message. */
 const secretLengthMin = 4;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { removeFolder, temporaryFolder } from '../../test/env/process.ts';
+import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import { firstCredential, settingsOfJaasFile } from './sasl-arguments.ts';
 
 test('a password and its salted form give the keys of the example in RFC 7677', async () => {

@@ -1,20 +1,20 @@
 // The parts of SASL that only a start reads: the first users of a cluster (`--add-scram`), and a JAAS file.
 
 import { readFile } from 'node:fs/promises';
-import { nodeCryptography } from '../os/cryptography.ts';
-import { decodeText } from '../base/text-decoding.ts';
-import { isEntryFor, jaasLine, jaasSections } from '../peer/sasl/jaas.ts';
-import { saslMechanisms, SaslSettingsError } from '../peer/sasl/mechanisms.ts';
-import { saltPassword } from '../peer/sasl/scram.ts';
-import { bytesOfBase64 } from '../peer/sasl/text.ts';
-import type { UserScramCredentialRecord } from '../protocol/generated/record/user-scram-credential-record.ts';
+import { nodeCryptography } from '../../common/os/cryptography.ts';
+import { decodeText } from '../../common/base/text-decoding.ts';
+import { isEntryFor, jaasLine, jaasSections } from '../../common/peer/sasl/jaas.ts';
+import { saslMechanisms, SaslSettingsError } from '../../common/peer/sasl/mechanisms.ts';
+import { saltPassword } from '../../common/peer/sasl/scram.ts';
+import { bytesOfBase64 } from '../../common/peer/sasl/text.ts';
+import type { UserScramCredentialRecord } from '../../common/protocol/generated/record/user-scram-credential-record.ts';
 import {
   scramCredential,
   scramIterationsMax,
   scramIterationsMin,
   type ScramMechanismName,
   scramMechanisms,
-} from '../protocol/scram-credential.ts';
+} from '../../common/protocol/scram-credential.ts';
 
 function refuse(problem: string): never {
   throw new SaslSettingsError(`--add-scram: ${problem}`);

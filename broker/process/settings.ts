@@ -12,7 +12,7 @@ import {
   loadConfig,
   type Setting,
 } from '../config.ts';
-import { storedNodeId } from '../log/log-dir.ts';
+import { storedNodeId } from '../log/files/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
 import { withoutVariables, withProviders } from './provided-settings.ts';
 import type { ScramUser } from './sasl-arguments.ts';

@@ -1,14 +1,14 @@
 // Reports an error that prevents the start of a broker, as one line for the administrator. Any other error is a bug and keeps its
 // stack trace.
 
-import { printable } from '../base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 import { ConfigError } from '../config.ts';
-import { MetadataLogError } from '../host/quorum/metadata-log-error.ts';
-import { LogDirError } from '../log/log-dir.ts';
-import { DamagedLogError } from '../log/partition-recovery.ts';
+import { MetadataLogError } from '../host/metadata-log/metadata-log-error.ts';
+import { LogDirError } from '../log/files/log-dir.ts';
+import { DamagedLogError } from '../log/recovery/partition-recovery.ts';
 import { WalDamagedError } from '../log/wal/wal-recovery.ts';
-import { DiskError } from '../port/disk.ts';
-import { ListenError, TlsError } from '../port/network.ts';
+import { DiskError } from '../../common/port/disk.ts';
+import { ListenError, TlsError } from '../../common/port/network.ts';
 
 function explain(error: unknown): string | undefined {
   if (error instanceof ConfigError) return error.problems.join('; ');

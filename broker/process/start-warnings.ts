@@ -4,9 +4,9 @@
 import { resolve } from 'node:path';
 
 import { ConfigError, type LoadedConfig } from '../config.ts';
-import { storedNodeId } from '../log/log-dir.ts';
+import { storedNodeId } from '../log/files/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
-import type { Logger } from '../port/logger.ts';
+import type { Logger } from '../../common/port/logger.ts';
 
 const hasData = (folder: string): boolean => storedNodeId(nodeDisk, resolve(folder)) !== undefined;
 

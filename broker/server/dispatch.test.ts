@@ -7,23 +7,23 @@ import {
   apiVersionsRequest,
   type ApiVersionsRequest,
   type ApiVersionsResponse,
-} from '../protocol/generated/api-versions.ts';
-import { deleteTopicsApi } from '../protocol/generated/delete-topics.ts';
-import { metadataApi, metadataRequest, metadataResponse } from '../protocol/generated/metadata.ts';
-import { produceApi, produceResponse } from '../protocol/generated/produce.ts';
-import type { Api } from '../protocol/schema.ts';
-import { Reader } from '../protocol/reader.ts';
-import { AssertionError } from '../base/assert.ts';
+} from '../../common/protocol/generated/api-versions.ts';
+import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.ts';
+import { metadataApi, metadataRequest, metadataResponse } from '../../common/protocol/generated/metadata.ts';
+import { produceApi, produceResponse } from '../../common/protocol/generated/produce.ts';
+import type { Api } from '../../common/protocol/schema.ts';
+import { Reader } from '../../common/protocol/reader.ts';
+import { AssertionError } from '../../common/base/assert.ts';
 import {
   correlationIds,
   decodeResponse,
   encodeRequest,
   Endpoint,
   splitFrames,
-} from '../../test/server/endpoint.ts';
-import { apiVersionsRoute, type FeatureSource } from './api/api-versions.ts';
-import { legacyProduceApi } from './api/produce-legacy.ts';
-import { route, type AnyRoute } from './api/route.ts';
+} from '../../test/sim/server/endpoint.ts';
+import { apiVersionsRoute, type FeatureSource } from './api/cluster/api-versions.ts';
+import { legacyProduceApi } from './api/produce/produce-legacy.ts';
+import { route, type AnyRoute } from './route.ts';
 
 const features: FeatureSource = {
   supportedFeatures: () => [

@@ -7,19 +7,19 @@
 //   others that the codec can decode    UNSUPPORTED_VERSION
 //   others                              the connection is closed, since no response format is known
 
-import { AssertionError } from '../base/assert.ts';
-import type { MonotonicMs } from '../base/brand.ts';
-import type { Logger } from '../port/logger.ts';
-import { apiKey } from '../protocol/api-keys.ts';
-import { errorCode } from '../protocol/error-codes.ts';
-import { writeResponseHeader, type RequestHeader } from '../protocol/frame.ts';
-import { ProtocolError } from '../protocol/protocol-error.ts';
-import { Reader } from '../protocol/reader.ts';
-import type { Writer } from '../protocol/writer.ts';
-import { legacyProduceRoute } from './api/produce-legacy.ts';
-import type { AnyRoute, Answer } from './api/route.ts';
-import { InFlightRequest } from './in-flight-request.ts';
-import type { Frame } from '../peer/frame-assembler.ts';
+import { AssertionError } from '../../common/base/assert.ts';
+import type { MonotonicMs } from '../../common/base/brand.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import { apiKey } from '../../common/protocol/api-keys.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { writeResponseHeader, type RequestHeader } from '../../common/protocol/frame.ts';
+import { ProtocolError } from '../../common/protocol/protocol-error.ts';
+import { Reader } from '../../common/protocol/reader.ts';
+import type { Writer } from '../../common/protocol/writer.ts';
+import { legacyProduceRoute } from './api/produce/produce-legacy.ts';
+import type { AnyRoute, Answer } from './route.ts';
+import { InFlightRequest } from './connection/in-flight-request.ts';
+import type { Frame } from '../../common/peer/frame-assembler.ts';
 import type { ConnectionInfo } from './request-context.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);

@@ -1,31 +1,32 @@
 // The Kafka endpoint of a broker: its listeners, their common dispatcher, and the memory that all connections share.
 
-import type { ChunkPool } from '../base/chunk.ts';
-import { type ListenerSecurity, usesSasl, usesTls } from '../base/security-protocol.ts';
-import type { BrokerConfig } from '../core/metadata/config-tables.ts';
+import type { ChunkPool } from '../../common/base/chunk.ts';
+import { type ListenerSecurity, usesSasl, usesTls } from '../../common/base/security-protocol.ts';
+import type { BrokerConfig } from '../core/config/config-tables.ts';
 import { type KeyedRecords, noKeyedRecords } from '../core/metadata/keyed-records.ts';
-import type { ListenerAddress } from '../core/metadata/listener-config.ts';
-import { connectionLimits as limits, firstRequestMs, loginLimits, stopGraceMs } from '../limits.ts';
-import type { CertificateInUse, TlsNetwork } from '../port/network.ts';
-import type { Tracer } from '../port/tracer.ts';
+import type { ListenerAddress } from '../core/config/listener-config.ts';
+import { connectionLimits as limits } from '../../common/peer/limits.ts';
+import { firstRequestMs, loginLimits, stopGraceMs } from '../limits.ts';
+import type { CertificateInUse, TlsNetwork } from '../../common/port/network.ts';
+import type { Tracer } from '../../common/port/tracer.ts';
 import type { BrokerPorts } from '../ports.ts';
-import type { Admission } from './admission.ts';
-import type { AnyRoute, RouteGuard } from './api/route.ts';
-import type { ConnectionServices } from './connection.ts';
-import { type ConnectionBounds, ConnectionTable } from './connection-table.ts';
+import type { Admission } from './connection/admission.ts';
+import type { AnyRoute, RouteGuard } from './route.ts';
+import type { ConnectionServices } from './connection/connection.ts';
+import { type ConnectionBounds, ConnectionTable } from './connection/connection-table.ts';
 import { Dispatcher } from './dispatch.ts';
-import { KafkaListener } from './listener.ts';
-import { listenerBounds } from './listener-bounds.ts';
+import { KafkaListener } from './connection/listener.ts';
+import { listenerBounds } from './connection/listener-bounds.ts';
 import { LogLimiter } from './log-limiter.ts';
 import { ConnectionRates } from './quota/connection-rates.ts';
 import type { Throttling } from './quota/connection-throttle.ts';
-import { ReceiveBudget } from '../peer/receive-budget.ts';
-import { tlsOver } from '../peer/secure-network.ts';
+import { ReceiveBudget } from '../../common/peer/receive-budget.ts';
+import { tlsOver } from '../../common/peer/secure-network.ts';
 import type { ConnectionInfo } from './request-context.ts';
 import type { RequestObserver } from './request-observer.ts';
-import type { SaslListener } from './sasl-session.ts';
-import { ResponseFlusher } from './response-flusher.ts';
-import { WriterPool } from './writer-pool.ts';
+import type { SaslListener } from './connection/sasl-session.ts';
+import { ResponseFlusher } from './connection/response-flusher.ts';
+import { WriterPool } from './connection/writer-pool.ts';
 
 export interface EndpointOptions {
   readonly ports: BrokerPorts;

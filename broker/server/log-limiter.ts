@@ -1,7 +1,7 @@
 // Rate limit for log lines that any client can trigger. Lines above the limit are counted; the next line reports their number.
 
-import type { Clock } from '../port/clock.ts';
-import type { LogFields, Logger } from '../port/logger.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { LogFields, Logger } from '../../common/port/logger.ts';
 
 export interface LogLimiterOptions {
   readonly logger: Logger;

@@ -1,10 +1,10 @@
 // The context of a request: its header, its connection, and the lifetime of its memory.
 
-import type { MonotonicMs } from '../base/brand.ts';
-import type { Chunk } from '../base/chunk.ts';
-import type { Principal } from '../base/principal.ts';
-import type { SaslAuthenticateResponse } from '../protocol/generated/sasl-authenticate.ts';
-import type { SaslHandshakeResponse } from '../protocol/generated/sasl-handshake.ts';
+import type { MonotonicMs } from '../../common/base/brand.ts';
+import type { Chunk } from '../../common/base/chunk.ts';
+import type { Principal } from '../../common/base/principal.ts';
+import type { SaslAuthenticateResponse } from '../../common/protocol/generated/sasl-authenticate.ts';
+import type { SaslHandshakeResponse } from '../../common/protocol/generated/sasl-handshake.ts';
 import type { Access } from './access/access.ts';
 
 /** The login of a connection. A promise resolves with undefined if there is no response. */

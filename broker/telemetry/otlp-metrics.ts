@@ -20,7 +20,7 @@ import type {
   MetricHistogram,
   MetricRegistry,
   MetricSample,
-} from '../base/metrics.ts';
+} from '../../common/base/metrics.ts';
 
 /** Points per turn of the event loop: about 1 ms. */
 const pointsPerTurn = 1000;

@@ -5,7 +5,7 @@
 import type { Span as OtelSpan, Tracer as OtelTracer } from '@opentelemetry/api';
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api';
 
-import type { Span, SpanAttributes, Tracer } from '../port/tracer.ts';
+import type { Span, SpanAttributes, Tracer } from '../../common/port/tracer.ts';
 
 /** Default sampling ratio: one request in a thousand. */
 const defaultRatio = 0.001;

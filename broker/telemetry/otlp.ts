@@ -9,8 +9,8 @@ import { PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics';
 import { NodeSDK } from '@opentelemetry/sdk-node';
 import type { NodeSDKConfiguration } from '@opentelemetry/sdk-node';
 
-import type { Logger } from '../port/logger.ts';
-import { noTracer } from '../port/tracer.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import { noTracer } from '../../common/port/tracer.ts';
 import { RegistryProducer } from './otlp-metrics.ts';
 import { OtlpTracer, samplingRatio } from './otlp-tracer.ts';
 import type { Telemetry, TelemetryOptions } from './telemetry.ts';

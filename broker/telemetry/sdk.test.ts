@@ -10,7 +10,7 @@ import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 
-import { patienceMs } from '../../test/env/patience.ts';
+import { patienceMs } from '../../test/support/patience.ts';
 import { samplingRatio } from './otlp-tracer.ts';
 
 const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
@@ -33,8 +33,8 @@ async function run(body: string, environment: Record<string, string>): Promise<s
       },
     });
     const { startTelemetry } = await import(${urlOf('./sdk.ts')});
-    const { MetricRegistry } = await import(${urlOf('../base/metrics.ts')});
-    const tables = await import(${urlOf('../port/broker-metrics.ts')});
+    const { MetricRegistry } = await import(${urlOf('../../common/base/metrics.ts')});
+    const tables = await import(${urlOf('../observe/tables/broker-metrics.ts')});
     const warnings = [];
     const logger = { debug() {}, info() {}, error() {}, warn: (message, fields) => warnings.push([message, fields]) };
     const metrics = new MetricRegistry(10_000);

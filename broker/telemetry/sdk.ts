@@ -1,7 +1,7 @@
 // Starts OpenTelemetry if the environment has an endpoint for metrics or for traces. The SDK reads the standard variables. Without an
 // endpoint, no OpenTelemetry package is loaded: that saves half a second and 30 MB.
 
-import { noTracer } from '../port/tracer.ts';
+import { noTracer } from '../../common/port/tracer.ts';
 import type { Telemetry, TelemetryOptions } from './telemetry.ts';
 
 export async function startTelemetry(options: TelemetryOptions): Promise<Telemetry> {

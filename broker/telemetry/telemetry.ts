@@ -1,8 +1,8 @@
 // The interface between a broker and its telemetry.
 
-import type { MetricRegistry } from '../base/metrics.ts';
-import type { Logger } from '../port/logger.ts';
-import type { Tracer } from '../port/tracer.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Tracer } from '../../common/port/tracer.ts';
 
 export interface TelemetryOptions {
   readonly metrics: MetricRegistry;

@@ -1,8 +1,8 @@
 /** `caudal acl allow` and `caudal acl deny` */
-import { addressRange } from '../../broker/base/address-range.ts';
-import type { Acl } from '../../broker/protocol/acl.ts';
-import { type AclOperation, type AclResourceType, wildcard } from '../../broker/protocol/acl-codes.ts';
-import { createAcls } from '../../client/acls.ts';
+import { addressRange } from '../../common/base/address-range.ts';
+import type { Acl } from '../../common/protocol/acl.ts';
+import { type AclOperation, type AclResourceType, wildcard } from '../../common/protocol/acl-codes.ts';
+import { createAcls } from '../../client/admin/acls.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { type AclSelection, patternsOf, principalOf, printAcls } from './selection.ts';

@@ -1,7 +1,7 @@
 /** `caudal acl delete` */
-import { printable } from '../../broker/base/printable.ts';
-import { aclText } from '../../broker/protocol/acl.ts';
-import { deleteAcls } from '../../client/acls.ts';
+import { printable } from '../../common/base/printable.ts';
+import { aclText } from '../../common/protocol/acl.ts';
+import { deleteAcls } from '../../client/admin/acls.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';

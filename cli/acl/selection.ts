@@ -1,7 +1,7 @@
 /** Turns the options of `caudal acl` into resource patterns and filters, and prints rules. */
-import { type Acl, type AclFilter, aclText } from '../../broker/protocol/acl.ts';
-import { type AclOperation, clusterResourceName, wildcard } from '../../broker/protocol/acl-codes.ts';
-import { describeAcls } from '../../client/acls.ts';
+import { type Acl, type AclFilter, aclText } from '../../common/protocol/acl.ts';
+import { type AclOperation, clusterResourceName, wildcard } from '../../common/protocol/acl-codes.ts';
+import { describeAcls } from '../../client/admin/acls.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';

@@ -1,5 +1,5 @@
 /** `caudal broker drain` */
-import { setDraining, type StuckTopic, untilDrained } from '../../client/broker-drain.ts';
+import { setDraining, type StuckTopic, untilDrained } from '../../client/admin/broker-drain.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';

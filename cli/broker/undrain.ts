@@ -1,5 +1,5 @@
 /** `caudal broker undrain` */
-import { setDraining } from '../../client/broker-drain.ts';
+import { setDraining } from '../../client/admin/broker-drain.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 

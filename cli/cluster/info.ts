@@ -4,8 +4,8 @@ import {
   type BrokerDescription,
   type ClusterDescription,
   describeCluster,
-} from '../../client/cluster-description.ts';
-import { listTopics } from '../../client/topics.ts';
+} from '../../client/admin/cluster-description.ts';
+import { listTopics } from '../../client/admin/topics.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { type Cell, table } from '../terminal/table.ts';
 

@@ -1,7 +1,7 @@
 /** Formats the status of a cluster as tables. */
-import type { ClusterStatus } from '../../client/cluster-status.ts';
-import type { Move } from '../../client/moves.ts';
-import type { QuorumDescription } from '../../client/quorum-description.ts';
+import type { ClusterStatus } from '../../client/admin/cluster-status.ts';
+import type { Move } from '../../client/admin/moves.ts';
+import type { QuorumDescription } from '../../client/admin/quorum-description.ts';
 import { type Cell, table } from '../terminal/table.ts';
 
 /** Maximum number of rows for partitions. `--output json` has all of them. */

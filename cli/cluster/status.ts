@@ -1,7 +1,7 @@
 /** `caudal cluster status` */
-import { sleep } from '../../broker/port/timers.ts';
+import { sleep } from '../../common/port/timers.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { type ClusterStatus, clusterStatus } from '../../client/cluster-status.ts';
+import { type ClusterStatus, clusterStatus } from '../../client/admin/cluster-status.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { statusText } from './status-text.ts';
 

@@ -1,6 +1,6 @@
 /** `caudal cluster watch`: prints the status every second, until Ctrl-C. It goes on while brokers do not respond. */
 import type { Cluster } from '../../client/cluster.ts';
-import { type ClusterStatus, clusterStatus } from '../../client/cluster-status.ts';
+import { type ClusterStatus, clusterStatus } from '../../client/admin/cluster-status.ts';
 import { KafkaClientError } from '../../client/errors.ts';
 import { explain, printMessage } from '../terminal/failure.ts';
 import { interruption } from '../terminal/interruption.ts';

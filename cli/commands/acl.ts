@@ -1,7 +1,7 @@
 /** `caudal acl`: its commands with their options. Each command loads its code when it runs. */
 import { Command } from 'commander';
 
-import { type AclPermission, operationCode } from '../../broker/protocol/acl-codes.ts';
+import { type AclPermission, operationCode } from '../../common/protocol/acl-codes.ts';
 import type { AddOptions } from '../acl/add.ts';
 import type { AclDeleteOptions } from '../acl/delete.ts';
 import type { AclSelection } from '../acl/selection.ts';

@@ -58,7 +58,7 @@ export async function withCluster<T>(
 ): Promise<T> {
   const [{ Cluster: Client }, { systemClientPorts }, { securePorts }] = await Promise.all([
     import('../../client/cluster.ts'),
-    import('../../broker/os/client-ports.ts'),
+    import('../../common/os/client-ports.ts'),
     import('../../client/secure-ports.ts'),
   ]);
   const { bootstrap, settings } = await clusterAccess(options);

@@ -1,8 +1,8 @@
 /** The options that name a cluster, and the identity with which the command connects to it. */
 import { Option } from 'commander';
 
-import type { SecuritySettings } from '../../broker/base/security-protocol.ts';
-import type { Endpoint } from '../../broker/port/network.ts';
+import type { SecuritySettings } from '../../common/base/security-protocol.ts';
+import type { Endpoint } from '../../common/port/network.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { parseEndpoints } from './parsers.ts';
 

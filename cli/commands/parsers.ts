@@ -1,7 +1,7 @@
 /** Parsers for the values of options. An invalid value is a usage error whose message describes the valid ones. */
 import { InvalidArgumentError } from 'commander';
 
-import type { Endpoint } from '../../broker/port/network.ts';
+import type { Endpoint } from '../../common/port/network.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { parseDateMs } from './time.ts';
 

@@ -1,8 +1,8 @@
 /** `caudal produce`: its options. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 
-import { compressionCodec } from '../../broker/port/compression.ts';
-import type { RecordHeader } from '../../broker/protocol/record.ts';
+import { compressionCodec } from '../../common/port/compression.ts';
+import type { RecordHeader } from '../../common/protocol/record.ts';
 import type { Acks } from '../../client/produce-request.ts';
 import type { ProduceOptions } from '../produce/produce.ts';
 import { addClientOptions, type ClientOptions, withCluster } from './client-options.ts';

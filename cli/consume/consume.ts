@@ -2,8 +2,8 @@
  * `caudal consume`: prints records as they arrive. The records of each partition are in offset order.
  * Ctrl-C is the normal way to stop, so the exit code is 0.
  */
-import { nodeCrc32c } from '../../broker/os/checksum.ts';
-import { nodeCompression } from '../../broker/os/compression.ts';
+import { nodeCrc32c } from '../../common/os/checksum.ts';
+import { nodeCompression } from '../../common/os/compression.ts';
 import { openBatch } from '../../client/batch-decoder.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type ConsumedBatch, Consumer, type PartitionRange } from '../../client/consumer.ts';

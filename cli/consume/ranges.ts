@@ -1,5 +1,5 @@
 /** Computes the offsets that `consume` reads from each partition: start offset, and end offset with `--exit`. */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { PartitionRange } from '../../client/consumer.ts';
 import { ApiError } from '../../client/errors.ts';

@@ -7,9 +7,9 @@
  * Keys and values are printed unchanged, byte for byte, except to a terminal. JSON cannot contain bytes that are not UTF-8, so they
  * are encoded as base64 in a different field (`keyBase64`, `valueBase64`).
  */
-import { withLongs } from '../../broker/base/long.ts';
-import { printableJson, printableLines } from '../../broker/base/printable.ts';
-import { exactTimestamp, type KafkaRecord } from '../../broker/protocol/record.ts';
+import { withLongs } from '../../common/base/long.ts';
+import { printableJson, printableLines } from '../../common/base/printable.ts';
+import { exactTimestamp, type KafkaRecord } from '../../common/protocol/record.ts';
 
 export interface PlacedRecord {
   readonly topic: string;

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
-import { addressOf } from '../../broker/port/network.ts';
+import { addressOf } from '../../common/port/network.ts';
 import { shellWord } from '../terminal/shell-word.ts';
 import type { LocalCluster } from './local-cluster.ts';
 

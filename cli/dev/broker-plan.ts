@@ -1,7 +1,7 @@
 /** The addresses, folder and command line of each broker of `caudal dev`. */
 import { join } from 'node:path';
 
-import { addressOf, type Endpoint } from '../../broker/port/network.ts';
+import { addressOf, type Endpoint } from '../../common/port/network.ts';
 import { type DevOptions, replicasFor } from './dev-options.ts';
 import { reserveFreePort } from './free-port.ts';
 import type { DevSecurity } from './security.ts';

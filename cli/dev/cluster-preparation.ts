@@ -3,14 +3,14 @@ import { get } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { systemClientPorts } from '../../broker/os/client-ports.ts';
-import type { Endpoint } from '../../broker/port/network.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
-import { metadataApi, metadataRequest } from '../../broker/protocol/generated/metadata.ts';
-import { createTopics, type NewTopic } from '../../client/admin.ts';
+import { systemClientPorts } from '../../common/os/client-ports.ts';
+import type { Endpoint } from '../../common/port/network.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { metadataApi, metadataRequest } from '../../common/protocol/generated/metadata.ts';
+import { createTopics, type NewTopic } from '../../client/admin/admin.ts';
 import { Cluster } from '../../client/cluster.ts';
-import { atCoordinator, atTransactionCoordinator } from '../../client/coordinator.ts';
-import { untilVoters } from '../../client/quorum-description.ts';
+import { atCoordinator, atTransactionCoordinator } from '../../client/groups/coordinator.ts';
+import { untilVoters } from '../../client/admin/quorum-description.ts';
 import { CommandError, explain } from '../terminal/failure.ts';
 
 export interface Preparation {

@@ -1,5 +1,5 @@
 /** The options of `caudal dev`, and the checks that run before any broker starts. */
-import type { NewTopic } from '../../client/admin.ts';
+import type { NewTopic } from '../../client/admin/admin.ts';
 import { UsageError } from '../terminal/failure.ts';
 
 export interface DevOptions {

@@ -3,10 +3,10 @@ import { pbkdf2Sync, randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { wallMs } from '../../broker/base/brand.ts';
-import type { SecurityProtocol } from '../../broker/base/security-protocol.ts';
-import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
-import { scramIterationsMin } from '../../broker/protocol/scram-credential.ts';
+import { wallMs } from '../../common/base/brand.ts';
+import type { SecurityProtocol } from '../../common/base/security-protocol.ts';
+import { jaasLine } from '../../common/peer/sasl/jaas.ts';
+import { scramIterationsMin } from '../../common/protocol/scram-credential.ts';
 import type { DevOptions } from './dev-options.ts';
 
 export interface DevSecurity {

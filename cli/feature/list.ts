@@ -1,6 +1,6 @@
 /** `caudal feature list` */
 import type { Cluster } from '../../client/cluster.ts';
-import { describeFeatures } from '../../client/features.ts';
+import { describeFeatures } from '../../client/admin/features.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 

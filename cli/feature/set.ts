@@ -1,6 +1,6 @@
 /** `caudal feature set` */
 import type { Cluster } from '../../client/cluster.ts';
-import { setFeatureLevel } from '../../client/features.ts';
+import { setFeatureLevel } from '../../client/admin/features.ts';
 import { report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
 

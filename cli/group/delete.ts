@@ -1,9 +1,9 @@
 /** `caudal group delete` */
-import { printable } from '../../broker/base/printable.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { printable } from '../../common/base/printable.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../client/errors.ts';
-import { deleteGroup } from '../../client/groups.ts';
+import { deleteGroup } from '../../client/groups/groups.ts';
 import type { DeleteOptions } from '../delete-options.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';

@@ -2,12 +2,16 @@
  * `caudal group describe`: prints a summary of each group, then its partitions in the format of kafka-consumer-groups. It also
  * prints the lag in bytes and seconds. Unknown values are dashes.
  */
-import { printable } from '../../broker/base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import { describeGroup, type GroupDescription, type GroupMember } from '../../client/group-description.ts';
-import { committedOffsets, type CommittedOffset } from '../../client/group-offsets.ts';
-import { listGroups } from '../../client/groups.ts';
+import {
+  describeGroup,
+  type GroupDescription,
+  type GroupMember,
+} from '../../client/groups/group-description.ts';
+import { committedOffsets, type CommittedOffset } from '../../client/groups/group-offsets.ts';
+import { listGroups } from '../../client/groups/groups.ts';
 import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { type Cell, table } from '../terminal/table.ts';

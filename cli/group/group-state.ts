@@ -1,10 +1,10 @@
 /** Combines a group with the logs of its topics: for each partition the assigned member, the committed offset and the lag. */
-import { nodeCrc32c } from '../../broker/os/checksum.ts';
-import { nodeCompression } from '../../broker/os/compression.ts';
+import { nodeCrc32c } from '../../common/os/checksum.ts';
+import { nodeCompression } from '../../common/os/compression.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import type { GroupDescription, GroupMember } from '../../client/group-description.ts';
-import { byTopicAndPartition, type CommittedOffset } from '../../client/group-offsets.ts';
-import { groupRetention, type PartitionRetention } from '../../client/group-retention.ts';
+import type { GroupDescription, GroupMember } from '../../client/groups/group-description.ts';
+import { byTopicAndPartition, type CommittedOffset } from '../../client/groups/group-offsets.ts';
+import { groupRetention, type PartitionRetention } from '../../client/groups/group-retention.ts';
 import { type Lag, lagIn, unknownLag } from './lag.ts';
 import type { TopicLog, TopicLogs } from './topic-logs.ts';
 

@@ -1,6 +1,6 @@
 /** `caudal group list` */
 import type { Cluster } from '../../client/cluster.ts';
-import { type GroupListing, listGroups } from '../../client/groups.ts';
+import { type GroupListing, listGroups } from '../../client/groups/groups.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 

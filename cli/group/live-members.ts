@@ -1,8 +1,12 @@
 /** Rejects a reset or deletion of a group that has members. The message names the members, so that the user can stop them. */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import { describeGroup, type GroupDescription, type GroupMember } from '../../client/group-description.ts';
+import {
+  describeGroup,
+  type GroupDescription,
+  type GroupMember,
+} from '../../client/groups/group-description.ts';
 import { CommandError, oneLine } from '../terminal/failure.ts';
 
 /** Maximum number of members that the message names. */

@@ -3,8 +3,8 @@
  * `group,topic,partition,offset` for several groups. A spreadsheet may have added a header, or changed the separator.
  * Invariant: each row with content is used, or a note or an error names it.
  */
-import { printable } from '../../broker/base/printable.ts';
-import type { OffsetToCommit } from '../../client/group-offsets.ts';
+import { printable } from '../../common/base/printable.ts';
+import type { OffsetToCommit } from '../../client/groups/group-offsets.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { type CsvRow, csvRows } from './csv-rows.ts';
 

@@ -3,22 +3,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { allApis } from '../../broker/protocol/generated/all.ts';
-import { apiVersionsApi } from '../../broker/protocol/generated/api-versions.ts';
-import { describeLogDirsApi } from '../../broker/protocol/generated/describe-log-dirs.ts';
+import { allApis } from '../../common/protocol/generated/all.ts';
+import { apiVersionsApi } from '../../common/protocol/generated/api-versions.ts';
+import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
 import {
   listOffsetsApi,
   listOffsetsResponse,
   listOffsetsResponsePartition,
   listOffsetsResponseTopic,
-} from '../../broker/protocol/generated/list-offsets.ts';
+} from '../../common/protocol/generated/list-offsets.ts';
 import {
   metadataApi,
   metadataResponse,
   metadataResponseBroker,
   metadataResponsePartition,
   metadataResponseTopic,
-} from '../../broker/protocol/generated/metadata.ts';
+} from '../../common/protocol/generated/metadata.ts';
 import { Cluster } from '../../client/cluster.ts';
 import {
   answer,
@@ -26,7 +26,7 @@ import {
   type Reply,
   scriptedPorts,
   versionsAnswer,
-} from '../../test/env/scripted-broker.ts';
+} from '../../test/support/scripted-broker.ts';
 import { explain } from '../terminal/failure.ts';
 import { ResetPlanner } from './reset-plan.ts';
 import { TopicLogs } from './topic-logs.ts';

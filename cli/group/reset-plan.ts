@@ -2,13 +2,13 @@
  * Computes the offsets that a reset commits, from a position or a file. An offset outside of the log is moved to the nearest valid
  * one, with a note. Otherwise, auto.offset.reset of the consumers would choose their start.
  */
-import type { Long } from '../../broker/base/long.ts';
+import type { Long } from '../../common/base/long.ts';
 import { chosenPartitions, positionIn } from '../consume/ranges.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError, PartitionError } from '../../client/errors.ts';
-import type { CommittedOffset, OffsetToCommit } from '../../client/group-offsets.ts';
-import { byTopicAndPartition } from '../../client/group-offsets.ts';
+import type { CommittedOffset, OffsetToCommit } from '../../client/groups/group-offsets.ts';
+import { byTopicAndPartition } from '../../client/groups/group-offsets.ts';
 import { listOffsets } from '../../client/offsets.ts';
 import { CommandError } from '../terminal/failure.ts';
 import type { ResetPosition } from './reset-position.ts';

@@ -1,13 +1,13 @@
 /** `caudal group reset`: prints the new offsets, and commits them with --execute. Groups with members are rejected. */
 import { buffer } from 'node:stream/consumers';
 
-import { printable } from '../../broker/base/printable.ts';
-import { decodeText } from '../../broker/base/text-decoding.ts';
-import { readTextFile } from '../../broker/os/text-file.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { printable } from '../../common/base/printable.ts';
+import { decodeText } from '../../common/base/text-decoding.ts';
+import { readTextFile } from '../../common/os/text-file.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import { commitOffsets, committedOffsets } from '../../client/group-offsets.ts';
+import { commitOffsets, committedOffsets } from '../../client/groups/group-offsets.ts';
 import { timeText } from '../commands/time.ts';
 import { CommandError, explain, printMessage, UsageError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';

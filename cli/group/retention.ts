@@ -1,5 +1,5 @@
 /** The part of `caudal group describe` about records that will expire unread, or have. */
-import type { PartitionRetention } from '../../client/group-retention.ts';
+import type { PartitionRetention } from '../../client/groups/group-retention.ts';
 import { table } from '../terminal/table.ts';
 
 const timeOf = (ms: number): string | null => (ms < 0 ? null : new Date(ms).toJSON());

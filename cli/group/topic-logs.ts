@@ -1,9 +1,9 @@
 /** Start offsets, end offsets and sizes of the logs of topics. They are requested once per topic and cached. */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { LogEnds } from '../consume/ranges.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import { logSizes } from '../../client/log-sizes.ts';
+import { logSizes } from '../../client/admin/log-sizes.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
 import type { TopicRoute } from '../../client/route.ts';
 

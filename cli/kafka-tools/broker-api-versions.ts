@@ -1,6 +1,6 @@
 /** `kafka-broker-api-versions`. Health checks use it, because it fails at once if no broker answers. */
-import { apiKey } from '../../broker/protocol/api-keys.ts';
-import { allApis } from '../../broker/protocol/generated/all.ts';
+import { apiKey } from '../../common/protocol/api-keys.ts';
+import { allApis } from '../../common/protocol/generated/all.ts';
 import { commonVersion, type ServedVersions } from '../../client/api-versions.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ConnectionError } from '../../client/errors.ts';

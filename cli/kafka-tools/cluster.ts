@@ -1,6 +1,6 @@
 /** `kafka-cluster`. Unlike the other tools, it has subcommands and short flags. */
 import type { Cluster } from '../../client/cluster.ts';
-import { describeCluster } from '../../client/cluster-description.ts';
+import { describeCluster } from '../../client/admin/cluster-description.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { connectionFlags, toolSettings, withBrokers } from './connection.ts';
 import type { Flags } from './flags.ts';

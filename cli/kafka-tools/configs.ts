@@ -1,6 +1,6 @@
 /** `kafka-configs`: the settings of topics, brokers and groups, the quotas of users, clients and addresses, and SCRAM credentials. */
 import type { Cluster } from '../../client/cluster.ts';
-import type { ConfigChange } from '../../client/configs.ts';
+import type { ConfigChange } from '../../client/admin/configs.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { connectionFlags, toolSettings, withBrokers } from './connection.ts';
 import type { Flags } from './flags.ts';

@@ -1,6 +1,6 @@
 /** The client of a translated tool. It uses only the flags and files of the tool, never a profile of `caudal`. */
-import { systemClientPorts } from '../../broker/os/client-ports.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { systemClientPorts } from '../../common/os/client-ports.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import { Cluster } from '../../client/cluster.ts';
 import { ApiError, ConnectionError } from '../../client/errors.ts';
 import { securePorts } from '../../client/secure-ports.ts';

@@ -1,10 +1,10 @@
 /** `kafka-console-consumer`. As in Kafka, a timeout and an error of the cluster end it with exit code 0. */
 import { randomBytes } from 'node:crypto';
 
-import { uuidFromBytes } from '../../broker/base/uuid.ts';
+import { uuidFromBytes } from '../../common/base/uuid.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ClientClosedError, KafkaClientError } from '../../client/errors.ts';
-import { GroupMembership } from '../../client/group-membership.ts';
+import { GroupMembership } from '../../client/groups/group-membership.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { interruption } from '../terminal/interruption.ts';
 import { Output } from '../terminal/output.ts';

@@ -2,8 +2,8 @@
  * `kafka-console-producer`. Like the official tool, it connects at the first line of input. Unlike it, it ends with exit code 1 at the
  * first record that cannot be delivered.
  */
-import { nodeCrc32c } from '../../broker/os/checksum.ts';
-import { compressionCodec, type CompressionName } from '../../broker/port/compression.ts';
+import { nodeCrc32c } from '../../common/os/checksum.ts';
+import { compressionCodec, type CompressionName } from '../../common/port/compression.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { Producer, type ProducerOptions } from '../../client/producer.ts';
 import { LineCutter } from '../produce/lines.ts';
@@ -72,7 +72,7 @@ async function optionsOf(settings: ToolSettings): Promise<ProducerOptions> {
   if (!Object.hasOwn(compressionCodec, codec))
     throw new UsageError(`compression.type must be one of ${Object.keys(compressionCodec).join(', ')}`);
   const compression =
-    codec === 'none' ? undefined : (await import('../../broker/os/compression.ts')).nodeCompression;
+    codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
   return {
     acks,
     codec,

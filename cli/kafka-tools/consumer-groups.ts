@@ -1,9 +1,9 @@
 /** `kafka-consumer-groups`. As in Kafka, a failure is printed to stdout, and only wrong usage has the exit code 1. */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import { deleteOffsets } from '../../client/group-offsets.ts';
-import { deleteGroup, type GroupListing, listGroups } from '../../client/groups.ts';
+import { deleteOffsets } from '../../client/groups/group-offsets.ts';
+import { deleteGroup, type GroupListing, listGroups } from '../../client/groups/groups.ts';
 import { explain, UsageError } from '../terminal/failure.ts';
 import { connectionFlags, toolSettings, withBrokers } from './connection.ts';
 import type { Flags } from './flags.ts';

@@ -2,8 +2,8 @@
  * Parses a command line like Kafka's tools: `--flag value`, `--flag=value` and `-flag value`. The word after a flag with a value is
  * always its value, so `--shift-by -2` works.
  */
-import { parseJavaProperties, PropertiesError } from '../../broker/os/java-properties.ts';
-import { readTextFile } from '../../broker/os/text-file.ts';
+import { parseJavaProperties, PropertiesError } from '../../common/os/java-properties.ts';
+import { readTextFile } from '../../common/os/text-file.ts';
 import { UsageError } from '../terminal/failure.ts';
 
 export interface FlagTable {

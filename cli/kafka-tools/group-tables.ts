@@ -1,7 +1,7 @@
 /** The output of `kafka-consumer-groups --describe`. */
 import type { Cluster } from '../../client/cluster.ts';
-import { describeGroup, type GroupDescription } from '../../client/group-description.ts';
-import { committedOffsets } from '../../client/group-offsets.ts';
+import { describeGroup, type GroupDescription } from '../../client/groups/group-description.ts';
+import { committedOffsets } from '../../client/groups/group-offsets.ts';
 import { placesOf } from '../group/group-state.ts';
 import { TopicLogs } from '../group/topic-logs.ts';
 import { printErrorLine, printLine, printRows, type ToolRow } from './tool.ts';

@@ -1,5 +1,5 @@
 /** Words errors like Kafka's Java client, because scripts search the output for `TopicExistsException` or `already exists`. */
-import { errorName, type ErrorName } from '../../broker/protocol/error-codes.ts';
+import { errorName, type ErrorName } from '../../common/protocol/error-codes.ts';
 import { ApiError, ConnectionError } from '../../client/errors.ts';
 import { explain } from '../terminal/failure.ts';
 

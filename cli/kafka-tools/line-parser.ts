@@ -1,5 +1,5 @@
 /** Converts the lines of `kafka-console-producer` to records. A line has headers, a key and a value; only the value is required. */
-import type { RecordHeader } from '../../broker/protocol/record.ts';
+import type { RecordHeader } from '../../common/protocol/record.ts';
 import type { NewRecord } from '../../client/batch-encoder.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 import { isTrue, type ToolSettings } from './connection.ts';

@@ -1,7 +1,7 @@
 /** The output of `kafka-console-consumer` for a record, by the properties of Kafka's DefaultMessageFormatter. */
-import { printableLines } from '../../broker/base/printable.ts';
-import type { KafkaRecord } from '../../broker/protocol/record.ts';
-import { attribute } from '../../broker/protocol/record-batch.ts';
+import { printableLines } from '../../common/base/printable.ts';
+import type { KafkaRecord } from '../../common/protocol/record.ts';
+import { attribute } from '../../common/protocol/record-batch.ts';
 import type { ConsumedBatch } from '../../client/consumer.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 import { isTrue, type ToolSettings } from './connection.ts';

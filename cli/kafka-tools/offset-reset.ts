@@ -1,7 +1,7 @@
 /** `kafka-consumer-groups --reset-offsets`, with the planner of `caudal group reset`. */
-import { readTextFile } from '../../broker/os/text-file.ts';
+import { readTextFile } from '../../common/os/text-file.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { commitOffsets, committedOffsets } from '../../client/group-offsets.ts';
+import { commitOffsets, committedOffsets } from '../../client/groups/group-offsets.ts';
 import { parseDateMs } from '../commands/time.ts';
 import { findGroup } from '../group/live-members.ts';
 import { parseOffsets } from '../group/offsets-csv.ts';

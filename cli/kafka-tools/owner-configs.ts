@@ -1,19 +1,19 @@
 /** `kafka-configs` for users, clients and addresses: quotas, and the SCRAM credentials of users. No error shows a password. */
-import { nodeCryptography } from '../../broker/os/cryptography.ts';
+import { nodeCryptography } from '../../common/os/cryptography.ts';
 import {
   scramIterationsMax,
   scramIterationsMin,
   type ScramMechanismName,
   scramMechanisms,
-} from '../../broker/protocol/scram-credential.ts';
+} from '../../common/protocol/scram-credential.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import type { ConfigChange } from '../../client/configs.ts';
-import { alterQuotas, describeQuotas, listQuotas, type QuotaOwner } from '../../client/quotas.ts';
+import type { ConfigChange } from '../../client/admin/configs.ts';
+import { alterQuotas, describeQuotas, listQuotas, type QuotaOwner } from '../../client/admin/quotas.ts';
 import {
   deleteScramCredential,
   describeScramCredentials,
   setScramCredential,
-} from '../../client/scram-credentials.ts';
+} from '../../client/admin/scram-credentials.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 import { inHashOrder } from './hash-order.ts';
 import { javaDouble } from './java-double.ts';

@@ -1,5 +1,5 @@
 /** `kafka-configs` for topics, brokers and groups. The broker with the empty name stands for the defaults of all brokers. */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import {
   alterConfigs,
@@ -9,10 +9,10 @@ import {
   type ConfigResourceType,
   type ConfigSource,
   describeConfigs,
-} from '../../client/configs.ts';
+} from '../../client/admin/configs.ts';
 import { ApiError } from '../../client/errors.ts';
-import { listGroups } from '../../client/groups.ts';
-import { listTopics } from '../../client/topics.ts';
+import { listGroups } from '../../client/groups/groups.ts';
+import { listTopics } from '../../client/admin/topics.ts';
 import { printLine } from './tool.ts';
 
 const sourceNames: Readonly<Record<ConfigSource, string>> = {

@@ -7,16 +7,16 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { nodeCrc32c } from '../../broker/os/checksum.ts';
-import { nodeCompression } from '../../broker/os/compression.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
-import type { KafkaRecord } from '../../broker/protocol/record.ts';
+import { nodeCrc32c } from '../../common/os/checksum.ts';
+import { nodeCompression } from '../../common/os/compression.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import type { KafkaRecord } from '../../common/protocol/record.ts';
 import { openBatch } from '../../client/batch-decoder.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type ConsumedBatch, Consumer } from '../../client/consumer.ts';
 import { ApiError } from '../../client/errors.ts';
-import type { GroupMembership } from '../../client/group-membership.ts';
-import { committedOffsets, type OffsetToCommit } from '../../client/group-offsets.ts';
+import type { GroupMembership } from '../../client/groups/group-membership.ts';
+import { committedOffsets, type OffsetToCommit } from '../../client/groups/group-offsets.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
 import { retryPauseMs } from '../../client/retry.ts';
 import { routeOf, type TopicRoute } from '../../client/route.ts';

@@ -1,5 +1,5 @@
 /** The interface of a translated tool, and its output. */
-import { printable } from '../../broker/base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 import type { Flags, FlagTable } from './flags.ts';
 
 export interface KafkaTool extends FlagTable {

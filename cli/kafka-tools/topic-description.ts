@@ -1,10 +1,10 @@
 /** The output of `kafka-topics --describe`. */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { describeTopicConfigs } from '../../client/configs.ts';
+import { describeTopicConfigs } from '../../client/admin/configs.ts';
 import { ApiError } from '../../client/errors.ts';
-import { listReassignments, type Reassignment } from '../../client/moves.ts';
-import { describeTopics, type PartitionDescription } from '../../client/topics.ts';
+import { listReassignments, type Reassignment } from '../../client/admin/moves.ts';
+import { describeTopics, type PartitionDescription } from '../../client/admin/topics.ts';
 import { partitionLine, topicLine } from '../topic/kafka-lines.ts';
 import { inHashOrder } from './hash-order.ts';
 

@@ -1,8 +1,8 @@
 /** `kafka-topics`. Except for --create, --topic is a regular expression. */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
-import { createPartitions, createTopics, deleteTopics, type TopicResult } from '../../client/admin.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { createPartitions, createTopics, deleteTopics, type TopicResult } from '../../client/admin/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { listTopics, type TopicListing } from '../../client/topics.ts';
+import { listTopics, type TopicListing } from '../../client/admin/topics.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 import { connectionFlags, toolSettings, withBrokers } from './connection.ts';
 import { type Flags, integerOf } from './flags.ts';

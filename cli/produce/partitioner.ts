@@ -2,7 +2,7 @@
  * Chooses the partition of a record. With a key, it is the same partition as in the Java client. Records without a key go to one
  * partition until they fill a large batch, then to the next: a few large batches cost less than many small ones.
  */
-import { partitionForKey } from '../../broker/base/murmur2.ts';
+import { partitionForKey } from '../../common/base/hash/murmur2.ts';
 
 /** Bytes of records without a key, after which the next partition is used. */
 const stickyBytes = 64 * 1024;

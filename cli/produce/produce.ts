@@ -5,9 +5,9 @@
 import { open } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 
-import { nodeCrc32c } from '../../broker/os/checksum.ts';
-import type { CompressionName } from '../../broker/port/compression.ts';
-import type { RecordHeader } from '../../broker/protocol/record.ts';
+import { nodeCrc32c } from '../../common/os/checksum.ts';
+import type { CompressionName } from '../../common/port/compression.ts';
+import type { RecordHeader } from '../../common/protocol/record.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { Acks } from '../../client/produce-request.ts';
 import { Producer } from '../../client/producer.ts';
@@ -42,7 +42,7 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   // Open the file before any request to the cluster. If the file does not exist, the topic must not be created.
   const input = file === undefined ? process.stdin : (await open(file)).createReadStream();
   const compression =
-    codec === 'none' ? undefined : (await import('../../broker/os/compression.ts')).nodeCompression;
+    codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
   const producer = await Producer.open(cluster, topic, {
     acks,
     codec,

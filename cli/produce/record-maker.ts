@@ -1,5 +1,5 @@
 /** Converts a line to a record. The options define the key delimiter, tombstones and headers. */
-import type { RecordHeader } from '../../broker/protocol/record.ts';
+import type { RecordHeader } from '../../common/protocol/record.ts';
 import type { NewRecord } from '../../client/batch-encoder.ts';
 
 export interface LineOptions {

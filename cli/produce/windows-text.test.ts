@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
 
-import { Prng } from '../../broker/base/prng.ts';
+import { Prng } from '../../common/base/prng.ts';
 import { LineCutter } from './lines.ts';
 import { LineCleaner, withoutUtf16 } from './windows-text.ts';
 

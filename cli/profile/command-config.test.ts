@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { removeFolder, temporaryFolder } from '../../test/env/process.ts';
+import { removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import { readCommandConfig } from './command-config.ts';
 
 const folder = await temporaryFolder('command-config');

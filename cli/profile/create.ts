@@ -4,9 +4,9 @@
  */
 import { resolve } from 'node:path';
 
-import { systemClientPorts } from '../../broker/os/client-ports.ts';
-import { ConfigProviders } from '../../broker/os/config-providers.ts';
-import { addressOf } from '../../broker/port/network.ts';
+import { systemClientPorts } from '../../common/os/client-ports.ts';
+import { ConfigProviders } from '../../common/os/config-providers.ts';
+import { addressOf } from '../../common/port/network.ts';
 import { securePorts } from '../../client/secure-ports.ts';
 import type { ClusterAccess } from '../commands/cluster-choice.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';

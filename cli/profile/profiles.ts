@@ -5,8 +5,8 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import type { SecuritySettings } from '../../broker/base/security-protocol.ts';
-import { decodeText } from '../../broker/base/text-decoding.ts';
+import type { SecuritySettings } from '../../common/base/security-protocol.ts';
+import { decodeText } from '../../common/base/text-decoding.ts';
 import { CommandError } from '../terminal/failure.ts';
 
 export interface Profiles {

@@ -1,6 +1,6 @@
 /** Resolves the variables of `config.providers` in a client.properties or a profile. */
-import type { SecuritySettings } from '../../broker/base/security-protocol.ts';
-import { ConfigProviders, ProviderError } from '../../broker/os/config-providers.ts';
+import type { SecuritySettings } from '../../common/base/security-protocol.ts';
+import { ConfigProviders, ProviderError } from '../../common/os/config-providers.ts';
 import { SettingsError } from '../../client/errors.ts';
 
 /** The settings that the command uses. Others may name files that only a Java program has. */

@@ -1,7 +1,7 @@
 /** Asks for confirmation before a deletion. If stdin or stderr is not a terminal, nobody can answer, so it returns true. */
 import { createInterface } from 'node:readline/promises';
 
-import { printableLines } from '../../broker/base/printable.ts';
+import { printableLines } from '../../common/base/printable.ts';
 
 export async function confirmed(question: string): Promise<boolean> {
   if (!process.stdin.isTTY || !process.stderr.isTTY) return true;

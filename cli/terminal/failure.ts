@@ -2,8 +2,8 @@
  * Error messages of the command: one line with the problem and the next step. The exit code is 2 for a UsageError and 1 for other
  * operating errors. Programmer errors are not handled here: they are printed with their stack trace.
  */
-import { printable } from '../../broker/base/printable.ts';
-import { errorCode, errorName } from '../../broker/protocol/error-codes.ts';
+import { printable } from '../../common/base/printable.ts';
+import { errorCode, errorName } from '../../common/protocol/error-codes.ts';
 import {
   ApiError,
   ConnectionError,

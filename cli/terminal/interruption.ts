@@ -4,7 +4,7 @@
  * npx forward the same signal again.
  */
 
-import { sameSignalMs, signalExitCodes } from '../../broker/os/shutdown.ts';
+import { sameSignalMs, signalExitCodes } from '../../common/os/shutdown.ts';
 
 export interface Interruption {
   readonly signal: AbortSignal;

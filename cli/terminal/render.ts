@@ -1,7 +1,7 @@
 /** Renders a result in the format of `--output`. Each command provides its views; JSON and YAML are generated from `value`. */
 
-import { withLongs } from '../../broker/base/long.ts';
-import { printable, printableJson, printableLines } from '../../broker/base/printable.ts';
+import { withLongs } from '../../common/base/long.ts';
+import { printable, printableJson, printableLines } from '../../common/base/printable.ts';
 
 export const outputForms = ['text', 'wide', 'json', 'yaml', 'name'] as const;
 export type OutputForm = (typeof outputForms)[number];

@@ -1,5 +1,5 @@
 /** Quotes text of a client for a command that the user may copy into a shell. */
-import { printable } from '../../broker/base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 
 export function shellWord(text: string): string {
   if (/^[\w.:/@+-]+$/.test(text)) return text;

@@ -1,6 +1,6 @@
 /** Formats a table. Columns are separated by two spaces, numbers are aligned to the right, and lines have no trailing spaces. */
 
-import { printable } from '../../broker/base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 
 export type Cell = string | number | bigint;
 

@@ -1,6 +1,6 @@
 /** `caudal topic alter` */
 import type { Cluster } from '../../client/cluster.ts';
-import { alterTopicConfigs } from '../../client/configs.ts';
+import { alterTopicConfigs } from '../../client/admin/configs.ts';
 import { UsageError } from '../terminal/failure.ts';
 import type { OutputForm } from '../terminal/render.ts';
 import { type Outcome, report } from '../terminal/outcome.ts';

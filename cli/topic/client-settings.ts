@@ -1,5 +1,5 @@
 /** The settings of producers and consumers that go with `caudal.performance` of a topic. */
-import { atLevel, fetchHold, performanceNames } from '../../broker/base/performance-level.ts';
+import { atLevel, fetchHold, performanceNames } from '../../common/base/performance-level.ts';
 
 const levelOf = (value: string): number =>
   new Map(Object.entries(performanceNames)).get(value) ?? Number(value);

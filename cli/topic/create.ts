@@ -1,6 +1,6 @@
 /** `caudal topic create` */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
-import { type CreatedTopic, createTopics } from '../../client/admin.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { type CreatedTopic, createTopics } from '../../client/admin/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { OutputForm } from '../terminal/render.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';

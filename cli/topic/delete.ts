@@ -1,8 +1,8 @@
 /** `caudal topic delete` */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
-import { deleteTopics, type TopicResult } from '../../client/admin.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { deleteTopics, type TopicResult } from '../../client/admin/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { describeTopics } from '../../client/topics.ts';
+import { describeTopics } from '../../client/admin/topics.ts';
 import type { DeleteOptions } from '../delete-options.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';

@@ -3,20 +3,20 @@
  * is a table that also has leader epochs, offline replicas, and the start and end of each log. For a topic with
  * `caudal.performance`, both add the client settings that go with it. They also show a running fold, and the last order barrier.
  */
-import { printable } from '../../broker/base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 import {
   barrierConfig,
   type BarrierState,
   barrierStateOf,
   outcomeConfig,
-} from '../../broker/base/order-barrier.ts';
-import type { Fold } from '../../broker/protocol/fold.ts';
+} from '../../common/base/order-barrier.ts';
+import type { Fold } from '../../common/protocol/fold.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { type ConfigEntry, describeTopicConfigs } from '../../client/configs.ts';
-import { type DrainForecast, forecastDrain } from '../../client/fold-plan.ts';
-import { describeFolds, isDraining } from '../../client/folds.ts';
+import { type ConfigEntry, describeTopicConfigs } from '../../client/admin/configs.ts';
+import { type DrainForecast, forecastDrain } from '../../client/admin/fold-plan.ts';
+import { describeFolds, isDraining } from '../../client/admin/folds.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
-import { describeTopics, listTopics, type TopicDescription } from '../../client/topics.ts';
+import { describeTopics, listTopics, type TopicDescription } from '../../client/admin/topics.ts';
 import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';

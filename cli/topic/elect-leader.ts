@@ -2,14 +2,14 @@
  * `caudal topic elect-leader`: gives a leader to partitions whose complete replicas are lost, and names the loss. Without `--accept-loss`,
  * it only shows the plan. A partition whose complete replica may still return is only elected if `--partition` names it.
  */
-import type { Long } from '../../broker/base/long.ts';
+import type { Long } from '../../common/base/long.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { KafkaClientError } from '../../client/errors.ts';
-import { committedOffsets } from '../../client/group-offsets.ts';
-import { listGroups } from '../../client/groups.ts';
+import { committedOffsets } from '../../client/groups/group-offsets.ts';
+import { listGroups } from '../../client/groups/groups.ts';
 import { latestTimestamp, listOffsets } from '../../client/offsets.ts';
-import { describeTopics, type PartitionDescription } from '../../client/topics.ts';
-import { type Candidate, candidateOf, electUnclean } from '../../client/unclean-election.ts';
+import { describeTopics, type PartitionDescription } from '../../client/admin/topics.ts';
+import { type Candidate, candidateOf, electUnclean } from '../../client/admin/unclean-election.ts';
 import { CommandError, oneLine } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';

@@ -1,8 +1,8 @@
 /** Shows folds and order barriers. */
-import { printable } from '../../broker/base/printable.ts';
-import type { BarrierState } from '../../broker/base/order-barrier.ts';
-import type { Fold } from '../../broker/protocol/fold.ts';
-import type { DrainForecast } from '../../client/fold-plan.ts';
+import { printable } from '../../common/base/printable.ts';
+import type { BarrierState } from '../../common/base/order-barrier.ts';
+import type { Fold } from '../../common/protocol/fold.ts';
+import type { DrainForecast } from '../../client/admin/fold-plan.ts';
 import { table } from '../terminal/table.ts';
 
 function dateText(ms: number): string {

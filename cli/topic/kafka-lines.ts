@@ -1,8 +1,8 @@
 /** The lines with which kafka-topics describes a topic and a partition. Scripts parse them, so they are equal byte for byte. */
-import { printable } from '../../broker/base/printable.ts';
-import type { ConfigEntry } from '../../client/configs.ts';
-import type { Reassignment } from '../../client/moves.ts';
-import type { PartitionDescription, TopicDescription } from '../../client/topics.ts';
+import { printable } from '../../common/base/printable.ts';
+import type { ConfigEntry } from '../../client/admin/configs.ts';
+import type { Reassignment } from '../../client/admin/moves.ts';
+import type { PartitionDescription, TopicDescription } from '../../client/admin/topics.ts';
 
 export function topicLine(
   topic: TopicDescription,

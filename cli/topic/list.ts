@@ -1,6 +1,6 @@
 /** `caudal topic list` */
 import type { Cluster } from '../../client/cluster.ts';
-import { listTopics } from '../../client/topics.ts';
+import { listTopics } from '../../client/admin/topics.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 

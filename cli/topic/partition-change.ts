@@ -1,12 +1,12 @@
 /** `caudal topic alter --partitions`: more partitions, a fold to fewer, or its undo. A fold shows its plan first. */
-import { printable } from '../../broker/base/printable.ts';
-import { divisorsBelow } from '../../broker/base/divisors.ts';
-import type { Fold } from '../../broker/protocol/fold.ts';
-import { createPartitions } from '../../client/admin.ts';
+import { printable } from '../../common/base/printable.ts';
+import { divisorsBelow } from '../../common/base/divisors.ts';
+import type { Fold } from '../../common/protocol/fold.ts';
+import { createPartitions } from '../../client/admin/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { affectedGroups, forecastDrain } from '../../client/fold-plan.ts';
-import { describeFolds, foldPartitions, isDraining } from '../../client/folds.ts';
-import { describeTopics } from '../../client/topics.ts';
+import { affectedGroups, forecastDrain } from '../../client/admin/fold-plan.ts';
+import { describeFolds, foldPartitions, isDraining } from '../../client/admin/folds.ts';
+import { describeTopics } from '../../client/admin/topics.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';
 import type { Outcome } from '../terminal/outcome.ts';

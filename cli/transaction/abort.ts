@@ -1,7 +1,7 @@
 /** `caudal transaction abort`: fences the producer, so that its open transaction is aborted. */
-import { printable } from '../../broker/base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { describeTransaction, fenceProducer } from '../../client/transactions.ts';
+import { describeTransaction, fenceProducer } from '../../client/admin/transactions.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { report } from '../terminal/outcome.ts';

@@ -1,7 +1,7 @@
 /** `caudal transaction describe`: the producer, the timeout and the partitions of open transactions. */
-import { printable } from '../../broker/base/printable.ts';
+import { printable } from '../../common/base/printable.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { describeTransaction, type TransactionDescription } from '../../client/transactions.ts';
+import { describeTransaction, type TransactionDescription } from '../../client/admin/transactions.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 
 export async function describeCommand(

@@ -1,6 +1,6 @@
 /** `caudal transaction list` */
 import type { Cluster } from '../../client/cluster.ts';
-import { listTransactions, type TransactionListing } from '../../client/transactions.ts';
+import { listTransactions, type TransactionListing } from '../../client/admin/transactions.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 

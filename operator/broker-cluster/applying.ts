@@ -9,9 +9,9 @@
  */
 import { wholeOf } from '../runtime/kept-fields.ts';
 import { KubeError, type Kubernetes, type KubeObject, type ResourceType } from '../runtime/kubernetes.ts';
-import { differs } from './drift.ts';
-import { fingerprintOf } from './fingerprint.ts';
-import * as names from './names.ts';
+import { differs } from './plan/drift.ts';
+import { fingerprintOf } from './objects/fingerprint.ts';
+import * as names from './objects/names.ts';
 import { kindAndName } from './ownership.ts';
 
 /** The reason why the API server rejected an object. */

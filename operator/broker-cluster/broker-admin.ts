@@ -2,7 +2,7 @@
  * The interface of the BrokerCluster controller to the brokers. Each request goes to a single broker. All calls reject with
  * BrokersUnavailableError if the broker does not respond, or with BrokerRefusal if it rejects the request.
  */
-import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
+import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type { KeyPair } from '../runtime/cryptography.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 

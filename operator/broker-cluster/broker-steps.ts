@@ -3,14 +3,14 @@
  * the annotations, so they must be up to date at all times.
  */
 import { type BrokerCluster, pods } from '../runtime/resources.ts';
-import { lacksClusterId } from './cluster-identity.ts';
-import type { Desired } from './desired.ts';
+import { lacksClusterId } from './plan/cluster-identity.ts';
+import type { Desired } from './objects/desired.ts';
 import { annotationOf, type BrokerFacts, type ClusterFacts, serves } from './facts.ts';
-import * as names from './names.ts';
-import type { RestartPlan } from './restart-plan.ts';
-import { isSecuritySetting } from './security-settings.ts';
-import { type SettingsPlan, settingsPlan } from './settings-plan.ts';
-import type { Step } from './steps.ts';
+import * as names from './objects/names.ts';
+import type { RestartPlan } from './plan/restart-plan.ts';
+import { isSecuritySetting } from './security/security-settings.ts';
+import { type SettingsPlan, settingsPlan } from './plan/settings-plan.ts';
+import type { Step } from './plan/steps.ts';
 
 /** Settings from the environment of the pod, which change only with the template, and marks that the cluster keeps for itself. */
 const otherSettings: ReadonlySet<string> = new Set([

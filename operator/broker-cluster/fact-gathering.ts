@@ -22,10 +22,10 @@ import {
   volumeClaims,
 } from '../runtime/resources.ts';
 import type { Stores } from '../runtime/store.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type { BrokerAddress, BrokerAdmin } from './broker-admin.ts';
-import { evictionHold } from './disruption-budget.ts';
+import { evictionHold } from './objects/disruption-budget.ts';
 import {
   type BrokerFacts,
   type ClusterFacts,
@@ -34,10 +34,10 @@ import {
   serves,
   type SettingsVerdict,
 } from './facts.ts';
-import { isOfFirstOperator, keepsImage } from './first-release.ts';
-import { membersOf } from './members.ts';
-import * as names from './names.ts';
-import { nodeTlsIn, openListenerOf, wantedNodeTls, withOpenListener } from './node-tls.ts';
+import { isOfFirstOperator, keepsImage } from './settings/first-release.ts';
+import { membersOf } from './plan/members.ts';
+import * as names from './objects/names.ts';
+import { nodeTlsIn, openListenerOf, wantedNodeTls, withOpenListener } from './security/node-tls.ts';
 import { brokerIdIn, hasLabels, isForeign, isOfOtherCluster, isOwned, kindAndName } from './ownership.ts';
 import type {
   ConfigMap,
@@ -50,8 +50,8 @@ import type {
   Service,
   ServiceAccount,
   StatefulSet,
-} from './objects.ts';
-import { type BrokerSettings, settingsFingerprint, settingsOf } from './settings.ts';
+} from './objects/objects.ts';
+import { type BrokerSettings, settingsFingerprint, settingsOf } from './settings/settings.ts';
 
 /** Returns the address of a pod's broker, or undefined while the pod has no IP address. */
 export function addressOf(

@@ -2,16 +2,16 @@
  * The facts of one reconciliation: existing objects, and the responses of the brokers in the pods. All decisions are derived from
  * them. Nothing is kept between reconciliations.
  */
-import type { WallMs } from '../../broker/base/brand.ts';
+import type { WallMs } from '../../common/base/brand.ts';
 import type { NodeTls, SecurityStatus } from '../api/v1alpha1/security.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { Summary } from '../runtime/summary.ts';
-import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
+import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type { Refusal } from './applying.ts';
 import type { BrokerDisk, BrokerIdentity, Setting } from './broker-admin.ts';
-import * as names from './names.ts';
+import * as names from './objects/names.ts';
 import type {
   ConfigMap,
   ContainerStatus,
@@ -25,7 +25,7 @@ import type {
   Service,
   ServiceAccount,
   StatefulSet,
-} from './objects.ts';
+} from './objects/objects.ts';
 
 /** A pod, and the state of its broker if it responded. */
 export interface BrokerFacts {

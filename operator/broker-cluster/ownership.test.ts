@@ -5,8 +5,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import type { KubeObject, OwnerReference } from '../runtime/kubernetes.ts';
-import * as names from './names.ts';
-import type { Pod } from './objects.ts';
+import * as names from './objects/names.ts';
+import type { Pod } from './objects/objects.ts';
 import { brokerIdIn, isForeign, isOwned } from './ownership.ts';
 import { exampleCluster } from './testing/example-cluster.ts';
 

@@ -11,8 +11,8 @@
 import { clusterLabel } from '../api/v1alpha1/group.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
-import { brokerIdOf, brokerIdOfPod } from './names.ts';
-import type { Pod } from './objects.ts';
+import { brokerIdOf, brokerIdOfPod } from './objects/names.ts';
+import type { Pod } from './objects/objects.ts';
 
 export const isOwned = ({ metadata }: KubeObject, cluster: BrokerCluster): boolean =>
   metadata.ownerReferences?.some(({ uid }) => uid === cluster.metadata.uid) === true;

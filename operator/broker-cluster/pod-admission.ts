@@ -8,16 +8,16 @@
 import type { Kubernetes, KubeObject, ResourceType } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, pods, volumeClaims } from '../runtime/resources.ts';
 import { asRefusal, type Refusal } from './applying.ts';
-import { objectsRefused } from './cluster-summary.ts';
-import { differs } from './drift.ts';
+import { objectsRefused } from './status/cluster-summary.ts';
+import { differs } from './plan/drift.ts';
 import type { AbsentPods, GatheredFacts } from './facts.ts';
-import { lowMemorySummary } from './memory-limit.ts';
-import * as names from './names.ts';
-import type { PersistentVolumeClaim, Pod, StatefulSet } from './objects.ts';
+import { lowMemorySummary } from './status/memory-limit.ts';
+import * as names from './objects/names.ts';
+import type { PersistentVolumeClaim, Pod, StatefulSet } from './objects/objects.ts';
 import { kindAndName } from './ownership.ts';
-import type { ClusterPlan, Successor } from './plan.ts';
+import type { ClusterPlan, Successor } from './plan/plan.ts';
 import { exceedsQuotaWithout, isQuotaRefusal } from './quota-refusal.ts';
-import type { Step } from './steps.ts';
+import type { Step } from './plan/steps.ts';
 import type { Summary } from '../runtime/summary.ts';
 
 /** Builds the pod that a StatefulSet creates, with the fields that quotas and policies check. */

@@ -1,6 +1,6 @@
 /** Sums the resources of a pod, to compute what a new pod needs in addition to the one that it replaces. */
 import type { Quantities } from '../api/schema.ts';
-import type { PodContainer } from './objects.ts';
+import type { PodContainer } from './objects/objects.ts';
 import { quantityOf } from './quantity.ts';
 
 export interface Amounts {

@@ -1,5 +1,5 @@
 /** Reads the message with which a ResourceQuota rejects a pod. The operator may not read the quotas themselves. */
-import type { Pod } from './objects.ts';
+import type { Pod } from './objects/objects.ts';
 import { amountsBeyond } from './pod-resources.ts';
 import { quantityOf } from './quantity.ts';
 

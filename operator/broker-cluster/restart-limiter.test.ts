@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { SimClock } from '../../test/sim/sim-clock.ts';
+import { SimClock } from '../../test/sim/world/sim-clock.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
 import type { BrokerFacts, ClusterFacts } from './facts.ts';
-import type { ClusterPlan } from './plan.ts';
+import type { ClusterPlan } from './plan/plan.ts';
 import { RestartLimiter } from './restart-limiter.ts';
 import { exampleCluster } from './testing/example-cluster.ts';
 

@@ -9,17 +9,17 @@
  * clients yet: it does not wait, and no other one waits for it.
  * A new operator finds restarting clusters by their marks (restart-marks.ts).
  */
-import type { MonotonicMs, WallMs } from '../../broker/base/brand.ts';
-import type { Clock } from '../../broker/port/clock.ts';
+import type { MonotonicMs, WallMs } from '../../common/base/brand.ts';
+import type { Clock } from '../../common/port/clock.ts';
 import { clusterLabel } from '../api/v1alpha1/group.ts';
 import { conditionOf } from '../runtime/conditions.ts';
 import { keyOf, keyText } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, brokerClusters, statefulSets } from '../runtime/resources.ts';
 import type { Stores } from '../runtime/store.ts';
 import { type ClusterFacts, failureOf, isOnFailedNode, serves } from './facts.ts';
-import type { StatefulSet } from './objects.ts';
-import type { ClusterPlan } from './plan.ts';
-import { isNew, markOf } from './restart-marks.ts';
+import type { StatefulSet } from './objects/objects.ts';
+import type { ClusterPlan } from './plan/plan.ts';
+import { isNew, markOf } from './plan/restart-marks.ts';
 
 const restartTimeoutMs = 600_000;
 

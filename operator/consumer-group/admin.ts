@@ -4,7 +4,7 @@
  *
  * Invariant: an unknown number is omitted, never 0.
  */
-import type { GroupRetention } from '../../broker/port/group-status.ts';
+import type { GroupRetention } from '../../common/admin-api/group-status.ts';
 import type { OffsetMove, PartitionOffset } from '../api/v1alpha1/consumer-group.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 

@@ -5,7 +5,7 @@
  * Conflict and the reconciliation is retried. So stale data can neither revert nor repeat a later step.
  */
 import type { ConsumerGroupStatus } from '../api/v1alpha1/consumer-group.ts';
-import type { Clock } from '../../broker/port/clock.ts';
+import type { Clock } from '../../common/port/clock.ts';
 import { clusterKeyOf } from '../runtime/cluster-lookup.ts';
 import type { protect, release } from '../runtime/finalizers.ts';
 import { type EventRecorder, KubeError, type Kubernetes, type ObjectKey } from '../runtime/kubernetes.ts';

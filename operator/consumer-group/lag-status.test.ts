@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { assertProperty } from '../../test/env/property.ts';
+import { assertProperty } from '../../test/support/property.ts';
 
 import type { GroupFacts, GroupPartition } from './admin.ts';
 import {

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { assertProperty } from '../../test/env/property.ts';
+import { assertProperty } from '../../test/support/property.ts';
 
 import type { ConsumerGroupSpec, ResetSpec, ResetStatus } from '../api/v1alpha1/consumer-group.ts';
 import { type ConsumerGroup, consumerGroups } from '../runtime/resources.ts';

@@ -6,7 +6,7 @@
  * then share one request. The state in memory (`Memory`) only saves writes; after a restart it costs one write per group.
  */
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
-import type { MonotonicMs } from '../../broker/base/brand.ts';
+import type { MonotonicMs } from '../../common/base/brand.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { availabilityFor, usersOf } from '../runtime/cluster-lookup.ts';
 import { conditionOf } from '../runtime/conditions.ts';

@@ -1,6 +1,6 @@
 /** Status and condition of a group whose unread records will expire, or have. Pure. */
-import { wallMs, type WallMs } from '../../broker/base/brand.ts';
-import type { GroupRetention, RecordLoss } from '../../broker/port/group-status.ts';
+import { wallMs, type WallMs } from '../../common/base/brand.ts';
+import type { GroupRetention, RecordLoss } from '../../common/admin-api/group-status.ts';
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
 import type { ConsumerGroupSpec, PartitionLag } from '../api/v1alpha1/consumer-group.ts';
 import { lossesShownMax, type LossStatus, type RetentionStatus } from '../api/v1alpha1/group-retention.ts';

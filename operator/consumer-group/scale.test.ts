@@ -5,8 +5,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 
-import { wallMs } from '../../broker/base/brand.ts';
-import { assertProperty } from '../../test/env/property.ts';
+import { wallMs } from '../../common/base/brand.ts';
+import { assertProperty } from '../../test/support/property.ts';
 import type { ScaleSpec, ScaleStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { GroupFacts, GroupPartition } from './admin.ts';
 import { decideScale, demandOf, partitionsRead, type ScaleDecision, sizeFor, usefulCounts } from './scale.ts';

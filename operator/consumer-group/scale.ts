@@ -11,7 +11,7 @@
  */
 import type { ScaleSpec, ScaleStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
-import type { WallMs } from '../../broker/base/brand.ts';
+import type { WallMs } from '../../common/base/brand.ts';
 import { parseRfc3339, rfc3339 } from '../runtime/rfc3339.ts';
 import type { GroupFacts, GroupPartition } from './admin.ts';
 

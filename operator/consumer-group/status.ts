@@ -4,7 +4,7 @@
  */
 import type { ConsumerGroupStatus, RebalanceStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
-import { wallMs, type WallMs } from '../../broker/base/brand.ts';
+import { wallMs, type WallMs } from '../../common/base/brand.ts';
 import { mergeConditions } from '../runtime/conditions.ts';
 import type { ConsumerGroup } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';

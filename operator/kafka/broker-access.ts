@@ -7,10 +7,10 @@
  * - After `close` no connection is opened. A reconciliation that still runs gets an error, and no connection keeps the process
  *   alive.
  */
-import { systemClientPorts } from '../../broker/os/client-ports.ts';
-import type { Endpoint } from '../../broker/port/network.ts';
+import { systemClientPorts } from '../../common/os/client-ports.ts';
+import type { Endpoint } from '../../common/port/network.ts';
 import { Cluster, type ClusterOptions } from '../../client/cluster.ts';
-import { interBrokerPort } from '../broker-cluster/names.ts';
+import { interBrokerPort } from '../broker-cluster/objects/names.ts';
 import {
   adminUrlsOf,
   bootstrapOf,

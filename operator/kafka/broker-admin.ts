@@ -2,30 +2,30 @@
  * Requests to one broker at the address of its pod. Identity and health come from the admin endpoint, settings use the Kafka
  * protocol. Each request opens and closes its own connection: requests are rare, and another pod may soon get the same address.
  */
-import { systemClientPorts } from '../../broker/os/client-ports.ts';
-import { addressOf } from '../../broker/port/network.ts';
+import { systemClientPorts } from '../../common/os/client-ports.ts';
+import { addressOf } from '../../common/port/network.ts';
 import {
   describeConfigsApi,
   describeConfigsRequest,
   describeConfigsRequestResource,
-} from '../../broker/protocol/generated/describe-configs.ts';
-import type { DescribeConfigsResponseConfig } from '../../broker/protocol/generated/describe-configs.ts';
+} from '../../common/protocol/generated/describe-configs.ts';
+import type { DescribeConfigsResponseConfig } from '../../common/protocol/generated/describe-configs.ts';
 import {
   incrementalAlterConfigsApi,
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsRequestConfig,
   incrementalAlterConfigsRequestResource,
-} from '../../broker/protocol/generated/incremental-alter-configs.ts';
+} from '../../common/protocol/generated/incremental-alter-configs.ts';
 import {
   unregisterBrokerApi,
   unregisterBrokerRequest,
-} from '../../broker/protocol/generated/unregister-broker.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+} from '../../common/protocol/generated/unregister-broker.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
-import { describeFeatures, setFeatureLevel } from '../../client/features.ts';
-import { describeLogDirsApi } from '../../broker/protocol/generated/describe-log-dirs.ts';
-import type { ClusterOverview } from '../../broker/port/cluster-overview.ts';
+import { describeFeatures, setFeatureLevel } from '../../client/admin/features.ts';
+import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
+import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type {
   BrokerAddress,
   BrokerAdmin,
@@ -36,7 +36,7 @@ import type {
   SettingType,
   TlsIdentity,
 } from '../broker-cluster/broker-admin.ts';
-import { settingLayers } from '../broker-cluster/setting-layers.ts';
+import { settingLayers } from '../broker-cluster/settings/setting-layers.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import type { ObjectCache } from '../runtime/object-cache.ts';
 import { askAt, type AskOptions, healthAt } from './admin-http.ts';

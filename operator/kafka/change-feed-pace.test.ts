@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Prng } from '../../broker/base/prng.ts';
-import { silentLogger } from '../../broker/port/logger.ts';
-import { SimClock } from '../../test/sim/sim-clock.ts';
-import { SimRandom } from '../../test/sim/sim-random.ts';
-import { SimTimers } from '../../test/sim/sim-timers.ts';
+import { Prng } from '../../common/base/prng.ts';
+import { silentLogger } from '../../common/port/logger.ts';
+import { SimClock } from '../../test/sim/world/sim-clock.ts';
+import { SimRandom } from '../../test/sim/world/sim-random.ts';
+import { SimTimers } from '../../test/sim/world/sim-timers.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import { BrokerAccess } from './broker-access.ts';
 import { ChangeFeed } from './change-feed.ts';

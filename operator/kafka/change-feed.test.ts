@@ -7,11 +7,11 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
 
-import { silentLogger } from '../../broker/port/logger.ts';
-import { systemClock } from '../../broker/os/clock.ts';
-import { systemRandom } from '../../broker/os/random.ts';
-import { systemTimers } from '../../broker/os/timers.ts';
-import { patienceMs } from '../../test/env/patience.ts';
+import { silentLogger } from '../../common/port/logger.ts';
+import { systemClock } from '../../common/os/clock.ts';
+import { systemRandom } from '../../common/os/random.ts';
+import { systemTimers } from '../../common/os/timers.ts';
+import { patienceMs } from '../../test/support/patience.ts';
 import { BrokerAccess } from './broker-access.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { clusterAt, FixedStores } from './testing/fixed-stores.ts';

@@ -10,10 +10,10 @@
  * - The poll rate per broker is limited, whatever it returns. The next response contains all changes in between, since the cursor
  *   covers everything that was reported.
  */
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { TimerHandle, Timers } from '../../broker/port/timers.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { TimerHandle, Timers } from '../../common/port/timers.ts';
 import {
   BrokerRefusal,
   BrokersUnavailableError,

@@ -1,6 +1,6 @@
 /** Converts errors of the Kafka client into the two errors that the controllers use. They wrap each call in `asked`. */
 import { ApiError, KafkaClientError } from '../../client/errors.ts';
-import { errorCode, errorName } from '../../broker/protocol/error-codes.ts';
+import { errorCode, errorName } from '../../common/protocol/error-codes.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 
 /**

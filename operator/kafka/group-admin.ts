@@ -3,9 +3,9 @@
  * consumable lag nor a reset for groups with members. Configurations and deletion use the Kafka protocol. Simultaneous lookups of
  * groups or settings share a request.
  */
-import type { Timers } from '../../broker/port/timers.ts';
-import { alterConfigs, type ConfigEntry, describeConfigs } from '../../client/configs.ts';
-import { deleteGroup } from '../../client/groups.ts';
+import type { Timers } from '../../common/port/timers.ts';
+import { alterConfigs, type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts';
+import { deleteGroup } from '../../client/groups/groups.ts';
 import type {
   GroupAdmin,
   GroupFacts,

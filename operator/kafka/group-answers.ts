@@ -2,7 +2,7 @@
  * Parses the responses of the admin endpoint about groups. Invalid optional fields are omitted. A response without its required
  * fields throws BrokersUnavailableError. Pure.
  */
-import type { GroupRetention } from '../../broker/port/group-status.ts';
+import type { GroupRetention } from '../../common/admin-api/group-status.ts';
 import type { OffsetMove } from '../api/v1alpha1/consumer-group.ts';
 import type {
   GroupFacts,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { systemTimers } from '../../broker/os/timers.ts';
+import { systemTimers } from '../../common/os/timers.ts';
 import { LookupBatcher } from './lookup-batcher.ts';
 
 function lengths(namesMax: number): {

@@ -2,7 +2,7 @@
  * Batches lookups by name: all lookups within a few milliseconds go into one request. Two lookups of the same name share the
  * result. A failed request rejects all lookups in it.
  */
-import type { Timers } from '../../broker/port/timers.ts';
+import type { Timers } from '../../common/port/timers.ts';
 
 /** Time that the first lookup waits for others. */
 const batchDelayMs = 5;

@@ -5,12 +5,12 @@
  * Host names are not verified, since the operator also connects to the addresses of pods. The cluster authority signs server certificates
  * only for the brokers of its own cluster.
  */
-import type { systemClientPorts } from '../../broker/os/client-ports.ts';
-import { ConnectError } from '../../broker/port/network.ts';
+import type { systemClientPorts } from '../../common/os/client-ports.ts';
+import { ConnectError } from '../../common/port/network.ts';
 import type { ClientPorts } from '../../client/ports.ts';
 import { securePorts } from '../../client/secure-ports.ts';
 import type { TlsIdentity } from '../broker-cluster/broker-admin.ts';
-import { tokensKey } from '../broker-cluster/names.ts';
+import { tokensKey } from '../broker-cluster/objects/names.ts';
 import { authoritiesIn, authorityKey, trustedOf } from '../runtime/authority.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import { KubeError, type ObjectKey } from '../runtime/kubernetes.ts';

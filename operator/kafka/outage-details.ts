@@ -1,7 +1,7 @@
 /** Reads what Metadata does not tell about partitions that take no writes. Healthy topics cause no request. */
 import type { Cluster } from '../../client/cluster.ts';
-import { listReassignments } from '../../client/moves.ts';
-import { describeTopics } from '../../client/topics.ts';
+import { listReassignments } from '../../client/admin/moves.ts';
+import { describeTopics } from '../../client/admin/topics.ts';
 import type { Observation, ObservedPartition, ObservedTopic } from '../topic/admin.ts';
 import { lacksReplicas } from '../topic/availability.ts';
 

@@ -2,24 +2,24 @@
  * Topic administration for the Topic controller. Descriptions and creations within a few milliseconds share a request. Changes are
  * rare and are sent one by one.
  */
-import { assert } from '../../broker/base/assert.ts';
-import { isUuid } from '../../broker/base/uuid.ts';
-import type { Timers } from '../../broker/port/timers.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
+import { assert } from '../../common/base/assert.ts';
+import { isUuid } from '../../common/base/uuid.ts';
+import type { Timers } from '../../common/port/timers.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import {
   deleteTopicsApi,
   deleteTopicsRequest,
   deleteTopicsRequestTopic,
-} from '../../broker/protocol/generated/delete-topics.ts';
-import { createPartitions, createTopics } from '../../client/admin.ts';
+} from '../../common/protocol/generated/delete-topics.ts';
+import { createPartitions, createTopics } from '../../client/admin/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { alterTopicConfigs } from '../../client/configs.ts';
+import { alterTopicConfigs } from '../../client/admin/configs.ts';
 import { ApiError } from '../../client/errors.ts';
-import { affectedGroups, forecastDrain } from '../../client/fold-plan.ts';
-import { foldPartitions } from '../../client/folds.ts';
-import { describeGroup } from '../../client/group-description.ts';
-import { committedOffsets } from '../../client/group-offsets.ts';
-import { listGroups } from '../../client/groups.ts';
+import { affectedGroups, forecastDrain } from '../../client/admin/fold-plan.ts';
+import { foldPartitions } from '../../client/admin/folds.ts';
+import { describeGroup } from '../../client/groups/group-description.ts';
+import { committedOffsets } from '../../client/groups/group-offsets.ts';
+import { listGroups } from '../../client/groups/groups.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import {

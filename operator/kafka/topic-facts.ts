@@ -2,25 +2,25 @@
  * Reads the state of many topics with few requests: Metadata, DescribeConfigs, DescribeFolds, and for each leader ListOffsets (start and end) and
  * DescribeLogDirs. Unknown numbers are -1, never 0: the leader is unavailable, or does not support the API.
  */
-import { errorCode } from '../../broker/protocol/error-codes.ts';
-import type { Fold } from '../../broker/protocol/fold.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import type { Fold } from '../../common/protocol/fold.ts';
 import {
   describeLogDirsApi,
   describeLogDirsRequest,
   describeLogDirsRequestTopic,
-} from '../../broker/protocol/generated/describe-log-dirs.ts';
+} from '../../common/protocol/generated/describe-log-dirs.ts';
 import {
   listOffsetsApi,
   listOffsetsRequest,
   listOffsetsRequestPartition,
   listOffsetsRequestTopic,
-} from '../../broker/protocol/generated/list-offsets.ts';
-import type { MetadataResponse, MetadataResponseTopic } from '../../broker/protocol/generated/metadata.ts';
+} from '../../common/protocol/generated/list-offsets.ts';
+import type { MetadataResponse, MetadataResponseTopic } from '../../common/protocol/generated/metadata.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { type ConfigEntry, describeTopicConfigs } from '../../client/configs.ts';
+import { type ConfigEntry, describeTopicConfigs } from '../../client/admin/configs.ts';
 import type { Connection } from '../../client/connection.ts';
 import { KafkaClientError } from '../../client/errors.ts';
-import { describeFolds } from '../../client/folds.ts';
+import { describeFolds } from '../../client/admin/folds.ts';
 import { earliestTimestamp, latestTimestamp } from '../../client/offsets.ts';
 import type { Observation, ObservedFold, ObservedPartition, ObservedTopic } from '../topic/admin.ts';
 import { ownerConfig } from '../topic/admin.ts';

@@ -1,19 +1,19 @@
 /** Sends the requests of the User controller. Quotas and rules are read first, so an unchanged User adds nothing to the metadata log. */
-import { certificateIdsConfig } from '../../broker/base/certificate-id.ts';
-import { nodeCryptography } from '../../broker/os/cryptography.ts';
-import { type Acl, aclText } from '../../broker/protocol/acl.ts';
-import { clusterResourceName } from '../../broker/protocol/acl-codes.ts';
-import { errorCode } from '../../broker/protocol/error-codes.ts';
-import { createAcls, deleteAcls, describeAcls } from '../../client/acls.ts';
+import { certificateIdsConfig } from '../../common/base/certificate-id.ts';
+import { nodeCryptography } from '../../common/os/cryptography.ts';
+import { type Acl, aclText } from '../../common/protocol/acl.ts';
+import { clusterResourceName } from '../../common/protocol/acl-codes.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { alterConfigs } from '../../client/configs.ts';
+import { alterConfigs } from '../../client/admin/configs.ts';
 import { ApiError } from '../../client/errors.ts';
-import { alterQuotas, describeQuotas } from '../../client/quotas.ts';
+import { alterQuotas, describeQuotas } from '../../client/admin/quotas.ts';
 import {
   deleteScramCredential,
   describeScramCredentials,
   setScramCredential,
-} from '../../client/scram-credentials.ts';
+} from '../../client/admin/scram-credentials.ts';
 import type { AccessRule, UserQuotas } from '../api/v1alpha1/user.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 import type { UserAdmin } from '../user/admin.ts';

@@ -6,9 +6,9 @@
  * - A write is sent only while the fence holds. The fence is checked after every wait, and its signal aborts the write.
  * - A request ends by its timeout, whatever the server does.
  */
-import type { MetricRegistry } from '../../broker/base/metrics.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { TimerHandle, Timers } from '../../broker/port/timers.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { TimerHandle, Timers } from '../../common/port/timers.ts';
 import { KubeError } from '../runtime/kubernetes.ts';
 import { clientMetrics } from '../runtime/runtime-metrics.ts';
 import { type ChildSignal, childSignal } from '../runtime/waiting.ts';

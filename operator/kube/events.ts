@@ -6,12 +6,12 @@
  * - The queue is bounded, and so is the number of events per object.
  * - Events are written one at a time. An event that cannot be written is dropped.
  */
-import type { MonotonicMs } from '../../broker/base/brand.ts';
-import type { MetricRegistry } from '../../broker/base/metrics.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import type { MonotonicMs } from '../../common/base/brand.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import { backoffMs } from '../runtime/backoff.ts';
 import type { EventRecorder, KubeObject } from '../runtime/kubernetes.ts';
 import { events } from '../runtime/resources.ts';

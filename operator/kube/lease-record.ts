@@ -1,5 +1,5 @@
 /** The Lease object (coordination.k8s.io/v1) for leader election: how a candidate acquires, renews and releases it. */
-import type { WallMs } from '../../broker/base/brand.ts';
+import type { WallMs } from '../../common/base/brand.ts';
 import { installationLabel, namespacesAnnotation } from '../api/v1alpha1/group.ts';
 import type { KubeObject, ObjectKey, ObjectMeta } from '../runtime/kubernetes.ts';
 import { rfc3339Micro } from '../runtime/rfc3339.ts';

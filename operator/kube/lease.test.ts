@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { MetricRegistry } from '../../broker/base/metrics.ts';
-import { Prng } from '../../broker/base/prng.ts';
-import { type Logger, silentLogger } from '../../broker/port/logger.ts';
-import { SimClock } from '../../test/sim/sim-clock.ts';
-import { SimRandom } from '../../test/sim/sim-random.ts';
-import { SimTimers } from '../../test/sim/sim-timers.ts';
+import { MetricRegistry } from '../../common/base/metrics.ts';
+import { Prng } from '../../common/base/prng.ts';
+import { type Logger, silentLogger } from '../../common/port/logger.ts';
+import { SimClock } from '../../test/sim/world/sim-clock.ts';
+import { SimRandom } from '../../test/sim/world/sim-random.ts';
+import { SimTimers } from '../../test/sim/world/sim-timers.ts';
 import { ApiClient } from './api-client.ts';
 import { type Leadership, LeaseElector, leaseTimes } from './lease.ts';
 import type { Transport } from './transport.ts';

@@ -6,12 +6,12 @@
  * - The holder measures its deadline from before it sent the renewal, and stops well before others may take the lease.
  * - A lost lease stays lost, and this process writes nothing more.
  */
-import { type MonotonicMs, monotonicAdd } from '../../broker/base/brand.ts';
-import type { MetricRegistry } from '../../broker/base/metrics.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { TimerHandle, Timers } from '../../broker/port/timers.ts';
+import { type MonotonicMs, monotonicAdd } from '../../common/base/brand.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { TimerHandle, Timers } from '../../common/port/timers.ts';
 import { between } from '../runtime/backoff.ts';
 import { isConflict, KubeError, type ObjectKey } from '../runtime/kubernetes.ts';
 import { leases } from '../runtime/resources.ts';

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { MetricRegistry } from '../../broker/base/metrics.ts';
-import { systemClock } from '../../broker/os/clock.ts';
-import { systemTimers } from '../../broker/os/timers.ts';
+import { MetricRegistry } from '../../common/base/metrics.ts';
+import { systemClock } from '../../common/os/clock.ts';
+import { systemTimers } from '../../common/os/timers.ts';
 import { keptOf } from '../runtime/kept-fields.ts';
 import { configMaps } from '../runtime/resources.ts';
 import { ApiClient, bodyBytesMax } from './api-client.ts';

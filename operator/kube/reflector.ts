@@ -8,12 +8,12 @@
  * - A watch that is silent for too long is treated as dead.
  * - Repeated events are ignored. Missed events are found by a periodic relist.
  */
-import { type MonotonicMs, monotonicAdd } from '../../broker/base/brand.ts';
-import type { MetricRegistry } from '../../broker/base/metrics.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import { type MonotonicMs, monotonicAdd } from '../../common/base/brand.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import { type BackoffBounds, backoffMs, between } from '../runtime/backoff.ts';
 import { KubeError, type KubeObject } from '../runtime/kubernetes.ts';
 import type { StoreScope } from '../runtime/object-store.ts';

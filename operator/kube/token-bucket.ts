@@ -2,9 +2,9 @@
  * Rate limit for requests to the API server: a burst, then a fixed rate, in the order of the calls. After a throttled request (429)
  * all requests pause, because the server counts them together.
  */
-import { type MonotonicMs, monotonicAdd } from '../../broker/base/brand.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import { type MonotonicMs, monotonicAdd } from '../../common/base/brand.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import { sleep } from '../runtime/waiting.ts';
 
 export interface Rate {

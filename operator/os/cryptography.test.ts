@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 
-import { SimClock } from '../../test/sim/sim-clock.ts';
+import { SimClock } from '../../test/sim/world/sim-clock.ts';
 import { dayMs, keptCertificate, type Subject, validity } from '../runtime/authority.ts';
 import { operatorCryptography as cryptography } from './cryptography.ts';
 

@@ -2,7 +2,7 @@
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 
-import { wallMs } from '../../broker/base/brand.ts';
+import { wallMs } from '../../common/base/brand.ts';
 import type { CertificateFacts, KeyPair, OperatorCryptography } from '../runtime/cryptography.ts';
 
 function inspect({ certificate, key }: KeyPair): CertificateFacts | undefined {

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test, type TestContext } from 'node:test';
 
-import type { HealthCheck } from '../../broker/port/broker-view.ts';
-import { silentLogger } from '../../broker/port/logger.ts';
-import { withoutIpv6 } from '../../test/env/without-ipv6.ts';
+import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
+import { silentLogger } from '../../common/port/logger.ts';
+import { withoutIpv6 } from '../../test/support/without-ipv6.ts';
 import { type HttpEndpoint, openEndpoint, type OperatorView } from './http-endpoint.ts';
 
 const view: OperatorView = {

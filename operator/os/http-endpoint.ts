@@ -7,9 +7,9 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { HealthCheck, HealthState } from '../../broker/port/broker-view.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import { addressOf, listenError } from '../../broker/port/network.ts';
+import type { HealthCheck, HealthState } from '../../common/admin-api/broker-view.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import { addressOf, listenError } from '../../common/port/network.ts';
 
 /** Data that the endpoint serves. */
 export interface OperatorView {

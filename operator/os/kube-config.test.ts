@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { patienceMs } from '../../test/env/patience.ts';
+import { patienceMs } from '../../test/support/patience.ts';
 import { HttpsTransport } from './https-transport.ts';
 import { KubeAccess } from './kube-config.ts';
 

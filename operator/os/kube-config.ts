@@ -11,7 +11,7 @@ import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { delimiter, dirname } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
-import { decodeText } from '../../broker/base/text-decoding.ts';
+import { decodeText } from '../../common/base/text-decoding.ts';
 import { type PluginBounds, startPlugin } from './exec-plugin.ts';
 
 /** The kubeconfig cannot be read, or has no usable server. */

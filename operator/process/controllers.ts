@@ -1,8 +1,8 @@
 /** Creates the controllers of the operator from their common dependencies. */
-import { version } from '../../broker/base/version.ts';
+import { version } from '../../common/base/version.ts';
 import { createBrokerBackupController } from '../broker-backup/controller.ts';
 import { createBrokerClusterController } from '../broker-cluster/controller.ts';
-import type { AdminClients } from '../broker-cluster/network-policy.ts';
+import type { AdminClients } from '../broker-cluster/objects/network-policy.ts';
 import { createConsumerGroupController } from '../consumer-group/controller.ts';
 import { BrokerAccess } from '../kafka/broker-access.ts';
 import { KafkaBrokerAdmin } from '../kafka/broker-admin.ts';

@@ -3,14 +3,14 @@
  * hides the namespaces that an older installation reconciles. A BrokerCluster in a hidden namespace gets an Event that names that
  * installation.
  */
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import {
   type Installation,
   installationsOf,
   installationWords,
   otherOwnerOf,
-} from '../runtime/installations.ts';
+} from '../runtime/installation/installations.ts';
 import type { EventRecorder, KubeObject, ObjectKey } from '../runtime/kubernetes.ts';
 import { allNamespaces, ObjectStore, type StoreSet } from '../runtime/object-store.ts';
 import { brokerClusters, leases } from '../runtime/resources.ts';

@@ -8,8 +8,8 @@
  *   progress. A restart would fix nothing and lose the state in memory.
  * - A blocked event loop sends no response, so the probe fails as well.
  */
-import type { HealthCheck } from '../../broker/port/broker-view.ts';
-import type { Logger } from '../../broker/port/logger.ts';
+import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
+import type { Logger } from '../../common/port/logger.ts';
 
 /**
  * Time after which something counts as stuck. The longest possible reconciliation is shorter, even if the API server answers each

@@ -1,16 +1,16 @@
 /** Runs one-time tasks for the Jobs before an installation and an uninstall. They need no lease, and write without a fence. */
-import { MetricRegistry } from '../../broker/base/metrics.ts';
-import { systemClock } from '../../broker/os/clock.ts';
-import { systemTimers } from '../../broker/os/timers.ts';
-import { version } from '../../broker/base/version.ts';
+import { MetricRegistry } from '../../common/base/metrics.ts';
+import { systemClock } from '../../common/os/clock.ts';
+import { systemTimers } from '../../common/os/timers.ts';
+import { version } from '../../common/base/version.ts';
 import { installationLabel } from '../api/v1alpha1/group.ts';
 import { ApiClient } from '../kube/api-client.ts';
 import { KubeClient } from '../kube/kube-client.ts';
 import { ListWatch, type ListWatchOptions } from '../kube/list-watch.ts';
 import { HttpsTransport } from '../os/https-transport.ts';
 import { KubeAccess, type KubeConfigChoice } from '../os/kube-config.ts';
-import type { UninstallDeps } from '../runtime/uninstall-cleanup.ts';
-import { type Installation, installationsOf } from '../runtime/installations.ts';
+import type { UninstallDeps } from '../runtime/installation/uninstall-cleanup.ts';
+import { type Installation, installationsOf } from '../runtime/installation/installations.ts';
 import { isGone, KubeError, type KubeObject, type ResourceType } from '../runtime/kubernetes.ts';
 import { allNamespaces } from '../runtime/object-store.ts';
 import { leases } from '../runtime/resources.ts';

@@ -4,14 +4,14 @@
  *
  * Order of a stop: no new reconciliation or write begins, running reconciliations end, the lease is released, the stores stop.
  */
-import { MetricRegistry } from '../../broker/base/metrics.ts';
-import type { MonotonicMs } from '../../broker/base/brand.ts';
-import { version } from '../../broker/base/version.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { HealthCheck } from '../../broker/port/broker-view.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import { MetricRegistry } from '../../common/base/metrics.ts';
+import type { MonotonicMs } from '../../common/base/brand.ts';
+import { version } from '../../common/base/version.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import { installationLabel } from '../api/v1alpha1/group.ts';
 import { ApiClient, type Fence } from '../kube/api-client.ts';
 import { EventWriter } from '../kube/events.ts';

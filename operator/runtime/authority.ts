@@ -6,8 +6,8 @@
  *
  * Both are replaced together. During a replacement there are two generations: `current` signs, and the other one is only trusted.
  */
-import { wallMs, type WallMs } from '../../broker/base/brand.ts';
-import type { Clock } from '../../broker/port/clock.ts';
+import { wallMs, type WallMs } from '../../common/base/brand.ts';
+import type { Clock } from '../../common/port/clock.ts';
 import type { StringMap } from '../api/schema.ts';
 import type { CertificateRequest, KeyPair, OperatorCryptography } from './cryptography.ts';
 import { keyOf, type Kubernetes, type ObjectKey } from './kubernetes.ts';

@@ -2,7 +2,7 @@
  * Exponential back-off with jitter. The delay doubles with each failure up to a maximum. Jitter removes up to half of it, so that
  * callers that failed together do not retry together.
  */
-import type { Random } from '../../broker/port/random.ts';
+import type { Random } from '../../common/port/random.ts';
 
 export interface BackoffBounds {
   readonly minMs: number;

@@ -5,11 +5,11 @@
  * Workers start when all stores that the controller reads are synced. Every object of its kind is in the queue then. After `signal`
  * is aborted no reconciliation begins; `run` resolves when the last one has ended.
  */
-import type { MetricRegistry } from '../../broker/base/metrics.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import { type Controller, type Result, TerminalError, type Watch } from './controller.ts';
 import { isConflict, KubeError, keyOf, keyText, type KubeObject, type ObjectKey } from './kubernetes.ts';
 import { type ObjectStore, type StoreSet } from './object-store.ts';

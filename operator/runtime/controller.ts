@@ -5,11 +5,11 @@
  * Controllers are level-triggered: `reconcile` gets the key of the object, not the event. It reads the current state, so it may be
  * called at any time and any number of times.
  */
-import type { MetricRegistry } from '../../broker/base/metrics.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import type { EventRecorder, Kubernetes, KubeObject, ObjectKey, ResourceType } from './kubernetes.ts';
 import type { Stores } from './store.ts';
 

@@ -1,5 +1,5 @@
 /** Random secrets and X.509 certificates, as a port. Certificates and keys are PEM texts; keys are in PKCS #8. */
-import type { WallMs } from '../../broker/base/brand.ts';
+import type { WallMs } from '../../common/base/brand.ts';
 
 export interface KeyPair {
   readonly certificate: string;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { MemoryKubernetes } from '../../test/operator/memory-kubernetes.ts';
+import { MemoryKubernetes } from '../../test/sim/operator/memory-kubernetes.ts';
 import { finalizer } from '../api/v1alpha1/group.ts';
 import { isProtected, protect, release } from './finalizers.ts';
 import { KubeError, type KubeObject } from './kubernetes.ts';

@@ -1,5 +1,5 @@
 /** The finalizer that delays the deletion of a resource until its data in the brokers is cleaned up. */
-import type { WallMs } from '../../broker/base/brand.ts';
+import type { WallMs } from '../../common/base/brand.ts';
 import { finalizer } from '../api/v1alpha1/group.ts';
 import { KubeError, type Kubernetes, keyOf, type KubeObject, type ResourceType } from './kubernetes.ts';
 import { parseRfc3339 } from './rfc3339.ts';

@@ -2,8 +2,8 @@
  * Reads objects by name and remembers them, for kinds that the operator does not watch. It may not list Secrets, and the kinds of
  * cert-manager may not exist. Callers remove the entries of deleted clusters.
  */
-import type { MonotonicMs } from '../../broker/base/brand.ts';
-import type { Clock } from '../../broker/port/clock.ts';
+import type { MonotonicMs } from '../../common/base/brand.ts';
+import type { Clock } from '../../common/port/clock.ts';
 import {
   keyOf,
   keyText,

@@ -9,7 +9,7 @@
  * - A store is synced when each of its scopes has had a complete list.
  * - Namespaces of another installation are hidden: controllers find no objects there, so they write nothing there.
  */
-import { assert } from '../../broker/base/assert.ts';
+import { assert } from '../../common/base/assert.ts';
 import { type KubeObject, keyOf, keyText, type ObjectKey, type ResourceType } from './kubernetes.ts';
 import type { Store, Stores } from './store.ts';
 

@@ -1,5 +1,5 @@
 /** Formats a time as Kubernetes does: RFC 3339, UTC, in whole seconds. */
-import type { WallMs } from '../../broker/base/brand.ts';
+import type { WallMs } from '../../common/base/brand.ts';
 
 export function rfc3339(at: WallMs): string {
   // oxlint-disable-next-line no-restricted-globals -- turns a number into text; reads no clock

@@ -2,8 +2,8 @@
  * Metrics of the operator's runtime. Names are those of controller-runtime and client-go where they exist, so that common
  * dashboards for controllers work. Units are part of the names.
  */
-import type { MetricDefinition } from '../../broker/base/metrics.ts';
-import { counter, gauge, histogram } from '../../broker/port/metric-kinds.ts';
+import type { MetricDefinition } from '../../common/base/metrics.ts';
+import { counter, gauge, histogram } from '../../common/base/metric-kinds.ts';
 
 type Metrics<Name extends string> = Readonly<Record<Name, MetricDefinition>>;
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { MemoryKubernetes } from '../../test/operator/memory-kubernetes.ts';
+import { MemoryKubernetes } from '../../test/sim/operator/memory-kubernetes.ts';
 import { isConflict, type KubeObject } from './kubernetes.ts';
 import { deployments } from './resources.ts';
 import { sameStatus, writeStatus } from './status-writing.ts';

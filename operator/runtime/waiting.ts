@@ -1,5 +1,5 @@
 /** Delays and time limits that an AbortSignal can end. They use the timer port, so a simulation can run them. */
-import type { Timers } from '../../broker/port/timers.ts';
+import type { Timers } from '../../common/port/timers.ts';
 
 /** Resolves after `ms`, or as soon as `signal` is aborted. The caller must check the signal afterwards. */
 export function sleep(timers: Timers, ms: number, signal: AbortSignal): Promise<void> {

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Prng } from '../../broker/base/prng.ts';
-import { SimClock } from '../../test/sim/sim-clock.ts';
-import { SimRandom } from '../../test/sim/sim-random.ts';
-import { SimTimers } from '../../test/sim/sim-timers.ts';
+import { Prng } from '../../common/base/prng.ts';
+import { SimClock } from '../../test/sim/world/sim-clock.ts';
+import { SimRandom } from '../../test/sim/world/sim-random.ts';
+import { SimTimers } from '../../test/sim/world/sim-timers.ts';
 import type { ObjectKey } from './kubernetes.ts';
 import { type Lane, WorkQueue } from './work-queue.ts';
 

@@ -8,11 +8,11 @@
  * - A failing key is reconciled at most once a second, even if it is added again. Otherwise a reconciliation that writes a status
  *   and then fails would trigger itself.
  */
-import { assert } from '../../broker/base/assert.ts';
-import { type MonotonicMs, monotonicAdd } from '../../broker/base/brand.ts';
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { TimerHandle, Timers } from '../../broker/port/timers.ts';
+import { assert } from '../../common/base/assert.ts';
+import { type MonotonicMs, monotonicAdd } from '../../common/base/brand.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { TimerHandle, Timers } from '../../common/port/timers.ts';
 import { type BackoffBounds, backoffMs } from './backoff.ts';
 import { keyText, type ObjectKey } from './kubernetes.ts';
 

@@ -6,7 +6,7 @@
  * all topics of a cluster with a few requests. It enqueues a resource only if its topic or its status must change.
  */
 import { clusterKeyOf, usersOf } from '../runtime/cluster-lookup.ts';
-import type { TimerHandle } from '../../broker/port/timers.ts';
+import type { TimerHandle } from '../../common/port/timers.ts';
 import { bootstrapOf, availabilityOf } from '../runtime/brokers.ts';
 import type { Controller, Watch } from '../runtime/controller.ts';
 import { type KubeObject, keyOf, keyText, type ObjectKey } from '../runtime/kubernetes.ts';

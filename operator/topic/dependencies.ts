@@ -1,8 +1,8 @@
 /** Common dependencies and helpers of the parts of the Topic controller. */
-import type { Clock } from '../../broker/port/clock.ts';
-import type { Logger } from '../../broker/port/logger.ts';
-import type { Random } from '../../broker/port/random.ts';
-import type { Timers } from '../../broker/port/timers.ts';
+import type { Clock } from '../../common/port/clock.ts';
+import type { Logger } from '../../common/port/logger.ts';
+import type { Random } from '../../common/port/random.ts';
+import type { Timers } from '../../common/port/timers.ts';
 import type { TopicStatus } from '../api/v1alpha1/topic.ts';
 import type { BrokerChanges } from '../runtime/brokers.ts';
 import { clusterKeyOf } from '../runtime/cluster-lookup.ts';

@@ -3,13 +3,13 @@
  *
  * The brokers run one fold, and one order barrier, at a time. A change that must wait for them is no problem of the user.
  */
-import { divisorsBelow } from '../../broker/base/divisors.ts';
+import { divisorsBelow } from '../../common/base/divisors.ts';
 import {
   type BarrierState,
   barrierConfig,
   barrierStateOf,
   outcomeConfig,
-} from '../../broker/base/order-barrier.ts';
+} from '../../common/base/order-barrier.ts';
 import type { Topic } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { FoldForecast, FoldToForecast, ObservedFold, ObservedTopic } from './admin.ts';

@@ -1,6 +1,6 @@
 /** The part of the status of a Topic about changes of its partitions. Pure. */
-import type { WallMs } from '../../broker/base/brand.ts';
-import { divisorsBelow } from '../../broker/base/divisors.ts';
+import type { WallMs } from '../../common/base/brand.ts';
+import { divisorsBelow } from '../../common/base/divisors.ts';
 import type { FoldStatus, OrderingStatus } from '../api/v1alpha1/topic-partitions.ts';
 import type { TopicStatus } from '../api/v1alpha1/topic.ts';
 import type { Topic } from '../runtime/resources.ts';

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Prng } from '../../broker/base/prng.ts';
+import { Prng } from '../../common/base/prng.ts';
 import type { Topic } from '../runtime/resources.ts';
 import {
   type Observation,

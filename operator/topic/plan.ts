@@ -7,7 +7,7 @@
  * - An impossible change is reported as a problem, and the other changes are still planned.
  * - If the resource does not own the topic yet, the first action takes the ownership. If it may not own it, there are no actions.
  */
-import { xxhash32 } from '../../broker/base/xxhash32.ts';
+import { xxhash32 } from '../../common/base/hash/xxhash32.ts';
 import type { Topic } from '../runtime/resources.ts';
 import {
   type ConfigurationChange,

@@ -1,5 +1,5 @@
 /** The content of the Secret of a User: everything that a client needs, as single values and as a ready `client.properties`. */
-import { jaasLine } from '../../broker/peer/sasl/jaas.ts';
+import { jaasLine } from '../../common/peer/sasl/jaas.ts';
 import type { StringMap } from '../api/schema.ts';
 import type { ListenerStatus } from '../api/v1alpha1/listener.ts';
 import type { KeyPair } from '../runtime/cryptography.ts';

@@ -3,7 +3,7 @@
  * credential. It is read from the API server each time: a stale copy could lead to a second password.
  */
 import type { StringMap } from '../api/schema.ts';
-import { certificateUri } from '../../broker/base/certificate-id.ts';
+import { certificateUri } from '../../common/base/certificate-id.ts';
 import { clusterLabel, userLabel } from '../api/v1alpha1/group.ts';
 import type { ListenerStatus } from '../api/v1alpha1/listener.ts';
 import { clientCertificate, type Issuing } from '../runtime/authority.ts';

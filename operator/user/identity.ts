@@ -1,5 +1,5 @@
 /** The names under which the brokers know a User. A resource name has neither `=` nor capitals, so it is no name of a broker or the operator. */
-import { principalText, userPrincipal } from '../../broker/base/principal.ts';
+import { principalText, userPrincipal } from '../../common/base/principal.ts';
 import type { User } from '../runtime/resources.ts';
 
 /** The name in quotas and in the list of super users. */

@@ -5,8 +5,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { patienceMs } from '../../test/env/patience.ts';
-import { removeFolder, run, temporaryFolder } from '../../test/env/process.ts';
+import { patienceMs } from '../../test/support/patience.ts';
+import { removeFolder, run, temporaryFolder } from '../../test/support/process.ts';
 
 const runner = fileURLToPath(new URL('../run-tests.ts', import.meta.url));
 const urlOf = (path: string): string => JSON.stringify(new URL(`../../test/${path}`, import.meta.url).href);
@@ -16,8 +16,8 @@ const header = `
   import fs from 'node:fs';
   import os from 'node:os';
   import { before, suite, test } from 'node:test';
-  import { MachineFault } from ${urlOf('env/machine-fault.ts')};
-  import { mustHold, Violation } from ${urlOf('env/violation.ts')};
+  import { MachineFault } from ${urlOf('support/machine-fault.ts')};
+  import { mustHold, Violation } from ${urlOf('support/violation.ts')};
   const isFirst = !fs.existsSync(import.meta.filename + '.first');
   fs.writeFileSync(import.meta.filename + (isFirst ? '.first' : '.second'), '');
   const setLoad = (perProcessor) => { os.loadavg = () => [perProcessor * os.cpus().length]; };
@@ -81,7 +81,7 @@ test('each named fault is repeated, and printed with its name', async (t) => {
   const { code, output, repeated } = await outcomeOf(t, {
     port: `
       const { createServer } = await import('node:net');
-      const { caudalPeer } = await import(${urlOf('env/caudal.ts')});
+      const { caudalPeer } = await import(${urlOf('support/caudal.ts')});
       test('start', async (t) => {
         const broker = await caudalPeer();
         const other = createServer();

@@ -12,134 +12,93 @@ interface Suite {
   readonly together?: number;
 }
 
+const unitFolders = 'common,broker,client,operator,cli,scripts,bench';
+
+/** The folders of test/sim that run brokers, or their state machines, under faults. */
+const worlds =
+  'world,stories,scenario,rules,interleavings,balance,broker-life,brokers,cluster,controller,fold,formation,groups,ordering,quorum,raft,readers,replication,transactions';
+
+/** The tests of some subjects, whatever they need. */
+const about = (...subjects: readonly string[]): string[] =>
+  subjects.map((subject) => `test/*/${subject}/**/*.test.ts`);
+
 export const suites: readonly Suite[] = [
   // First, because it takes longest. It is one file: several Kubernetes clusters at once would overload the machine.
-  { name: 'e2e', files: ['test/e2e/**/*.test.ts'], quick: [] },
+  { name: 'e2e', files: about('e2e'), quick: [] },
   // Must stand before `unit`, which includes its folder.
   { name: 'bench', files: ['bench/smoke.test.ts'], quick: [] },
-  {
-    name: 'unit',
-    files: ['{broker,client,operator,cli,scripts,bench}/**/*.test.ts'],
-    quick: 'all',
-    together: 80,
-  },
-  {
-    name: 'house rules',
-    files: ['test/{tidy,docs}/**/*.test.ts', 'test/tidy.test.ts'],
-    quick: 'all',
-  },
+  { name: 'unit', files: [`{${unitFolders}}/**/*.test.ts`], quick: 'all', together: 80 },
+  { name: 'house rules', files: ['test/rules/*.test.ts', 'test/rules/docs/*.test.ts'], quick: 'all' },
   {
     name: 'ports',
-    files: ['test/{contract,sim,env}/**/*.test.ts'],
+    files: [...about('contract'), 'test/support/**/*.test.ts', `test/sim/{${worlds}}/**/*.test.ts`],
     quick: [
-      'test/{contract,sim}/*.test.ts',
-      'test/env/planted-bug.test.ts',
+      'test/process/contract/*.test.ts',
+      'test/support/hunt/planted-bug.test.ts',
+      'test/sim/{world,stories,readers,interleavings}/*.test.ts',
       'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering}.test.ts',
-      'test/sim/{balance/random-clusters,readers/*,fold/stories,interleavings/*}.test.ts',
+      'test/sim/{balance/random-clusters,fold/stories}.test.ts',
+      'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
     ],
   },
-  { name: 'budget', files: ['test/budget/**/*.test.ts'], quick: 'all' },
+  { name: 'budget', files: about('budget'), quick: 'all' },
   {
     name: 'golden',
-    files: ['test/golden/**/*.test.ts', 'test/metadata/**/*.test.ts'],
-    quick: ['test/golden/*.test.ts', 'test/metadata/!(kafka-controller).test.ts'],
+    files: about('golden', 'metadata'),
+    quick: ['test/clients/golden/*.test.ts', 'test/*/metadata/!(kafka-controller).test.ts'],
   },
-  {
-    name: 'access',
-    files: ['test/access/**/*.test.ts'],
-    quick: ['test/access/{attacks,cluster,coverage}.test.ts'],
-  },
-  { name: 'server', files: ['test/server/**/*.test.ts'], quick: 'all' },
-  {
-    name: 'sasl',
-    files: ['test/sasl/**/*.test.ts'],
-    quick: ['test/sasl/{login,before-login,own-client}.test.ts'],
-  },
-  {
-    name: 'crash',
-    files: ['test/crash/**/*.test.ts', 'test/log/**/*.test.ts'],
-    quick: ['test/crash/store-crash-short.test.ts'],
-  },
+  { name: 'access', files: about('access'), quick: ['test/sim/access/{attacks,cluster,coverage}.test.ts'] },
+  { name: 'server', files: about('server'), quick: 'all' },
+  { name: 'sasl', files: about('sasl'), quick: ['test/sim/sasl/*.test.ts'] },
+  { name: 'crash', files: about('crash', 'log'), quick: ['test/sim/crash/store-crash-short.test.ts'] },
   {
     name: 'process',
-    files: ['test/{process,metrics,admin,cli}/**/*.test.ts'],
+    files: about('broker', 'metrics', 'admin', 'cli'),
     quick: [
-      'test/process/{start-stop,local-cluster}.test.ts',
-      'test/metrics/{running-broker,cluster}.test.ts',
-      'test/cli/{topic,records}.test.ts',
+      'test/process/broker/{start-stop,local-cluster}.test.ts',
+      'test/*/metrics/{running-broker,cluster}.test.ts',
+      'test/*/cli/{topic,records}.test.ts',
     ],
   },
-  { name: 'package', files: ['test/package/**/*.test.ts'], quick: [] },
-  { name: 'testing', files: ['test/testing/*.test.ts'], quick: ['test/testing/one-broker.test.ts'] },
-  { name: 'tls', files: ['test/tls/**/*.test.ts'], quick: ['test/tls/listener.test.ts'] },
+  { name: 'package', files: about('package'), quick: [] },
+  { name: 'testing', files: about('testing'), quick: ['test/process/testing/one-broker.test.ts'] },
+  { name: 'tls', files: about('tls'), quick: ['test/process/tls/listener.test.ts'] },
   {
     name: 'traps',
-    files: ['test/traps/**/*.test.ts'],
-    quick: ['test/traps/{fetch,produce-batches,idempotence,transactions,monitoring}.test.ts'],
+    files: about('traps'),
+    quick: ['test/*/traps/{fetch,produce-batches,idempotence,transactions,monitoring}.test.ts'],
   },
   {
     name: 'groups',
-    files: ['test/groups/**/*.test.ts'],
-    quick: ['test/groups/{kafka-comparison,consumer-comparison,versions}.test.ts'],
+    files: about('groups'),
+    quick: ['test/*/groups/{kafka-comparison,consumer-comparison,versions}.test.ts'],
   },
-  {
-    name: 'transactions',
-    files: ['test/transactions/**/*.test.ts'],
-    quick: ['test/transactions/{txn-machine,txn-shard}.test.ts'],
-  },
-  {
-    name: 'conformance',
-    files: ['test/conformance/**/*.test.ts'],
-    quick: ['test/conformance/clients.test.ts'],
-  },
-  {
-    name: 'ecosystem',
-    files: ['test/ecosystem/**/*.test.ts'],
-    quick: ['test/ecosystem/streams-join.test.ts'],
-  },
-  {
-    name: 'examples',
-    files: ['test/examples/**/*.test.ts'],
-    quick: ['test/examples/examples-short.test.ts'],
-  },
-  { name: 'hostile', files: ['test/hostile/**/*.test.ts'], quick: ['test/hostile/frames-short.test.ts'] },
-  {
-    name: 'cluster',
-    files: ['test/cluster/**/*.test.ts'],
-    quick: ['test/cluster/failover.test.ts'],
-  },
+  { name: 'transactions', files: about('transactions'), quick: [] },
+  { name: 'conformance', files: about('conformance'), quick: ['test/clients/conformance/clients.test.ts'] },
+  { name: 'ecosystem', files: about('ecosystem'), quick: ['test/clients/ecosystem/streams-join.test.ts'] },
+  { name: 'examples', files: about('examples'), quick: ['test/clients/examples/examples-short.test.ts'] },
+  { name: 'hostile', files: about('hostile'), quick: ['test/process/hostile/frames-short.test.ts'] },
+  { name: 'cluster', files: about('cluster'), quick: ['test/process/cluster/failover.test.ts'] },
   {
     name: 'releases',
-    files: ['test/releases/**/*.test.ts'],
-    quick: ['test/releases/offers/*.test.ts', 'test/releases/data-folder-short.test.ts'],
+    files: about('releases'),
+    quick: ['test/process/releases/offers/*.test.ts', 'test/process/releases/data-folder-short.test.ts'],
   },
-  { name: 'chaos', files: ['test/chaos/**/*.test.ts'], quick: ['test/chaos/{history,two-kills}.test.ts'] },
+  { name: 'chaos', files: about('chaos'), quick: ['test/process/chaos/{history,two-kills}.test.ts'] },
   // Not last: its longest file uses less than one core, and would run alone at the end.
-  { name: 'helm', files: ['test/helm/**/*.test.ts'], quick: [] },
-  {
-    name: 'operator',
-    files: ['test/operator/**/*.test.ts'],
-    quick: ['test/operator/memory-kubernetes.test.ts'],
-  },
-  { name: 'image', files: ['test/image/**/*.test.ts'], quick: [] },
+  { name: 'helm', files: about('helm'), quick: [] },
+  { name: 'operator', files: about('operator'), quick: ['test/sim/operator/memory-kubernetes.test.ts'] },
+  { name: 'image', files: about('image'), quick: [] },
 ];
 
-/** Time, disk and network are simulated in these files, so the machine cannot make a test fail. */
-const simulated = [
-  'test/crash/store-crash{,-short}.test.ts',
-  'test/sim/**/!(mutants).test.ts',
-  'test/access/{attacks,cluster,coverage}.test.ts',
-  'test/log/{wal-power-cuts,compaction-histories}.test.ts',
-  'test/metadata/{log-crash,replay}.test.ts',
-  'test/{server/sim-endpoint,metrics/cluster,metrics/transactions,process/cluster-health,cli/cluster-status}.test.ts',
-  'test/operator/faulty/faults.test.ts',
-];
+/** Time, disk and network are simulated in these files, so the machine cannot make a test fail. Hunts start processes. */
+const simulated = ['test/sim/**/!(mutants).test.ts'];
 
 /** These files only compute, and have no deadline in real time. They run at a low priority, while the others wait. */
 const fillers = [
-  'test/crash/{store-crash,store-crash-short,mutants}.test.ts',
-  'test/log/{wal-power-cuts,compaction-histories}.test.ts',
-  'test/sim/**/*.test.ts',
+  `test/sim/{${worlds}}/**/*.test.ts`,
+  'test/sim/crash/{store-crash,store-crash-short,mutants}.test.ts',
+  'test/sim/log/{wal-power-cuts,compaction-histories}.test.ts',
 ];
 
 export interface TestJob {
@@ -167,7 +126,7 @@ export function testFiles(): readonly TestFile[] {
     for (const path of own) taken.add(path);
     return own.sort().map((path) => ({ path, suite, isQuick: quick.has(path) }));
   });
-  const every = globSync('{broker,client,operator,cli,scripts,bench,test}/**/*.test.ts');
+  const every = globSync(`{${unitFolders},test}/**/*.test.ts`);
   const forgotten = every.filter((path) => !taken.has(path));
   if (forgotten.length > 0) throw new Error(`in no suite: ${forgotten.join(', ')}`);
   return found;

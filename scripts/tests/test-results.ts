@@ -1,7 +1,7 @@
 /** Collects the events that Node's runner sends for one process: counts, failures with their causes, and the output. */
 import { relative } from 'node:path';
 import { inspect } from 'node:util';
-import { type MachineFault, overloadPerProcessor } from '../../test/env/machine-fault.ts';
+import { type MachineFault, overloadPerProcessor } from '../../test/support/machine-fault.ts';
 
 export interface Failure {
   readonly file: string;
@@ -16,7 +16,7 @@ export interface TestResults {
   readonly passed: number;
   readonly failures: readonly Failure[];
   readonly skipped: readonly string[];
-  /** True if an error has the code `VIOLATION` (test/env/violation.ts), or if a simulated test has thrown one. */
+  /** True if an error has the code `VIOLATION` (test/support/violation.ts), or if a simulated test has thrown one. */
   readonly hasViolation: boolean;
   /** True if something went wrong that `failures` may not show. Node reports only the first error of a test or a process. */
   readonly hasHiddenError: boolean;
@@ -46,7 +46,7 @@ export const isSummary = ({ type, data }: TestEvent): boolean =>
 
 /** Node's words for an error after the end of its test or hook, such as the crash of a broker that `before` has started. */
 const lateError = /generated asynchronous activity after the test ended/;
-/** test/env/file-limit.ts prints this line. */
+/** test/support/file-limit.ts prints this line. */
 const seenViolation = /test process saw a Violation/;
 
 export class ResultCollector {

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { mustRun, removeFolder, temporaryFolder } from '../../test/env/process.ts';
+import { mustRun, removeFolder, temporaryFolder } from '../../test/support/process.ts';
 import type { TestRun } from './test-run.ts';
 
 const runner = new URL('test-run.ts', import.meta.url).href;

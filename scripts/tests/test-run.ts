@@ -19,7 +19,7 @@ const exitLimitMs = Number(process.env['TEST_EXIT_LIMIT_MS'] ?? 60_000);
 process.env['NODE_COMPILE_CACHE'] ??= resolve('node_modules/.cache/compiled');
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const fileLimit = here('../../test/env/file-limit.ts');
+const fileLimit = here('../../test/support/file-limit.ts');
 const lowPriority = here('low-priority.ts');
 const sharedProcess = here('shared-process.ts');
 
@@ -45,7 +45,7 @@ class Watchdog {
   }
 
   observe(event: TestEvent): void {
-    // test/env/file-limit.ts prints this line first.
+    // test/support/file-limit.ts prints this line first.
     const pid = /^test process (\d+)$/m.exec(event.data.message ?? '')?.[1];
     if (pid !== undefined && this.#pid === undefined) {
       this.#pid = Number(pid);

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { BalancedCluster, idOf } from '../../../test/metadata/balanced-cluster.ts';
+import { BalancedCluster, idOf } from '../../../test/sim/metadata/balanced-cluster.ts';
 
 const minute = 60_000;
 

@@ -5,11 +5,11 @@
 // The most urgent moves come first: away from brokers that must be empty or are gone, then more replicas of internal topics, then away
 // from nearly full disks. Only a cluster at rest gets fair shares.
 
-import { assertNever } from '../../base/assert.ts';
-import type { BrokerId, MonotonicMs } from '../../base/brand.ts';
-import { type Absence, absenceOf, isDraining } from '../metadata/broker-marks.ts';
+import { assertNever } from '../../../common/base/assert.ts';
+import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';
+import { type Absence, absenceOf, isDraining } from '../config/broker-marks.ts';
 import { brokerStateOf } from '../metadata/brokers.ts';
-import type { BrokerConfig } from '../metadata/config-tables.ts';
+import type { BrokerConfig } from '../config/config-tables.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { Move, PartitionRef } from './balance-requests.ts';
 import { type PartitionSurvey, surveyPartitions } from './broker-loads.ts';

@@ -1,17 +1,17 @@
 // Turns the planned changes into the requests that an administrator would send.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import {
   alterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsRequest,
   alterPartitionReassignmentsRequestPartition,
   alterPartitionReassignmentsRequestTopic,
-} from '../../protocol/generated/alter-partition-reassignments.ts';
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import {
   type ElectLeadersRequest,
   electLeadersRequest,
   electLeadersRequestTopicPartition,
-} from '../../protocol/generated/elect-leaders.ts';
+} from '../../../common/protocol/generated/elect-leaders.ts';
 
 export interface PartitionRef {
   readonly topic: string;

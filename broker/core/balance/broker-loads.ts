@@ -1,6 +1,6 @@
 // One look at all partitions, for all planners of this folder: the load of each broker, and the health of the cluster.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { type BrokersImage, brokerStateOf } from '../metadata/brokers.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import {

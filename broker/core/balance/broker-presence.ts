@@ -1,7 +1,7 @@
 // Tracks since when each broker is fenced, not in sync, or in sync. The metadata has no times, so only the memory of the active
 // controller has them. A new controller counts from its own start.
 
-import type { BrokerId, MonotonicMs } from '../../base/brand.ts';
+import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';
 import { brokerStateOf, type BrokerImage, type BrokersImage } from '../metadata/brokers.ts';
 import { type BrokerLoad, loadOf, type PartitionSurvey } from './broker-loads.ts';
 

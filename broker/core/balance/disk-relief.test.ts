@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { BalancedCluster, idOf } from '../../../test/metadata/balanced-cluster.ts';
+import { BalancedCluster, idOf } from '../../../test/sim/metadata/balanced-cluster.ts';
 import {
   describeLogDirsResponse,
   describeLogDirsResponseResult,
-} from '../../protocol/generated/describe-log-dirs.ts';
+} from '../../../common/protocol/generated/describe-log-dirs.ts';
 import { DiskUses } from './disk-uses.ts';
 
 /** Runs a cluster for half an hour. It has four brokers, in two zones unless one is drained. Each begins with 12 replicas of one byte. */

@@ -1,6 +1,6 @@
 // Moves the largest replicas from a nearly full disk to the emptiest ones. No move brings replicas into fewer zones.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { isReassigning, noLeader } from '../metadata/partition-image.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
 import type { Move } from './balance-requests.ts';

@@ -1,8 +1,8 @@
 // How full the disks of the brokers are: their last reports, and the moves that were planned since. No history is needed.
 
-import type { BrokerId } from '../../base/brand.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import type { DescribeLogDirsResponse } from '../../protocol/generated/describe-log-dirs.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { DescribeLogDirsResponse } from '../../../common/protocol/generated/describe-log-dirs.ts';
 import type { Move, PartitionRef } from './balance-requests.ts';
 
 /** A disk has room while at most this part of it is used. */

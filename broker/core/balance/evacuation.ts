@@ -3,7 +3,7 @@
 //
 // A topic with a replication factor above the number of remaining brokers stays where it is.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader, targetReplicas } from '../metadata/partition-image.ts';
 import type { TopicImage, TopicsImage } from '../metadata/topics.ts';
 import type { MovePlan } from './move-plan.ts';

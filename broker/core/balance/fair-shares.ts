@@ -6,7 +6,7 @@
 // No move brings replicas into fewer zones. The broker that gets a replica has fewer than the one that loses it, also afterwards. So
 // these moves come to an end. A disk with little room gets replicas only from a disk that is at least as full.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
 import type { PartitionRef } from './balance-requests.ts';
 import type { MovePlan } from './move-plan.ts';

@@ -3,7 +3,7 @@
 //
 // No record is copied. The new preferred leader has fewer partitions than the old one, also afterwards. So these changes come to an end.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
 import type { MovePlan } from './move-plan.ts';
 

@@ -1,7 +1,7 @@
 // Collects the moves of one plan, and selects the brokers that get replicas. Zones (`broker.rack`) come first, so that the replicas of a
 // partition are in as many of them as before. Then come disks with room, and then the broker with the fewest replicas.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { BrokerImage, BrokersImage } from '../metadata/brokers.ts';
 import type { Move } from './balance-requests.ts';
 import { loadOf, type PartitionSurvey } from './broker-loads.ts';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { BalancedCluster } from '../../../test/metadata/balanced-cluster.ts';
+import { BalancedCluster } from '../../../test/sim/metadata/balanced-cluster.ts';
 import { settledMs } from './balance-planner.ts';
 
 const countOf = (cluster: BalancedCluster, broker: number): number =>

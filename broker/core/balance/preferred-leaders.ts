@@ -1,7 +1,7 @@
 // Leaderships that return to the first replica of their partition (`auto.leader.rebalance.enable`). Without this, a broker that was
 // restarted would lead nothing until another one fails.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader } from '../metadata/partition-image.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
 import type { PartitionRef } from './balance-requests.ts';

@@ -2,7 +2,7 @@
 // replica: it only has to copy what it has missed. This is the memory of one active controller. After a change of the controller, such
 // a move ends like any other.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { isReassigning, sameItems, targetReplicas } from '../metadata/partition-image.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
 import type { Move } from './balance-requests.ts';

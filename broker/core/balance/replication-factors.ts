@@ -4,7 +4,7 @@
 //   have joined.
 // - `caudal.replication.factor` of a topic is the wanted number, in both directions.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { configResourceType, configValuesOf } from '../metadata/configs.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { isReassigning, type PartitionImage } from '../metadata/partition-image.ts';

@@ -1,10 +1,10 @@
-/** Limits and filters of CreateAcls and DeleteAcls. test/access/tools.test.ts has the invalid rules. */
+/** Limits and filters of CreateAcls and DeleteAcls. test/clients/access/tools.test.ts has the invalid rules. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Uuid } from '../../base/brand.ts';
-import { type Acl, type AclFilter, codedAcl, codedAclFilter } from '../../protocol/acl.ts';
-import { errorName } from '../../protocol/error-codes.ts';
-import type { AccessControlEntryRecord } from '../../protocol/generated/record/access-control-entry-record.ts';
+import type { Uuid } from '../../../common/base/brand.ts';
+import { type Acl, type AclFilter, codedAcl, codedAclFilter } from '../../../common/protocol/acl.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import type { AccessControlEntryRecord } from '../../../common/protocol/generated/record/access-control-entry-record.ts';
 import { emptyAcls, withAcl } from '../metadata/acls.ts';
 import { emptyImage } from '../metadata/image.ts';
 import { aclsPerRequestMax, decideAclCreation, decideAclDeletion } from './acl-change.ts';

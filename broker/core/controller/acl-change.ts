@@ -1,7 +1,7 @@
 // CreateAcls and DeleteAcls. Each new rule and each filter has its own result. A rule that exists already is no error.
 
-import { addressRange } from '../../base/address-range.ts';
-import type { Decision } from '../../base/machine.ts';
+import { addressRange } from '../../../common/base/address-range.ts';
+import type { Decision } from '../../../common/base/machine.ts';
 import {
   clusterResourceName,
   type CodedAcl,
@@ -10,8 +10,8 @@ import {
   patternTypeCode,
   permissionCode,
   resourceTypeCode,
-} from '../../protocol/acl-codes.ts';
-import type { AccessControlEntryRecord } from '../../protocol/generated/record/access-control-entry-record.ts';
+} from '../../../common/protocol/acl-codes.ts';
+import type { AccessControlEntryRecord } from '../../../common/protocol/generated/record/access-control-entry-record.ts';
 import { isCodeOf, isValidFilter, matchingAcls, patternKey, withAcl } from '../metadata/acls.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { type ApiError, apiError, noError } from './api-error.ts';

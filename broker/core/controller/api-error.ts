@@ -1,6 +1,6 @@
 // Result of a command for one topic or resource: an error code of the Kafka protocol and a message for users.
 
-import { errorCode, type ErrorCode, type ErrorName } from '../../protocol/error-codes.ts';
+import { errorCode, type ErrorCode, type ErrorName } from '../../../common/protocol/error-codes.ts';
 
 export interface ApiError {
   readonly errorCode: ErrorCode;

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { brokerOne, carryOut, creation, registration } from '../../../test/metadata/images.ts';
-import { offset } from '../../base/brand.ts';
-import { Prng } from '../../base/prng.ts';
-import { errorName } from '../../protocol/error-codes.ts';
-import { configRecord } from '../../protocol/generated/record/config-record.ts';
+import { brokerOne, carryOut, creation, registration } from '../../../test/sim/metadata/images.ts';
+import { offset } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
 import { type ConfigResource, configResourceType, configValuesOf } from '../metadata/configs.ts';
 import { emptyImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';

@@ -2,20 +2,20 @@
 // resource succeeds or fails by itself. Within one resource, all changes are applied or none. A record is written only for a value
 // that changes.
 
-import { assertNever } from '../../base/assert.ts';
-import type { BrokerId } from '../../base/brand.ts';
-import type { Decision } from '../../base/machine.ts';
-import { configRecord } from '../../protocol/generated/record/config-record.ts';
-import { stringBytesMax } from '../../protocol/reader.ts';
-import { brokerConfigDefinition, groupConfigs, topicConfigs } from '../metadata/config-tables.ts';
+import { assertNever } from '../../../common/base/assert.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { Decision } from '../../../common/base/machine.ts';
+import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
+import { stringBytesMax } from '../../../common/protocol/reader.ts';
+import { brokerConfigDefinition, groupConfigs, topicConfigs } from '../config/config-tables.ts';
 import {
   advertisedListenersProblem,
   brokerAlterProblem,
   groupConfigsProblem,
   topicConfigsProblem,
-} from '../metadata/config-validation.ts';
-import type { ConfigDefinition } from '../metadata/config-definition.ts';
-import { defaultText } from '../metadata/config-value.ts';
+} from '../config/config-validation.ts';
+import type { ConfigDefinition } from '../config/config-definition.ts';
+import { defaultText } from '../config/config-value.ts';
 import {
   configResourceType,
   configValuesOf,

@@ -1,8 +1,8 @@
 // Read-only state that command handlers of the controller may use.
 
-import type { BrokerId, Offset } from '../../base/brand.ts';
-import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
-import type { ConfigCache } from '../metadata/config-cache.ts';
+import type { BrokerId, Offset } from '../../../common/base/brand.ts';
+import type { UserScramCredentialRecord } from '../../../common/protocol/generated/record/user-scram-credential-record.ts';
+import type { ConfigCache } from '../config/config-cache.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 
 export interface ControllerView {

@@ -3,10 +3,10 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { brokerOne, carryOut, creation, registration, uuid } from '../../../test/metadata/images.ts';
-import { offset, type BrokerId } from '../../base/brand.ts';
-import { Prng } from '../../base/prng.ts';
-import { errorName } from '../../protocol/error-codes.ts';
+import { brokerOne, carryOut, creation, registration, uuid } from '../../../test/sim/metadata/images.ts';
+import { offset, type BrokerId } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import { emptyImage, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { noLeader } from '../metadata/partition-image.ts';

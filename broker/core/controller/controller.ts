@@ -3,58 +3,70 @@
 //
 // `cut` ends a run of applied records and returns the new image and its delta. The host publishes them when the run is committed.
 
-import { assert } from '../../base/assert.ts';
-import { offsetAdd, type BrokerId, type Offset, type WallMs } from '../../base/brand.ts';
-import type { Decision, ReplicatedMachine } from '../../base/machine.ts';
-import type { AlterClientQuotasRequest } from '../../protocol/generated/alter-client-quotas.ts';
-import type { CodedAclFilter } from '../../protocol/acl-codes.ts';
+import { assert } from '../../../common/base/assert.ts';
+import { offsetAdd, type BrokerId, type Offset, type WallMs } from '../../../common/base/brand.ts';
+import type { Decision, ReplicatedMachine } from '../../../common/base/machine.ts';
+import type { AlterClientQuotasRequest } from '../../../common/protocol/generated/alter-client-quotas.ts';
+import type { CodedAclFilter } from '../../../common/protocol/acl-codes.ts';
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../protocol/generated/alter-partition-reassignments.ts';
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import type {
   AlterPartitionRequest,
   AlterPartitionResponse,
-} from '../../protocol/generated/alter-partition.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
 import type {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
-} from '../../protocol/generated/assign-replicas-to-dirs.ts';
-import type { ControllerRegistrationRequest } from '../../protocol/generated/controller-registration.ts';
-import type { ElectLeadersRequest, ElectLeadersResponse } from '../../protocol/generated/elect-leaders.ts';
-import type { AccessControlEntryRecord } from '../../protocol/generated/record/access-control-entry-record.ts';
-import type { UnregisterControllerRequest } from '../../protocol/generated/unregister-controller.ts';
-import { ConfigCache, type ConfigOwner } from '../metadata/config-cache.ts';
+} from '../../../common/protocol/generated/assign-replicas-to-dirs.ts';
+import type { ControllerRegistrationRequest } from '../../../common/protocol/generated/controller-registration.ts';
+import type {
+  ElectLeadersRequest,
+  ElectLeadersResponse,
+} from '../../../common/protocol/generated/elect-leaders.ts';
+import type { AccessControlEntryRecord } from '../../../common/protocol/generated/record/access-control-entry-record.ts';
+import type { UnregisterControllerRequest } from '../../../common/protocol/generated/unregister-controller.ts';
+import { ConfigCache, type ConfigOwner } from '../config/config-cache.ts';
 import { abortTransaction, MetadataDelta } from '../metadata/delta.ts';
 import { imageRecords, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { decideAclCreation, decideAclDeletion, type DeleteAclsResult } from './acl-change.ts';
 import type { ApiError } from './api-error.ts';
-import { decideBrokerFencing, type FenceBrokersCommand, type FenceBrokersResult } from './broker-fencing.ts';
+import {
+  decideBrokerFencing,
+  type FenceBrokersCommand,
+  type FenceBrokersResult,
+} from './brokers/broker-fencing.ts';
 import {
   decideBrokerHeartbeat,
   type BrokerHeartbeatCommand,
   type BrokerHeartbeatResult,
-} from './broker-heartbeat.ts';
+} from './brokers/broker-heartbeat.ts';
 import {
   decideBrokerRegistration,
   type RegisterBrokerCommand,
   type RegisterBrokerResult,
-} from './broker-registration.ts';
-import { decideBrokerRemoval, type UnregisterBrokerCommand } from './broker-removal.ts';
+} from './brokers/broker-registration.ts';
+import { decideBrokerRemoval, type UnregisterBrokerCommand } from './brokers/broker-removal.ts';
 import { decideConfigChange, type AlterConfigsCommand, type AlterConfigsResult } from './config-change.ts';
-import { decideControllerRegistration, decideControllerRemoval } from './controller-registration.ts';
+import { decideControllerRegistration, decideControllerRemoval } from './brokers/controller-registration.ts';
 import type { ControllerView } from './controller-view.ts';
 import { decideFeatureUpdate, type FeatureUpdateCommand } from './feature-update.ts';
 import { decideIsrChange } from './isr-change.ts';
 import { decideLeaderElection } from './leader-election.ts';
-import { decideFold, decideFoldStep, type FoldCommand, type FoldStepCommand } from './partition-fold.ts';
-import { decideReplicaDirectories } from './replica-directories.ts';
+import {
+  decideFold,
+  decideFoldStep,
+  type FoldCommand,
+  type FoldStepCommand,
+} from './topics/partition-fold.ts';
+import { decideReplicaDirectories } from './brokers/replica-directories.ts';
 import {
   decidePartitionGrowth,
   type CreatePartitionsCommand,
   type CreatePartitionsResult,
-} from './partition-growth.ts';
+} from './topics/partition-growth.ts';
 import {
   decideProducerIds,
   type AllocateProducerIdsCommand,
@@ -63,9 +75,21 @@ import {
 import { decideQuotaChange } from './quota-change.ts';
 import { decideReassignment } from './reassignment.ts';
 import { type AlterScramCommand, type AlterScramResult, decideScramChange } from './scram-change.ts';
-import { decideTopicCreation, type CreateTopicResult, type CreateTopicsCommand } from './topic-creation.ts';
-import { decideTopicDeletion, type DeleteTopicResult, type DeleteTopicsCommand } from './topic-deletion.ts';
-import { decideTopicImport, type ImportTopicResult, type ImportTopicsCommand } from './topic-import.ts';
+import {
+  decideTopicCreation,
+  type CreateTopicResult,
+  type CreateTopicsCommand,
+} from './topics/topic-creation.ts';
+import {
+  decideTopicDeletion,
+  type DeleteTopicResult,
+  type DeleteTopicsCommand,
+} from './topics/topic-deletion.ts';
+import {
+  decideTopicImport,
+  type ImportTopicResult,
+  type ImportTopicsCommand,
+} from './topics/topic-import.ts';
 
 /** Every command of the controller with its response. */
 export type ControllerCommands = {

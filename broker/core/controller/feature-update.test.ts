@@ -2,17 +2,17 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ClusterFixture } from '../../../test/metadata/cluster-fixture.ts';
-import { errorName } from '../../protocol/error-codes.ts';
+import { ClusterFixture } from '../../../test/sim/metadata/cluster-fixture.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   controllerRegistrationRequest,
   controllerRegistrationRequestFeature,
-} from '../../protocol/generated/controller-registration.ts';
+} from '../../../common/protocol/generated/controller-registration.ts';
 import {
   updateFeaturesRequest,
   updateFeaturesRequestFeatureUpdate,
   type UpdateFeaturesRequestFeatureUpdate,
-} from '../../protocol/generated/update-features.ts';
+} from '../../../common/protocol/generated/update-features.ts';
 import { supportedFeatures } from '../metadata/features.ts';
 import { upgradeType } from './feature-update.ts';
 

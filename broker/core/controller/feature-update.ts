@@ -2,11 +2,11 @@
 //
 // Every registered broker and controller must support the new level, also one that is fenced: it may return at any time.
 
-import type { Decision } from '../../base/machine.ts';
+import type { Decision } from '../../../common/base/machine.ts';
 import type {
   UpdateFeaturesRequest,
   UpdateFeaturesRequestFeatureUpdate,
-} from '../../protocol/generated/update-features.ts';
+} from '../../../common/protocol/generated/update-features.ts';
 import {
   controllerFeatures,
   foldVersion,

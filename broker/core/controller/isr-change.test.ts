@@ -2,14 +2,14 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ClusterFixture } from '../../../test/metadata/cluster-fixture.ts';
-import { errorName } from '../../protocol/error-codes.ts';
+import { ClusterFixture } from '../../../test/sim/metadata/cluster-fixture.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   alterPartitionRequest,
   alterPartitionRequestPartition,
   type AlterPartitionRequestPartition,
   type AlterPartitionResponsePartition,
-} from '../../protocol/generated/alter-partition.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
 
 interface Proposal extends Partial<AlterPartitionRequestPartition> {
   readonly sender?: number;

@@ -3,9 +3,9 @@
 // A proposal may end a reassignment. If the leader then is no replica any more, or is shutting down, another one is elected, and the
 // sender gets NEW_LEADER_ELECTED although the change was made.
 
-import { brokerId, type BrokerId } from '../../base/brand.ts';
-import type { Decision } from '../../base/machine.ts';
-import { errorCode, type ErrorName } from '../../protocol/error-codes.ts';
+import { brokerId, type BrokerId } from '../../../common/base/brand.ts';
+import type { Decision } from '../../../common/base/machine.ts';
+import { errorCode, type ErrorName } from '../../../common/protocol/error-codes.ts';
 import {
   alterPartitionResponse,
   alterPartitionResponsePartition,
@@ -13,7 +13,7 @@ import {
   type AlterPartitionRequestPartition,
   type AlterPartitionResponse,
   type AlterPartitionResponsePartition,
-} from '../../protocol/generated/alter-partition.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ClusterFixture } from '../../../test/metadata/cluster-fixture.ts';
-import { errorName } from '../../protocol/error-codes.ts';
-import { electLeadersRequest } from '../../protocol/generated/elect-leaders.ts';
+import { ClusterFixture } from '../../../test/sim/metadata/cluster-fixture.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 
 type Results = readonly (readonly [string, number, string])[];
 

@@ -1,13 +1,13 @@
 // ElectLeaders (KIP-183, KIP-460): an administrator asks for the preferred leader, or for any leader at the risk of lost records.
 
-import type { Decision } from '../../base/machine.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import type { Decision } from '../../../common/base/machine.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   electLeadersResponse,
   type ElectLeadersRequest,
   type ElectLeadersResponse,
   type ElectLeadersResponsePartitionResult,
-} from '../../protocol/generated/elect-leaders.ts';
+} from '../../../common/protocol/generated/elect-leaders.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { noLeader } from '../metadata/partition-image.ts';
 import type { TopicImage } from '../metadata/topics.ts';

@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { BrokerId, LeaderEpoch, Uuid } from '../../base/brand.ts';
-import { zeroUuid } from '../../base/uuid.ts';
+import type { BrokerId, LeaderEpoch, Uuid } from '../../../common/base/brand.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
 import type { BrokerImage } from '../metadata/brokers.ts';
 import { partitionChanged, type PartitionImage } from '../metadata/partition-image.ts';
 import { partitionChange, type PartitionFacts, type WantedChange } from './partition-change.ts';

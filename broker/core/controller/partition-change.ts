@@ -12,14 +12,14 @@
 // A partition without a live member of ISR and ELR has no leader until one returns. Only `unclean.leader.election.enable` allows
 // another replica to lead, which may lose committed records.
 
-import { assert } from '../../base/assert.ts';
-import type { BrokerId, PartitionId, TopicId, Uuid } from '../../base/brand.ts';
+import { assert } from '../../../common/base/assert.ts';
+import type { BrokerId, PartitionId, TopicId, Uuid } from '../../../common/base/brand.ts';
 import {
   partitionChangeRecord,
   type PartitionChangeRecord,
-} from '../../protocol/generated/record/partition-change-record.ts';
+} from '../../../common/protocol/generated/record/partition-change-record.ts';
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
-import type { TopicConfig } from '../metadata/config-tables.ts';
+import type { TopicConfig } from '../config/config-tables.ts';
 import {
   isReassigning,
   minIsrOf,
@@ -28,7 +28,7 @@ import {
   targetReplicas,
   type PartitionImage,
 } from '../metadata/partition-image.ts';
-import { directoryOf } from './placement.ts';
+import { directoryOf } from './topics/placement.ts';
 
 export interface ExistingPartition {
   readonly topicId: TopicId;

@@ -2,9 +2,9 @@
 // partitions are then adapted to the image after these records, in the same batch. A second change of a partition continues from
 // the first one.
 
-import { partitionId, type BrokerId } from '../../base/brand.ts';
-import { isDraining } from '../metadata/broker-marks.ts';
-import type { TopicConfig } from '../metadata/config-tables.ts';
+import { partitionId, type BrokerId } from '../../../common/base/brand.ts';
+import { isDraining } from '../config/broker-marks.ts';
+import type { TopicConfig } from '../config/config-tables.ts';
 import { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';

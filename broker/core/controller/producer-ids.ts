@@ -1,9 +1,9 @@
 // Brokers get producer ids in blocks, so that InitProducerId needs no write to the metadata log. When a broker stops, the rest of
 // its block is never used: a producer id must never be assigned twice.
 
-import type { BrokerId } from '../../base/brand.ts';
-import type { Decision } from '../../base/machine.ts';
-import { producerIdsRecord } from '../../protocol/generated/record/producer-ids-record.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { Decision } from '../../../common/base/machine.ts';
+import { producerIdsRecord } from '../../../common/protocol/generated/record/producer-ids-record.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';

@@ -1,13 +1,13 @@
 // AlterClientQuotas. Each entity succeeds or fails by itself, with all its changes. A record is written only for a value that changes.
 
-import { addressBytes } from '../../base/host-address.ts';
-import type { Decision } from '../../base/machine.ts';
+import { addressBytes } from '../../../common/base/host-address.ts';
+import type { Decision } from '../../../common/base/machine.ts';
 import type {
   AlterClientQuotasRequest,
   AlterClientQuotasRequestEntry,
   AlterClientQuotasRequestOp,
-} from '../../protocol/generated/alter-client-quotas.ts';
-import { clientQuotaRecord } from '../../protocol/generated/record/client-quota-record.ts';
+} from '../../../common/protocol/generated/alter-client-quotas.ts';
+import { clientQuotaRecord } from '../../../common/protocol/generated/record/client-quota-record.ts';
 import {
   entityText,
   nameIn,
@@ -19,7 +19,7 @@ import {
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
-import { duplicatesOf } from './topic-creation.ts';
+import { duplicatesOf } from './topics/topic-creation.ts';
 
 /** Maximum number of changes in one request, and of characters in a name. They limit the size of the record batch. */
 const changesMax = 10_000;

@@ -4,14 +4,14 @@
 // Null cancels a reassignment: the original replicas become the target. So nothing is lost if only new replicas are in sync. The
 // reassignment then ends when an original replica has caught up.
 
-import type { BrokerId } from '../../base/brand.ts';
-import type { Decision } from '../../base/machine.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { Decision } from '../../../common/base/machine.ts';
 import {
   alterPartitionReassignmentsResponse,
   type AlterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsRequestPartition,
   type AlterPartitionReassignmentsResponse,
-} from '../../protocol/generated/alter-partition-reassignments.ts';
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import {
   isReassigning,
@@ -23,8 +23,8 @@ import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import type { ReplicaAssignment } from './partition-change.ts';
 import { PartitionChanges } from './partition-changes.ts';
-import { PartitionLimit } from './partition-limit.ts';
-import { manualAssignmentProblem } from './placement.ts';
+import { PartitionLimit } from './topics/partition-limit.ts';
+import { manualAssignmentProblem } from './topics/placement.ts';
 
 export function decideReassignment(
   view: ControllerView,

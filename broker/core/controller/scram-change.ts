@@ -1,9 +1,13 @@
 // Sets and deletes SCRAM credentials (KIP-554). As in Kafka, a command may change only one credential of each user.
 
-import type { Decision } from '../../base/machine.ts';
-import type { RemoveUserScramCredentialRecord } from '../../protocol/generated/record/remove-user-scram-credential-record.ts';
-import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
-import { scramIterationsMax, scramIterationsMin, scramMechanismOf } from '../../protocol/scram-credential.ts';
+import type { Decision } from '../../../common/base/machine.ts';
+import type { RemoveUserScramCredentialRecord } from '../../../common/protocol/generated/record/remove-user-scram-credential-record.ts';
+import type { UserScramCredentialRecord } from '../../../common/protocol/generated/record/user-scram-credential-record.ts';
+import {
+  scramIterationsMax,
+  scramIterationsMin,
+  scramMechanismOf,
+} from '../../../common/protocol/scram-credential.ts';
 import { scramCredentialIn } from '../metadata/keyed-records.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { type ApiError, apiError, noError } from './api-error.ts';

@@ -1,8 +1,8 @@
 // Configurations in which the cluster and the operator keep their own state. AlterConfigs replaces all values of a resource, but its
 // sender does not know about these. So they stay unless the request names them.
 
-import { barrierConfig, outcomeConfig } from '../../base/order-barrier.ts';
-import { absenceConfig, drainConfig } from '../metadata/broker-marks.ts';
+import { barrierConfig, outcomeConfig } from '../../../common/base/order-barrier.ts';
+import { absenceConfig, drainConfig } from '../config/broker-marks.ts';
 import type { ConfigValues } from '../metadata/configs.ts';
 
 const ownerConfig = 'caudal.owner';

@@ -1,9 +1,9 @@
 // Result of a decision about groups: records, the response, and responses to earlier requests that were pending. If the request
 // itself becomes pending under its token, its response is undefined.
 
-import type { AnswerToken, Decision } from '../../base/machine.ts';
-import type { JoinGroupResponse } from '../../protocol/generated/join-group.ts';
-import type { SyncGroupResponse } from '../../protocol/generated/sync-group.ts';
+import type { AnswerToken, Decision } from '../../../common/base/machine.ts';
+import type { JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
+import type { SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
 import type { GroupRecord } from './group-records.ts';
 
 export type Released =

@@ -1,8 +1,8 @@
 // Handles expired deadlines: removes members without heartbeats and ends phases of a rebalance. Also sets the deadlines of all
 // members when a coordinator has loaded its groups, since it could not receive heartbeats before.
 
-import type { WallMs } from '../../base/brand.ts';
-import { ClassicDraft } from './classic-draft.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import { ClassicDraft } from './classic/classic-draft.ts';
 import {
   maybeCompleteJoin,
   onJoinTimeout,
@@ -11,12 +11,12 @@ import {
   rebalance,
   removeMember,
   removePendingMember,
-} from './classic-rebalance.ts';
+} from './classic/classic-rebalance.ts';
 import { consumerGroupLoaded, decideConsumerExpiry } from './consumer/consumer-expiry.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import { groupTimer } from './group-records.ts';
 import type { GroupView } from './group-view.ts';
-import { loweredGuard, resetGuard } from './reset-guard.ts';
+import { loweredGuard, resetGuard } from './offsets/reset-guard.ts';
 
 /**
  * Handles the expired deadlines of the group with the earliest one. The host repeats this until `nextDeadline` is in the future.

@@ -1,8 +1,8 @@
-// DescribeGroups and ListGroups, as tools use them. test/traps/monitoring.test.ts runs similar tests on Apache Kafka.
+// DescribeGroups and ListGroups, as tools use them. test/clients/traps/monitoring.test.ts runs similar tests on Apache Kafka.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture } from '../../../test/groups/group-fixture.ts';
+import { GroupFixture } from '../../../test/sim/groups/group-fixture.ts';
 
 test('ListGroups filters by state and type, ignoring case', () => {
   const group = new GroupFixture();

@@ -2,21 +2,21 @@
 // DescribeGroups returns the state Dead for an unknown group, and for a consumer group, which has its own API: without an error up
 // to v5, with GROUP_ID_NOT_FOUND from v6 on.
 
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {
   describeGroupsResponseGroup,
   type DescribeGroupsResponseGroup,
-} from '../../protocol/generated/describe-groups.ts';
-import type { ListGroupsResponseGroup } from '../../protocol/generated/list-groups.ts';
-import type { ClassicGroup } from './classic-group.ts';
-import { offsetTombstone } from './committed-offsets.ts';
+} from '../../../common/protocol/generated/describe-groups.ts';
+import type { ListGroupsResponseGroup } from '../../../common/protocol/generated/list-groups.ts';
+import type { ClassicGroup } from './classic/classic-group.ts';
+import { offsetTombstone } from './offsets/committed-offsets.ts';
 import { consumerGroupState } from './consumer/consumer-group.ts';
 import { groupTombstones } from './consumer/group-record-list.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import type { GroupRecord } from './group-records.ts';
-import { consumerProtocolType } from './group-subscription.ts';
+import { consumerProtocolType } from './classic/group-subscription.ts';
 import type { GroupView } from './group-view.ts';
-import { metadataOf, noBytes, type Member } from './member.ts';
+import { metadataOf, noBytes, type Member } from './classic/member.ts';
 
 export interface DescribeCommand {
   readonly apiVersion: number;

@@ -14,28 +14,28 @@
 // Progress of a rebalance and deadlines are records that are not stored. A new coordinator starts without them: members join again,
 // with the generation and the ids from the log.
 
-import type { TopicId, WallMs } from '../../base/brand.ts';
-import { Deadlines } from '../../base/deadlines.ts';
-import type { ReplicatedMachine } from '../../base/machine.ts';
-import type { ErrorCode } from '../../protocol/error-codes.ts';
-import type { AnnounceChangesRequest } from '../../protocol/generated/announce-changes.ts';
-import type { ConsumerGroupDescribeResponseGroup } from '../../protocol/generated/consumer-group-describe.ts';
-import type { ConsumerGroupHeartbeatResponse } from '../../protocol/generated/consumer-group-heartbeat.ts';
-import type { DescribeGroupsResponseGroup } from '../../protocol/generated/describe-groups.ts';
-import type { DescribeTopicReadersResponseGroup } from '../../protocol/generated/describe-topic-readers.ts';
-import type { HeartbeatRequest, HeartbeatResponse } from '../../protocol/generated/heartbeat.ts';
-import type { JoinGroupResponse } from '../../protocol/generated/join-group.ts';
-import type { LeaveGroupResponse } from '../../protocol/generated/leave-group.ts';
-import type { ListGroupsResponseGroup } from '../../protocol/generated/list-groups.ts';
-import type { GroupMetadataValue } from '../../protocol/generated/record/group-metadata-value.ts';
-import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
-import type { SyncGroupResponse } from '../../protocol/generated/sync-group.ts';
-import { emptyGroup, groupFromValue, type ClassicGroup } from './classic-group.ts';
-import { decideHeartbeat } from './classic-heartbeat.ts';
-import { decideJoin, type JoinCommand } from './classic-join.ts';
-import { decideLeave, type LeaveCommand } from './classic-leave.ts';
-import { decideSync, type SyncCommand } from './classic-sync.ts';
-import { CommittedOffsets, type TopicOffsets } from './committed-offsets.ts';
+import type { TopicId, WallMs } from '../../../common/base/brand.ts';
+import { Deadlines } from '../../../common/base/deadlines.ts';
+import type { ReplicatedMachine } from '../../../common/base/machine.ts';
+import type { ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { AnnounceChangesRequest } from '../../../common/protocol/generated/announce-changes.ts';
+import type { ConsumerGroupDescribeResponseGroup } from '../../../common/protocol/generated/consumer-group-describe.ts';
+import type { ConsumerGroupHeartbeatResponse } from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
+import type { DescribeGroupsResponseGroup } from '../../../common/protocol/generated/describe-groups.ts';
+import type { DescribeTopicReadersResponseGroup } from '../../../common/protocol/generated/describe-topic-readers.ts';
+import type { HeartbeatRequest, HeartbeatResponse } from '../../../common/protocol/generated/heartbeat.ts';
+import type { JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
+import type { LeaveGroupResponse } from '../../../common/protocol/generated/leave-group.ts';
+import type { ListGroupsResponseGroup } from '../../../common/protocol/generated/list-groups.ts';
+import type { GroupMetadataValue } from '../../../common/protocol/generated/record/group-metadata-value.ts';
+import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
+import type { SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
+import { emptyGroup, groupFromValue, type ClassicGroup } from './classic/classic-group.ts';
+import { decideHeartbeat } from './classic/classic-heartbeat.ts';
+import { decideJoin, type JoinCommand } from './classic/classic-join.ts';
+import { decideLeave, type LeaveCommand } from './classic/classic-leave.ts';
+import { decideSync, type SyncCommand } from './classic/classic-sync.ts';
+import { CommittedOffsets, type TopicOffsets } from './offsets/committed-offsets.ts';
 import { decideClassicJoin } from './consumer/classic-member-join.ts';
 import { decideClassicHeartbeat, decideClassicLeave, decideClassicSync } from './consumer/classic-members.ts';
 import { decideDescribeConsumers, type DescribeConsumersCommand } from './consumer/consumer-describe.ts';
@@ -63,14 +63,18 @@ import type {
   StoredRecord,
 } from './group-records.ts';
 import type { GroupView, ReadRights, SubscriptionCheck } from './group-view.ts';
-import { lossRecords } from './lost-records.ts';
+import { lossRecords } from './offsets/lost-records.ts';
 import { topicsOfMembers } from './member-topics.ts';
-import { firstOffsets } from './new-partitions.ts';
+import { firstOffsets } from './offsets/new-partitions.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
 import { topicReaders } from './topic-readers.ts';
-import { decideCommit, type CommitCommand, type CommitResult } from './offset-commit.ts';
-import { decideFetchOffsets, type FetchedOffsets, type FetchOffsetsCommand } from './offset-fetch.ts';
-import { decideResetOffsets, type ResetOffsetsCommand, type ResetOffsetsResult } from './offset-reset.ts';
+import { decideCommit, type CommitCommand, type CommitResult } from './offsets/offset-commit.ts';
+import { decideFetchOffsets, type FetchedOffsets, type FetchOffsetsCommand } from './offsets/offset-fetch.ts';
+import {
+  decideResetOffsets,
+  type ResetOffsetsCommand,
+  type ResetOffsetsResult,
+} from './offsets/offset-reset.ts';
 import {
   decideDeleteOffsets,
   decideExpireOffsets,
@@ -80,8 +84,8 @@ import {
   type DeleteOffsetsResult,
   type ExpireOffsetsCommand,
   type TopicsDeletedCommand,
-} from './offset-removal.ts';
-import { PendingOffsets } from './pending-offsets.ts';
+} from './offsets/offset-removal.ts';
+import { PendingOffsets } from './offsets/pending-offsets.ts';
 import { decideRebalance, type RebalanceCommand, type RebalanceResult } from './requested-rebalance.ts';
 
 /** Every command with its response. An undefined response means that the request is pending. */

@@ -1,13 +1,13 @@
 // Summary of a group for metrics and the admin endpoint: type, state, and number of members per member state.
 
-import type { ClassicGroup, ClassicState } from './classic-group.ts';
+import type { ClassicGroup, ClassicState } from './classic/classic-group.ts';
 import {
   type ConsumerGroup,
   type ConsumerGroupState,
   consumerGroupState,
 } from './consumer/consumer-group.ts';
 import type { MemberState } from './consumer/current-assignment.ts';
-import type { Member } from './member.ts';
+import type { Member } from './classic/member.ts';
 
 /** A group of either protocol. */
 export type AnyGroup = ClassicGroup | ConsumerGroup;

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { TopicId } from '../../base/brand.ts';
-import { zeroUuid } from '../../base/uuid.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-import { Writer } from '../../protocol/writer.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
 import { readRecord, writeRecordKey, writeRecordValue, type StoredRecord } from './group-records.ts';
 
 const hex = (bytes: Uint8Array): string =>

@@ -3,31 +3,31 @@
 //
 // Unknown types are ignored: they belong to other kinds of groups, or to a newer release.
 
-import type { WallMs } from '../../base/brand.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-import { Reader } from '../../protocol/reader.ts';
-import type { Writer } from '../../protocol/writer.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import { Reader } from '../../../common/protocol/reader.ts';
+import type { Writer } from '../../../common/protocol/writer.ts';
 import {
   readGroupMetadataKey,
   writeGroupMetadataKey,
   type GroupMetadataKey,
-} from '../../protocol/generated/record/group-metadata-key.ts';
+} from '../../../common/protocol/generated/record/group-metadata-key.ts';
 import {
   groupMetadataValueSchema,
   type GroupMetadataValue,
-} from '../../protocol/generated/record/group-metadata-value.ts';
+} from '../../../common/protocol/generated/record/group-metadata-value.ts';
 import {
   readOffsetCommitKey,
   writeOffsetCommitKey,
   type OffsetCommitKey,
-} from '../../protocol/generated/record/offset-commit-key.ts';
+} from '../../../common/protocol/generated/record/offset-commit-key.ts';
 import {
   offsetCommitValueSchema,
   type OffsetCommitValue,
-} from '../../protocol/generated/record/offset-commit-value.ts';
-import type { RecordSchema } from '../../protocol/schema.ts';
-import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
-import type { ClassicGroup } from './classic-group.ts';
+} from '../../../common/protocol/generated/record/offset-commit-value.ts';
+import type { RecordSchema } from '../../../common/protocol/schema.ts';
+import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
+import type { ClassicGroup } from './classic/classic-group.ts';
 import {
   consumerRecordSchemas,
   consumerRecordType,

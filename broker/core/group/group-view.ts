@@ -1,11 +1,11 @@
 // Read-only state that decisions about groups may use. Each name belongs to at most one group, either classic or consumer.
 
-import type { Deadlines } from '../../base/deadlines.ts';
-import type { ClassicGroup } from './classic-group.ts';
-import type { CommittedOffsets } from './committed-offsets.ts';
+import type { Deadlines } from '../../../common/base/deadlines.ts';
+import type { ClassicGroup } from './classic/classic-group.ts';
+import type { CommittedOffsets } from './offsets/committed-offsets.ts';
 import type { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { GroupConfig } from './group-config.ts';
-import type { PendingOffsets } from './pending-offsets.ts';
+import type { PendingOffsets } from './offsets/pending-offsets.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
 
 /** Input of the last subscription check of a consumer group. If it is unchanged, the next check is skipped. */

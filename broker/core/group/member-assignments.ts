@@ -6,7 +6,7 @@ import type { AnyPartitions } from './consumer/partitions.ts';
 import { assignmentIn } from './consumer/classic-consumer-data.ts';
 import { noPartitions } from './consumer/partitions.ts';
 import { type AnyGroup, isConsumerGroup } from './group-overview.ts';
-import { consumerProtocolType } from './group-subscription.ts';
+import { consumerProtocolType } from './classic/group-subscription.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
 
 export function* memberAssignments(

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GroupFixture } from '../../../test/groups/group-fixture.ts';
-import type { TopicId } from '../../base/brand.ts';
+import { GroupFixture } from '../../../test/sim/groups/group-fixture.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
 
 function isReader(group: GroupFixture): boolean {
   const before = group.do('topicReaders', 't').length;

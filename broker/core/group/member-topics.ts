@@ -3,14 +3,14 @@
 //
 // A member without a principal has joined while there was no authorizer, or with an older release. Its subscriptions count.
 
-import type { ClassicGroup } from './classic-group.ts';
+import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ConsumerMember } from './consumer/consumer-member.ts';
 import { isSubscribedTo, namesOf } from './consumer/subscription.ts';
 import { type AnyGroup, isConsumerGroup } from './group-overview.ts';
-import { subscribedTopics } from './group-subscription.ts';
+import { subscribedTopics } from './classic/group-subscription.ts';
 import type { GroupView } from './group-view.ts';
 import { memberAssignments } from './member-assignments.ts';
-import type { Member } from './member.ts';
+import type { Member } from './classic/member.ts';
 import { principalIn } from './principal-tag.ts';
 
 export function mayRead({ rights }: GroupView, member: Member | ConsumerMember, topic: string): boolean {

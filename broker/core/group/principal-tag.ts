@@ -1,7 +1,7 @@
 // With an authorizer, the record of a member has its principal in a tagged field. So the next coordinator knows the rights of the member
 // before it hears from it. Apache Kafka and older releases ignore the field.
 
-import type { UnknownTag } from '../../protocol/reader.ts';
+import type { UnknownTag } from '../../../common/protocol/reader.ts';
 
 interface Tagged {
   readonly unknownTags?: UnknownTag[];

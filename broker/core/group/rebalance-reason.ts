@@ -1,7 +1,7 @@
 // Finds out if a decision has started a rebalance and for which reason, by comparing the group before and after it. In the classic
 // protocol, a rebalance is a join phase with the generation that follows. In the consumer protocol, it is a new group epoch.
 
-import type { ClassicGroup } from './classic-group.ts';
+import type { ClassicGroup } from './classic/classic-group.ts';
 import { type AnyGroup, isConsumerGroup } from './group-overview.ts';
 
 export const rebalanceReasons = [

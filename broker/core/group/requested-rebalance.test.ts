@@ -3,9 +3,9 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture, joinError } from '../../../test/groups/group-fixture.ts';
-import type { TopicId } from '../../base/brand.ts';
-import { errorName } from '../../protocol/error-codes.ts';
+import { GroupFixture, joinError } from '../../../test/sim/groups/group-fixture.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 
 const topicId = 't'.padEnd(22, 'A') as TopicId;
 

@@ -2,10 +2,10 @@
 // next heartbeat and join again. For a consumer group, the epoch is raised and a new target assignment is computed, so that members
 // revoke surplus partitions.
 
-import type { WallMs } from '../../base/brand.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import { ClassicDraft } from './classic-draft.ts';
-import { prepareRebalance } from './classic-rebalance.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import { ClassicDraft } from './classic/classic-draft.ts';
+import { prepareRebalance } from './classic/classic-rebalance.ts';
 import { ConsumerDraft } from './consumer/consumer-draft.ts';
 import { refreshSubscription } from './consumer/subscription.ts';
 import { answered, type GroupDecision } from './group-decision.ts';

@@ -1,7 +1,7 @@
 // Read-only view of the cluster's topics for groups, taken from the latest metadata.
 
-import type { TopicId } from '../../base/brand.ts';
-import { zeroUuid } from '../../base/uuid.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
 
 export interface CatalogTopic {
   readonly topicId: TopicId;

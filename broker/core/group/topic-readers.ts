@@ -1,7 +1,7 @@
 // Finds the groups that read a topic: those with offsets for it, or with members that are subscribed to it and may read it.
 
-import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../protocol/generated/describe-topic-readers.ts';
-import { isOfTopic } from './committed-offsets.ts';
+import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
+import { isOfTopic } from './offsets/committed-offsets.ts';
 import type { GroupView } from './group-view.ts';
 import { hasReader, mayRead } from './member-topics.ts';
 import type { CatalogTopic } from './topic-catalog.ts';

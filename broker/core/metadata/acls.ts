@@ -1,7 +1,7 @@
 // The access rules (ACLs) of the cluster, by id and by resource pattern. A change creates a new image, and an image without changes keeps
 // its identity. So decisions can be cached for an image.
 
-import { SortedMap } from '../../base/sorted-map.ts';
+import { SortedMap } from '../../../common/base/sorted-map.ts';
 import {
   anyCode,
   type CodedAcl,
@@ -12,8 +12,8 @@ import {
   permissionCode,
   resourceTypeCode,
   wildcard,
-} from '../../protocol/acl-codes.ts';
-import type { AccessControlEntryRecord } from '../../protocol/generated/record/access-control-entry-record.ts';
+} from '../../../common/protocol/acl-codes.ts';
+import type { AccessControlEntryRecord } from '../../../common/protocol/generated/record/access-control-entry-record.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 
 export interface AclsImage {

@@ -3,11 +3,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { partitionId, type TopicId, type Uuid } from '../../base/brand.ts';
-import { zeroUuid } from '../../base/uuid.ts';
-import { partitionRecord, type PartitionRecord } from '../../protocol/generated/record/partition-record.ts';
-import { registerBrokerRecord } from '../../protocol/generated/record/register-broker-record.ts';
-import { topicRecord } from '../../protocol/generated/record/topic-record.ts';
+import { partitionId, type TopicId, type Uuid } from '../../../common/base/brand.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
+import {
+  partitionRecord,
+  type PartitionRecord,
+} from '../../../common/protocol/generated/record/partition-record.ts';
+import { registerBrokerRecord } from '../../../common/protocol/generated/record/register-broker-record.ts';
+import { topicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
 import { type ClusterState, lossesWithout, missingParts, waitHelps } from './availability.ts';
 import { MetadataDelta } from './delta.ts';
 import { emptyImage } from './image.ts';

@@ -1,7 +1,7 @@
 // What a cluster would lose if brokers stopped now, and what is missing at present. An administrator or an operator asks this before it
 // restarts a broker.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { brokerStateOf } from './brokers.ts';
 import type { MetadataImage } from './image.ts';
 import {

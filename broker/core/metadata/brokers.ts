@@ -1,13 +1,13 @@
 // Registered brokers. A fenced broker stays registered, but gets no new replicas and no leadership. The broker epoch is the offset
 // of the registration record, so each registration has a higher epoch.
 
-import type { BrokerId, Uuid } from '../../base/brand.ts';
-import { assert } from '../../base/assert.ts';
-import type { BrokerRegistrationChangeRecord } from '../../protocol/generated/record/broker-registration-change-record.ts';
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
+import { assert } from '../../../common/base/assert.ts';
+import type { BrokerRegistrationChangeRecord } from '../../../common/protocol/generated/record/broker-registration-change-record.ts';
 import {
   registerBrokerRecord,
   type RegisterBrokerRecord,
-} from '../../protocol/generated/record/register-broker-record.ts';
+} from '../../../common/protocol/generated/record/register-broker-record.ts';
 import type { SupportedFeature } from './features.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 

@@ -1,6 +1,6 @@
 // Client quotas (KIP-546): the entities that may have one, and the quota that applies to a client.
 
-import type { ClientQuotaRecord } from '../../protocol/generated/record/client-quota-record.ts';
+import type { ClientQuotaRecord } from '../../../common/protocol/generated/record/client-quota-record.ts';
 import type { MetadataImage } from './image.ts';
 
 export const quotaKey = {

@@ -1,8 +1,8 @@
 // Dynamic configurations, per resource. The image has only values that were set by requests. Static broker settings and defaults
 // are not in it.
 
-import { SortedMap } from '../../base/sorted-map.ts';
-import { configRecord, type ConfigRecord } from '../../protocol/generated/record/config-record.ts';
+import { SortedMap } from '../../../common/base/sorted-map.ts';
+import { configRecord, type ConfigRecord } from '../../../common/protocol/generated/record/config-record.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 
 /** Resource type codes of requests and records. */

@@ -1,9 +1,9 @@
 // Changes that a run of records makes to an image. Subscribers get the delta with the new image, so that they process only the
 // changes.
 
-import { assertNever } from '../../base/assert.ts';
-import type { Offset } from '../../base/brand.ts';
-import { abortTransactionRecord } from '../../protocol/generated/record/abort-transaction-record.ts';
+import { assertNever } from '../../../common/base/assert.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { abortTransactionRecord } from '../../../common/protocol/generated/record/abort-transaction-record.ts';
 import { type AclsImage, withAcl, withoutAcl } from './acls.ts';
 import { BrokersDelta } from './brokers.ts';
 import { ConfigsDelta } from './configs.ts';

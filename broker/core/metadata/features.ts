@@ -4,7 +4,7 @@
 import {
   featureLevelRecord,
   type FeatureLevelRecord,
-} from '../../protocol/generated/record/feature-level-record.ts';
+} from '../../../common/protocol/generated/record/feature-level-record.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 
 export interface SupportedFeature {

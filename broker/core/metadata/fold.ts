@@ -1,9 +1,9 @@
 // The fold of a topic in the metadata (`protocol/fold.ts`). KRaft has no record for it, so it is a tagged field of TopicRecord. A
 // TopicRecord of an existing topic replaces the fold, and a second field says how many partitions the topic keeps.
 
-import { decodeFold, encodeFold, everyWriter, type Fold } from '../../protocol/fold.ts';
-import { topicRecord, type TopicRecord } from '../../protocol/generated/record/topic-record.ts';
-import { numberIn, numberTag } from '../../protocol/number-tag.ts';
+import { decodeFold, encodeFold, everyWriter, type Fold } from '../../../common/protocol/fold.ts';
+import { topicRecord, type TopicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
+import { numberIn, numberTag } from '../../../common/protocol/number-tag.ts';
 
 const foldTag = 10_000;
 const keptPartitionsTag = 10_001;

@@ -1,11 +1,11 @@
 // Replaces an image by the records of a snapshot. Subscribers need the changes between the two images, so that topics and brokers that
 // the snapshot lacks are removed, and all others stay.
 
-import type { Offset } from '../../base/brand.ts';
-import { configRecord } from '../../protocol/generated/record/config-record.ts';
-import { featureLevelRecord } from '../../protocol/generated/record/feature-level-record.ts';
-import { removeTopicRecord } from '../../protocol/generated/record/remove-topic-record.ts';
-import { unregisterBrokerRecord } from '../../protocol/generated/record/unregister-broker-record.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
+import { featureLevelRecord } from '../../../common/protocol/generated/record/feature-level-record.ts';
+import { removeTopicRecord } from '../../../common/protocol/generated/record/remove-topic-record.ts';
+import { unregisterBrokerRecord } from '../../../common/protocol/generated/record/unregister-broker-record.ts';
 import { emptyAcls } from './acls.ts';
 import { abortTransaction, MetadataDelta } from './delta.ts';
 import { imageRecords, type MetadataImage } from './image.ts';

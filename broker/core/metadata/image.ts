@@ -3,8 +3,8 @@
 //
 // An equal image results from replaying the log up to `lastContainedOffset`, or from the records of `imageRecords`.
 
-import { offset, type Offset } from '../../base/brand.ts';
-import { producerIdsRecord } from '../../protocol/generated/record/producer-ids-record.ts';
+import { offset, type Offset } from '../../../common/base/brand.ts';
+import { producerIdsRecord } from '../../../common/protocol/generated/record/producer-ids-record.ts';
 import { aclRecords, type AclsImage, emptyAcls } from './acls.ts';
 import { brokerRecords, emptyBrokers, type BrokersImage } from './brokers.ts';
 import { configRecords, emptyConfigs, type ConfigsImage } from './configs.ts';

@@ -1,8 +1,8 @@
 // The parts of the metadata that consist of the last record for each key: controllers, SCRAM credentials, client quotas and delegation
 // tokens. Caudal does not use the tokens. Nodes that run Apache Kafka write them, and must find them again in the snapshots of a Caudal node.
 
-import type { RegisterControllerRecord } from '../../protocol/generated/record/register-controller-record.ts';
-import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
+import type { RegisterControllerRecord } from '../../../common/protocol/generated/record/register-controller-record.ts';
+import type { UserScramCredentialRecord } from '../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 
 export type KeyedRecord = Extract<

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { zeroUuid } from '../../base/uuid.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-import { topicRecord } from '../../protocol/generated/record/topic-record.ts';
-import { Writer } from '../../protocol/writer.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import { topicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
 import { readMetadataRecord, writeMetadataRecord, type MetadataRecord } from './metadata-record.ts';
 
 const record: MetadataRecord = {

@@ -5,109 +5,115 @@
 // So Kafka's tools can read our log. An unknown record type or version stops the start-up, because a broker that skips a record
 // would have different metadata. Records are written in their latest version.
 
-import { Reader } from '../../protocol/reader.ts';
-import type { RecordSchema } from '../../protocol/schema.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-import type { Writer } from '../../protocol/writer.ts';
+import { Reader } from '../../../common/protocol/reader.ts';
+import type { RecordSchema } from '../../../common/protocol/schema.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import type { Writer } from '../../../common/protocol/writer.ts';
 import {
   abortTransactionRecordSchema,
   type AbortTransactionRecord,
-} from '../../protocol/generated/record/abort-transaction-record.ts';
+} from '../../../common/protocol/generated/record/abort-transaction-record.ts';
 import {
   accessControlEntryRecordSchema,
   type AccessControlEntryRecord,
-} from '../../protocol/generated/record/access-control-entry-record.ts';
+} from '../../../common/protocol/generated/record/access-control-entry-record.ts';
 import {
   beginTransactionRecordSchema,
   type BeginTransactionRecord,
-} from '../../protocol/generated/record/begin-transaction-record.ts';
+} from '../../../common/protocol/generated/record/begin-transaction-record.ts';
 import {
   brokerRegistrationChangeRecordSchema,
   type BrokerRegistrationChangeRecord,
-} from '../../protocol/generated/record/broker-registration-change-record.ts';
+} from '../../../common/protocol/generated/record/broker-registration-change-record.ts';
 import {
   clearElrRecordSchema,
   type ClearElrRecord,
-} from '../../protocol/generated/record/clear-elr-record.ts';
+} from '../../../common/protocol/generated/record/clear-elr-record.ts';
 import {
   clientQuotaRecordSchema,
   type ClientQuotaRecord,
-} from '../../protocol/generated/record/client-quota-record.ts';
-import { configRecordSchema, type ConfigRecord } from '../../protocol/generated/record/config-record.ts';
+} from '../../../common/protocol/generated/record/client-quota-record.ts';
+import {
+  configRecordSchema,
+  type ConfigRecord,
+} from '../../../common/protocol/generated/record/config-record.ts';
 import {
   delegationTokenRecordSchema,
   type DelegationTokenRecord,
-} from '../../protocol/generated/record/delegation-token-record.ts';
+} from '../../../common/protocol/generated/record/delegation-token-record.ts';
 import {
   endTransactionRecordSchema,
   type EndTransactionRecord,
-} from '../../protocol/generated/record/end-transaction-record.ts';
+} from '../../../common/protocol/generated/record/end-transaction-record.ts';
 import {
   featureLevelRecordSchema,
   type FeatureLevelRecord,
-} from '../../protocol/generated/record/feature-level-record.ts';
+} from '../../../common/protocol/generated/record/feature-level-record.ts';
 import {
   fenceBrokerRecordSchema,
   type FenceBrokerRecord,
-} from '../../protocol/generated/record/fence-broker-record.ts';
-import { noOpRecordSchema, type NoOpRecord } from '../../protocol/generated/record/no-op-record.ts';
+} from '../../../common/protocol/generated/record/fence-broker-record.ts';
+import { noOpRecordSchema, type NoOpRecord } from '../../../common/protocol/generated/record/no-op-record.ts';
 import {
   partitionChangeRecordSchema,
   type PartitionChangeRecord,
-} from '../../protocol/generated/record/partition-change-record.ts';
+} from '../../../common/protocol/generated/record/partition-change-record.ts';
 import {
   partitionRecordSchema,
   type PartitionRecord,
-} from '../../protocol/generated/record/partition-record.ts';
+} from '../../../common/protocol/generated/record/partition-record.ts';
 import {
   producerIdsRecordSchema,
   type ProducerIdsRecord,
-} from '../../protocol/generated/record/producer-ids-record.ts';
+} from '../../../common/protocol/generated/record/producer-ids-record.ts';
 import {
   registerBrokerRecordSchema,
   type RegisterBrokerRecord,
-} from '../../protocol/generated/record/register-broker-record.ts';
+} from '../../../common/protocol/generated/record/register-broker-record.ts';
 import {
   registerControllerRecordSchema,
   type RegisterControllerRecord,
-} from '../../protocol/generated/record/register-controller-record.ts';
+} from '../../../common/protocol/generated/record/register-controller-record.ts';
 import {
   removeAccessControlEntryRecordSchema,
   type RemoveAccessControlEntryRecord,
-} from '../../protocol/generated/record/remove-access-control-entry-record.ts';
+} from '../../../common/protocol/generated/record/remove-access-control-entry-record.ts';
 import {
   removeDelegationTokenRecordSchema,
   type RemoveDelegationTokenRecord,
-} from '../../protocol/generated/record/remove-delegation-token-record.ts';
+} from '../../../common/protocol/generated/record/remove-delegation-token-record.ts';
 import {
   removeTopicRecordSchema,
   type RemoveTopicRecord,
-} from '../../protocol/generated/record/remove-topic-record.ts';
+} from '../../../common/protocol/generated/record/remove-topic-record.ts';
 import {
   removeUserScramCredentialRecordSchema,
   type RemoveUserScramCredentialRecord,
-} from '../../protocol/generated/record/remove-user-scram-credential-record.ts';
-import { topicRecordSchema, type TopicRecord } from '../../protocol/generated/record/topic-record.ts';
+} from '../../../common/protocol/generated/record/remove-user-scram-credential-record.ts';
+import {
+  topicRecordSchema,
+  type TopicRecord,
+} from '../../../common/protocol/generated/record/topic-record.ts';
 import {
   unfenceBrokerRecordSchema,
   type UnfenceBrokerRecord,
-} from '../../protocol/generated/record/unfence-broker-record.ts';
+} from '../../../common/protocol/generated/record/unfence-broker-record.ts';
 import {
   unregisterBrokerRecordSchema,
   type UnregisterBrokerRecord,
-} from '../../protocol/generated/record/unregister-broker-record.ts';
+} from '../../../common/protocol/generated/record/unregister-broker-record.ts';
 import {
   unregisterControllerRecordSchema,
   type UnregisterControllerRecord,
-} from '../../protocol/generated/record/unregister-controller-record.ts';
+} from '../../../common/protocol/generated/record/unregister-controller-record.ts';
 import {
   userScramCredentialRecordSchema,
   type UserScramCredentialRecord,
-} from '../../protocol/generated/record/user-scram-credential-record.ts';
+} from '../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import {
   zkMigrationStateRecordSchema,
   type ZkMigrationStateRecord,
-} from '../../protocol/generated/record/zk-migration-state-record.ts';
+} from '../../../common/protocol/generated/record/zk-migration-state-record.ts';
 
 export type MetadataRecord =
   | { readonly type: 'RegisterBrokerRecord'; readonly value: RegisterBrokerRecord }

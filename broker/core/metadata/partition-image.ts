@@ -8,9 +8,9 @@ import {
   type PartitionId,
   type TopicId,
   type Uuid,
-} from '../../base/brand.ts';
-import type { PartitionChangeRecord } from '../../protocol/generated/record/partition-change-record.ts';
-import type { PartitionRecord } from '../../protocol/generated/record/partition-record.ts';
+} from '../../../common/base/brand.ts';
+import type { PartitionChangeRecord } from '../../../common/protocol/generated/record/partition-change-record.ts';
+import type { PartitionRecord } from '../../../common/protocol/generated/record/partition-record.ts';
 
 /** The partition has no leader. */
 export const noLeader: BrokerId = -1 as BrokerId;

@@ -3,7 +3,7 @@
 import type {
   ListPartitionReassignmentsRequestTopic,
   ListPartitionReassignmentsResponseTopic,
-} from '../../protocol/generated/list-partition-reassignments.ts';
+} from '../../../common/protocol/generated/list-partition-reassignments.ts';
 import { isReassigning } from './partition-image.ts';
 import type { TopicImage, TopicsImage } from './topics.ts';
 

@@ -1,16 +1,16 @@
 // Changes that records make to topics. The partition list of a topic is copied once, at its first changed record. So adding
 // thousands of partitions in one request takes linear time.
 
-import { assert } from '../../base/assert.ts';
-import type { TopicId } from '../../base/brand.ts';
-import type { Fold } from '../../protocol/fold.ts';
+import { assert } from '../../../common/base/assert.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import type { Fold } from '../../../common/protocol/fold.ts';
 import {
   partitionChangeRecord,
   type PartitionChangeRecord,
-} from '../../protocol/generated/record/partition-change-record.ts';
-import type { PartitionRecord } from '../../protocol/generated/record/partition-record.ts';
-import type { RemoveTopicRecord } from '../../protocol/generated/record/remove-topic-record.ts';
-import type { TopicRecord } from '../../protocol/generated/record/topic-record.ts';
+} from '../../../common/protocol/generated/record/partition-change-record.ts';
+import type { PartitionRecord } from '../../../common/protocol/generated/record/partition-record.ts';
+import type { RemoveTopicRecord } from '../../../common/protocol/generated/record/remove-topic-record.ts';
+import type { TopicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
 import { foldIn, keptPartitionsIn } from './fold.ts';
 import { partitionChanged, partitionFromRecord, type PartitionImage } from './partition-image.ts';
 import { topicsWith, topicsWithout, type TopicImage, type TopicsImage } from './topics.ts';

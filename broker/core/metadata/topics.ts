@@ -1,10 +1,10 @@
 // Topics of the image, indexed by name and by id. Partition ids are consecutive from 0, because clients use the length of the
 // partition list as the partition count.
 
-import { partitionId, type PartitionId, type TopicId } from '../../base/brand.ts';
-import { SortedMap } from '../../base/sorted-map.ts';
-import type { Fold } from '../../protocol/fold.ts';
-import { topicRecord } from '../../protocol/generated/record/topic-record.ts';
+import { partitionId, type PartitionId, type TopicId } from '../../../common/base/brand.ts';
+import { SortedMap } from '../../../common/base/sorted-map.ts';
+import type { Fold } from '../../../common/protocol/fold.ts';
+import { topicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
 import { recordWithFold } from './fold.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 import { recordOfPartition, type PartitionImage } from './partition-image.ts';

@@ -1,7 +1,7 @@
 // Applies a batch of a log to the state of its producers: records of idempotent producers, and the markers that end transactions.
 
-import type { Offset } from '../../base/brand.ts';
-import type { AbortedTxn } from '../../protocol/generated/record/aborted-txn.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import {
   batchBaseOffset,
   batchBaseSequence,
@@ -14,8 +14,8 @@ import {
   batchRecordsCount,
   isControlBatch,
   isTransactionalBatch,
-} from '../../protocol/record-batch.ts';
-import { markerIn } from '../../protocol/transaction-marker.ts';
+} from '../../../common/protocol/record-batch.ts';
+import { markerIn } from '../../../common/protocol/transaction-marker.ts';
 import type { ProducerState } from './producer-state.ts';
 
 /** The whole batch at `bytes[start]` has its final offset. Returns the transaction that it aborts, if any. */

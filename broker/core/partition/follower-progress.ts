@@ -1,6 +1,6 @@
 // The progress of one follower, as its leader sees it. All records below the fetch offset of a follower are durable there.
 
-import type { BrokerId, MonotonicMs, Offset } from '../../base/brand.ts';
+import type { BrokerId, MonotonicMs, Offset } from '../../../common/base/brand.ts';
 
 /**
  * The broker epoch in the fetches of a follower that is far behind. It fetches before its earlier records are durable, so the leader

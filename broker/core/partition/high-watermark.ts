@@ -1,6 +1,6 @@
 // The high watermark of a leader: the lowest replicated offset in the ISR. Proposed members count too.
 
-import type { Offset } from '../../base/brand.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import type { FollowerProgress } from './follower-progress.ts';
 
 /**

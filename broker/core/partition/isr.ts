@@ -1,7 +1,7 @@
 // The in-sync replicas of a partition, as its leader knows them. The controller decides about changes, and its response may be lost.
 // So from the proposal until the partition epoch has changed, a replica counts if it is in the committed or in the proposed ISR.
 
-import type { BrokerId, Offset } from '../../base/brand.ts';
+import type { BrokerId, Offset } from '../../../common/base/brand.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';
 import type { FollowerProgress } from './follower-progress.ts';
 

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Offset } from '../../base/brand.ts';
-import type { Fold } from '../../protocol/fold.ts';
-import { topicFold } from '../../protocol/generated/record/topic-fold.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import type { Fold } from '../../../common/protocol/fold.ts';
+import { topicFold } from '../../../common/protocol/generated/record/topic-fold.ts';
 import { foldedState, isLaneOf, laneStart } from './producer-lanes.ts';
 import { type ProducerEntry, ProducerState } from './producer-state.ts';
 

@@ -5,7 +5,7 @@
 //
 // The lane is the index of the source in the first fold of a topic. Later folds use new lanes, so a lane never has old state.
 
-import type { Fold } from '../../protocol/fold.ts';
+import type { Fold } from '../../../common/protocol/fold.ts';
 import { type KeptBatch, producerBatchesMax, type ProducerEntry } from './producer-state.ts';
 
 export const laneSize: number = 2 ** 36;

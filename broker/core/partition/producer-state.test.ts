@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Offset } from '../../base/brand.ts';
-import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 import { type ProducerBatch, ProducerState, producerBatchesKept, sequenceAdd } from './producer-state.ts';
 
 const batch = (baseSequence: number, recordsCount = 10, producerEpoch = 1): ProducerBatch => ({

@@ -23,9 +23,12 @@
 // `check` returns the verdict and changes nothing; `apply` is the only mutator and is the same for live appends and for replay.
 // Changes since the last `keep` can be undone with `rollback`, for appends that failed on the disk.
 
-import type { Offset } from '../../base/brand.ts';
-import type { AbortedTxn } from '../../protocol/generated/record/aborted-txn.ts';
-import { epochPerTransactionVersion, type TransactionMarker } from '../../protocol/transaction-marker.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import {
+  epochPerTransactionVersion,
+  type TransactionMarker,
+} from '../../../common/protocol/transaction-marker.ts';
 import { UnstableTransactions } from './unstable-transactions.ts';
 
 export const producerBatchesKept = 5;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { leaderEpoch, monotonicMs, offset, type Uuid } from '../../base/brand.ts';
+import { leaderEpoch, monotonicMs, offset, type Uuid } from '../../../common/base/brand.ts';
 import { Leadership } from './leadership.ts';
 import { type Voter, VoterSet } from './voter-set.ts';
 

@@ -3,7 +3,7 @@
 // A record is committed once a majority of the voters has it on the disk, and a record of this epoch as well. Without the second
 // condition, a later leader could still replace the record (Raft, section 5.4.2).
 
-import type { LeaderEpoch, MonotonicMs, Offset } from '../../base/brand.ts';
+import type { LeaderEpoch, MonotonicMs, Offset } from '../../../common/base/brand.ts';
 import { isSameReplica, type ReplicaKey, type Voter, type VoterSet } from './voter-set.ts';
 
 export interface ReplicaProgress {

@@ -1,7 +1,7 @@
 // Offsets and epochs of the metadata log, as elections and replication need them. The host reports each change of the log here.
 
-import type { LeaderEpoch, Offset } from '../../base/brand.ts';
-import type { LeaderEpochs } from '../../base/leader-epochs.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import type { LeaderEpochs } from '../../../common/base/leader-epochs.ts';
 
 export interface LogPositionState {
   /** Records below it are only in a snapshot. */

@@ -1,7 +1,7 @@
 // The requests between the nodes of the quorum and their responses. They correspond to Kafka's Vote, BeginQuorumEpoch,
 // EndQuorumEpoch and Fetch (KIP-595, KIP-853, KIP-996).
 
-import type { LeaderEpoch, Offset } from '../../base/brand.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import type { ReplicaKey, Voter } from './voter-set.ts';
 
 /** What a node knows of the leader. Every response contains it, so that an outdated node catches up. */

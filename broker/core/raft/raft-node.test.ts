@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { leaderEpoch, monotonicMs, offset, type Uuid } from '../../base/brand.ts';
-import { LeaderEpochs } from '../../base/leader-epochs.ts';
+import { leaderEpoch, monotonicMs, offset, type Uuid } from '../../../common/base/brand.ts';
+import { LeaderEpochs } from '../../../common/base/leader-epochs.ts';
 import { LogPosition } from './log-position.ts';
 import type { RaftFetchResponse } from './messages.ts';
 import { RaftNode } from './raft-node.ts';

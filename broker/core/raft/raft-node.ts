@@ -14,7 +14,7 @@
 //       +---- a higher epoch, a lost vote, or a majority that is silent <-------------------+
 //   follower: fetches from the leader; if the leader is silent or dead, it becomes prospective.
 
-import { assert } from '../../base/assert.ts';
+import { assert } from '../../../common/base/assert.ts';
 import {
   leaderEpoch,
   type LeaderEpoch,
@@ -22,7 +22,7 @@ import {
   monotonicAdd,
   monotonicMs,
   type Offset,
-} from '../../base/brand.ts';
+} from '../../../common/base/brand.ts';
 import { Leadership } from './leadership.ts';
 import type { LogPosition } from './log-position.ts';
 import type {

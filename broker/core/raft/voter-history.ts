@@ -1,7 +1,7 @@
 // The voter sets of the log, with the offset of the record that holds each. A set applies as soon as its record is in the log,
 // before it is committed. If the record is truncated, the set before it applies again.
 
-import { type Offset, offsetAdd } from '../../base/brand.ts';
+import { type Offset, offsetAdd } from '../../../common/base/brand.ts';
 import { type ReplicaKey, VoterSet } from './voter-set.ts';
 
 interface Entry {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import type { Uuid } from '../../base/brand.ts';
+import type { Uuid } from '../../../common/base/brand.ts';
 import { nextVoters, type VoterSituation } from './voter-plan.ts';
 import { type Voter, VoterSet } from './voter-set.ts';
 

@@ -9,8 +9,8 @@
 //
 // If the epochs are used up, the transactional id gets a new producer id.
 
-import type { ProducerId, WallMs } from '../../base/brand.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { ProducerId, WallMs } from '../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {
   prepareAbort,
   isExhausted,

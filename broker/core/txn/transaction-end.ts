@@ -15,9 +15,9 @@
 // An older client has the same epoch in all its transactions. So the coordinator cannot tell a late request from a request of the next
 // transaction.
 
-import type { ProducerId, WallMs } from '../../base/brand.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import { epochPerTransactionVersion } from '../../protocol/transaction-marker.ts';
+import type { ProducerId, WallMs } from '../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import { epochPerTransactionVersion } from '../../../common/protocol/transaction-marker.ts';
 import {
   isCommit,
   isExhausted,

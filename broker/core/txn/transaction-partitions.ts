@@ -1,8 +1,8 @@
 // AddPartitionsToTxn and AddOffsetsToTxn: the first partition begins a transaction. The coordinator must know each partition before
 // records are written there. Otherwise it would send no marker to it.
 
-import type { WallMs } from '../../base/brand.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import { isPrepared, type Producer, type TransactionTopic, type Transaction } from './transaction.ts';
 import { ownTransaction, recordOf, type TxnDecision, type TxnView } from './txn-view.ts';
 

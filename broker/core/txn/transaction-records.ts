@@ -3,20 +3,20 @@
 // The format has no field for the previous epoch. After a transaction of version 2, it is the current epoch minus 1. In other states, a
 // repeated InitProducerId is not recognized after a reload, and the producer is fenced.
 
-import type { ProducerId, WallMs } from '../../base/brand.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-import type { Reader } from '../../protocol/reader.ts';
+import type { ProducerId, WallMs } from '../../../common/base/brand.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import type { Reader } from '../../../common/protocol/reader.ts';
 import {
   readTransactionLogKey,
   writeTransactionLogKey,
-} from '../../protocol/generated/record/transaction-log-key.ts';
+} from '../../../common/protocol/generated/record/transaction-log-key.ts';
 import {
   transactionLogValue,
   transactionLogValueSchema,
   type TransactionLogValue,
-} from '../../protocol/generated/record/transaction-log-value.ts';
-import type { Writer } from '../../protocol/writer.ts';
-import { epochPerTransactionVersion } from '../../protocol/transaction-marker.ts';
+} from '../../../common/protocol/generated/record/transaction-log-value.ts';
+import type { Writer } from '../../../common/protocol/writer.ts';
+import { epochPerTransactionVersion } from '../../../common/protocol/transaction-marker.ts';
 import { type Transaction, transactionStates } from './transaction.ts';
 
 export interface TransactionRecord {

@@ -11,8 +11,8 @@
 // With transaction version 2, the end of each transaction raises the producer epoch. So late requests of a transaction cannot change the
 // next one. Clients of older versions keep their epoch.
 
-import type { ProducerId, WallMs } from '../../base/brand.ts';
-import { epochPerTransactionVersion } from '../../protocol/transaction-marker.ts';
+import type { ProducerId, WallMs } from '../../../common/base/brand.ts';
+import { epochPerTransactionVersion } from '../../../common/protocol/transaction-marker.ts';
 
 /** In the order of their ids in the log. `Dead` and `PrepareEpochFence` exist only in Kafka's memory. */
 export const transactionStates = [

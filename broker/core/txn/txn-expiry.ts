@@ -1,7 +1,7 @@
 // Background work of the coordinator: aborts transactions after their timeout, and removes transactional ids that were not used for
 // `transactional.id.expiration.ms`.
 
-import type { WallMs } from '../../base/brand.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
 import { prepareAbort, isOpen, noProducerId } from './transaction.ts';
 import { recordOf, type TxnDecision, type TxnView } from './txn-view.ts';
 

@@ -1,4 +1,4 @@
-// The transaction coordinator of one partition of `__transaction_state`, as a replicated machine (`broker/base/machine.ts`).
+// The transaction coordinator of one partition of `__transaction_state`, as a replicated machine (`common/base/machine.ts`).
 //
 // 1. The machine decides the result of a transaction: PrepareCommit or PrepareAbort.
 // 2. When this record is committed to the log, the host sends the markers to all partitions, and retries until all have theirs.
@@ -6,10 +6,10 @@
 //
 // After a restart or a move, the next coordinator continues from the log.
 
-import { Deadlines } from '../../base/deadlines.ts';
-import type { WallMs } from '../../base/brand.ts';
-import type { ReplicatedMachine } from '../../base/machine.ts';
-import type { ErrorCode } from '../../protocol/error-codes.ts';
+import { Deadlines } from '../../../common/base/deadlines.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import type { ReplicatedMachine } from '../../../common/base/machine.ts';
+import type { ErrorCode } from '../../../common/protocol/error-codes.ts';
 import { decideInitProducer, type InitProducerCommand } from './producer-init.ts';
 import { decideEnd, type EndCommand } from './transaction-end.ts';
 import {

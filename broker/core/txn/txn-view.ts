@@ -1,8 +1,8 @@
 // Read-only state that decisions about transactions may use.
 
-import type { Decision } from '../../base/machine.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import type { Deadlines } from '../../base/deadlines.ts';
+import type { Decision } from '../../../common/base/machine.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { Deadlines } from '../../../common/base/deadlines.ts';
 import type { TransactionRecord } from './transaction-records.ts';
 import { noProducerId, type Producer, type Transaction } from './transaction.ts';
 

@@ -8,9 +8,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimTimers } from '../../../test/sim/sim-timers.ts';
-import { Prng } from '../../base/prng.ts';
-import type { Changes } from '../../port/change-view.ts';
+import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import type { Changes } from '../../../common/admin-api/change-view.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { ChangeLog } from './change-log.ts';
 

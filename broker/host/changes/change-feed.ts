@@ -4,8 +4,8 @@
 // A cursor contains the number of a change and an id of this process, so a cursor from before a restart is recognized. Changes are
 // reported once they are in effect. The feed does not wait until the records of a group are durable, since it reports only names.
 
-import type { Changes, ChangeView, PendingChanges } from '../../port/change-view.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
+import type { Changes, ChangeView, PendingChanges } from '../../../common/admin-api/change-view.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
 import { ChangeLog, type NamedChange } from './change-log.ts';
 
 export interface ChangeFeedOptions {

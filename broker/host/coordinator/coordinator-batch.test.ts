@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { wallMs } from '../../base/brand.ts';
-import { crc32c } from '../../base/crc32c.ts';
-import { zeroUuid } from '../../base/uuid.ts';
+import { wallMs } from '../../../common/base/brand.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
 import type { StoredRecord } from '../../core/group/group-records.ts';
-import { Writer } from '../../protocol/writer.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
 import { encodeBatches } from './coordinator-batch.ts';
 import { groupFormat } from './group-format.ts';
 

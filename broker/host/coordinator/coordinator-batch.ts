@@ -1,11 +1,11 @@
 // Encodes the records of a coordinator as record batches v2, and decodes them. All records of one decision are in one batch, so after
 // a crash all of them exist or none. Only records that are valid without the others may be split into several batches.
 
-import type { WallMs } from '../../base/brand.ts';
-import type { Crc32c } from '../../port/checksum.ts';
-import { compressionCodec, type Compression } from '../../port/compression.ts';
-import { batchPayload, encodeBatch, type KafkaRecord } from '../../protocol/record.ts';
-import { RecordCursor } from '../../protocol/record-cursor.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import { compressionCodec, type Compression } from '../../../common/port/compression.ts';
+import { batchPayload, encodeBatch, type KafkaRecord } from '../../../common/protocol/record.ts';
+import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import {
   batchBytes,
   batchCodec,
@@ -13,9 +13,9 @@ import {
   crcStart,
   isControlBatch,
   setBatchCrc,
-} from '../../protocol/record-batch.ts';
-import { Reader } from '../../protocol/reader.ts';
-import type { Writer } from '../../protocol/writer.ts';
+} from '../../../common/protocol/record-batch.ts';
+import { Reader } from '../../../common/protocol/reader.ts';
+import type { Writer } from '../../../common/protocol/writer.ts';
 
 /** Size in bytes from which a batch may be closed. */
 const batchBytesWanted = 512 * 1024;

@@ -1,24 +1,24 @@
 // The group coordinator of this broker. It has a `GroupShard` for each partition of `__consumer_offsets` that this broker leads.
 
-import { answerToken, type AnswerToken } from '../../base/machine.ts';
+import { answerToken, type AnswerToken } from '../../../common/base/machine.ts';
 import type { GroupCommandName, GroupCommands, GroupMachine } from '../../core/group/group-machine.ts';
 import type { ReadRights } from '../../core/group/group-view.ts';
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { listedCount } from '../../core/metadata/fold.ts';
-import type { Crc32c } from '../../port/checksum.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { Compression } from '../../port/compression.ts';
-import type { Logger } from '../../port/logger.ts';
-import type { Random } from '../../port/random.ts';
-import { sleep, type Timers } from '../../port/timers.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
-import type { BrokerMembership } from '../quorum/broker-membership.ts';
-import type { ControllerGate } from '../quorum/controller-gate.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { Compression } from '../../../common/port/compression.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Random } from '../../../common/port/random.ts';
+import { sleep, type Timers } from '../../../common/port/timers.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
+import type { BrokerMembership } from '../membership/broker-membership.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import type { ReadPath } from '../replication/read-path.ts';
+import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { Answered } from './coordinator-shard.ts';
 import { CoordinatorShards } from './coordinator-shards.ts';

@@ -14,18 +14,18 @@
 // If the disk rejects records that were already appended, the machine is ahead of its log. It is dropped, all pending requests get
 // NOT_COORDINATOR, and the log is loaded again.
 
-import type { Offset, WallMs } from '../../base/brand.ts';
-import type { AnswerToken, CommandTable, Decision, ReplicatedMachine } from '../../base/machine.ts';
+import type { Offset, WallMs } from '../../../common/base/brand.ts';
+import type { AnswerToken, CommandTable, Decision, ReplicatedMachine } from '../../../common/base/machine.ts';
 import type { LogStore } from '../../log/log-store.ts';
-import type { Crc32c } from '../../port/checksum.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { Compression } from '../../port/compression.ts';
-import type { Logger } from '../../port/logger.ts';
-import type { Timers } from '../../port/timers.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import type { BrokerMembership } from '../quorum/broker-membership.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { Compression } from '../../../common/port/compression.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Timers } from '../../../common/port/timers.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { BrokerMembership } from '../membership/broker-membership.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import type { ReadPath } from '../replication/read-path.ts';
+import type { ReadPath } from '../replication/read/read-path.ts';
 import type { DeadlineClock, Timed } from './deadline-clock.ts';
 import { CoordinatorRefusal, HeldAnswers, type Sink } from './held-answers.ts';
 import { replayLog } from './log-replay.ts';

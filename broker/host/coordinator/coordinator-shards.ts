@@ -2,9 +2,9 @@
 // metadata. The hash of a group id or transactional id selects the partition.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { coordinatorPartition } from './coordinator-partition.ts';

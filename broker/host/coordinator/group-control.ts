@@ -4,8 +4,8 @@
 
 import type { GroupMachine } from '../../core/group/group-machine.ts';
 import type { AnyGroup } from '../../core/group/group-overview.ts';
-import { isOfTopic } from '../../core/group/committed-offsets.ts';
-import { lastResetId } from '../../core/group/reset-mark.ts';
+import { isOfTopic } from '../../core/group/offsets/committed-offsets.ts';
+import { lastResetId } from '../../core/group/offsets/reset-mark.ts';
 import type { TopicCommit } from './commands.ts';
 import {
   ControlRefusal,
@@ -13,8 +13,8 @@ import {
   type ResetAnswer,
   type ResetOffset,
   type ResetRequest,
-} from '../../port/group-control.ts';
-import { errorCode, errorName } from '../../protocol/error-codes.ts';
+} from '../../../common/admin-api/group-control.ts';
+import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
 import { offsetIn, type ResetTarget, resetTargets, type TargetDependencies } from './reset-targets.ts';

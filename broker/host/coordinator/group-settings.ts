@@ -2,10 +2,10 @@
 
 import { assignorsNamed } from '../../core/group/assignors/assignors.ts';
 import type { ConsumerGroupSettings, GroupConfig } from '../../core/group/group-config.ts';
-import { groupOverridesOf } from '../../core/metadata/config-layers.ts';
-import type { BrokerConfig, TopicConfig } from '../../core/metadata/config-tables.ts';
+import { groupOverridesOf } from '../../core/config/config-layers.ts';
+import type { BrokerConfig, TopicConfig } from '../../core/config/config-tables.ts';
 import type { ConfigValues } from '../../core/metadata/configs.ts';
-import { ownGroupConfigs } from '../../core/metadata/effective-config.ts';
+import { ownGroupConfigs } from '../../core/config/effective-config.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 
 export function groupConfigOf(

@@ -1,18 +1,18 @@
 // The groups of one partition of `__consumer_offsets` that this broker leads.
 
-import type { WallMs } from '../../base/brand.ts';
-import { offsetTombstone } from '../../core/group/committed-offsets.ts';
+import type { WallMs } from '../../../common/base/brand.ts';
+import { offsetTombstone } from '../../core/group/offsets/committed-offsets.ts';
 import type { GroupConfig } from '../../core/group/group-config.ts';
 import { GroupMachine, type GroupCommandName, type GroupCommands } from '../../core/group/group-machine.ts';
-import type { CommittingProducer } from '../../core/group/offset-commit.ts';
+import type { CommittingProducer } from '../../core/group/offsets/offset-commit.ts';
 import type { GroupRecord } from '../../core/group/group-records.ts';
 import type { ReadRights } from '../../core/group/group-view.ts';
 import type { TopicCatalog } from '../../core/group/topic-catalog.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import type { TransactionMarker } from '../../protocol/transaction-marker.ts';
-import { Writer } from '../../protocol/writer.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import { endTransaction } from '../replication/transaction-end.ts';
+import { endTransaction } from '../replication/append/transaction-end.ts';
 import { CoordinatorBatchReader, encodeBatches } from './coordinator-batch.ts';
 import {
   type Answered,

@@ -3,7 +3,7 @@
 
 import type { GroupMachine } from '../../core/group/group-machine.ts';
 import { type GroupRecord, isStored, type StoredRecord } from '../../core/group/group-records.ts';
-import type { Crc32c } from '../../port/checksum.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
   attribute,
   type BatchHeader,
@@ -11,8 +11,8 @@ import {
   batchProducerId,
   isControlBatch,
   isTransactionalBatch,
-} from '../../protocol/record-batch.ts';
-import { encodeMarker, markerIn } from '../../protocol/transaction-marker.ts';
+} from '../../../common/protocol/record-batch.ts';
+import { encodeMarker, markerIn } from '../../../common/protocol/transaction-marker.ts';
 import type { CoordinatorBatchReader } from './coordinator-batch.ts';
 import type { BatchReplay } from './coordinator-shard.ts';
 

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { SimClock } from '../../../test/sim/sim-clock.ts';
-import { SimTimers } from '../../../test/sim/sim-timers.ts';
-import { offset } from '../../base/brand.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { SimClock } from '../../../test/sim/world/sim-clock.ts';
+import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
+import { offset } from '../../../common/base/brand.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { AckWaiter } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import { CoordinatorRefusal, HeldAnswers } from './held-answers.ts';

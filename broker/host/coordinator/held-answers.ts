@@ -1,10 +1,10 @@
 // Responses of a coordinator that wait until the records of their decisions are committed. If that takes longer than `commitTimeoutMs`,
 // because replicas are fenced or slow, the client gets COORDINATOR_NOT_AVAILABLE. The records stay in the log, and may be committed later.
 
-import type { Offset } from '../../base/brand.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { AckWaiter } from '../replication/ack-queue.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 

@@ -1,13 +1,13 @@
 // Creates the topics where coordinators store their state, on the first request for a coordinator. Their number of partitions must never
 // change: the partition of a group or a transactional id is a hash modulo that number.
 
-import { expectedBrokers } from '../../core/metadata/broker-marks.ts';
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
-import type { Logger } from '../../port/logger.ts';
-import { errorCode, errorName } from '../../protocol/error-codes.ts';
-import type { Random } from '../../port/random.ts';
-import { type ControllerGate, ProposalError } from '../quorum/controller-gate.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
+import { expectedBrokers } from '../../core/config/broker-marks.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import type { Random } from '../../../common/port/random.ts';
+import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
 
 export const offsetsTopicName = '__consumer_offsets';
 export const transactionTopicName = '__transaction_state';

@@ -3,10 +3,10 @@
 // their position.
 
 import { CorruptLogError } from '../../log/corrupt-log.ts';
-import { nextOffsetOf } from '../../log/log-reader.ts';
+import { nextOffsetOf } from '../../log/read/log-reader.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
-import { batchBytes } from '../../protocol/record-batch.ts';
-import type { ReadPath } from '../replication/read-path.ts';
+import { batchBytes } from '../../../common/protocol/record-batch.ts';
+import type { ReadPath } from '../replication/read/read-path.ts';
 
 /** Bytes per read, unless a single batch is larger. */
 const readBytes = 1 << 20;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { TopicId } from '../../base/brand.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
 import { emptyImage, type MetadataImage } from '../../core/metadata/image.ts';
 import { topicsWith } from '../../core/metadata/topics.ts';
 import { MetadataCatalog } from './metadata-catalog.ts';

@@ -5,7 +5,7 @@ import type { CatalogTopic, TopicCatalog } from '../../core/group/topic-catalog.
 import { TopicPattern } from '../../core/group/pattern/topic-pattern.ts';
 import { listedCount } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { TopicId } from '../../base/brand.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 
 type TopicsImage = MetadataImage['topics'];

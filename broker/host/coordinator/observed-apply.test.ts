@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture } from '../../../test/groups/group-fixture.ts';
-import type { TopicId } from '../../base/brand.ts';
+import { GroupFixture } from '../../../test/sim/groups/group-fixture.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
 import type { GroupRecord } from '../../core/group/group-records.ts';
 import type { GroupObserver } from './group-observer.ts';
 import { applyObserved } from './observed-apply.ts';

@@ -1,6 +1,6 @@
 // Applies the records of a decision, and reports the changes to an observer.
 
-import type { ClassicGroup } from '../../core/group/classic-group.ts';
+import type { ClassicGroup } from '../../core/group/classic/classic-group.ts';
 import type { GroupCommandName, GroupMachine } from '../../core/group/group-machine.ts';
 import type { AnyGroup } from '../../core/group/group-overview.ts';
 import { groupOf, type GroupRecord, type TransactionEnd } from '../../core/group/group-records.ts';

@@ -2,16 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BrokerId } from '../../base/brand.ts';
-import { PeerError } from '../../peer/peer-connection.ts';
-import { errorCode, errorName } from '../../protocol/error-codes.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { PeerError } from '../../../common/peer/peer-connection.ts';
+import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import {
   type AddPartitionsToTxnRequest,
   type AddPartitionsToTxnResponse,
   addPartitionsToTxnResponse,
-} from '../../protocol/generated/add-partitions-to-txn.ts';
+} from '../../../common/protocol/generated/add-partitions-to-txn.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
 import { PartitionVerifier } from './partition-verifier.ts';
 
 /** Broker 2 is the coordinator of all transactions. */

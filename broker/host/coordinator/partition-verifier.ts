@@ -2,10 +2,10 @@
 // adds the partitions to the transaction, or only verifies that the producer has added them. Another broker gets one AddPartitionsToTxn
 // request at a time. The transactions that wait for it share the next one.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
-import { isPeerFailure } from '../../peer/peer-connection.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {
   addPartitionsToTxnApi,
   type AddPartitionsToTxnRequest,
@@ -13,9 +13,9 @@ import {
   type AddPartitionsToTxnRequestTransaction,
   type AddPartitionsToTxnResponse,
   addPartitionsToTxnResponse,
-} from '../../protocol/generated/add-partitions-to-txn.ts';
+} from '../../../common/protocol/generated/add-partitions-to-txn.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
 import { coordinatorPartition } from './coordinator-partition.ts';
 import { transactionTopicName } from './internal-topics.ts';
 

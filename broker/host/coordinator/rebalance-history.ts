@@ -2,7 +2,7 @@
 // with the group.
 
 import type { RebalanceReason } from '../../core/group/rebalance-reason.ts';
-import type { GroupRebalance } from '../../port/group-status.ts';
+import type { GroupRebalance } from '../../../common/admin-api/group-status.ts';
 import { type GroupObserver, noGroupObserver } from './group-observer.ts';
 
 export class RebalanceHistory {

@@ -2,15 +2,15 @@
 // timestamp read from disk. An offset outside of a log is moved to the nearest end of the log. That is done at the time of the decision
 // (`offsetIn`), because the ends move during the lookups.
 
-import type { Offset, TopicId } from '../../base/brand.ts';
+import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import type { GroupMachine } from '../../core/group/group-machine.ts';
 import type { AnyGroup } from '../../core/group/group-overview.ts';
-import { ControlRefusal, type ResetRequest } from '../../port/group-control.ts';
-import { errorCode, type ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import type { LeaderOffsets, PartitionEnds } from '../replication/leader-offsets.ts';
+import { ControlRefusal, type ResetRequest } from '../../../common/admin-api/group-control.ts';
+import { errorCode, type ErrorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import type { LeaderOffsets, PartitionEnds } from '../replication/read/leader-offsets.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
-import type { TimestampLookups } from '../replication/timestamp-lookups.ts';
+import type { TimestampLookups } from '../replication/read/timestamp-lookups.ts';
 
 interface Place {
   readonly topic: HostedTopic;

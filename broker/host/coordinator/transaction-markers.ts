@@ -1,20 +1,20 @@
 // Writes the markers that a transaction coordinator sends (WriteTxnMarkers). If the coordinator is on this broker, it calls this class
 // directly. All markers of a request are appended in one turn, so one write makes them durable.
 
-import type { Crc32c } from '../../port/checksum.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { ErrorCode } from '../../protocol/error-codes.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type WriteTxnMarkersRequest,
   type WriteTxnMarkersRequestMarker,
   type WriteTxnMarkersResponse,
   type WriteTxnMarkersResponseMarker,
   writeTxnMarkersResponse,
-} from '../../protocol/generated/write-txn-markers.ts';
-import { encodeMarker, type TransactionMarker } from '../../protocol/transaction-marker.ts';
+} from '../../../common/protocol/generated/write-txn-markers.ts';
+import { encodeMarker, type TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 import { PartitionLeader } from '../replication/partition-leader.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
-import { committed, endTransaction, laneMarkers } from '../replication/transaction-end.ts';
+import { committed, endTransaction, laneMarkers } from '../replication/append/transaction-end.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
 import { offsetsTopicName } from './internal-topics.ts';
 

@@ -1,6 +1,6 @@
 // Reads the batches with records from a log of this broker, for the copy of a compacted partition.
 
-import { abortedBetween } from '../../log/log-reader.ts';
+import { abortedBetween } from '../../log/read/log-reader.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import {
   batchBaseOffset,
@@ -9,8 +9,8 @@ import {
   batchProducerId,
   batchRecordsCount,
   isControlBatch,
-} from '../../protocol/record-batch.ts';
-import type { ReadPath } from '../replication/read-path.ts';
+} from '../../../common/protocol/record-batch.ts';
+import type { ReadPath } from '../replication/read/read-path.ts';
 
 export interface BatchRange {
   readonly from: number;

@@ -1,15 +1,15 @@
 // Dependencies of the files in this folder.
 
-import type { BrokerId, TopicId } from '../../base/brand.ts';
-import { sleep } from '../../port/timers.ts';
-import type { Fold } from '../../protocol/fold.ts';
+import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import type { Fold } from '../../../common/protocol/fold.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
-import type { ControllerGate } from '../quorum/controller-gate.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { BrokerCalls } from '../readers/broker-calls.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import type { ReadPath } from '../replication/read-path.ts';
+import type { ReadPath } from '../replication/read/read-path.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
 
 export interface FoldOptions {

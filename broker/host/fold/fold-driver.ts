@@ -1,19 +1,19 @@
 // Moves folds through their phases, while this node is the active controller. It surveys the leaders of each topic that folds, and
 // proposes the next step (`core/controller/fold-phases.ts`). A new controller begins each grace period again.
 
-import type { MonotonicMs, TopicId } from '../../base/brand.ts';
-import { type FoldFindings, nextFold } from '../../core/controller/fold-phases.ts';
+import type { MonotonicMs, TopicId } from '../../../common/base/brand.ts';
+import { type FoldFindings, nextFold } from '../../core/controller/topics/fold-phases.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
-import type { TimerHandle } from '../../port/timers.ts';
-import type { Fold } from '../../protocol/fold.ts';
+import type { TimerHandle } from '../../../common/port/timers.ts';
+import type { Fold } from '../../../common/protocol/fold.ts';
 import {
   surveyFoldApi,
   type SurveyFoldRequest,
   type SurveyFoldRequestPartition,
   type SurveyFoldResponse,
   type SurveyFoldResponsePartition,
-} from '../../protocol/generated/survey-fold.ts';
-import { ProposalError } from '../quorum/controller-gate.ts';
+} from '../../../common/protocol/generated/survey-fold.ts';
+import { ProposalError } from '../controller/controller-gate.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { FoldContext } from './fold-context.ts';
 

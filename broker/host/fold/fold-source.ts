@@ -6,15 +6,15 @@
 //
 // Nothing of this is stored. A new leader repeats it.
 
-import type { MonotonicMs } from '../../base/brand.ts';
-import { writersMax } from '../../core/controller/fold-phases.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import { writersMax } from '../../core/controller/topics/fold-phases.ts';
 import { isClosed, isInFold } from '../../core/metadata/fold.ts';
-import { sleep } from '../../port/timers.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import { everyWriter } from '../../protocol/fold.ts';
-import type { AppendFoldedRequest } from '../../protocol/generated/append-folded.ts';
-import { returnProducersApi } from '../../protocol/generated/return-producers.ts';
-import type { SurveyFoldResponseWriter } from '../../protocol/generated/survey-fold.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { everyWriter } from '../../../common/protocol/fold.ts';
+import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
+import { returnProducersApi } from '../../../common/protocol/generated/return-producers.ts';
+import type { SurveyFoldResponseWriter } from '../../../common/protocol/generated/survey-fold.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import { briefly, type FoldContext, type FoldingLeader } from './fold-context.ts';

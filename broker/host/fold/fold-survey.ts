@@ -6,17 +6,17 @@
 //   drain     its bytes since the cut, and if it has all keys   its end, once it has no records
 //   gone                                                        its end
 
-import type { Offset } from '../../base/brand.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import { endOf } from '../../core/metadata/fold.ts';
-import { bytesFrom } from '../../log/bytes-behind.ts';
-import { DiskError } from '../../port/disk.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { bytesFrom } from '../../log/read/bytes-behind.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type {
   SurveyFoldRequest,
   SurveyFoldRequestPartition,
   SurveyFoldResponse,
   SurveyFoldResponsePartition,
-} from '../../protocol/generated/survey-fold.ts';
+} from '../../../common/protocol/generated/survey-fold.ts';
 import type { FoldContext, FoldingLeader } from './fold-context.ts';
 import type { FoldSource } from './fold-source.ts';
 import type { KeyCopies } from './key-copies.ts';

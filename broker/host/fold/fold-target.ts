@@ -3,14 +3,14 @@
 
 import { isClosed, isSource } from '../../core/metadata/fold.ts';
 import { laneSize, laneStart } from '../../core/partition/producer-lanes.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import type { AppendFoldedRequest } from '../../protocol/generated/append-folded.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
 import {
   type ReturnProducersRequest,
   type ReturnProducersResponse,
   returnProducersResponse,
-} from '../../protocol/generated/return-producers.ts';
-import { batchBaseSequence } from '../../protocol/record-batch.ts';
+} from '../../../common/protocol/generated/return-producers.ts';
+import { batchBaseSequence } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import { briefly, type FoldContext, foldingLeader } from './fold-context.ts';
 import type { KeyCopies } from './key-copies.ts';

@@ -1,7 +1,10 @@
 // Composes the parts of a broker that take part in folds: as the leader of a source, as the leader of a target, and as the controller.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import type { SurveyFoldRequest, SurveyFoldResponse } from '../../protocol/generated/survey-fold.ts';
+import type {
+  SurveyFoldRequest,
+  SurveyFoldResponse,
+} from '../../../common/protocol/generated/survey-fold.ts';
 import { BrokerCalls } from '../readers/broker-calls.ts';
 import type { FoldContext, FoldOptions } from './fold-context.ts';
 import { FoldDriver } from './fold-driver.ts';

@@ -1,16 +1,16 @@
 // The batches that this broker has passed to the leaders of their targets, until these have answered. All batches for one broker share
 // a connection, so they arrive in order.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { foldLimits } from '../../limits.ts';
-import { isPeerFailure } from '../../peer/peer-connection.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   appendFoldedApi,
   type AppendFoldedRequest,
   type AppendFoldedResponse,
   appendFoldedResponse,
-} from '../../protocol/generated/append-folded.ts';
+} from '../../../common/protocol/generated/append-folded.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
 import type { FoldContext } from './fold-context.ts';
 

@@ -3,16 +3,16 @@
 
 import { endOf, isSource, sourcesOf } from '../../core/metadata/fold.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
-import { DecompressionError } from '../../port/compression.ts';
-import { DiskError } from '../../port/disk.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { DecompressionError } from '../../../common/port/compression.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   fetchFoldedApi,
   type FetchFoldedRequest,
   type FetchFoldedResponse,
   fetchFoldedResponse,
-} from '../../protocol/generated/fetch-folded.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
+} from '../../../common/protocol/generated/fetch-folded.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import { type BatchRun, readBatches } from './committed-batches.ts';
 import { type FoldContext, type FoldingLeader, foldingLeader } from './fold-context.ts';

@@ -6,17 +6,28 @@
 //
 // If the keys do not fit into memory, they are copied in slices, by their hash.
 
-import type { Offset } from '../../base/brand.ts';
-import { SipHash128 } from '../../base/sip-hash.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { SipHash128 } from '../../../common/base/hash/sip-hash.ts';
 import { foldLimits } from '../../limits.ts';
 import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
-import { decompressedPayload, storedBytesMax } from '../../log/decompressed-payload.ts';
-import { sleep } from '../../port/timers.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import { batchCodec, batchHeader, crcStart, setBatchCrc, withCodec } from '../../protocol/record-batch.ts';
-import { batchPayload, decodeRecords, encodeBatch, type KafkaRecord } from '../../protocol/record.ts';
+import { decompressedPayload, storedBytesMax } from '../../log/batch/decompressed-payload.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import {
+  batchCodec,
+  batchHeader,
+  crcStart,
+  setBatchCrc,
+  withCodec,
+} from '../../../common/protocol/record-batch.ts';
+import {
+  batchPayload,
+  decodeRecords,
+  encodeBatch,
+  type KafkaRecord,
+} from '../../../common/protocol/record.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import { committed } from '../replication/transaction-end.ts';
+import { committed } from '../replication/append/transaction-end.ts';
 import { type BatchRun, readBatches } from './committed-batches.ts';
 import { type FoldContext, type FoldingLeader } from './fold-context.ts';
 

@@ -2,9 +2,9 @@
 // transaction is asked with the real producer id.
 
 import { laneSize, laneStart } from '../../core/partition/producer-lanes.ts';
-import type { Crc32c } from '../../port/checksum.ts';
-import type { AppendFoldedRequest } from '../../protocol/generated/append-folded.ts';
-import { numberTag } from '../../protocol/number-tag.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
+import { numberTag } from '../../../common/protocol/number-tag.ts';
 import {
   batchCrc,
   batchHeaderBytes,
@@ -12,7 +12,7 @@ import {
   crcStart,
   setBatchCrc,
   setBatchProducerId,
-} from '../../protocol/record-batch.ts';
+} from '../../../common/protocol/record-batch.ts';
 import { foldTargetTag, type PartitionVerifier } from '../coordinator/partition-verifier.ts';
 
 type Verifier = Pick<PartitionVerifier, 'ask'>;

@@ -1,13 +1,13 @@
 // Encodes the state of producers for the leader of another partition.
 
-import type { Offset } from '../../base/brand.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
 import {
   readProducerHandover,
   writeProducerHandover,
-} from '../../protocol/generated/record/producer-handover.ts';
-import { Reader } from '../../protocol/reader.ts';
-import { Writer } from '../../protocol/writer.ts';
+} from '../../../common/protocol/generated/record/producer-handover.ts';
+import { Reader } from '../../../common/protocol/reader.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
 
 export function encodeHandover(entries: readonly ProducerEntry[]): Uint8Array {
   const writer = new Writer(256);

@@ -1,8 +1,8 @@
 // Sends a request to each broker that coordinates groups. The request names the partitions of `__consumer_offsets` that the receiver must
 // lead. So no group is missed while a coordinator moves.
 
-import { errorCode } from '../../protocol/error-codes.ts';
-import type { Api } from '../../protocol/schema.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { Api } from '../../../common/protocol/schema.ts';
 import { offsetsTopicName } from '../coordinator/internal-topics.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 

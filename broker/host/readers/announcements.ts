@@ -1,12 +1,12 @@
 // Tells the coordinators of all groups about a change, before it happens.
 
-import { partitionsPerRequestMax } from '../../core/controller/topic-creation.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { partitionsPerRequestMax } from '../../core/controller/topics/topic-creation.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   announceChangesApi,
   type AnnounceChangesRequest,
   type AnnounceChangesResponse,
-} from '../../protocol/generated/announce-changes.ts';
+} from '../../../common/protocol/generated/announce-changes.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { askCoordinators, leadsAll } from './all-coordinators.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';

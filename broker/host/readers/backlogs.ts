@@ -1,18 +1,18 @@
 // Measures the records of a log from an offset on, at the leader.
 
-import { bytesFrom } from '../../log/bytes-behind.ts';
-import { markersMax, readDataEnd } from '../../log/data-end.ts';
+import { bytesFrom } from '../../log/read/bytes-behind.ts';
+import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
-import { timestampNear } from '../../log/record-age.ts';
-import { DiskError } from '../../port/disk.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { timestampNear } from '../../log/read/record-age.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type DescribeBacklogsRequest,
   type DescribeBacklogsRequestPosition,
   type DescribeBacklogsResponse,
   type DescribeBacklogsResponseBacklog,
   describeBacklogsResponseBacklog as backlog,
-} from '../../protocol/generated/describe-backlogs.ts';
+} from '../../../common/protocol/generated/describe-backlogs.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 
 /** The time of a record. After a restart of the broker, it may be unknown until retention has looked at the segment. */

@@ -1,8 +1,8 @@
 // Announces expired segments to the group coordinators, oldest first. Segments that had to be deleted before are announced as soon as all
 // coordinators are back. A restart of this broker forgets them, so each one is also logged.
 
-import type { AnnounceChangesRequestExpiry as Expiry } from '../../protocol/generated/announce-changes.ts';
-import type { TimerHandle } from '../../port/timers.ts';
+import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
+import type { TimerHandle } from '../../../common/port/timers.ts';
 import { announce, expiriesMax } from './announcements.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 

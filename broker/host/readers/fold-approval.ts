@@ -2,7 +2,7 @@
 // keys that move lose their state.
 
 import { apiError, type ApiError } from '../../core/controller/api-error.ts';
-import type { FoldPartitionsRequest } from '../../protocol/generated/fold-partitions.ts';
+import type { FoldPartitionsRequest } from '../../../common/protocol/generated/fold-partitions.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { readersOf } from './reader-lookup.ts';
 

@@ -1,6 +1,6 @@
 // Starts and ends the order barriers of this broker, as the configurations of the topics say.
 
-import { type BarrierState, barrierStateOf } from '../../base/order-barrier.ts';
+import { type BarrierState, barrierStateOf } from '../../../common/base/order-barrier.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { TopicBarrier } from './topic-barrier.ts';

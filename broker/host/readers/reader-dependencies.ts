@@ -1,13 +1,13 @@
 // Dependencies of the files in this folder.
 
-import type { BrokerId } from '../../base/brand.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { Logger } from '../../port/logger.ts';
-import type { Timers } from '../../port/timers.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import type { CoordinatorHost } from '../coordinator/coordinator-host.ts';
-import type { ControllerGate } from '../quorum/controller-gate.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
-import type { ReadPath } from '../replication/read-path.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { BrokerCalls } from './broker-calls.ts';
 

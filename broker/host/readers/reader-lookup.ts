@@ -1,13 +1,13 @@
 // Collects the groups that read a topic from all coordinators.
 
-import { errorCode } from '../../protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   describeTopicReadersApi,
   type DescribeTopicReadersRequest,
   type DescribeTopicReadersResponse,
   describeTopicReadersResponse as response,
   type DescribeTopicReadersResponseGroup as TopicReader,
-} from '../../protocol/generated/describe-topic-readers.ts';
+} from '../../../common/protocol/generated/describe-topic-readers.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { askCoordinators, leadsAll } from './all-coordinators.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';

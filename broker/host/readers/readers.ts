@@ -1,7 +1,7 @@
 // Protects the groups that read a topic from silent loss: when the topic gets more partitions, and when its records expire.
 
 import { listedCount } from '../../core/metadata/fold.ts';
-import { sleep } from '../../port/timers.ts';
+import { sleep } from '../../../common/port/timers.ts';
 import { announce } from './announcements.ts';
 import { BrokerCalls, type BrokerCallsOptions } from './broker-calls.ts';
 import { ExpiryAnnouncer } from './expiry-announcer.ts';

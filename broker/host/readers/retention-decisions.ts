@@ -4,12 +4,12 @@
 // 2. The other expired segments are announced to the coordinators, which store what their groups lose.
 // 3. If a coordinator does not respond, the segments stay for an hour, unless a disk is nearly full.
 
-import type { Offset } from '../../base/brand.ts';
-import { markersMax, readDataEnd } from '../../log/data-end.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
 import type { Housekeeping } from '../../log/housekeeping.ts';
 import { expiredSegments } from '../../log/retention.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
-import type { AnnounceChangesRequestExpiry as Expiry } from '../../protocol/generated/announce-changes.ts';
+import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { ExpiryAnnouncer } from './expiry-announcer.ts';

@@ -1,19 +1,19 @@
 // The offsets up to which the groups in `caudal.retention.keep.for` allow retention. An object serves one pass of retention, and asks
 // about each group and each disk once.
 
-import type { BrokerId } from '../../base/brand.ts';
-import type { TopicConfig } from '../../core/metadata/config-tables.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { isRetired } from '../../core/metadata/fold.ts';
 import type { RetentionLimits } from '../../core/partition/expiry-forecast.ts';
 import type { LogStore } from '../../log/log-store.ts';
-import { DiskError } from '../../port/disk.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { describeLogDirsApi } from '../../../common/protocol/generated/describe-log-dirs.ts';
 import {
   offsetFetchApi,
   offsetFetchRequest,
   offsetFetchRequestGroup,
-} from '../../protocol/generated/offset-fetch.ts';
+} from '../../../common/protocol/generated/offset-fetch.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { offsetsTopicName } from '../coordinator/internal-topics.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';

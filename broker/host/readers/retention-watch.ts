@@ -1,14 +1,14 @@
 // Watches how near the groups of this coordinator are to the end of retention. It samples their backlogs at the leaders: in each pass of
 // retention, and while somebody reads the results.
 
-import type { BrokerId } from '../../base/brand.ts';
-import { lossMarkOf } from '../../core/group/loss-mark.ts';
-import { joinedLosses } from '../../core/group/lost-records.ts';
-import type { TopicConfig } from '../../core/metadata/config-tables.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { lossMarkOf } from '../../core/group/offsets/loss-mark.ts';
+import { joinedLosses } from '../../core/group/offsets/lost-records.ts';
+import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { type BacklogSample, msUntilExpiry } from '../../core/partition/expiry-forecast.ts';
-import type { GroupRetention } from '../../port/group-status.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import { describeBacklogsApi } from '../../protocol/generated/describe-backlogs.ts';
+import type { GroupRetention } from '../../../common/admin-api/group-status.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { describeBacklogsApi } from '../../../common/protocol/generated/describe-backlogs.ts';
 import { committedTopics } from '../coordinator/committed-topics.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import { describeBacklogs } from './backlogs.ts';

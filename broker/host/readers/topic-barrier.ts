@@ -3,12 +3,17 @@
 // Each broker withholds the records of its own replicas, also as a follower. After a restart, it begins at the start of the logs again.
 // The leader of partition 0 stores the outcome, which ends the barrier on all brokers. Without it, they release the records at the timeout.
 
-import { type OrderBarrier, outcomeConfig, outcomeText, predecessorsOf } from '../../base/order-barrier.ts';
+import {
+  type OrderBarrier,
+  outcomeConfig,
+  outcomeText,
+  predecessorsOf,
+} from '../../../common/base/order-barrier.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
 import { HeldRecords, isReadUpTo, type UnreadRange } from '../../core/partition/held-records.ts';
-import type { TimerHandle } from '../../port/timers.ts';
-import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../protocol/generated/describe-topic-readers.ts';
-import { ProposalError } from '../quorum/controller-gate.ts';
+import type { TimerHandle } from '../../../common/port/timers.ts';
+import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
+import { ProposalError } from '../controller/controller-gate.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { readersOf } from './reader-lookup.ts';

@@ -1,16 +1,16 @@
 // Finds the records that a group has not read, at the leaders of the partitions.
 
-import { barrierStateOf, type OrderBarrier } from '../../base/order-barrier.ts';
+import { barrierStateOf, type OrderBarrier } from '../../../common/base/order-barrier.ts';
 import type { UnreadRange } from '../../core/partition/held-records.ts';
-import { readDataStart } from '../../log/data-end.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { readDataStart } from '../../log/read/data-end.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   findUnreadRecordsApi,
   type FindUnreadRecordsRequest,
   type FindUnreadRecordsRequestPosition as Position,
   type FindUnreadRecordsResponse,
   findUnreadRecordsResponseRange as range,
-} from '../../protocol/generated/find-unread-records.ts';
+} from '../../../common/protocol/generated/find-unread-records.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 

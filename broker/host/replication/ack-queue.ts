@@ -1,7 +1,7 @@
 // Producers and coordinators that wait until the log is acknowledged up to an offset.
 
-import type { Offset } from '../../base/brand.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 
 /**
  * `disk`: the records are not in the log any more. `leader`: they may still be in the log, but this broker is no longer the leader.

@@ -11,16 +11,16 @@
  *
  * A broker of Apache Kafka or of an older release cannot tell its progress. For such a broker, it must suffice that it is in sync.
  */
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { noRemovalLimits, type RemovalLimits } from '../../log/cleaner/batch-retention.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   describeCompactionApi,
   type DescribeCompactionRequest,
   type DescribeCompactionResponse,
   describeCompactionResponse,
-} from '../../protocol/generated/describe-compaction.ts';
+} from '../../../common/protocol/generated/describe-compaction.ts';
 import type { BrokerCalls } from '../readers/broker-calls.ts';
 import type { ReplicaManager } from './replica-manager.ts';
 

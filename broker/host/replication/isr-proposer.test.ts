@@ -3,23 +3,23 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ledByOne } from '../../../test/log/led-replica.ts';
-import { LogFixture, timedBatch } from '../../../test/log/log-fixture.ts';
-import { SimClock } from '../../../test/sim/sim-clock.ts';
-import { SimTimers } from '../../../test/sim/sim-timers.ts';
-import type { BrokerId } from '../../base/brand.ts';
+import { ledByOne } from '../../../test/sim/log/led-replica.ts';
+import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
+import { SimClock } from '../../../test/sim/world/sim-clock.ts';
+import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { BrokerImage } from '../../core/metadata/brokers.ts';
 import { StoredPartition } from '../../log/stored-partition.ts';
-import { silentLogger } from '../../port/logger.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { silentLogger } from '../../../common/port/logger.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type AlterPartitionRequest,
   type AlterPartitionResponse,
   alterPartitionResponse,
   alterPartitionResponsePartition,
   alterPartitionResponseTopic,
-} from '../../protocol/generated/alter-partition.ts';
-import type { ControllerGate } from '../quorum/controller-gate.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { AckWaiter } from './ack-queue.ts';
 import { IsrProposer } from './isr-proposer.ts';
 import type { PartitionLeader } from './partition-leader.ts';

@@ -4,11 +4,11 @@
  * The response may be lost although the change was made. So a proposal without a clear answer stays: the leader waits for old and
  * new members, until a retry or the metadata tells what was decided.
  */
-import type { BrokerId, TopicId } from '../../base/brand.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { Logger } from '../../port/logger.ts';
-import { sleep, type TimerHandle, type Timers } from '../../port/timers.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import { sleep, type TimerHandle, type Timers } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   alterPartitionRequest,
   alterPartitionRequestNewIsrWithEpoch,
@@ -17,8 +17,8 @@ import {
   alterPartitionRequestTopic,
   type AlterPartitionResponse,
   type AlterPartitionResponsePartition,
-} from '../../protocol/generated/alter-partition.ts';
-import type { ControllerGate } from '../quorum/controller-gate.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { IsrProposals, PartitionLeader } from './partition-leader.ts';
 
 export interface IsrProposerOptions {

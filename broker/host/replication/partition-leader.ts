@@ -7,9 +7,9 @@
  *
  * The replicated offset of this broker is `StoredPartition.acknowledgeableOffset`. That of a follower is its fetch offset.
  */
-import { assert } from '../../base/assert.ts';
-import type { BrokerId, LeaderEpoch, MonotonicMs, Offset } from '../../base/brand.ts';
-import type { TopicConfig } from '../../core/metadata/config-tables.ts';
+import { assert } from '../../../common/base/assert.ts';
+import type { BrokerId, LeaderEpoch, MonotonicMs, Offset } from '../../../common/base/brand.ts';
+import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { brokerStateOf, type BrokersImage } from '../../core/metadata/brokers.ts';
 import { minIsrOf, type PartitionImage } from '../../core/metadata/partition-image.ts';
 import { copyingEpoch, FollowerProgress } from '../../core/partition/follower-progress.ts';
@@ -30,12 +30,12 @@ import {
 import { TransactionVerifications } from '../../core/partition/transaction-verifications.ts';
 import { storageLimits } from '../../limits.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
-import type { Clock } from '../../port/clock.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import type { Fold } from '../../protocol/fold.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { Fold } from '../../../common/protocol/fold.ts';
 import { AckQueue, type AckRefusal, type AckWaiter } from './ack-queue.ts';
-import type { PendingFetches } from './pending-fetches.ts';
-import { type FollowerPosition, positionProblem } from './reader-position.ts';
+import type { PendingFetches } from './read/pending-fetches.ts';
+import { type FollowerPosition, positionProblem } from './read/reader-position.ts';
 
 /** The replica that this broker leads. Its state outlives the leader epoch. */
 export interface LedReplica {

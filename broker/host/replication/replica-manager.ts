@@ -3,29 +3,29 @@
 // Creating and dropping a log costs much more, so a large change does that over several turns. Until its turn, a new partition answers
 // NOT_LEADER_OR_FOLLOWER. The order is kept: the logs of a deleted topic are dropped before those of a new topic of its name are created.
 
-import { brokerId, type BrokerId, type Offset, type TopicId } from '../../base/brand.ts';
-import type { Chunk } from '../../base/chunk.ts';
+import { brokerId, type BrokerId, type Offset, type TopicId } from '../../../common/base/brand.ts';
+import type { Chunk } from '../../../common/base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { startOffsetOf } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
-import type { TopicConfig } from '../../core/metadata/config-tables.ts';
+import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { replicaLimits } from '../../limits.ts';
 import type { DamagedPartitions } from '../../log/damaged-partitions.ts';
 import type { LogStore } from '../../log/log-store.ts';
 import type { PlacedBatch } from '../../log/partition-log.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
-import { DiskError } from '../../port/disk.ts';
-import type { Logger } from '../../port/logger.ts';
-import { sleep, type Timers } from '../../port/timers.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
-import type { PartitionsOfTopic } from '../quorum/broker-membership.ts';
-import type { ReadablePartition } from './delayed-fetch.ts';
-import type { CatchUpPace } from './catch-up-pace.ts';
-import type { FollowerFetchers } from './follower-fetchers.ts';
-import type { FollowerContext } from './partition-follower.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import { sleep, type Timers } from '../../../common/port/timers.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { PartitionsOfTopic } from '../membership/broker-membership.ts';
+import type { ReadablePartition } from './read/delayed-fetch.ts';
+import type { CatchUpPace } from './follower/catch-up-pace.ts';
+import type { FollowerFetchers } from './follower/follower-fetchers.ts';
+import type { FollowerContext } from './follower/partition-follower.ts';
 import type { IsrProposals, LeaderContext, PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { lead } from '../../../test/log/led-replica.ts';
-import { LogFixture, timedBatch } from '../../../test/log/log-fixture.ts';
-import type { Offset } from '../../base/brand.ts';
+import { lead } from '../../../test/sim/log/led-replica.ts';
+import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import { StoredPartition } from '../../log/stored-partition.ts';
 import type { AckWaiter } from './ack-queue.ts';
 import { Replica } from './replica.ts';

@@ -4,17 +4,21 @@
  *
  * Every in-sync replica has all records below `highWatermark`, which never decreases while the log does not get shorter.
  */
-import type { Offset } from '../../base/brand.ts';
+import type { Offset } from '../../../common/base/brand.ts';
 import type { PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { PartitionListener, StoredPartition } from '../../log/stored-partition.ts';
-import { type FollowerContext, type FollowingReplica, PartitionFollower } from './partition-follower.ts';
+import {
+  type FollowerContext,
+  type FollowingReplica,
+  PartitionFollower,
+} from './follower/partition-follower.ts';
 import {
   type ConfiguredTopic,
   type LeaderContext,
   type LedReplica,
   PartitionLeader,
 } from './partition-leader.ts';
-import { PendingFetches } from './pending-fetches.ts';
+import { PendingFetches } from './read/pending-fetches.ts';
 
 export class Replica implements PartitionListener, LedReplica, FollowingReplica {
   readonly stored: StoredPartition;

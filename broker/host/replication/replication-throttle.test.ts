@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { BalancedCluster, idOf } from '../../../test/metadata/balanced-cluster.ts';
-import { monotonicMs } from '../../base/brand.ts';
+import { BalancedCluster, idOf } from '../../../test/sim/metadata/balanced-cluster.ts';
+import { monotonicMs } from '../../../common/base/brand.ts';
 import { moveRequest } from '../../core/balance/balance-requests.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
-import type { CopiedPartition } from '../../core/metadata/throttled-replicas.ts';
+import type { CopiedPartition } from '../../core/config/throttled-replicas.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';
 
 const unlimited = 2 ** 63;

@@ -1,10 +1,10 @@
 // Limits the bytes that replicas copy while they catch up (`leader.replication.throttled.rate`, `follower.replication.throttled.rate`).
 // A response may exceed the rate, because it has at least one batch. The next one then waits until the average is below the rate again.
 
-import type { BrokerId, MonotonicMs } from '../../base/brand.ts';
-import { type CopiedPartition, isThrottled } from '../../core/metadata/throttled-replicas.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
+import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';
+import { type CopiedPartition, isThrottled } from '../../core/config/throttled-replicas.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
 
 export interface ReplicationThrottleOptions {
   readonly clock: Pick<Clock, 'monotonic'>;

@@ -1,17 +1,17 @@
 // Connects the partitions of this broker with those of other brokers: it fetches as a follower, and proposes ISRs as a leader.
 // Addresses and broker epochs come from the metadata.
 
-import type { BrokerId, Uuid } from '../../base/brand.ts';
-import type { ChunkPool } from '../../base/chunk.ts';
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
+import type { ChunkPool } from '../../../common/base/chunk.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { type BrokerImage, type BrokersImage, endpointOn } from '../../core/metadata/brokers.ts';
-import type { Endpoint } from '../../port/network.ts';
+import type { Endpoint } from '../../../common/port/network.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import type { ControllerGate } from '../quorum/controller-gate.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
-import { CatchUpPace } from './catch-up-pace.ts';
-import type { FollowerFetchConfig } from './follower-fetcher.ts';
-import { FollowerFetchers } from './follower-fetchers.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+import { CatchUpPace } from './follower/catch-up-pace.ts';
+import type { FollowerFetchConfig } from './follower/follower-fetcher.ts';
+import { FollowerFetchers } from './follower/follower-fetchers.ts';
 import { IsrProposer } from './isr-proposer.ts';
 import type { ReplicationPeers } from './replica-manager.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';

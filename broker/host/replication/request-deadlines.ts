@@ -1,9 +1,9 @@
 // Deadlines of pending requests, in buckets of a few milliseconds. Adding and removing cost one set operation, and one timer serves
 // all buckets. No timer runs while nothing is pending.
 
-import type { MonotonicMs } from '../../base/brand.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
 
 /** A pending request with a deadline. */
 export interface Waiter {

@@ -1,7 +1,7 @@
 // Spreads many small steps over several turns of the event loop, so that requests are served between them. Steps run in the order
 // of their arrival. The first ones of a turn run at once.
 
-import type { Timers } from '../../port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 
 /** `isLate` is false if the step runs inside `run`. */
 type Step = (isLate: boolean) => void;

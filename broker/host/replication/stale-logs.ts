@@ -1,6 +1,6 @@
 // Recognizes a log that a replica must empty before it leads or follows.
 
-import type { BrokerId } from '../../base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { firstLeaderEpochOf, startOffsetOf } from '../../core/metadata/fold.ts';
 import type { PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';

@@ -1,9 +1,9 @@
-// Producers with Nagle's algorithm at level 100. test/sim/performance-level.test.ts has the others, with whole brokers.
+// Producers with Nagle's algorithm at level 100. test/sim/stories/performance-level.test.ts has the others, with whole brokers.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimClock } from '../../../test/sim/sim-clock.ts';
-import { SimTimers } from '../../../test/sim/sim-timers.ts';
+import { SimClock } from '../../../test/sim/world/sim-clock.ts';
+import { SimTimers } from '../../../test/sim/world/sim-timers.ts';
 import { SyncWindow } from './sync-window.ts';
 
 const runMs = 20_000;

@@ -9,9 +9,9 @@
 // does not become slower, because they all arrive after the window. So the pause ends at once if about as many batches arrive then
 // as the producers would have sent without a window.
 
-import { atLevel, syncWindow } from '../../base/performance-level.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
+import { atLevel, syncWindow } from '../../../common/base/performance-level.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
 
 const pauseMsMin = 250;
 const pauseMsMax = 2_000;

@@ -4,20 +4,20 @@
 // Markers may arrive twice: after a lost response, or if the partition or the coordinator has moved. Partitions accept this, and reject
 // the markers of earlier coordinators.
 
-import type { BrokerId, LeaderEpoch } from '../../base/brand.ts';
+import type { BrokerId, LeaderEpoch } from '../../../common/base/brand.ts';
 import { listedCount } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
 import { isCommit, type Transaction } from '../../core/txn/transaction.ts';
-import type { Logger } from '../../port/logger.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
-import { errorCode, errorName } from '../../protocol/error-codes.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import {
   writeTxnMarkersRequest,
   writeTxnMarkersRequestMarker,
   type WriteTxnMarkersRequest,
   type WriteTxnMarkersResponse,
-} from '../../protocol/generated/write-txn-markers.ts';
+} from '../../../common/protocol/generated/write-txn-markers.ts';
 
 export interface EndedTransaction {
   /** Its result is committed to the log. */

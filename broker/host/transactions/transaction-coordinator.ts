@@ -3,8 +3,8 @@
 // The markers of the previous transaction may be pending when a command comes. The command then waits for them briefly, because clients
 // back off much longer after CONCURRENT_TRANSACTIONS.
 
-import type { BrokerId, ProducerId } from '../../base/brand.ts';
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
+import type { BrokerId, ProducerId } from '../../../common/base/brand.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import { transactionLevel } from '../../core/metadata/features.ts';
 import { hasAll, type PartitionsCommand } from '../../core/txn/transaction-partitions.ts';
@@ -16,31 +16,31 @@ import {
   type Transaction,
 } from '../../core/txn/transaction.ts';
 import type { ProducerResponse } from '../../core/txn/txn-view.ts';
-import type { Crc32c } from '../../port/checksum.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { Compression } from '../../port/compression.ts';
-import type { Logger } from '../../port/logger.ts';
-import type { Timers } from '../../port/timers.ts';
-import { errorCode, type ErrorCode } from '../../protocol/error-codes.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { Compression } from '../../../common/port/compression.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Timers } from '../../../common/port/timers.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type ListTransactionsRequest,
   type ListTransactionsResponse,
   listTransactionsResponse,
-} from '../../protocol/generated/list-transactions.ts';
+} from '../../../common/protocol/generated/list-transactions.ts';
 import {
   writeTxnMarkersApi,
   type WriteTxnMarkersRequest,
   type WriteTxnMarkersResponse,
-} from '../../protocol/generated/write-txn-markers.ts';
+} from '../../../common/protocol/generated/write-txn-markers.ts';
 import type { BrokerPeers } from '../broker-peers.ts';
 import { CoordinatorShards } from '../coordinator/coordinator-shards.ts';
 import { DeadlineClock } from '../coordinator/deadline-clock.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { transactionTopicName } from '../coordinator/internal-topics.ts';
-import type { BrokerMembership } from '../quorum/broker-membership.ts';
-import type { MetadataView } from '../quorum/metadata-view.ts';
-import type { ProducerIdAllocator } from '../quorum/producer-id-allocator.ts';
-import type { ReadPath } from '../replication/read-path.ts';
+import type { BrokerMembership } from '../membership/broker-membership.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+import type { ProducerIdAllocator } from '../controller/producer-id-allocator.ts';
+import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { MarkerSender } from './marker-sender.ts';
 import { listedTransactions } from './transaction-listing.ts';

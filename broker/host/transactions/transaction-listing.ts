@@ -2,12 +2,12 @@
 
 import { TopicPattern } from '../../core/group/pattern/topic-pattern.ts';
 import { isOpen, type Transaction, transactionStates } from '../../core/txn/transaction.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   listTransactionsResponse,
   type ListTransactionsRequest,
   type ListTransactionsResponse,
-} from '../../protocol/generated/list-transactions.ts';
+} from '../../../common/protocol/generated/list-transactions.ts';
 
 /** Maximum number of steps to match all ids with an expression. They block the event loop for at most about 0.3 s. */
 const matchingSteps = 10_000_000;

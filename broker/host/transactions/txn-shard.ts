@@ -1,7 +1,7 @@
 // The transactional ids of one partition of `__transaction_state` that this broker leads. As soon as the result of a transaction is
 // committed to the log, its markers are sent. So a result that a failover could still revert never reaches a partition.
 
-import type { Offset, WallMs } from '../../base/brand.ts';
+import type { Offset, WallMs } from '../../../common/base/brand.ts';
 import {
   readTransactionRecord,
   type TransactionRecord,
@@ -11,7 +11,7 @@ import {
 import { isPrepared, type Transaction } from '../../core/txn/transaction.ts';
 import { type TxnCommands, TxnMachine } from '../../core/txn/txn-machine.ts';
 import type { TxnConfig } from '../../core/txn/txn-view.ts';
-import { Writer } from '../../protocol/writer.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
 import {
   CoordinatorBatchReader,
   encodeBatches,

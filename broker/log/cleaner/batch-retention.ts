@@ -9,7 +9,7 @@
 //
 // Offsets never change: a batch keeps its first and last offset, even when those records are removed.
 
-import { type Long, longDifference, longSum } from '../../base/long.ts';
+import { type Long, longDifference, longSum } from '../../../common/base/long.ts';
 import {
   attribute,
   type BatchHeader,
@@ -17,9 +17,9 @@ import {
   batchBaseTimestamp,
   batchLastOffset,
   buildBatch,
-} from '../../protocol/record-batch.ts';
-import type { RecordCursor } from '../../protocol/record-cursor.ts';
-import { Writer } from '../../protocol/writer.ts';
+} from '../../../common/protocol/record-batch.ts';
+import type { RecordCursor } from '../../../common/protocol/record-cursor.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
 import type { NewestOffsets } from './newest-offsets.ts';
 
 /** Other replicas may still need tombstones and transaction markers whose deletion time has passed. */

@@ -1,13 +1,13 @@
 // Collects the facts about a log that the plan of a cleaning needs. Timestamps are looked up only where a lag is configured.
 
-import type { Offset } from '../../base/brand.ts';
-import { batchHeaderBytes, batchNewestTime } from '../../protocol/record-batch.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { batchHeaderBytes, batchNewestTime } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
 import type { LogStore } from '../log-store.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { sealedSegments } from '../sealed-segments.ts';
-import type { Segment } from '../segment.ts';
-import { firstTime } from '../segment-age.ts';
+import { sealedSegments } from '../segment/sealed-segments.ts';
+import type { Segment } from '../segment/segment.ts';
+import { firstTime } from '../segment/segment-age.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import type { CleaningFacts } from './cleaning-plan.ts';
 

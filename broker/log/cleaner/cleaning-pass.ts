@@ -1,16 +1,16 @@
 // Code that both steps of a cleaning use: read batches and records at a limited pace. Step one (map-building.ts) finds the newest
 // offset of each key in the dirty part. Step two (segment-copy.ts) copies the records that stay.
 
-import type { Compression } from '../../port/compression.ts';
-import { DecompressionError } from '../../port/compression.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-import { RecordCursor } from '../../protocol/record-cursor.ts';
-import { scanBatches, type ScannedBatch } from '../batch-scan.ts';
+import type { Compression } from '../../../common/port/compression.ts';
+import { DecompressionError } from '../../../common/port/compression.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
+import { scanBatches, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
-import { decompressedPayload, storedBytesMax } from '../decompressed-payload.ts';
+import { decompressedPayload, storedBytesMax } from '../batch/decompressed-payload.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import type { Segment } from '../segment.ts';
-import { ReadAhead } from '../read-ahead.ts';
+import type { Segment } from '../segment/segment.ts';
+import { ReadAhead } from '../read/read-ahead.ts';
 import { CleaningAborted, type Pacer } from './pacer.ts';
 
 export interface CleaningCounts {

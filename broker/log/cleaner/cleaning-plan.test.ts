@@ -2,7 +2,7 @@
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
-import type { SealedSegment } from '../sealed-segments.ts';
+import type { SealedSegment } from '../segment/sealed-segments.ts';
 import { type CleaningFacts, cleaningRange, segmentGroups } from './cleaning-plan.ts';
 
 const now = 10_000;

@@ -9,7 +9,7 @@
 // last stable offset, and segments with records younger than min.compaction.lag.ms. A segment is cleaned as a whole or not at all.
 
 import type { LogConfig } from '../log-config.ts';
-import type { SealedSegment } from '../sealed-segments.ts';
+import type { SealedSegment } from '../segment/sealed-segments.ts';
 
 export interface CleaningFacts {
   /** All but the active segment, oldest first. */

@@ -7,17 +7,17 @@
 // A log with damaged bytes is quarantined and skipped until a restart. A log with a batch that is too large to decompress is skipped
 // until the limit is raised. On a full disk the cleaning is retried. Every other disk error takes the disk offline.
 
-import type { Offset } from '../../base/brand.ts';
-import { type Compression, DecompressionError } from '../../port/compression.ts';
-import { DiskError } from '../../port/disk.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { type Compression, DecompressionError } from '../../../common/port/compression.ts';
+import { DiskError } from '../../../common/port/disk.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
-import { storedBytesMax } from '../decompressed-payload.ts';
+import { storedBytesMax } from '../batch/decompressed-payload.ts';
 import { isCompacted } from '../log-config.ts';
-import { abortedBetween } from '../log-reader.ts';
+import { abortedBetween } from '../read/log-reader.ts';
 import type { LogStore } from '../log-store.ts';
-import { sealedSegments } from '../sealed-segments.ts';
-import { Segment } from '../segment.ts';
-import { swapSegments } from '../segment-swap.ts';
+import { sealedSegments } from '../segment/sealed-segments.ts';
+import { Segment } from '../segment/segment.ts';
+import { swapSegments } from '../segment/segment-swap.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import { noRemovalLimits, type RemovalLimits } from './batch-retention.ts';
 import { type CleaningRange, cleaningRange, segmentGroups } from './cleaning-plan.ts';

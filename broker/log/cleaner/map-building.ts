@@ -8,9 +8,9 @@ import {
   batchRecordsCount,
   isControlBatch,
   isTransactionalBatch,
-} from '../../protocol/record-batch.ts';
-import type { ScannedBatch } from '../batch-scan.ts';
-import type { Segment } from '../segment.ts';
+} from '../../../common/protocol/record-batch.ts';
+import type { ScannedBatch } from '../segment/batch-scan.ts';
+import type { Segment } from '../segment/segment.ts';
 import { batchesIn, type CleaningPass, eachRecord, opening, recordsOf } from './cleaning-pass.ts';
 import type { OffsetMap } from './offset-map.ts';
 import type { CleanedTransactions } from './transactions.ts';

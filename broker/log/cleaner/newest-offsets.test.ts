@@ -2,8 +2,8 @@
 
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
-import { Prng } from '../../base/prng.ts';
-import type { RecordCursor } from '../../protocol/record-cursor.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import type { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import { NewestOffsets } from './newest-offsets.ts';
 import { OffsetMap } from './offset-map.ts';
 

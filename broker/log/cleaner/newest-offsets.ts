@@ -2,7 +2,7 @@
 // needs no lookup by key, and skips a batch of old records without opening it. Records of the clean part are looked up in the map
 // by key.
 
-import type { RecordCursor } from '../../protocol/record-cursor.ts';
+import type { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { OffsetMap } from './offset-map.ts';
 
 /** Maximum number of offsets with a bit: 16 MB. Later offsets are looked up in the map. */

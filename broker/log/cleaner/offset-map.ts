@@ -4,7 +4,7 @@
 // The table starts small and grows with the keys. Most ranges have far fewer keys than records, and a table that fits into the CPU
 // caches is several times faster.
 
-import { SipHash128 } from '../../base/sip-hash.ts';
+import { SipHash128 } from '../../../common/base/hash/sip-hash.ts';
 
 /** Bytes of one slot: four words of the hash, and the offset. */
 export const slotBytes = 24;

@@ -2,7 +2,7 @@
 // pauses, the work holds the loop for `turnMsMax` plus one step. On an idle loop it continues in the next turn; on a busy loop the
 // pause is longer.
 
-import type { Clock } from '../../port/clock.ts';
+import type { Clock } from '../../../common/port/clock.ts';
 
 /** The cleaning was cancelled: the log was deleted or changed, or the broker stops. The unfinished copy is discarded. */
 export class CleaningAborted extends Error {

@@ -6,8 +6,8 @@
 // - The last batch of each producer, because it carries the producer's sequence.
 // - The first batch of a leader epoch. A replica that copies the log learns from it where the epoch before has ended.
 
-import type { Offset } from '../../base/brand.ts';
-import { compressionCodec } from '../../port/compression.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { compressionCodec } from '../../../common/port/compression.ts';
 import {
   attribute,
   type BatchHeader,
@@ -26,12 +26,12 @@ import {
   isControlBatch,
   isTransactionalBatch,
   setBatchCrc,
-} from '../../protocol/record-batch.ts';
-import { RecordCursor } from '../../protocol/record-cursor.ts';
+} from '../../../common/protocol/record-batch.ts';
+import { RecordCursor } from '../../../common/protocol/record-cursor.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
-import type { AbortedTxn } from '../../protocol/generated/record/aborted-txn.ts';
-import type { ScannedBatch } from '../batch-scan.ts';
-import type { AppendedBatch, Segment } from '../segment.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import type { ScannedBatch } from '../segment/batch-scan.ts';
+import type { AppendedBatch, Segment } from '../segment/segment.ts';
 import {
   deletionTime,
   emptied,

@@ -2,11 +2,11 @@
 // records. A marker stays while its transaction has records; then it gets a deletion time, like a tombstone. Only records below the
 // last stable offset are cleaned, so every transaction has ended.
 
-import type { AbortedTxn } from '../../protocol/generated/record/aborted-txn.ts';
-import { batchProducerId, batchRecordsCount } from '../../protocol/record-batch.ts';
-import { markerIn } from '../../protocol/transaction-marker.ts';
-import type { BatchSlice } from '../decompressed-payload.ts';
-import { countEndedBelow } from '../transaction-index.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import { batchProducerId, batchRecordsCount } from '../../../common/protocol/record-batch.ts';
+import { markerIn } from '../../../common/protocol/transaction-marker.ts';
+import type { BatchSlice } from '../batch/decompressed-payload.ts';
+import { countEndedBelow } from '../segment/transaction-index.ts';
 
 export class CleanedTransactions {
   /** By producer. */

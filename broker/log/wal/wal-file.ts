@@ -1,6 +1,6 @@
 /** One file of the write-ahead log, with its generation and the pins that prevent its reuse. */
 
-import type { Disk, DiskFile } from '../../port/disk.ts';
+import type { Disk, DiskFile } from '../../../common/port/disk.ts';
 import type { WalClient } from './wal-group.ts';
 
 export class WalFile {

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { offset, partitionId } from '../../base/brand.ts';
-import { crc32c } from '../../base/crc32c.ts';
-import { Prng } from '../../base/prng.ts';
-import { randomUuid } from '../../base/random-uuid.ts';
-import { makeBatch } from '../../../test/log/wal-fixture.ts';
+import { offset, partitionId } from '../../../common/base/brand.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { randomUuid } from '../../../common/base/random-uuid.ts';
+import { makeBatch } from '../../../test/sim/log/wal-fixture.ts';
 import { readEntries, readHeader, verifyGroup, type WalEntry } from './wal-format.ts';
 import { WalClient, WalGroup } from './wal-group.ts';
 

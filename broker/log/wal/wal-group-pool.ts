@@ -1,6 +1,6 @@
 // The buffers of the write-ahead groups, kept for reuse: allocating a new one takes milliseconds.
 
-import type { Disk } from '../../port/disk.ts';
+import type { Disk } from '../../../common/port/disk.ts';
 import { WalGroup } from './wal-group.ts';
 
 /** Maximum size of the kept buffers. */

@@ -8,15 +8,15 @@
 // `acks[slot]` is the end offset of the client's log after this group, or -1 when there is nothing to report. `pins[slot]` is the
 // recovery point that a checkpoint must reach before the group's file can be reused, or -1.
 
-import { assert } from '../../base/assert.ts';
-import type { Offset, PartitionId, TopicId } from '../../base/brand.ts';
-import type { Crc32c } from '../../port/checksum.ts';
+import { assert } from '../../../common/base/assert.ts';
+import type { Offset, PartitionId, TopicId } from '../../../common/base/brand.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
   batchBaseOffset,
   batchBytes,
   batchLastOffsetDelta,
   batchLeaderEpoch,
-} from '../../protocol/record-batch.ts';
+} from '../../../common/protocol/record-batch.ts';
 import {
   appendEntryBytes,
   dropEntryBytes,

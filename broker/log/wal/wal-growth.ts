@@ -5,8 +5,8 @@
 // There are at most two of them: the one in use is freed only after the log has moved on. They take smaller groups too. The next
 // start removes them.
 
-import { type Disk, DiskError } from '../../port/disk.ts';
-import type { Logger } from '../../port/logger.ts';
+import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import type { Logger } from '../../../common/port/logger.ts';
 import { WalFile, walFileName } from './wal-file.ts';
 import { appendEntryBytes, headBytes, headerBytes, roundUp } from './wal-format.ts';
 import { reservedBytes, type WalLimits, type WalRing } from './wal-ring.ts';

@@ -3,7 +3,7 @@
 // A file is needed until a checkpoint covers all its entries. Their offsets are known only after the entries were read. Then the
 // log can continue after them (`WriteAheadLog.resume`), without deleting them first.
 
-import type { Crc32c } from '../../port/checksum.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
 import { readEntries, verifyGroup, type WalEntry } from './wal-format.ts';
 import { type WalMemory, WalReader } from './wal-reader.ts';
 import { type ScannedFile, WalDamagedError, type WalScan } from './wal-recovery.ts';

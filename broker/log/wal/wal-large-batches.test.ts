@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { offset, partitionId } from '../../base/brand.ts';
-import { Prng } from '../../base/prng.ts';
-import { DiskError } from '../../port/disk.ts';
+import { offset, partitionId } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { DiskError } from '../../../common/port/disk.ts';
 import {
   directory,
   limits,
@@ -15,7 +15,7 @@ import {
   openWal,
   settle,
   topic,
-} from '../../../test/log/wal-fixture.ts';
+} from '../../../test/sim/log/wal-fixture.ts';
 
 const large = 2 * limits.fileBytes;
 

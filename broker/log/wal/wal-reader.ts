@@ -1,8 +1,8 @@
 // Reads a file of the write-ahead log sequentially and loads the next piece in advance. A group that spans two pieces is returned
 // as one contiguous range. The buffers are small and reused, since allocating new ones costs more than the read.
 
-import { assert } from '../../base/assert.ts';
-import { DiskError, type DiskFile } from '../../port/disk.ts';
+import { assert } from '../../../common/base/assert.ts';
+import { DiskError, type DiskFile } from '../../../common/port/disk.ts';
 
 /** Bytes of a file. The byte at `position` is at `memory[at]`. */
 export interface WalBytes {

@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { partitionId } from '../../base/brand.ts';
-import { Prng } from '../../base/prng.ts';
-import { SimDisk } from '../../../test/sim/sim-disk.ts';
+import { partitionId } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { SimDisk } from '../../../test/sim/world/sim-disk.ts';
 import {
   directory,
   limits,
@@ -15,7 +15,7 @@ import {
   openWal,
   settle,
   topic,
-} from '../../../test/log/wal-fixture.ts';
+} from '../../../test/sim/log/wal-fixture.ts';
 import { WalDamagedError } from './wal-recovery.ts';
 
 test('a power cut during the first write after a reset does not bring back older entries', async () => {

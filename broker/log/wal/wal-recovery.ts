@@ -8,7 +8,7 @@
 // only the last group, which was never acknowledged. A valid group after an invalid one therefore means damage, not a torn tail,
 // and the start fails. Damage to the very last group looks like a power cut.
 
-import type { Crc32c } from '../../port/checksum.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
   blockBytes,
   hasControls,

@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { offset, partitionId } from '../../base/brand.ts';
-import { Prng } from '../../base/prng.ts';
+import { offset, partitionId } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
 import {
   directory,
   limits,
@@ -14,7 +14,7 @@ import {
   openWal,
   settle,
   topic,
-} from '../../../test/log/wal-fixture.ts';
+} from '../../../test/sim/log/wal-fixture.ts';
 
 test('a full ring waits for a release, and oldestPinned returns the partitions that pin it', async () => {
   const { disk, wal, append } = await makeBench();

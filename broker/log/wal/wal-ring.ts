@@ -7,7 +7,7 @@
 // - The last two blocks of a file are reserved for groups without entries. One marks files as dead before the ring reuses them. The
 //   other marks all entries as dead when the log is reset after a recovery.
 
-import { assert } from '../../base/assert.ts';
+import { assert } from '../../../common/base/assert.ts';
 import type { WalFile } from './wal-file.ts';
 import { blockBytes, type WalHeader } from './wal-format.ts';
 import type { WalClient, WalGroup } from './wal-group.ts';

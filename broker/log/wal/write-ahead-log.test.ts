@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { offset, partitionId } from '../../base/brand.ts';
-import { DiskError } from '../../port/disk.ts';
-import { Prng } from '../../base/prng.ts';
-import { limits, lineOf, makeBench, openWal, settle, topic } from '../../../test/log/wal-fixture.ts';
+import { offset, partitionId } from '../../../common/base/brand.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { limits, lineOf, makeBench, openWal, settle, topic } from '../../../test/sim/log/wal-fixture.ts';
 import type { WalClient } from './wal-group.ts';
 import { WalOverflowError } from './write-ahead-log.ts';
 

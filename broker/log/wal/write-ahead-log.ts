@@ -14,13 +14,13 @@
 // - After `open`, the entries can be read repeatedly. Then `reset` declares them dead, or `resume` keeps them until checkpoints
 //   cover them. Both open the log for appends. New entries never go into the last file of an earlier run.
 
-import { assert } from '../../base/assert.ts';
-import type { Offset, PartitionId, TopicId } from '../../base/brand.ts';
-import type { Crc32c } from '../../port/checksum.ts';
-import type { Disk } from '../../port/disk.ts';
-import type { Logger } from '../../port/logger.ts';
-import type { Random } from '../../port/random.ts';
-import { batchBytes, batchMagic, currentMagic } from '../../protocol/record-batch.ts';
+import { assert } from '../../../common/base/assert.ts';
+import type { Offset, PartitionId, TopicId } from '../../../common/base/brand.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { Disk } from '../../../common/port/disk.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Random } from '../../../common/port/random.ts';
+import { batchBytes, batchMagic, currentMagic } from '../../../common/protocol/record-batch.ts';
 import { openWalFiles, type WalFile } from './wal-file.ts';
 import {
   appendEntryBytes,

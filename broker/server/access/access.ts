@@ -1,7 +1,7 @@
 // The view that routes have of the authorizer. This file has only types: a broker without an authorizer loads nothing of this folder.
 
 import type { AclsImage } from '../../core/metadata/acls.ts';
-import type { AclOperation, AclResourceType } from '../../protocol/acl-codes.ts';
+import type { AclOperation, AclResourceType } from '../../../common/protocol/acl-codes.ts';
 
 /** The rights of the client of one request. They do not change while the request runs. */
 export interface Access {

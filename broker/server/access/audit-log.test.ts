@@ -1,10 +1,10 @@
 /** The audit log limits the number and the size of its lines. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
 import { auditLimits } from '../../limits.ts';
-import type { Clock } from '../../port/clock.ts';
-import { type LogFields, silentLogger } from '../../port/logger.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import { type LogFields, silentLogger } from '../../../common/port/logger.ts';
 import { AuditLog } from './audit-log.ts';
 
 const event = { principal: 'User:eve', remoteAddress: '10.0.0.1', listener: 'OUT', request: 'Produce' };

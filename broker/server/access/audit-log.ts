@@ -2,9 +2,9 @@
 // their own, and cannot displace the lines about changes.
 
 import { auditLimits as limits } from '../../limits.ts';
-import type { Audit, AuditEvent } from '../../port/audit.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { LogFields, Logger } from '../../port/logger.ts';
+import type { Audit, AuditEvent } from '../../../common/port/audit.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { LogFields, Logger } from '../../../common/port/logger.ts';
 import { LogLimiter } from '../log-limiter.ts';
 
 export class AuditLog implements Audit {

@@ -1,16 +1,16 @@
 // The authorizer of a node. It puts a guard before each route. Until `load` is called, it knows no rules and allows only super users, also
 // with `allow.everyone.if.no.acl.found`. The listeners for clients open later. cluster-node.ts has the one exception.
 
-import { addressRange } from '../../base/address-range.ts';
-import { assert } from '../../base/assert.ts';
-import { superUsersIn } from '../../core/metadata/broker-access-configs.ts';
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
-import type { MetadataView } from '../../host/quorum/metadata-view.ts';
-import type { Audit } from '../../port/audit.ts';
+import { addressRange } from '../../../common/base/address-range.ts';
+import { assert } from '../../../common/base/assert.ts';
+import { superUsersIn } from '../../core/config/tables/broker-access-configs.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import type { MetadataView } from '../../host/metadata/metadata-view.ts';
+import type { Audit } from '../../../common/port/audit.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import { clusterResourceName, resourceTypeCode } from '../../protocol/acl-codes.ts';
+import { clusterResourceName, resourceTypeCode } from '../../../common/protocol/acl-codes.ts';
 import { operationBits } from '../api/authorized-operations.ts';
-import type { AnyRoute, RouteGuard } from '../api/route.ts';
+import type { AnyRoute, RouteGuard } from '../route.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import { AuditLog } from './audit-log.ts';
 import { type AccessPolicy, DecisionCache } from './decision-cache.ts';

@@ -1,29 +1,38 @@
 // Guards of the APIs that change the cluster as a whole. Each change goes to the audit log.
 
-import { aclText, namedAcl } from '../../protocol/acl.ts';
-import { clusterResourceName, type CodedAcl } from '../../protocol/acl-codes.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { aclText, namedAcl } from '../../../common/protocol/acl.ts';
+import { clusterResourceName, type CodedAcl } from '../../../common/protocol/acl-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from '../../protocol/generated/alter-client-quotas.ts';
+} from '../../../common/protocol/generated/alter-client-quotas.ts';
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from '../../protocol/generated/alter-partition-reassignments.ts';
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import type {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from '../../protocol/generated/alter-user-scram-credentials.ts';
-import type { CreateAclsRequest, CreateAclsResponse } from '../../protocol/generated/create-acls.ts';
-import type { DeleteAclsRequest, DeleteAclsResponse } from '../../protocol/generated/delete-acls.ts';
-import type { ElectLeadersRequest, ElectLeadersResponse } from '../../protocol/generated/elect-leaders.ts';
+} from '../../../common/protocol/generated/alter-user-scram-credentials.ts';
+import type {
+  CreateAclsRequest,
+  CreateAclsResponse,
+} from '../../../common/protocol/generated/create-acls.ts';
+import type {
+  DeleteAclsRequest,
+  DeleteAclsResponse,
+} from '../../../common/protocol/generated/delete-acls.ts';
+import type {
+  ElectLeadersRequest,
+  ElectLeadersResponse,
+} from '../../../common/protocol/generated/elect-leaders.ts';
 import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from '../../protocol/generated/update-features.ts';
+} from '../../../common/protocol/generated/update-features.ts';
 import type { Access } from './access.ts';
-import { aclOf } from '../api/create-acls.ts';
+import { aclOf } from '../api/security/create-acls.ts';
 import { after, type Guard, onCluster, succeeded } from './guard.ts';
 
 /** For an API that needs Alter and has one error code. `contentOf` returns undefined for a request that changes nothing. */

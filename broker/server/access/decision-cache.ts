@@ -1,8 +1,8 @@
 // Remembers the decisions for each connection, until the access rules change. So the number of rules does not matter for requests that
 // repeat, like Produce and Fetch. When the cache is full, it starts again empty.
 
-import { addressRange } from '../../base/address-range.ts';
-import { type Principal, principalText } from '../../base/principal.ts';
+import { addressRange } from '../../../common/base/address-range.ts';
+import { type Principal, principalText } from '../../../common/base/principal.ts';
 import type { AclsImage } from '../../core/metadata/acls.ts';
 import { topicNameLengthMax } from '../../core/metadata/topic-name.ts';
 import { accessDecisionsMax } from '../../limits.ts';
@@ -11,7 +11,7 @@ import {
   type AclResourceType,
   operationCode,
   resourceTypeCode,
-} from '../../protocol/acl-codes.ts';
+} from '../../../common/protocol/acl-codes.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import { allOperations, allowedOperations, mayWriteSomeTopic, type RightsHolder } from './rights.ts';
 

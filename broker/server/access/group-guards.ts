@@ -1,39 +1,54 @@
 // Guards of the APIs for groups and their offsets.
 
-import { errorCode } from '../../protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type ConsumerGroupDescribeRequest,
   type ConsumerGroupDescribeResponse,
   consumerGroupDescribeResponseGroup,
-} from '../../protocol/generated/consumer-group-describe.ts';
+} from '../../../common/protocol/generated/consumer-group-describe.ts';
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../protocol/generated/consumer-group-heartbeat.ts';
-import type { DeleteGroupsRequest, DeleteGroupsResponse } from '../../protocol/generated/delete-groups.ts';
+} from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
+import type {
+  DeleteGroupsRequest,
+  DeleteGroupsResponse,
+} from '../../../common/protocol/generated/delete-groups.ts';
 import type {
   DescribeGroupRetentionRequest,
   DescribeGroupRetentionResponse,
-} from '../../protocol/generated/describe-group-retention.ts';
+} from '../../../common/protocol/generated/describe-group-retention.ts';
 import type {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
-} from '../../protocol/generated/describe-groups.ts';
+} from '../../../common/protocol/generated/describe-groups.ts';
 import type {
   DescribeTopicReadersRequest,
   DescribeTopicReadersResponse,
-} from '../../protocol/generated/describe-topic-readers.ts';
+} from '../../../common/protocol/generated/describe-topic-readers.ts';
 import type {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from '../../protocol/generated/find-coordinator.ts';
-import type { ListGroupsRequest, ListGroupsResponse } from '../../protocol/generated/list-groups.ts';
-import type { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/generated/offset-commit.ts';
-import type { OffsetDeleteRequest, OffsetDeleteResponse } from '../../protocol/generated/offset-delete.ts';
-import type { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/generated/offset-fetch.ts';
-import { severalKeysVersion } from '../api/find-coordinator.ts';
-import { topicIdsVersion } from '../api/group-dependencies.ts';
-import { severalGroupsVersion, withoutOffset } from '../api/offset-fetch.ts';
+} from '../../../common/protocol/generated/find-coordinator.ts';
+import type {
+  ListGroupsRequest,
+  ListGroupsResponse,
+} from '../../../common/protocol/generated/list-groups.ts';
+import type {
+  OffsetCommitRequest,
+  OffsetCommitResponse,
+} from '../../../common/protocol/generated/offset-commit.ts';
+import type {
+  OffsetDeleteRequest,
+  OffsetDeleteResponse,
+} from '../../../common/protocol/generated/offset-delete.ts';
+import type {
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+} from '../../../common/protocol/generated/offset-fetch.ts';
+import { severalKeysVersion } from '../api/groups/find-coordinator.ts';
+import { topicIdsVersion } from '../api/groups/group-dependencies.ts';
+import { severalGroupsVersion, withoutOffset } from '../api/groups/offset-fetch.ts';
 import {
   after,
   type Checker,

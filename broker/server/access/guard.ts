@@ -3,10 +3,10 @@
 //
 // This file has the parts from which guards are built.
 
-import type { TopicId } from '../../base/brand.ts';
-import type { AclOperation, AclResourceType } from '../../protocol/acl-codes.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import type { Answer } from '../api/route.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import type { AclOperation, AclResourceType } from '../../../common/protocol/acl-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { Answer } from '../route.ts';
 import type { GuardedCall } from './guarded-call.ts';
 
 export type Guard<Request, Response> = (

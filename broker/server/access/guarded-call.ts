@@ -2,9 +2,13 @@
 
 import type { AclsImage } from '../../core/metadata/acls.ts';
 import { emptyImage, type MetadataImage } from '../../core/metadata/image.ts';
-import type { Audit, AuditEvent } from '../../port/audit.ts';
-import { type AclOperation, type AclResourceType, clusterResourceName } from '../../protocol/acl-codes.ts';
-import type { Answer, Route } from '../api/route.ts';
+import type { Audit, AuditEvent } from '../../../common/port/audit.ts';
+import {
+  type AclOperation,
+  type AclResourceType,
+  clusterResourceName,
+} from '../../../common/protocol/acl-codes.ts';
+import type { Answer, Route } from '../route.ts';
 import type { RequestContext } from '../request-context.ts';
 import type { Access } from './access.ts';
 import type { ConnectionRights } from './decision-cache.ts';

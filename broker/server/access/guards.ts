@@ -1,5 +1,5 @@
 // The guard of each API, by its name. With an authorizer, a route without an entry here stops the start of the broker, and
-// test/access/coverage.test.ts fails.
+// test/sim/access/coverage.test.ts fails.
 
 import * as cluster from './cluster-guards.ts';
 import * as groups from './group-guards.ts';

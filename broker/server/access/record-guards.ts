@@ -1,21 +1,27 @@
 // Guards of the APIs that write and read records. The handlers of Produce and Fetch check topics themselves. A topic id may become known
 // while a request waits, and a fetch session has partitions that its requests do not name.
 
-import { isTransactional } from '../../host/replication/transactional-batches.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import type { DeleteRecordsRequest, DeleteRecordsResponse } from '../../protocol/generated/delete-records.ts';
+import { isTransactional } from '../../host/replication/append/transactional-batches.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type {
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+} from '../../../common/protocol/generated/delete-records.ts';
 import type {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from '../../protocol/generated/describe-producers.ts';
-import type { FetchRequest, FetchResponse } from '../../protocol/generated/fetch.ts';
-import type { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
+} from '../../../common/protocol/generated/describe-producers.ts';
+import type { FetchRequest, FetchResponse } from '../../../common/protocol/generated/fetch.ts';
+import type {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../common/protocol/generated/list-offsets.ts';
 import type {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from '../../protocol/generated/offset-for-leader-epoch.ts';
-import type { ProduceRequest, ProduceResponse } from '../../protocol/generated/produce.ts';
-import { failedPartitions, followerOf } from '../api/fetch.ts';
+} from '../../../common/protocol/generated/offset-for-leader-epoch.ts';
+import type { ProduceRequest, ProduceResponse } from '../../../common/protocol/generated/produce.ts';
+import { failedPartitions, followerOf } from '../api/fetch/fetch.ts';
 import { after, denial, each, type Guard, succeeded, whole } from './guard.ts';
 
 /** The batches tell whether a request is transactional. A forged one would leave out its transactional id (CVE-2018-17196). */

@@ -1,11 +1,11 @@
-/** Compares the indexed search for rules with one that reads all rules. test/access compares the decisions with Apache Kafka. */
+/** Compares the indexed search for rules with one that reads all rules. test/sim/access compares the decisions with Apache Kafka. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Uuid } from '../../base/brand.ts';
-import { Prng } from '../../base/prng.ts';
+import type { Uuid } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
 import { type AclsImage, emptyAcls, withAcl, withoutAcl } from '../../core/metadata/acls.ts';
-import { type Acl, codedAcl } from '../../protocol/acl.ts';
-import { resourceTypeCode } from '../../protocol/acl-codes.ts';
+import { type Acl, codedAcl } from '../../../common/protocol/acl.ts';
+import { resourceTypeCode } from '../../../common/protocol/acl-codes.ts';
 import { operationBits } from '../api/authorized-operations.ts';
 import { allowedOperations, mayWriteSomeTopic, type RightsHolder } from './rights.ts';
 

@@ -6,7 +6,7 @@
 //      nothing else.
 //   4. Everything else is denied. But with `allow.everyone.if.no.acl.found`, a resource is open while no rule of anybody applies to it.
 
-import { addressRange, isInRange } from '../../base/address-range.ts';
+import { addressRange, isInRange } from '../../../common/base/address-range.ts';
 import { type AclsImage, patternKey } from '../../core/metadata/acls.ts';
 import {
   type CodedAcl,
@@ -15,7 +15,7 @@ import {
   permissionCode,
   resourceTypeCode,
   wildcard,
-} from '../../protocol/acl-codes.ts';
+} from '../../../common/protocol/acl-codes.ts';
 import { operationBits } from '../api/authorized-operations.ts';
 
 export const allOperations = -1;

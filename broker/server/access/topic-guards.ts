@@ -1,26 +1,38 @@
 // Guards of the APIs that create, change and delete topics, and of those for configurations. Each change goes to the audit log.
 
-import { zeroUuid } from '../../base/uuid.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
 import { configResourceType } from '../../core/metadata/configs.ts';
-import type { AclOperation } from '../../protocol/acl-codes.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import type { AlterConfigsRequest, AlterConfigsResponse } from '../../protocol/generated/alter-configs.ts';
+import type { AclOperation } from '../../../common/protocol/acl-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type {
+  AlterConfigsRequest,
+  AlterConfigsResponse,
+} from '../../../common/protocol/generated/alter-configs.ts';
 import type {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from '../../protocol/generated/create-partitions.ts';
-import type { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/generated/create-topics.ts';
-import type { DeleteTopicsRequest, DeleteTopicsResponse } from '../../protocol/generated/delete-topics.ts';
+} from '../../../common/protocol/generated/create-partitions.ts';
+import type {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+} from '../../../common/protocol/generated/create-topics.ts';
+import type {
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
+} from '../../../common/protocol/generated/delete-topics.ts';
 import type {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from '../../protocol/generated/describe-configs.ts';
-import type { DescribeFoldsRequest, DescribeFoldsResponse } from '../../protocol/generated/describe-folds.ts';
+} from '../../../common/protocol/generated/describe-configs.ts';
+import type {
+  DescribeFoldsRequest,
+  DescribeFoldsResponse,
+} from '../../../common/protocol/generated/describe-folds.ts';
 import type {
   FoldPartitionsRequest,
   FoldPartitionsResponse,
-} from '../../protocol/generated/fold-partitions.ts';
-import { deletionByIdVersion } from '../api/delete-topics.ts';
+} from '../../../common/protocol/generated/fold-partitions.ts';
+import { deletionByIdVersion } from '../api/topics/delete-topics.ts';
 import { after, type Checker, type Denial, denial, each, type Guard, succeeded, whole } from './guard.ts';
 
 export const createTopics: Guard<CreateTopicsRequest, CreateTopicsResponse> = after(

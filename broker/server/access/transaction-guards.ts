@@ -1,39 +1,39 @@
 // Guards of the APIs for producer ids and transactions.
 
 import { isInternalTopic } from '../../core/metadata/topic-name.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
-} from '../../protocol/generated/add-offsets-to-txn.ts';
+} from '../../../common/protocol/generated/add-offsets-to-txn.ts';
 import {
   type AddPartitionsToTxnRequest,
   type AddPartitionsToTxnResponse,
   addPartitionsToTxnResponse,
-} from '../../protocol/generated/add-partitions-to-txn.ts';
+} from '../../../common/protocol/generated/add-partitions-to-txn.ts';
 import type {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-} from '../../protocol/generated/describe-transactions.ts';
+} from '../../../common/protocol/generated/describe-transactions.ts';
 import type {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from '../../protocol/generated/init-producer-id.ts';
+} from '../../../common/protocol/generated/init-producer-id.ts';
 import type {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from '../../protocol/generated/list-transactions.ts';
+} from '../../../common/protocol/generated/list-transactions.ts';
 import type {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from '../../protocol/generated/txn-offset-commit.ts';
+} from '../../../common/protocol/generated/txn-offset-commit.ts';
 import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from '../../protocol/generated/write-txn-markers.ts';
-import { severalTransactionsVersion } from '../api/add-partitions-to-txn.ts';
-import { hasPartition } from '../api/group-dependencies.ts';
-import { txnTopicIdsVersion } from '../api/txn-offset-commit.ts';
+} from '../../../common/protocol/generated/write-txn-markers.ts';
+import { severalTransactionsVersion } from '../api/transactions/add-partitions-to-txn.ts';
+import { hasPartition } from '../api/groups/group-dependencies.ts';
+import { txnTopicIdsVersion } from '../api/groups/txn-offset-commit.ts';
 import {
   after,
   denial,

@@ -1,15 +1,15 @@
 // Dependencies of the admin APIs. Each API takes only those that it needs.
 
-import type { BrokerId } from '../../base/brand.ts';
-import type { ConfigCache } from '../../core/metadata/config-cache.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { ConfigCache } from '../../core/config/config-cache.ts';
 import type { ConfigValues } from '../../core/metadata/configs.ts';
-import { type ControllerGate, ProposalError } from '../../host/quorum/controller-gate.ts';
-import type { MetadataView } from '../../host/quorum/metadata-view.ts';
-import { refusalCode } from '../../host/quorum/proposal-codes.ts';
-import type { Cryptography } from '../../port/cryptography.ts';
-import type { Logger } from '../../port/logger.ts';
-import type { Random } from '../../port/random.ts';
-import type { ErrorCode } from '../../protocol/error-codes.ts';
+import { type ControllerGate, ProposalError } from '../../host/controller/controller-gate.ts';
+import type { MetadataView } from '../../host/metadata/metadata-view.ts';
+import { refusalCode } from '../../host/controller/proposal-codes.ts';
+import type { Cryptography } from '../../../common/port/cryptography.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Random } from '../../../common/port/random.ts';
+import type { ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 
 export interface AdminDependencies {

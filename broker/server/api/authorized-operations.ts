@@ -1,7 +1,7 @@
 // The operations that a client may perform on a topic, a group or the cluster, as a bit set (KIP-430). The position of a bit is the
 // number of the operation. Without an authorizer, clients may perform all operations.
 
-import { type AclOperation, clusterResourceName, operationCode } from '../../protocol/acl-codes.ts';
+import { type AclOperation, clusterResourceName, operationCode } from '../../../common/protocol/acl-codes.ts';
 import type { Access } from '../access/access.ts';
 
 /** Value of the field when the request does not ask for authorized operations. */

@@ -3,7 +3,7 @@
 
 import type { BrokersImage } from '../../core/metadata/brokers.ts';
 import type { HostedTopic } from '../../host/replication/replica-manager.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 
 export interface CurrentLeader {
   readonly leaderId: number;

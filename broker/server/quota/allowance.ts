@@ -1,6 +1,6 @@
 // A token bucket that may go into debt: work is done first and paid for by a pause afterwards. It starts full.
 
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
 
 export interface AllowanceTerms {
   readonly perSecond: number;

@@ -2,9 +2,9 @@
 // references per request.
 
 import { type QuotaKey, quotaKey } from '../../core/metadata/client-quotas.ts';
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { Clock } from '../../port/clock.ts';
+import type { Clock } from '../../../common/port/clock.ts';
 import type { RequestContext } from '../request-context.ts';
 import { type QuotaAccount, QuotaLedger } from './quota-ledger.ts';
 

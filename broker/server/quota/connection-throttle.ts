@@ -4,12 +4,12 @@
 // - A new connection does not escape a debt: its first Produce or Fetch request waits until the debt is repaid.
 // - A pause ends within a second when its quota changes.
 
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
-import { apiKey } from '../../protocol/api-keys.ts';
-import type { FetchRequest, FetchResponse } from '../../protocol/generated/fetch.ts';
-import type { InFlightRequest } from '../in-flight-request.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import { apiKey } from '../../../common/protocol/api-keys.ts';
+import type { FetchRequest, FetchResponse } from '../../../common/protocol/generated/fetch.ts';
+import type { InFlightRequest } from '../connection/in-flight-request.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import type { ClientQuotas } from './client-quotas.ts';
 import { isExempt } from './exempt-requests.ts';

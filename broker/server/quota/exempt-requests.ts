@@ -1,16 +1,16 @@
 // The requests that no client quota counts. Brokers must replicate and end transactions whatever the default quotas are.
 
-import { apiKey } from '../../protocol/api-keys.ts';
-import { announceChangesApi } from '../../protocol/generated/announce-changes.ts';
-import { appendFoldedApi } from '../../protocol/generated/append-folded.ts';
-import { describeBacklogsApi } from '../../protocol/generated/describe-backlogs.ts';
-import { describeCompactionApi } from '../../protocol/generated/describe-compaction.ts';
-import { fetchFoldedApi } from '../../protocol/generated/fetch-folded.ts';
-import type { FetchRequest } from '../../protocol/generated/fetch.ts';
-import type { OffsetForLeaderEpochRequest } from '../../protocol/generated/offset-for-leader-epoch.ts';
-import { returnProducersApi } from '../../protocol/generated/return-producers.ts';
-import { surveyFoldApi } from '../../protocol/generated/survey-fold.ts';
-import type { InFlightRequest } from '../in-flight-request.ts';
+import { apiKey } from '../../../common/protocol/api-keys.ts';
+import { announceChangesApi } from '../../../common/protocol/generated/announce-changes.ts';
+import { appendFoldedApi } from '../../../common/protocol/generated/append-folded.ts';
+import { describeBacklogsApi } from '../../../common/protocol/generated/describe-backlogs.ts';
+import { describeCompactionApi } from '../../../common/protocol/generated/describe-compaction.ts';
+import { fetchFoldedApi } from '../../../common/protocol/generated/fetch-folded.ts';
+import type { FetchRequest } from '../../../common/protocol/generated/fetch.ts';
+import type { OffsetForLeaderEpochRequest } from '../../../common/protocol/generated/offset-for-leader-epoch.ts';
+import { returnProducersApi } from '../../../common/protocol/generated/return-producers.ts';
+import { surveyFoldApi } from '../../../common/protocol/generated/survey-fold.ts';
+import type { InFlightRequest } from '../connection/in-flight-request.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 
 /** These come before the client is known. One flood of them would otherwise delay the logins of everybody. */

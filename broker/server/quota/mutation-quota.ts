@@ -3,13 +3,13 @@
 // THROTTLING_QUOTA_EXCEEDED. Old versions do not know this error: they are executed, and only get the throttle time.
 
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { apiKey } from '../../protocol/api-keys.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
-import type { CreatePartitionsRequest } from '../../protocol/generated/create-partitions.ts';
-import type { CreateTopicsRequest } from '../../protocol/generated/create-topics.ts';
-import type { DeleteTopicsRequest } from '../../protocol/generated/delete-topics.ts';
+import { apiKey } from '../../../common/protocol/api-keys.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { CreatePartitionsRequest } from '../../../common/protocol/generated/create-partitions.ts';
+import type { CreateTopicsRequest } from '../../../common/protocol/generated/create-topics.ts';
+import type { DeleteTopicsRequest } from '../../../common/protocol/generated/delete-topics.ts';
 import type { AdminDependencies } from '../api/admin-dependencies.ts';
-import type { AnyRoute } from '../api/route.ts';
+import type { AnyRoute } from '../route.ts';
 import type { RequestContext } from '../request-context.ts';
 import type { QuotaAccount } from './quota-ledger.ts';
 import type { ClientQuotas } from './client-quotas.ts';

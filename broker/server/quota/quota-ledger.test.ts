@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type MonotonicMs, offset } from '../../base/brand.ts';
+import { type MonotonicMs, offset } from '../../../common/base/brand.ts';
 import { type QuotaEntity, quotaKey } from '../../core/metadata/client-quotas.ts';
 import { MetadataDelta } from '../../core/metadata/delta.ts';
 import { emptyImage } from '../../core/metadata/image.ts';

@@ -2,8 +2,8 @@
 //
 // Clients choose their ids, so the accounts are limited. When all are in use, further clients with the same quota share one account.
 
-import type { MonotonicMs } from '../../base/brand.ts';
-import { addressBytes, addressText } from '../../base/host-address.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import { addressBytes, addressText } from '../../../common/base/host-address.ts';
 import {
   nameIn,
   type QuotaKey,

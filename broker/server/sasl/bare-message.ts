@@ -1,12 +1,15 @@
 // After version 0 of SaslHandshake, the messages of a mechanism are frames without headers, in both directions. They run as
 // SaslAuthenticate requests. A failure has no response: the connection only closes.
 
-import type { MonotonicMs } from '../../base/brand.ts';
-import type { Frame } from '../../peer/frame-assembler.ts';
-import { saslAuthenticateApi, saslAuthenticateRequest } from '../../protocol/generated/sasl-authenticate.ts';
-import { route } from '../api/route.ts';
-import { saslAuthenticate } from '../api/sasl-authenticate.ts';
-import { InFlightRequest } from '../in-flight-request.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import type { Frame } from '../../../common/peer/frame-assembler.ts';
+import {
+  saslAuthenticateApi,
+  saslAuthenticateRequest,
+} from '../../../common/protocol/generated/sasl-authenticate.ts';
+import { route } from '../route.ts';
+import { saslAuthenticate } from '../api/security/sasl-authenticate.ts';
+import { InFlightRequest } from '../connection/in-flight-request.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 
 export function bareMessage(

@@ -1,23 +1,27 @@
 // Builds the mechanisms of a SASL listener from its settings, once at the start. A setting that would let nobody or everybody in
 // ends the start.
 
-import type { BrokerConfig } from '../../core/metadata/config-tables.ts';
-import { effectiveBrokerConfig, noConfigLayers } from '../../core/metadata/effective-config.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import { effectiveBrokerConfig, noConfigLayers } from '../../core/config/effective-config.ts';
 import type { KeyedRecords } from '../../core/metadata/keyed-records.ts';
 import { loginLimits } from '../../limits.ts';
-import { ReceiveBudget } from '../../peer/receive-budget.ts';
-import { idleOptions, jaasOptions, tlsOptionsIn } from '../../peer/sasl/jaas.ts';
+import { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
+import { idleOptions, jaasOptions, tlsOptionsIn } from '../../../common/peer/sasl/jaas.ts';
 import {
   mechanismNamed,
   type SaslMechanism,
   SaslSettingsError,
   settingsOfMechanism,
-} from '../../peer/sasl/mechanisms.ts';
-import { saltPassword } from '../../peer/sasl/scram.ts';
-import { TokenError, type TokenRules } from '../../port/tokens.ts';
+} from '../../../common/peer/sasl/mechanisms.ts';
+import { saltPassword } from '../../../common/peer/sasl/scram.ts';
+import { TokenError, type TokenRules } from '../../../common/port/tokens.ts';
 import type { BrokerPorts } from '../../ports.ts';
-import { scramCredential, type ScramMechanism, scramMechanisms } from '../../protocol/scram-credential.ts';
-import type { SaslListener } from '../sasl-session.ts';
+import {
+  scramCredential,
+  type ScramMechanism,
+  scramMechanisms,
+} from '../../../common/protocol/scram-credential.ts';
+import type { SaslListener } from '../connection/sasl-session.ts';
 import type { Exchange } from './exchange.ts';
 import { oauthbearerExchange } from './oauthbearer.ts';
 import { plainExchange } from './plain.ts';

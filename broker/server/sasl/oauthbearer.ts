@@ -1,7 +1,7 @@
 // OAUTHBEARER (RFC 7628, KIP-255) with signed tokens (KIP-768). Extensions (KIP-342) are ignored.
 
-import { unescapedName } from '../../peer/sasl/scram.ts';
-import { TokenError, type TokenVerifier } from '../../port/tokens.ts';
+import { unescapedName } from '../../../common/peer/sasl/scram.ts';
+import { TokenError, type TokenVerifier } from '../../../common/port/tokens.ts';
 import { type Exchange, otherIdentity, refused, type Verdict } from './exchange.ts';
 
 export function oauthbearerExchange(verify: TokenVerifier): Exchange {

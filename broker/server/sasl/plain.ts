@@ -1,7 +1,7 @@
 // PLAIN (RFC 4616), with the users in the JAAS line of the listener. An unknown user causes the same work as a wrong password.
 
-import { utf8Of } from '../../peer/sasl/text.ts';
-import type { Cryptography } from '../../port/cryptography.ts';
+import { utf8Of } from '../../../common/peer/sasl/text.ts';
+import type { Cryptography } from '../../../common/port/cryptography.ts';
 import { type Exchange, otherIdentity, refused, wrongCredentials } from './exchange.ts';
 
 export function plainExchange(cryptography: Cryptography, passwords: ReadonlyMap<string, string>): Exchange {

@@ -9,11 +9,11 @@ import {
   scramCredentialIn,
   scramCredentialsIn,
 } from '../../core/metadata/keyed-records.ts';
-import { wordOf } from '../../peer/sasl/scram.ts';
-import { textOf, utf8Of } from '../../peer/sasl/text.ts';
-import type { Cryptography } from '../../port/cryptography.ts';
-import type { UserScramCredentialRecord } from '../../protocol/generated/record/user-scram-credential-record.ts';
-import { scramIterationsMin, type ScramMechanism } from '../../protocol/scram-credential.ts';
+import { wordOf } from '../../../common/peer/sasl/scram.ts';
+import { textOf, utf8Of } from '../../../common/peer/sasl/text.ts';
+import type { Cryptography } from '../../../common/port/cryptography.ts';
+import type { UserScramCredentialRecord } from '../../../common/protocol/generated/record/user-scram-credential-record.ts';
+import { scramIterationsMin, type ScramMechanism } from '../../../common/protocol/scram-credential.ts';
 
 export interface ScramUsersOptions {
   readonly cryptography: Cryptography;

@@ -1,10 +1,10 @@
 // SCRAM (RFC 5802) without channel binding. An unknown user gets a challenge like any other, and fails at the same step as a wrong
 // password. The server computes only a few hashes; the slow one is the work of the client.
 
-import { exclusiveOr, randomWord, unescapedName } from '../../peer/sasl/scram.ts';
-import { base64Of, bytesOfBase64, utf8Of } from '../../peer/sasl/text.ts';
-import type { Cryptography } from '../../port/cryptography.ts';
-import { scramIterationsMin, type ScramMechanism } from '../../protocol/scram-credential.ts';
+import { exclusiveOr, randomWord, unescapedName } from '../../../common/peer/sasl/scram.ts';
+import { base64Of, bytesOfBase64, utf8Of } from '../../../common/peer/sasl/text.ts';
+import type { Cryptography } from '../../../common/port/cryptography.ts';
+import { scramIterationsMin, type ScramMechanism } from '../../../common/protocol/scram-credential.ts';
 import { type Exchange, otherIdentity, refused, type Verdict, wrongCredentials } from './exchange.ts';
 import type { ScramUsers } from './scram-users.ts';
 

@@ -8,27 +8,27 @@
 // A login must end within `loginMsMax`. After its lifetime, a session only allows a new login. None of the three APIs overlaps, so
 // the state is up to date when the next frame is decoded.
 
-import type { MonotonicMs } from '../../base/brand.ts';
-import { userPrincipal } from '../../base/principal.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import { userPrincipal } from '../../../common/base/principal.ts';
 import { loginLimits } from '../../limits.ts';
-import type { Frame } from '../../peer/frame-assembler.ts';
-import { textOf, utf8Of } from '../../peer/sasl/text.ts';
-import type { Clock } from '../../port/clock.ts';
-import type { TimerHandle, Timers } from '../../port/timers.ts';
-import { apiKey } from '../../protocol/api-keys.ts';
-import { errorCode } from '../../protocol/error-codes.ts';
+import type { Frame } from '../../../common/peer/frame-assembler.ts';
+import { textOf, utf8Of } from '../../../common/peer/sasl/text.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+import { apiKey } from '../../../common/protocol/api-keys.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type SaslAuthenticateResponse,
   saslAuthenticateResponse,
-} from '../../protocol/generated/sasl-authenticate.ts';
+} from '../../../common/protocol/generated/sasl-authenticate.ts';
 import {
   type SaslHandshakeResponse,
   saslHandshakeResponse,
-} from '../../protocol/generated/sasl-handshake.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
-import type { InFlightRequest } from '../in-flight-request.ts';
+} from '../../../common/protocol/generated/sasl-handshake.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import type { InFlightRequest } from '../connection/in-flight-request.ts';
 import type { LoginResult } from '../request-observer.ts';
-import type { AuthenticatedConnection, SaslSession, SessionServices } from '../sasl-session.ts';
+import type { AuthenticatedConnection, SaslSession, SessionServices } from '../connection/sasl-session.ts';
 import { bareMessage } from './bare-message.ts';
 import { type AcceptedLogin, type Exchange, refused, type RefusedLogin, type Verdict } from './exchange.ts';
 

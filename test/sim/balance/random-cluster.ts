@@ -3,11 +3,11 @@
 
 import assert from 'node:assert/strict';
 
-import type { BrokerId } from '../../../broker/base/brand.ts';
-import { expectedBrokers, isDraining } from '../../../broker/core/metadata/broker-marks.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { expectedBrokers, isDraining } from '../../../broker/core/config/broker-marks.ts';
 import { noLeader } from '../../../broker/core/metadata/partition-image.ts';
 import type { BalancePlan } from '../../../broker/core/balance/balance-planner.ts';
-import { BalancedCluster, idOf } from '../../metadata/balanced-cluster.ts';
+import { BalancedCluster, idOf } from '../metadata/balanced-cluster.ts';
 
 const minute = 60_000;
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { RandomCluster } from './random-cluster.ts';
 
 const seeds = countOfRun('CAUDAL_SEEDS', 100);

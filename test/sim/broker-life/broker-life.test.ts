@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { run } from './life-under-faults.ts';
 
 const seeds = countOfRun('CAUDAL_SEEDS', 10);

@@ -5,17 +5,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { ConnectError } from '../../../broker/port/network.ts';
-import { PeerError } from '../../../broker/peer/peer-connection.ts';
-import { PeerPool } from '../../../broker/peer/peer-pool.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { ConnectError } from '../../../common/port/network.ts';
+import { PeerError } from '../../../common/peer/peer-connection.ts';
+import { PeerPool } from '../../../common/peer/peer-pool.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   createTopicsApi,
   createTopicsRequest,
   createTopicsRequestTopic,
-} from '../../../broker/protocol/generated/create-topics.ts';
-import { seedOfRun } from '../../env/seed.ts';
-import { SimWorld } from '../sim-world.ts';
+} from '../../../common/protocol/generated/create-topics.ts';
+import { seedOfRun } from '../../support/seed.ts';
+import { SimWorld } from '../world/sim-world.ts';
 import { clientPort } from './node-process.ts';
 import { QuorumBroker } from './quorum-broker.ts';
 

@@ -1,12 +1,12 @@
 /** The leaders of a simulated cluster take active replicas back into the ISR at once, as if they had caught up. */
-import type { BrokerId } from '../../../broker/base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
-import { type ControllerGate, ProposalError } from '../../../broker/host/quorum/controller-gate.ts';
+import { type ControllerGate, ProposalError } from '../../../broker/host/controller/controller-gate.ts';
 import {
   alterPartitionRequest,
   alterPartitionRequestPartition,
   type AlterPartitionRequestTopic,
-} from '../../../broker/protocol/generated/alter-partition.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
 
 export async function restoreIsr(
   self: BrokerId,

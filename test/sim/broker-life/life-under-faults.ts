@@ -7,17 +7,17 @@
  * - A broker that stops cleanly leads nothing that another one could lead.
  * - In the end, all brokers are active and in sync.
  */
-import { ConnectError } from '../../../broker/port/network.ts';
-import { PeerError } from '../../../broker/peer/peer-connection.ts';
-import { PeerPool } from '../../../broker/peer/peer-pool.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import { ConnectError } from '../../../common/port/network.ts';
+import { PeerError } from '../../../common/peer/peer-connection.ts';
+import { PeerPool } from '../../../common/peer/peer-pool.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   createTopicsApi,
   createTopicsRequest,
   createTopicsRequestTopic,
-} from '../../../broker/protocol/generated/create-topics.ts';
-import { Violation } from '../../env/violation.ts';
-import { SimWorld } from '../sim-world.ts';
+} from '../../../common/protocol/generated/create-topics.ts';
+import { Violation } from '../../support/violation.ts';
+import { SimWorld } from '../world/sim-world.ts';
 import { clientPort } from './node-process.ts';
 import { harmlessSilenceMs, SharedMetadata } from './shared-metadata.ts';
 import { SimNode } from './sim-node.ts';

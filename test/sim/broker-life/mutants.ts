@@ -1,8 +1,8 @@
 /** Bugs that are planted between brokers and controller to test that the simulation finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
-const sessions = 'broker/host/quorum/broker-sessions.ts';
-const life = 'broker/host/quorum/broker-lifecycle.ts';
+const sessions = 'broker/host/membership/broker-sessions.ts';
+const life = 'broker/host/membership/broker-lifecycle.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
@@ -66,14 +66,14 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a request is answered before this broker has the new metadata',
-    file: 'broker/server/forwarding.ts',
+    file: 'broker/server/cluster/forwarding.ts',
     find: 'await arrival.until((image) => image.lastContainedOffset >= metadataOffset);',
     replace: '',
     expects: /does not know the topic that it has created/,
   },
   {
     name: 'a request that may have been executed is sent again',
-    file: 'broker/server/forwarding.ts',
+    file: 'broker/server/cluster/forwarding.ts',
     find: 'isRepeatable = false',
     replace: 'isRepeatable = true',
     expects: /was created twice/,

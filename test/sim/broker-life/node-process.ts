@@ -2,24 +2,24 @@
  * The process of a simulated broker, as far as the controller knows it: its life, its way to the controller, and the requests of clients and
  * other nodes. It stores no records.
  */
-import type { BrokerId, Uuid } from '../../../broker/base/brand.ts';
-import { ChunkPool } from '../../../broker/base/chunk.ts';
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
+import { ChunkPool } from '../../../common/base/chunk.ts';
 import { loadConfig, type LoadedConfig } from '../../../broker/config.ts';
-import { ConfigCache } from '../../../broker/core/metadata/config-cache.ts';
-import type { ActiveController } from '../../../broker/host/quorum/active-controller.ts';
-import { BrokerLifecycle } from '../../../broker/host/quorum/broker-lifecycle.ts';
-import { ClusterController } from '../../../broker/host/quorum/cluster-controller.ts';
-import type { ControllerGate } from '../../../broker/host/quorum/controller-gate.ts';
-import type { MetadataView } from '../../../broker/host/quorum/metadata-view.ts';
-import { alwaysAdmit } from '../../../broker/server/admission.ts';
+import { ConfigCache } from '../../../broker/core/config/config-cache.ts';
+import type { ActiveController } from '../../../broker/host/controller/active-controller.ts';
+import { BrokerLifecycle } from '../../../broker/host/membership/broker-lifecycle.ts';
+import { ClusterController } from '../../../broker/host/controller/cluster-controller.ts';
+import type { ControllerGate } from '../../../broker/host/controller/controller-gate.ts';
+import type { MetadataView } from '../../../broker/host/metadata/metadata-view.ts';
+import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
 import type { AdminDependencies } from '../../../broker/server/api/admin-dependencies.ts';
-import type { AnyRoute } from '../../../broker/server/api/route.ts';
-import { clusterCommandRoutes } from '../../../broker/server/command-routes.ts';
-import { controllerRoutes } from '../../../broker/server/controller-routes.ts';
-import { forwarded } from '../../../broker/server/forwarding.ts';
+import type { AnyRoute } from '../../../broker/server/route.ts';
+import { clusterCommandRoutes } from '../../../broker/server/cluster/command-routes.ts';
+import { controllerRoutes } from '../../../broker/server/cluster/controller-routes.ts';
+import { forwarded } from '../../../broker/server/cluster/forwarding.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
 import { noObserver } from '../../../broker/server/request-observer.ts';
-import type { SimMachine } from '../sim-machine.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
 
 export const clusterId = 'the-cluster';
 export const clientPort = 9092;

@@ -1,14 +1,14 @@
 /** A simulated broker that takes part in a real metadata quorum, over Kafka's protocol. Broker 1 founds the quorum. */
-import { brokerId, type BrokerId } from '../../../broker/base/brand.ts';
+import { brokerId, type BrokerId } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
-import { QuorumMetadata } from '../../../broker/host/quorum/quorum-metadata.ts';
-import { VoterRequests } from '../../../broker/host/quorum/voter-requests.ts';
-import { VoterUpkeep } from '../../../broker/host/quorum/voter-upkeep.ts';
-import { quorumRoutes } from '../../../broker/server/quorum-routes.ts';
-import { voterRoutes } from '../../../broker/server/voter-routes.ts';
-import { withPowerCutAsIoError } from '../../metadata/dead-disk.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { QuorumMetadata } from '../../../broker/host/metadata/quorum-metadata.ts';
+import { VoterRequests } from '../../../broker/host/raft/voter-requests.ts';
+import { VoterUpkeep } from '../../../broker/host/raft/voter-upkeep.ts';
+import { quorumRoutes } from '../../../broker/server/cluster/quorum-routes.ts';
+import { voterRoutes } from '../../../broker/server/cluster/voter-routes.ts';
+import { withPowerCutAsIoError } from '../metadata/dead-disk.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { restoreIsr } from './isr-restoration.ts';
 import { clusterId, controllerPort, directoryOf, hostOf, NodeProcess } from './node-process.ts';
 

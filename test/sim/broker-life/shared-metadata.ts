@@ -4,12 +4,12 @@
  * - a broker is fenced only if it is dead, stops, or was silent for three seconds
  * - a broker becomes active only when it has applied the last change of its registration
  */
-import { type BrokerId, offset, type Offset } from '../../../broker/base/brand.ts';
+import { type BrokerId, offset, type Offset } from '../../../common/base/brand.ts';
 import { MetadataDelta } from '../../../broker/core/metadata/delta.ts';
 import { emptyImage, type MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { MetadataRecord } from '../../../broker/core/metadata/metadata-record.ts';
-import { Violation } from '../../env/violation.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { Violation } from '../../support/violation.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 
 /** Pauses that are shorter must fence nobody. */
 export const harmlessSilenceMs = 3_000;

@@ -1,12 +1,12 @@
 /** A simulated machine with a broker, which follows the shared metadata with a small delay. Faults end its process, or silence it. */
-import { brokerId, type BrokerId, offset, type Offset } from '../../../broker/base/brand.ts';
+import { brokerId, type BrokerId, offset, type Offset } from '../../../common/base/brand.ts';
 import { MetadataDelta } from '../../../broker/core/metadata/delta.ts';
 import type { MetadataRecord } from '../../../broker/core/metadata/metadata-record.ts';
-import { RegistrationError } from '../../../broker/host/quorum/broker-lifecycle.ts';
-import type { CommitLog } from '../../../broker/host/quorum/controller-host.ts';
-import { MetadataLogError } from '../../../broker/host/quorum/metadata-log-error.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { RegistrationError } from '../../../broker/host/membership/broker-lifecycle.ts';
+import type { CommitLog } from '../../../broker/host/controller/controller-host.ts';
+import { MetadataLogError } from '../../../broker/host/metadata-log/metadata-log-error.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { restoreIsr } from './isr-restoration.ts';
 import { controllerPort, hostOf, NodeProcess } from './node-process.ts';
 import type { MetadataNode, SharedMetadata } from './shared-metadata.ts';

@@ -1,16 +1,16 @@
 /** The controller of a simulated node, which leads when the shared metadata says so. */
-import type { BrokerId } from '../../../broker/base/brand.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import type {
   ControllerCommandName,
   ControllerCommands,
 } from '../../../broker/core/controller/controller.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
-import type { ActiveController } from '../../../broker/host/quorum/active-controller.ts';
-import { type CommitLog, ControllerHost } from '../../../broker/host/quorum/controller-host.ts';
-import { type ControllerGate, ProposalError } from '../../../broker/host/quorum/controller-gate.ts';
-import { MetadataPublisher } from '../../../broker/host/quorum/metadata-view.ts';
-import type { Clock } from '../../../broker/port/clock.ts';
-import type { Endpoint } from '../../../broker/port/network.ts';
+import type { ActiveController } from '../../../broker/host/controller/active-controller.ts';
+import { type CommitLog, ControllerHost } from '../../../broker/host/controller/controller-host.ts';
+import { type ControllerGate, ProposalError } from '../../../broker/host/controller/controller-gate.ts';
+import { MetadataPublisher } from '../../../broker/host/metadata/metadata-view.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { Endpoint } from '../../../common/port/network.ts';
 
 export class SimulatedController implements ActiveController, ControllerGate {
   readonly metadata: MetadataPublisher;

@@ -1,16 +1,16 @@
 /**
  * A cluster of one broker, with writers and a reader on separate machines, and the faults that can occur. The history checks the
- * responses that the clients got, as in the tests with real processes (test/chaos).
+ * responses that the clients got, as in the tests with real processes (test/process/chaos).
  */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../broker/base/prng.ts';
-import { type AuditedTopic, Auditor } from '../../chaos/auditor.ts';
-import { History } from '../../chaos/history.ts';
-import { SimClient } from '../sim-client.ts';
-import { simEpochMs } from '../sim-clock.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import { readForever } from '../sim-reader.ts';
-import type { SimWorld } from '../sim-world.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { type AuditedTopic, Auditor } from '../../clients/chaos/auditor.ts';
+import { History } from '../../process/chaos/history.ts';
+import { SimClient } from '../world/sim-client.ts';
+import { simEpochMs } from '../world/sim-clock.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import { readForever } from '../world/sim-reader.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { SimServer } from './sim-server.ts';
 import { SimWriter } from './sim-writer.ts';
 

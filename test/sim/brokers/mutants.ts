@@ -1,5 +1,5 @@
 /** Bugs that are planted in brokers to test that the simulation of whole clusters finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
@@ -11,7 +11,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'consumers read beyond the high watermark',
-    file: 'broker/host/replication/delayed-fetch.ts',
+    file: 'broker/host/replication/read/delayed-fetch.ts',
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.logEndOffset',
     expects: /kind: 'inconsistent-offset'/,
@@ -19,7 +19,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a retried batch is stored twice',
-    file: 'broker/host/replication/append-path.ts',
+    file: 'broker/host/replication/append/append-path.ts',
     find: "case 'fresh':",
     replace: "case 'fresh': case 'duplicate':",
     expects: /kind: 'duplicate'/,

@@ -1,5 +1,5 @@
 /** Runs three clusters in one simulated world, under faults that the seed determines. */
-import { type Run, runUnderFaults } from '../run-under-faults.ts';
+import { type Run, runUnderFaults } from '../world/run-under-faults.ts';
 import { ClusterUnderFaults } from './cluster-under-faults.ts';
 
 const faultPauseMsMax = 3_000;

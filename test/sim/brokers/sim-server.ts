@@ -1,9 +1,9 @@
 /** A machine whose broker is restarted whenever it ends, as by a service manager. */
 import type { Broker } from '../../../broker/broker.ts';
-import { DiskError } from '../../../broker/port/disk.ts';
-import { startBroker } from '../sim-broker.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 
 /** Time after which the service manager starts a failed process again. */
 const retryMs = 1_000;

@@ -1,12 +1,12 @@
 /** Writes records whose keys allow a reader to check them, and reports the offset of each acknowledged record to the history. */
 import { KafkaClientError } from '../../../client/errors.ts';
 import type { DeliveredBatch, Producer } from '../../../client/producer.ts';
-import type { Prng } from '../../../broker/base/prng.ts';
-import { sleep } from '../../../broker/port/timers.ts';
-import type { History } from '../../chaos/history.ts';
-import { headersOf, valueOf } from '../../chaos/record-content.ts';
-import { SimClient } from '../sim-client.ts';
-import type { SimMachine } from '../sim-machine.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import type { History } from '../../process/chaos/history.ts';
+import { headersOf, valueOf } from '../../clients/chaos/record-content.ts';
+import { SimClient } from '../world/sim-client.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
 
 export interface WriterOptions {
   readonly name: string;

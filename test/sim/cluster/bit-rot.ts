@@ -3,7 +3,7 @@
  * memory, so after some time the fault reports it as a reader of old records would.
  */
 import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
-import { batchBytes, batchLastOffset, crcStart } from '../../../broker/protocol/record-batch.ts';
+import { batchBytes, batchLastOffset, crcStart } from '../../../common/protocol/record-batch.ts';
 import { type FaultyCluster, orders } from './faulty-cluster.ts';
 
 const readEveryMs = 500;

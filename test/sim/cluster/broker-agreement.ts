@@ -10,7 +10,7 @@ import type { Broker } from '../../../broker/broker.ts';
 import { imageRecords, type MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { PartitionLeader } from '../../../broker/host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../broker/host/replication/replica-manager.ts';
-import { Violation } from '../../env/violation.ts';
+import { Violation } from '../../support/violation.ts';
 
 /** One partition on one broker. */
 interface Copy {

@@ -3,20 +3,20 @@
  * and created again. The history checks the responses that the clients got. In the end, all replicas must be in sync and have equal logs.
  */
 import assert from 'node:assert/strict';
-import type { Offset } from '../../../broker/base/brand.ts';
-import { createTopics } from '../../../client/admin.ts';
-import { committedOffsets } from '../../../client/group-offsets.ts';
-import { Auditor } from '../../chaos/auditor.ts';
-import type { History, Placed } from '../../chaos/history.ts';
-import { Violation } from '../../env/violation.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { createTopics } from '../../../client/admin/admin.ts';
+import { committedOffsets } from '../../../client/groups/group-offsets.ts';
+import { Auditor } from '../../clients/chaos/auditor.ts';
+import type { History, Placed } from '../../process/chaos/history.ts';
+import { Violation } from '../../support/violation.ts';
 import { SimWriter } from '../brokers/sim-writer.ts';
-import { CheckedHistory, type RecordEvent } from '../checked-history.ts';
+import { CheckedHistory, type RecordEvent } from '../world/checked-history.ts';
 import { wholeLog } from '../replication/whole-log.ts';
-import { simEpochMs } from '../sim-clock.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import { readForever } from '../sim-reader.ts';
+import { simEpochMs } from '../world/sim-clock.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import { readForever } from '../world/sim-reader.ts';
 import { ledger, TransactionTraffic } from '../transactions/transaction-traffic.ts';
-import type { SimWorld } from '../sim-world.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { CommittedPositions } from './committed-positions.ts';
 import { FaultyCluster, orders } from './faulty-cluster.ts';
 import { GroupMember } from './group-member.ts';

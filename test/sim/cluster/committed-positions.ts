@@ -1,5 +1,5 @@
 /** The committed offsets of a consumer group, as its members know them. A committed offset never goes back. */
-import { Violation } from '../../env/violation.ts';
+import { Violation } from '../../support/violation.ts';
 
 export class CommittedPositions {
   readonly #acknowledged = new Map<number, number>();

@@ -4,12 +4,12 @@
  */
 import assert from 'node:assert/strict';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
-import { createTopics } from '../../../client/admin.ts';
+import { createTopics } from '../../../client/admin/admin.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
-import { Violation } from '../../env/violation.ts';
+import { Violation } from '../../support/violation.ts';
 import { servedRecords, tableOf } from '../replication/served-records.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { FaultyCluster, orders } from './faulty-cluster.ts';
 

@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mapInOwnThread } from '../../env/own-thread.ts';
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { mapInOwnThread } from '../../support/own-thread.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { runCompacted } from './run.ts';
 
 const seeds = countOfRun('CAUDAL_SEEDS', 6);

@@ -5,8 +5,8 @@ import {
   alterPartitionReassignmentsRequest,
   alterPartitionReassignmentsRequestPartition,
   alterPartitionReassignmentsRequestTopic,
-} from '../../../broker/protocol/generated/alter-partition-reassignments.ts';
-import { electLeadersApi, electLeadersRequest } from '../../../broker/protocol/generated/elect-leaders.ts';
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
+import { electLeadersApi, electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import type { SimServer } from '../brokers/sim-server.ts';
 import { invertBit } from './bit-rot.ts';

@@ -1,21 +1,21 @@
 /** Whole brokers that `faults.ts` can disturb, and the checks that all of them recover. Subclasses add the clients. */
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
-import type { Prng } from '../../../broker/base/prng.ts';
+import type { Prng } from '../../../common/base/prng.ts';
 import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
 import {
   describeQuorumApi,
   describeQuorumRequest,
   describeQuorumRequestPartition,
   describeQuorumRequestTopic,
-} from '../../../broker/protocol/generated/describe-quorum.ts';
-import type { AuditedTopic } from '../../chaos/auditor.ts';
-import { Violation } from '../../env/violation.ts';
-import { contentOf } from '../../metadata/images.ts';
+} from '../../../common/protocol/generated/describe-quorum.ts';
+import type { AuditedTopic } from '../../clients/chaos/auditor.ts';
+import { Violation } from '../../support/violation.ts';
+import { contentOf } from '../metadata/images.ts';
 import { SimServer } from '../brokers/sim-server.ts';
-import { SimClient } from '../sim-client.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { SimClient } from '../world/sim-client.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { BrokerAgreement } from './broker-agreement.ts';
 
 /** The topic that faults move and damage. */

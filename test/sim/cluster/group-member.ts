@@ -4,14 +4,14 @@
  * A commit without a response may still arrive, and replace a newer one. So the member then leaves the group, and joins with another
  * member id.
  */
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { Cluster } from '../../../client/cluster.ts';
 import { Consumer } from '../../../client/consumer.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
-import type { AuditedTopic, Auditor } from '../../chaos/auditor.ts';
-import { brokerPort } from '../sim-broker.ts';
-import type { SimMachine } from '../sim-machine.ts';
+import type { AuditedTopic, Auditor } from '../../clients/chaos/auditor.ts';
+import { brokerPort } from '../world/sim-broker.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
 import type { CommittedPositions } from './committed-positions.ts';
 import { GroupSession } from './group-session.ts';
 

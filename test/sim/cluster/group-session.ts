@@ -1,26 +1,26 @@
 /** The requests of one member of a consumer group (KIP-848). Each is sent once: the member decides what follows from an error. */
-import type { Uuid } from '../../../broker/base/brand.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import type { Uuid } from '../../../common/base/brand.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   consumerGroupHeartbeatApi,
   consumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
-} from '../../../broker/protocol/generated/consumer-group-heartbeat.ts';
+} from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import {
   offsetCommitApi,
   offsetCommitRequest,
   offsetCommitRequestPartition,
   offsetCommitRequestTopic,
-} from '../../../broker/protocol/generated/offset-commit.ts';
+} from '../../../common/protocol/generated/offset-commit.ts';
 import {
   offsetFetchApi,
   offsetFetchRequest,
   offsetFetchRequestGroup,
   offsetFetchRequestTopic,
-} from '../../../broker/protocol/generated/offset-fetch.ts';
+} from '../../../common/protocol/generated/offset-fetch.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { atCoordinator } from '../../../client/coordinator.ts';
+import { atCoordinator } from '../../../client/groups/coordinator.ts';
 import { ApiError, BadResponseError } from '../../../client/errors.ts';
 
 /** Newest version of the requests for offsets with topic names. */

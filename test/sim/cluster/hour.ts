@@ -3,7 +3,7 @@
  * `make hours`.
  */
 import assert from 'node:assert/strict';
-import { freshSeed } from '../../env/seed.ts';
+import { freshSeed } from '../../support/seed.ts';
 import { runHour } from './run.ts';
 
 const seed = freshSeed();

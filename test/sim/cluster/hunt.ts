@@ -1,6 +1,6 @@
 // Looks for a planted bug with whole clusters. The words may name a story, `compacted`, or the kinds of random faults.
 
-import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { play } from '../scenario/scenario.ts';
 import { run as runFaults, runCompacted } from './run.ts';
 import * as stories from './stories.ts';

@@ -1,10 +1,10 @@
 /** Bugs that are planted in the brokers of a cluster to test that the simulation finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'a leader acknowledges records before its followers have them',
-    file: 'broker/server/api/produce-append.ts',
+    file: 'broker/server/api/produce/produce-append.ts',
     find: 'partition.awaitAck(',
     replace: 'partition.awaitOwnAck(',
     expects: /is acknowledged before it is committed/,
@@ -28,7 +28,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a restarted leader continues its old leader epoch',
-    file: 'broker/core/controller/broker-registration.ts',
+    file: 'broker/core/controller/brokers/broker-registration.ts',
     find: 'if (!isSameProcess) {',
     replace: 'if (isSameProcess) {',
     expects: /two processes lead/,
@@ -52,7 +52,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'consumers read records that are not committed',
-    file: 'broker/host/replication/delayed-fetch.ts',
+    file: 'broker/host/replication/read/delayed-fetch.ts',
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.writtenOffset',
     expects: /is read before it is committed/,

@@ -1,7 +1,7 @@
 /** Runs a cluster of whole brokers, under faults that the seed determines. */
-import type { Prng } from '../../../broker/base/prng.ts';
-import { type Run, runUnderFaults } from '../run-under-faults.ts';
-import type { SimWorld } from '../sim-world.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { type Run, runUnderFaults } from '../world/run-under-faults.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { BrokersUnderFaults } from './brokers-under-faults.ts';
 import { CompactedCluster } from './compacted-cluster.ts';
 import { canLoseBroker, disturb, someFaults } from './faults.ts';

@@ -1,7 +1,7 @@
 /** Short stories for planted bugs that random faults find only after minutes. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { commitOffsets } from '../../../client/group-offsets.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { type Actors, assertPending } from '../scenario/scenario.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';

@@ -3,18 +3,18 @@
 // become completely in sync.
 
 import assert from 'node:assert/strict';
-import type { BrokerId } from '../../../broker/base/brand.ts';
-import { Prng } from '../../../broker/base/prng.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
 import { noLeader, type PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   alterPartitionRequest,
   alterPartitionRequestPartition,
   type AlterPartitionRequest,
-} from '../../../broker/protocol/generated/alter-partition.ts';
-import { electLeadersRequest } from '../../../broker/protocol/generated/elect-leaders.ts';
-import { alterPartitionReassignmentsRequest } from '../../../broker/protocol/generated/alter-partition-reassignments.ts';
-import { uuid } from '../../metadata/images.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
+import { electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
+import { alterPartitionReassignmentsRequest } from '../../../common/protocol/generated/alter-partition-reassignments.ts';
+import { uuid } from '../metadata/images.ts';
 import { SimCluster, type SimPartition } from './sim-cluster.ts';
 import { fetchFrom, SimBroker } from './sim-replicas.ts';
 

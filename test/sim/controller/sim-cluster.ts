@@ -5,21 +5,21 @@
 // - members of ISR and ELR have every committed record, unless an unclean election was allowed or no complete log is left
 
 import assert from 'node:assert/strict';
-import { offset, type BrokerId } from '../../../broker/base/brand.ts';
-import type { Prng } from '../../../broker/base/prng.ts';
+import { offset, type BrokerId } from '../../../common/base/brand.ts';
+import type { Prng } from '../../../common/base/prng.ts';
 import {
   Controller,
   type ControllerCommandName,
   type ControllerCommands,
 } from '../../../broker/core/controller/controller.ts';
-import { ConfigCache } from '../../../broker/core/metadata/config-cache.ts';
+import { ConfigCache } from '../../../broker/core/config/config-cache.ts';
 import { brokerStateOf } from '../../../broker/core/metadata/brokers.ts';
 import { MetadataDelta } from '../../../broker/core/metadata/delta.ts';
 import { emptyImage, type MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { MetadataRecord } from '../../../broker/core/metadata/metadata-record.ts';
 import { minIsrOf, noLeader, type PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
 import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
-import { contentOf, now, throughSnapshot } from '../../metadata/images.ts';
+import { contentOf, now, throughSnapshot } from '../metadata/images.ts';
 import { commonLength, type SimBroker } from './sim-replicas.ts';
 
 const owner = { brokerId: 1 as BrokerId, staticConfigs: new Map<string, string>() };

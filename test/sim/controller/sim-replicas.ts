@@ -2,7 +2,7 @@
 // committed. A leader follows Kafka's rules. The high watermark is the end of the shortest log in the ISR, and stands still while the
 // ISR is smaller than `min.insync.replicas`. A proposed ISR counts from the moment it is sent.
 
-import type { BrokerId, Uuid } from '../../../broker/base/brand.ts';
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 
 interface ReplicaLog {
   /** Each record is a number that no other record has. */

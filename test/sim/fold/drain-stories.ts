@@ -1,9 +1,9 @@
 /** The end of closed partitions, and their return. Partition 1 closes, and partition 0 is its target. */
 import assert from 'node:assert/strict';
 import { foldLimits } from '../../../broker/limits.ts';
-import type { FoldPhase } from '../../../broker/protocol/fold.ts';
-import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
-import { commitOffsets, committedOffsets } from '../../../client/group-offsets.ts';
+import type { FoldPhase } from '../../../common/protocol/fold.ts';
+import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
+import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

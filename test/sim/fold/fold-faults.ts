@@ -1,6 +1,6 @@
 /** Causes one fault after the other, and one directly after each change of the phase. */
-import type { Prng } from '../../../broker/base/prng.ts';
-import { electLeadersApi, electLeadersRequest } from '../../../broker/protocol/generated/elect-leaders.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { electLeadersApi, electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import type { FoldingTopic } from './folding-topic.ts';

@@ -2,39 +2,39 @@
 // A simulation does not wait for files, so this module must be loaded before the first fold.
 import '../../../broker/host/fold/fold-work.ts';
 import assert from 'node:assert/strict';
-import { crc32c } from '../../../broker/base/crc32c.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
-import type { Fold, FoldPhase } from '../../../broker/protocol/fold.ts';
-import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import type { Fold, FoldPhase } from '../../../common/protocol/fold.ts';
+import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
 import {
   createTopicsApi,
   createTopicsRequest,
   createTopicsRequestTopic,
-} from '../../../broker/protocol/generated/create-topics.ts';
+} from '../../../common/protocol/generated/create-topics.ts';
 import {
   fetchApi,
   fetchRequest,
   fetchRequestPartition,
   fetchRequestTopic,
-} from '../../../broker/protocol/generated/fetch.ts';
-import { foldPartitionsApi } from '../../../broker/protocol/generated/fold-partitions.ts';
+} from '../../../common/protocol/generated/fetch.ts';
+import { foldPartitionsApi } from '../../../common/protocol/generated/fold-partitions.ts';
 import {
   produceApi,
   type ProduceRequest,
   produceRequest,
   produceRequestTopicData,
-} from '../../../broker/protocol/generated/produce.ts';
-import { attribute } from '../../../broker/protocol/record-batch.ts';
-import { batchPayload, decodeRecords } from '../../../broker/protocol/record.ts';
-import type { Api } from '../../../broker/protocol/schema.ts';
-import { wholeRecordBytes } from '../../../broker/protocol/writer.ts';
+} from '../../../common/protocol/generated/produce.ts';
+import { attribute } from '../../../common/protocol/record-batch.ts';
+import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';
+import type { Api } from '../../../common/protocol/schema.ts';
+import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { AbortedFilter } from '../../../client/aborted.ts';
 import { splitBatches } from '../../../client/batch-decoder.ts';
-import type { WireIdentity } from '../../transactions/requests.ts';
-import { batchOf, record } from '../../wire/batch.ts';
+import type { WireIdentity } from '../../process/transactions/requests.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { simEpochMs } from '../sim-clock.ts';
+import { simEpochMs } from '../world/sim-clock.ts';
 
 export const graceMs = 20_000;
 

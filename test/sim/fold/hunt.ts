@@ -1,6 +1,6 @@
 // Looks for a planted bug of folds: under random faults, or in the story that the word names.
 
-import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { play } from '../scenario/scenario.ts';
 import { run as runFaults } from './run.ts';
 import { quickCleanup, stories } from './stories.ts';

@@ -1,5 +1,5 @@
 /** Bugs of folds that are planted in the brokers to test that the simulation finds them. Without `words`, random faults must find them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
@@ -36,7 +36,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a marker does not reach the lanes of its producer',
-    file: 'broker/host/replication/transaction-end.ts',
+    file: 'broker/host/replication/append/transaction-end.ts',
     find: 'producers.transactions.openProducers()',
     replace: '[]',
     expects: /the transaction ends in the target/,
@@ -52,7 +52,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'clients that write to closed partitions lose them',
-    file: 'broker/server/api/metadata.ts',
+    file: 'broker/server/api/topics/metadata.ts',
     find: 'writerName(clientId, connection.remoteAddress)',
     replace: "''",
     expects: /only a writer sees the gone partition/,
@@ -147,7 +147,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a batch behind a refused one counts as out of order',
-    file: 'broker/server/api/produce-append.ts',
+    file: 'broker/server/api/produce/produce-append.ts',
     find: 'isBehind ? repeated : response',
     replace: 'response',
     expects: /a batch behind a refused one can be retried/,
@@ -155,7 +155,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a retry that the other log has blocks the transaction',
-    file: 'broker/host/replication/append-path.ts',
+    file: 'broker/host/replication/append/append-path.ts',
     find: 'partition.producer(producerId) ? undefined : outOfOrder',
     replace: 'outOfOrder',
     expects: /"aborted after" is refused with OUT_OF_ORDER_SEQUENCE_NUMBER/,
@@ -187,7 +187,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a partition is removed while clients write to it',
-    file: 'broker/core/controller/fold-phases.ts',
+    file: 'broker/core/controller/topics/fold-phases.ts',
     find: '&& findings.haveWritersLeft && fold.writers.length === 0',
     replace: '',
     expects: /a partition stays while a client writes to it/,
@@ -195,7 +195,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'groups start at offset 0 in an index that returns',
-    file: 'broker/core/group/new-partitions.ts',
+    file: 'broker/core/group/offsets/new-partitions.ts',
     find: 'topic.history?.[partition]?.startOffset ?? 0',
     replace: '0',
     expects: /a group starts at the first offset of each new partition/,
@@ -203,7 +203,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'an index returns with an old leader epoch',
-    file: 'broker/core/controller/partition-growth.ts',
+    file: 'broker/core/controller/topics/partition-growth.ts',
     find: '(fold?.history[before + index]?.leaderEpoch ?? -1) + 1',
     replace: '0',
     expects: /the index returns with a new leader epoch/,
@@ -235,7 +235,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a later batch gets a new connection first',
-    file: 'broker/peer/peer-pool.ts',
+    file: 'common/peer/peer-pool.ts',
     find: 'const connection = await opened;',
     replace: 'const connection = opened;',
     expects: /folded batches keep their order/,

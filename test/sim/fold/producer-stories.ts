@@ -1,13 +1,13 @@
 /** Producers at the boundaries of a fold. Partition 1 closes, and partition 0 is its target. */
 import assert from 'node:assert/strict';
-import { PeerConnection } from '../../../broker/peer/peer-connection.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
-import { appendFoldedApi, appendFoldedRequest } from '../../../broker/protocol/generated/append-folded.ts';
-import { produceApi } from '../../../broker/protocol/generated/produce.ts';
-import { batchOf, record, withFlippedBit } from '../../wire/batch.ts';
+import { PeerConnection } from '../../../common/peer/peer-connection.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { appendFoldedApi, appendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
+import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
 import { type Actors, assertPending } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { brokerPort } from '../sim-broker.ts';
+import { brokerPort } from '../world/sim-broker.ts';
 import { FoldingTopic, requestOf, type Sent } from './folding-topic.ts';
 import { type ClientAge, TransactionControl } from './transaction-control.ts';
 

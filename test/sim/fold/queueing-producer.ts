@@ -4,14 +4,14 @@
  * cross the boundaries of a fold.
  */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../broker/base/prng.ts';
-import { isPeerFailure, PeerConnection, type PeerPorts } from '../../../broker/peer/peer-connection.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
-import { metadataApi, metadataRequest } from '../../../broker/protocol/generated/metadata.ts';
-import { produceApi } from '../../../broker/protocol/generated/produce.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { isPeerFailure, PeerConnection, type PeerPorts } from '../../../common/peer/peer-connection.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
-import { brokerPort } from '../sim-broker.ts';
-import { askOn, type SingleRequest } from '../sim-request.ts';
+import { brokerPort } from '../world/sim-broker.ts';
+import { askOn, type SingleRequest } from '../world/sim-request.ts';
 import { requestOf, type Sender, type Sent } from './folding-topic.ts';
 import { type ClientAge, TransactionControl } from './transaction-control.ts';
 

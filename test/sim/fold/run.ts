@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { endOf, sourcesOf } from '../../../broker/core/metadata/fold.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
-import { Violation } from '../../env/violation.ts';
+import { Violation } from '../../support/violation.ts';
 import { type Actors, play } from '../scenario/scenario.ts';
 import { causeFaults } from './fold-faults.ts';
 import { FoldingTopic } from './folding-topic.ts';

@@ -1,14 +1,14 @@
 /** The requests of a transactional producer to its coordinator, as an old client or as one of transaction version 2. */
 // A simulation does not wait for files, so this module must be loaded before the first transaction.
 import '../../../broker/host/transactions/transaction-coordinator.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   addPartitionsToTxnApi,
   addPartitionsToTxnRequest,
-} from '../../../broker/protocol/generated/add-partitions-to-txn.ts';
-import { endTxnApi, endTxnRequest } from '../../../broker/protocol/generated/end-txn.ts';
+} from '../../../common/protocol/generated/add-partitions-to-txn.ts';
+import { endTxnApi, endTxnRequest } from '../../../common/protocol/generated/end-txn.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { atTransactionCoordinator } from '../../../client/coordinator.ts';
+import { atTransactionCoordinator } from '../../../client/groups/coordinator.ts';
 import { ApiError } from '../../../client/errors.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';

@@ -1,19 +1,19 @@
 /** A simulated machine that runs `caudal broker` with a list of peers, until its data folder has an identity. */
-import { brokerId } from '../../../broker/base/brand.ts';
-import { ChunkPool } from '../../../broker/base/chunk.ts';
+import { brokerId } from '../../../common/base/brand.ts';
+import { ChunkPool } from '../../../common/base/chunk.ts';
 import { loadConfig } from '../../../broker/config.ts';
-import { Formation } from '../../../broker/host/quorum/formation.ts';
-import type { LogDirIdentity } from '../../../broker/log/log-dir.ts';
-import type { Logger } from '../../../broker/port/logger.ts';
-import type { Endpoint } from '../../../broker/port/network.ts';
-import { alwaysAdmit } from '../../../broker/server/admission.ts';
-import { formationRoute } from '../../../broker/server/formation-route.ts';
+import { Formation } from '../../../broker/host/formation/formation.ts';
+import type { LogDirIdentity } from '../../../broker/log/files/log-dir.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Endpoint } from '../../../common/port/network.ts';
+import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
+import { formationRoute } from '../../../broker/server/cluster/formation-route.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
 import { noObserver } from '../../../broker/server/request-observer.ts';
-import { withPowerCutAsIoError } from '../../metadata/dead-disk.ts';
-import type { SimDisk } from '../sim-disk.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { withPowerCutAsIoError } from '../metadata/dead-disk.ts';
+import type { SimDisk } from '../world/sim-disk.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 
 const directory = '/data';
 const port = 9093;

@@ -2,9 +2,9 @@
  * Nodes with one list of peers form a cluster. Meanwhile they are started late, killed, erased and paused, lose power, and their links are
  * slow or cut. There is never a second cluster, and in the end all nodes belong to one.
  */
-import type { LogDirIdentity } from '../../../broker/log/log-dir.ts';
-import { Violation } from '../../env/violation.ts';
-import { SimWorld } from '../sim-world.ts';
+import type { LogDirIdentity } from '../../../broker/log/files/log-dir.ts';
+import { Violation } from '../../support/violation.ts';
+import { SimWorld } from '../world/sim-world.ts';
 import { addressOfNode, FormationServer } from './formation-server.ts';
 
 export class FormingCluster {

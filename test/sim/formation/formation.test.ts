@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { type LogFields, silentLogger } from '../../../broker/port/logger.ts';
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
-import { SimWorld } from '../sim-world.ts';
+import { type LogFields, silentLogger } from '../../../common/port/logger.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { SimWorld } from '../world/sim-world.ts';
 import { addressOfNode, FormationServer } from './formation-server.ts';
 import { FormingCluster, run } from './formation-under-faults.ts';
 

@@ -1,7 +1,7 @@
 /** Bugs that are planted around the formation of a cluster to test that the simulation finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
-const decision = 'broker/host/quorum/formation-decision.ts';
+const decision = 'broker/host/formation/formation-decision.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
@@ -22,7 +22,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a node names its cluster before the folder belongs to it',
-    file: 'broker/host/quorum/formation.ts',
+    file: 'broker/host/formation/formation.ts',
     find: 'const request = { path',
     replace: 'this.#clusterId = newIdentity?.clusterId; const request = { path',
     expects: /has joined a cluster without a founder/,

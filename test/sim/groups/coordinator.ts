@@ -6,10 +6,10 @@
 // load, and is compared with the first machine after each decision.
 
 import assert from 'node:assert/strict';
-import { wallMs } from '../../../broker/base/brand.ts';
-import type { Prng } from '../../../broker/base/prng.ts';
-import { answerToken, type AnswerToken } from '../../../broker/base/machine.ts';
-import { valueOf } from '../../../broker/core/group/classic-group.ts';
+import { wallMs } from '../../../common/base/brand.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { answerToken, type AnswerToken } from '../../../common/base/machine.ts';
+import { valueOf } from '../../../broker/core/group/classic/classic-group.ts';
 import type { GroupConfig } from '../../../broker/core/group/group-config.ts';
 import type { Released } from '../../../broker/core/group/group-decision.ts';
 import {
@@ -24,12 +24,12 @@ import {
   writeRecordValue,
   type StoredRecord,
 } from '../../../broker/core/group/group-records.ts';
-import type { JoinGroupResponse } from '../../../broker/protocol/generated/join-group.ts';
-import type { SyncGroupResponse } from '../../../broker/protocol/generated/sync-group.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
-import { zeroUuid } from '../../../broker/base/uuid.ts';
-import { Writer } from '../../../broker/protocol/writer.ts';
-import { TopicTable } from '../../groups/topic-table.ts';
+import type { JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
+import type { SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
+import { Writer } from '../../../common/protocol/writer.ts';
+import { TopicTable } from './topic-table.ts';
 import type { EventQueue } from './event-queue.ts';
 import { Fences } from './fences.ts';
 import { checkConsumerGroup, checkStaticTargets, staticTargets } from './consumer-invariants.ts';

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import type { GroupMachine } from '../../../broker/core/group/group-machine.ts';
-import type { CommitCommand } from '../../../broker/core/group/offset-commit.ts';
+import type { CommitCommand } from '../../../broker/core/group/offsets/offset-commit.ts';
 import type { StoredRecord } from '../../../broker/core/group/group-records.ts';
 
 interface Moment {

@@ -1,7 +1,7 @@
 // Invariants of every classic group, checked after every decision.
 
 import assert from 'node:assert/strict';
-import { haveAllJoined, type ClassicGroup } from '../../../broker/core/group/classic-group.ts';
+import { haveAllJoined, type ClassicGroup } from '../../../broker/core/group/classic/classic-group.ts';
 import type { GroupMachine } from '../../../broker/core/group/group-machine.ts';
 import { groupTimer } from '../../../broker/core/group/group-records.ts';
 

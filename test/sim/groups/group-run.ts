@@ -4,11 +4,11 @@
 // run.
 
 import assert from 'node:assert/strict';
-import { Prng } from '../../../broker/base/prng.ts';
-import type { TopicId } from '../../../broker/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
 import { consumerGroupState } from '../../../broker/core/group/consumer/consumer-group.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
-import { testConfig } from '../../groups/group-fixture.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { testConfig } from './group-fixture.ts';
 import type { ProtocolMix } from './protocol-mix.ts';
 import { Coordinator } from './coordinator.ts';
 import { EventQueue } from './event-queue.ts';

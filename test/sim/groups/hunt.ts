@@ -1,6 +1,6 @@
 // Looks for a planted bug with simulated groups. The word names the protocols of the members (default: classic).
 
-import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { GroupRun } from './group-run.ts';
 import type { ProtocolMix } from './protocol-mix.ts';
 

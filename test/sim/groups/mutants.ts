@@ -1,12 +1,12 @@
 // Bugs that are planted in the group coordinator to test that the simulation finds them. Each one changes one piece of code of one
 // file when the file is loaded (planted-bug.ts).
 
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'commits of old generations are accepted',
-    file: 'broker/core/group/offset-commit.ts',
+    file: 'broker/core/group/offsets/offset-commit.ts',
     find: 'if (generation !== group.generation) return errorCode.ILLEGAL_GENERATION;',
     replace: '',
     expects: /partition \d+ decreases from/,
@@ -14,7 +14,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'syncs of old generations are accepted',
-    file: 'broker/core/group/classic-sync.ts',
+    file: 'broker/core/group/classic/classic-sync.ts',
     find: 'if (request.generationId !== group.generation) return errorCode.ILLEGAL_GENERATION;',
     replace: '',
     expects: /has two owners in generation/,
@@ -22,14 +22,14 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a rebalance does not raise the generation',
-    file: 'broker/core/group/classic-rebalance.ts',
+    file: 'broker/core/group/classic/classic-rebalance.ts',
     find: 'generation: draft.group.generation + 1,',
     replace: 'generation: Math.max(draft.group.generation, 1),',
     expects: /has two owners in generation/,
   },
   {
     name: 'pending syncs of followers are not answered',
-    file: 'broker/core/group/classic-rebalance.ts',
+    file: 'broker/core/group/classic/classic-rebalance.ts',
     find: 'draft.releaseSync(member, syncGroupResponse({ errorCode: errorCode.REBALANCE_IN_PROGRESS }));',
     replace: '',
     expects: /syncs are pending only in a sync phase/,
@@ -37,7 +37,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the join phase waits for a member that has left',
-    file: 'broker/core/group/classic-leave.ts',
+    file: 'broker/core/group/classic/classic-leave.ts',
     find: 'else maybeCompleteJoin(draft);',
     replace: '',
     expects: /the phase ends when all have joined/,
@@ -45,14 +45,14 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a join phase has no timeout',
-    file: 'broker/core/group/classic-rebalance.ts',
+    file: 'broker/core/group/classic/classic-rebalance.ts',
     find: 'draft.startTimer(rebalanceTimeoutMs(draft.group)); } }',
     replace: '} }',
     expects: /a join phase has a timeout/,
   },
   {
     name: 'a sync phase has no timeout',
-    file: 'broker/core/group/classic-rebalance.ts',
+    file: 'broker/core/group/classic/classic-rebalance.ts',
     find: '} draft.startTimer(rebalanceTimeoutMs(draft.group));',
     replace: '}',
     expects: /a sync phase has a timeout/,
@@ -66,7 +66,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the return of a static member is not stored',
-    file: 'broker/core/group/classic-join.ts',
+    file: 'broker/core/group/classic/classic-join.ts',
     find: 'draft.store();\n    return answerToReturningMember',
     replace: 'return answerToReturningMember',
     expects: /a replay of the log gives a different group/,
@@ -74,7 +74,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a replaced static member is not fenced',
-    file: 'broker/core/group/classic-group.ts',
+    file: 'broker/core/group/classic/classic-group.ts',
     find: 'if (known !== memberId) return errorCode.FENCED_INSTANCE_ID;',
     replace: '',
     expects: /all live members are stable/,
@@ -82,7 +82,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the leader stays although it has not joined again',
-    file: 'broker/core/group/classic-rebalance.ts',
+    file: 'broker/core/group/classic/classic-rebalance.ts',
     find: 'if (member.joinToken !== undefined) return { ...group, leader: member.memberId };',
     replace: '',
     expects: /the leader has joined the new generation/,
@@ -90,21 +90,21 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a member without a new assignment keeps the old one',
-    file: 'broker/core/group/classic-sync.ts',
+    file: 'broker/core/group/classic/classic-sync.ts',
     find: '?.slice() ?? noBytes;',
     replace: '?.slice() ?? member.assignment;',
     expects: /has two owners in generation/,
   },
   {
     name: 'the stored generation is one too low',
-    file: 'broker/core/group/classic-group.ts',
+    file: 'broker/core/group/classic/classic-group.ts',
     find: 'generation: group.generation,\n    protocol:',
     replace: 'generation: group.generation - 1,\n    protocol:',
     expects: /a replay of the log gives a different group/,
   },
   {
     name: 'a second join leaves the first without an answer',
-    file: 'broker/core/group/classic-join.ts',
+    file: 'broker/core/group/classic/classic-join.ts',
     find: 'draft.releaseJoin(member, refusal(error, member.memberId));',
     replace: 'void [member, refusal, error];',
     expects: /no request is pending/,
@@ -119,7 +119,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'only the first offset of a partition is stored',
-    file: 'broker/core/group/committed-offsets.ts',
+    file: 'broker/core/group/offsets/committed-offsets.ts',
     find: '.set(key.partition, value);',
     replace: '.has(key.partition) || this.#partitions(key.group, key.topic).set(key.partition, value);',
     expects: /was committed up to \d+, but \d+ is fetched/,
@@ -247,7 +247,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: "a fenced member's late commit is accepted while the group is empty",
-    file: 'broker/core/group/offset-commit.ts',
+    file: 'broker/core/group/offsets/offset-commit.ts',
     find: "if (generation < 0 && group.state === 'Empty')\n    return isGuarded",
     replace:
       "if (group.state === 'Empty') return errorCode.NONE;\n  if (generation < -9)\n    return isGuarded",
@@ -263,7 +263,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a reset fences no member',
-    file: 'broker/core/group/offset-reset.ts',
+    file: 'broker/core/group/offsets/offset-reset.ts',
     find: 'const fencedMembers = offsets.length === 0 ? 0 : group.members.size;',
     replace: 'const fencedMembers = 0;',
     expects: /commits although a reset has fenced it/,

@@ -1,7 +1,7 @@
 // Common part of simulated members of both protocols. Requests arrive in order, as on a connection, and some are lost. Timers of
 // earlier attempts are ignored. A client can be paused, or killed without leaving the group.
 
-import type { Prng } from '../../../broker/base/prng.ts';
+import type { Prng } from '../../../common/base/prng.ts';
 import type { GroupCommandName } from '../../../broker/core/group/group-machine.ts';
 import type { Coordinator, Outcome } from './coordinator.ts';
 import type { GroupLedger } from './group-ledger.ts';

@@ -2,13 +2,13 @@
 // commits before it revokes partitions, fetches offsets before it reads new ones, and joins again when it is fenced.
 
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../broker/base/prng.ts';
-import type { FetchedOffsets } from '../../../broker/core/group/offset-fetch.ts';
-import { errorCode, errorName } from '../../../broker/protocol/error-codes.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import type { FetchedOffsets } from '../../../broker/core/group/offsets/offset-fetch.ts';
+import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import {
   consumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
-} from '../../../broker/protocol/generated/consumer-group-heartbeat.ts';
+} from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import type { Coordinator, Outcome } from './coordinator.ts';
 import type { GroupLedger } from './group-ledger.ts';
 import { groupId, SimClient, topicName, type ClientOptions } from './sim-client.ts';

@@ -2,15 +2,15 @@
 // heartbeats and commits by timers. It can be killed, paused, or told to leave, and its requests can be lost.
 
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../broker/base/prng.ts';
-import { zeroUuid } from '../../../broker/base/uuid.ts';
-import { errorCode, errorName } from '../../../broker/protocol/error-codes.ts';
-import type { FetchedOffsets } from '../../../broker/core/group/offset-fetch.ts';
-import { joinGroupRequest, type JoinGroupResponse } from '../../../broker/protocol/generated/join-group.ts';
-import { syncGroupRequest, type SyncGroupResponse } from '../../../broker/protocol/generated/sync-group.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { zeroUuid } from '../../../common/base/uuid.ts';
+import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import type { FetchedOffsets } from '../../../broker/core/group/offsets/offset-fetch.ts';
+import { joinGroupRequest, type JoinGroupResponse } from '../../../common/protocol/generated/join-group.ts';
+import { syncGroupRequest, type SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
 import type { Coordinator, Outcome } from './coordinator.ts';
-import { assignedNames, assignmentOf } from '../../groups/consumer-protocol.ts';
-import { subscription } from '../../groups/group-fixture.ts';
+import { assignedNames, assignmentOf } from './consumer-protocol.ts';
+import { subscription } from './group-fixture.ts';
 import type { GroupLedger } from './group-ledger.ts';
 import { groupId, SimClient, topicName, type ClientOptions } from './sim-client.ts';
 

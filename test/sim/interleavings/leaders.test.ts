@@ -1,7 +1,7 @@
 /** Orders of events in which a leader does not know the present ISR, or that it was replaced. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { commitOffsets } from '../../../client/group-offsets.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
 import {
   type Actors,

@@ -1,18 +1,18 @@
 /** A simulated machine that takes part in the metadata quorum, and runs the controller while it leads. */
-import type { BrokerId } from '../../../broker/base/brand.ts';
-import { ChunkPool } from '../../../broker/base/chunk.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { ChunkPool } from '../../../common/base/chunk.ts';
 import { loadConfig } from '../../../broker/config.ts';
 import type { Voter } from '../../../broker/core/raft/voter-set.ts';
-import { MetadataLogError } from '../../../broker/host/quorum/metadata-log-error.ts';
-import { QuorumMetadata } from '../../../broker/host/quorum/quorum-metadata.ts';
-import { alwaysAdmit } from '../../../broker/server/admission.ts';
+import { MetadataLogError } from '../../../broker/host/metadata-log/metadata-log-error.ts';
+import { QuorumMetadata } from '../../../broker/host/metadata/quorum-metadata.ts';
+import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
-import { quorumRoutes } from '../../../broker/server/quorum-routes.ts';
+import { quorumRoutes } from '../../../broker/server/cluster/quorum-routes.ts';
 import { noObserver } from '../../../broker/server/request-observer.ts';
-import { withPowerCutAsIoError } from '../../metadata/dead-disk.ts';
+import { withPowerCutAsIoError } from './dead-disk.ts';
 import { voterAt } from '../quorum/quorum-server.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 
 const port = 9093;
 const clusterId = 'the-cluster';

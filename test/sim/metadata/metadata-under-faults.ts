@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict';
 
-import { ProposalError } from '../../../broker/host/quorum/controller-gate.ts';
-import { MetadataLogError } from '../../../broker/host/quorum/metadata-log-error.ts';
-import { Violation } from '../../env/violation.ts';
-import { contentOf, randomCommand, registration } from '../../metadata/images.ts';
-import { SimWorld } from '../sim-world.ts';
+import { ProposalError } from '../../../broker/host/controller/controller-gate.ts';
+import { MetadataLogError } from '../../../broker/host/metadata-log/metadata-log-error.ts';
+import { Violation } from '../../support/violation.ts';
+import { contentOf, randomCommand, registration } from './images.ts';
+import { SimWorld } from '../world/sim-world.ts';
 import { MetadataServer } from './metadata-server.ts';
 
 const ids = [1, 2, 3];

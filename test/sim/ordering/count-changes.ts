@@ -1,9 +1,9 @@
 /** The number of partitions changes under keyed traffic with slow consumers, while brokers fail. */
 import assert from 'node:assert/strict';
-import { type BarrierState, barrierStateOf } from '../../../broker/base/order-barrier.ts';
-import { Prng } from '../../../broker/base/prng.ts';
-import { createPartitions } from '../../../client/admin.ts';
-import { foldPartitions } from '../../../client/folds.ts';
+import { type BarrierState, barrierStateOf } from '../../../common/base/order-barrier.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { createPartitions } from '../../../client/admin/admin.ts';
+import { foldPartitions } from '../../../client/admin/folds.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import { KeyedTraffic } from './keyed-traffic.ts';

@@ -1,7 +1,7 @@
 // Looks for a planted bug of the order barrier, in the changes that the words name. Without any, a stale producer writes.
 
 import assert from 'node:assert/strict';
-import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { play } from '../scenario/scenario.ts';
 import { staleProducer } from './backlog.ts';
 import { type Change, inversionsOf } from './count-changes.ts';

@@ -2,9 +2,9 @@
  * Producers that count for each key, and a group that reads from any replica. The group fails if it processes a record before an earlier one
  * of the same key. Repeated records are allowed. Each key has its own producer, which notices new partitions at its own time.
  */
-import { Prng } from '../../../broker/base/prng.ts';
-import { isPeerFailure } from '../../../broker/peer/peer-connection.ts';
-import { commitOffsets } from '../../../client/group-offsets.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { readers } from '../scenario/raw-client.ts';
 import type { Actors } from '../scenario/scenario.ts';

@@ -1,5 +1,5 @@
 /** Bugs of the order barrier that are planted to test that the simulation finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
@@ -11,7 +11,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'followers withhold nothing',
-    file: 'broker/host/replication/delayed-fetch.ts',
+    file: 'broker/host/replication/read/delayed-fetch.ts',
     find: 'partition.fetches.withheldFrom',
     replace: "'isr' in partition ? partition.fetches.withheldFrom : Infinity",
     expects: /a group reads the records of a key out of order/,

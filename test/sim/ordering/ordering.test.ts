@@ -1,7 +1,7 @@
 /** `caudal.ordering=strict` keeps the order of each key when the number of partitions changes. */
 import assert from 'node:assert/strict';
-import { foldPartitions } from '../../../client/folds.ts';
-import { commitOffsets } from '../../../client/group-offsets.ts';
+import { foldPartitions } from '../../../client/admin/folds.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';

@@ -2,19 +2,19 @@
  * The metadata image of a simulated node: it applies committed records, loads the snapshots that replace the log, and writes snapshots
  * of its own.
  */
-import { offset, offsetAdd, type Offset } from '../../../broker/base/brand.ts';
+import { offset, offsetAdd, type Offset } from '../../../common/base/brand.ts';
 import { MetadataDelta } from '../../../broker/core/metadata/delta.ts';
 import { emptyImage, type MetadataImage } from '../../../broker/core/metadata/image.ts';
-import { metadataRecordsIn } from '../../../broker/host/quorum/metadata-batch.ts';
+import { metadataRecordsIn } from '../../../broker/host/metadata-log/metadata-batch.ts';
 import {
   readSnapshot,
   type SnapshotId,
   snapshotName,
   type SnapshotTools,
-} from '../../../broker/host/quorum/metadata-snapshot.ts';
-import type { QuorumNode } from '../../../broker/host/quorum/quorum-node.ts';
-import type { RaftLog } from '../../../broker/host/quorum/raft-log.ts';
-import { batchBytes, batchLastOffset } from '../../../broker/protocol/record-batch.ts';
+} from '../../../broker/host/metadata-log/metadata-snapshot.ts';
+import type { QuorumNode } from '../../../broker/host/raft/quorum-node.ts';
+import type { RaftLog } from '../../../broker/host/metadata-log/raft-log.ts';
+import { batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
 
 export class CommittedImage {
   image: MetadataImage = emptyImage;

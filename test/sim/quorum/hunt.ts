@@ -1,6 +1,6 @@
 // Looks for a planted bug with the metadata quorum. With the word `joining`, its nodes join and leave.
 
-import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { runJoining } from './joining-under-faults.ts';
 import { run as runFixed } from './quorum-under-faults.ts';
 

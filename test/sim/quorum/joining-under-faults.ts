@@ -2,8 +2,8 @@
  * Nodes that join the quorum by themselves, under the same faults. Disks are replaced, and voters are removed and added by request.
  */
 import type { Voter } from '../../../broker/core/raft/voter-set.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
-import { Violation } from '../../env/violation.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { Violation } from '../../support/violation.ts';
 import type { QuorumServer } from './quorum-server.ts';
 import { type Disturbance, disturbances, play, Quorum, repeatable } from './quorum-under-faults.ts';
 

@@ -1,17 +1,17 @@
 /** Bugs that are planted around the log of the quorum to test that the simulation finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'records count as durable before the sync',
-    file: 'broker/host/quorum/raft-log.ts',
+    file: 'broker/host/metadata-log/raft-log.ts',
     find: 'await this.#active.sync(); } catch',
     replace: '} catch',
     expects: /has lost durable bytes: metadata log is damaged|has lost the committed record/,
   },
   {
     name: 'the snapshot of the leader replaces the log before it is on the disk',
-    file: 'broker/host/quorum/snapshot-copy.ts',
+    file: 'broker/host/raft/snapshot-copy.ts',
     find: 'await file.sync();',
     replace: '',
     expects: /has lost durable bytes: metadata snapshot is damaged/,
@@ -20,7 +20,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a snapshot replaces records that it does not have',
-    file: 'broker/host/quorum/snapshot-writer.ts',
+    file: 'broker/host/metadata-log/snapshot-writer.ts',
     find: 'const id = { endOffset, epoch: position.epochBefore(endOffset) };',
     replace: 'const id = { endOffset: position.endOffset, epoch: position.lastEpoch };',
     expects: /has lost the committed record/,
@@ -28,7 +28,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a node that starts from a snapshot does not know the voters',
-    file: 'broker/host/quorum/control-records.ts',
+    file: 'broker/host/raft/control-records.ts',
     find: 'else history.replaced(snapshot.endOffset, ofSnapshot.voters);',
     replace: 'else history.add(offset(-1), first);',
     expects: /has a snapshot, but knows no voters/,

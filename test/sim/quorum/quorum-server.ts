@@ -1,13 +1,13 @@
 /** A simulated machine with a node of the metadata quorum: the log on its disk, and its requests over Kafka's protocol. */
-import type { Offset, Uuid } from '../../../broker/base/brand.ts';
+import type { Offset, Uuid } from '../../../common/base/brand.ts';
 import type { Voter } from '../../../broker/core/raft/voter-set.ts';
-import { encodeMetadataBatch } from '../../../broker/host/quorum/metadata-batch.ts';
-import { topicRecord } from '../../../broker/protocol/generated/record/topic-record.ts';
-import { MetadataLogError } from '../../../broker/host/quorum/metadata-log-error.ts';
-import { Violation } from '../../env/violation.ts';
-import { withPowerCutAsIoError } from '../../metadata/dead-disk.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { encodeMetadataBatch } from '../../../broker/host/metadata-log/metadata-batch.ts';
+import { topicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
+import { MetadataLogError } from '../../../broker/host/metadata-log/metadata-log-error.ts';
+import { Violation } from '../../support/violation.ts';
+import { withPowerCutAsIoError } from '../metadata/dead-disk.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { type QuorumSettings, type RunningNode, startQuorumNode } from './start-quorum-node.ts';
 
 const folder = '/__cluster_metadata-0';

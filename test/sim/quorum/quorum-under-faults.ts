@@ -4,12 +4,12 @@
  */
 import assert from 'node:assert/strict';
 
-import { offset } from '../../../broker/base/brand.ts';
+import { offset } from '../../../common/base/brand.ts';
 import { VoterSet } from '../../../broker/core/raft/voter-set.ts';
-import { MetadataLogError } from '../../../broker/host/quorum/metadata-log-error.ts';
-import { Violation } from '../../env/violation.ts';
-import { PowerCutError } from '../sim-disk.ts';
-import { SimWorld } from '../sim-world.ts';
+import { MetadataLogError } from '../../../broker/host/metadata-log/metadata-log-error.ts';
+import { Violation } from '../../support/violation.ts';
+import { PowerCutError } from '../world/sim-disk.ts';
+import { SimWorld } from '../world/sim-world.ts';
 import { QuorumServer, voterAt } from './quorum-server.ts';
 
 export class Quorum {

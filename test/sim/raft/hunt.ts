@@ -1,6 +1,6 @@
 // Looks for a planted bug of Raft, in the scenario whose title starts with the word (default: random faults).
 
-import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { play, scenarios } from './scenarios.ts';
 
 export const run: Simulation = (seed, [start = 'random faults']) => {

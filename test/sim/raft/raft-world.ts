@@ -2,10 +2,10 @@
  * A simulated metadata quorum. Messages are delayed and lost, links are cut one way, nodes are stopped and lose power. After each
  * event, the guarantees of Raft are checked.
  */
-import { Prng } from '../../../broker/base/prng.ts';
+import { Prng } from '../../../common/base/prng.ts';
 import { VoterSet } from '../../../broker/core/raft/voter-set.ts';
-import { Violation } from '../../env/violation.ts';
-import { SimTimers } from '../sim-timers.ts';
+import { Violation } from '../../support/violation.ts';
+import { SimTimers } from '../world/sim-timers.ts';
 import { type Call, type Entry, type RaftSurroundings, SimRaftNode } from './sim-raft-node.ts';
 
 const requestTimeoutMs = 2_000;

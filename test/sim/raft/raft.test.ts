@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { RaftWorld } from './raft-world.ts';
 import { play, scenarios } from './scenarios.ts';
 

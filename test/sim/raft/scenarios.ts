@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 
-import { monotonicMs } from '../../../broker/base/brand.ts';
-import { Violation } from '../../env/violation.ts';
+import { monotonicMs } from '../../../common/base/brand.ts';
+import { Violation } from '../../support/violation.ts';
 import { RaftWorld } from './raft-world.ts';
 import type { SimRaftNode } from './sim-raft-node.ts';
 

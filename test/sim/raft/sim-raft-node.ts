@@ -2,11 +2,11 @@
  * A node of the simulated quorum: a RaftNode with a log in memory. It does what the host of a broker does: it stores ballots, copies
  * records from the leader and flushes them. A power cut loses records that were not flushed.
  */
-import type { Prng } from '../../../broker/base/prng.ts';
-import type { SimTimers } from '../sim-timers.ts';
-import { assert } from '../../../broker/base/assert.ts';
-import { leaderEpoch, monotonicMs, type MonotonicMs, offset, type Uuid } from '../../../broker/base/brand.ts';
-import { LeaderEpochs } from '../../../broker/base/leader-epochs.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import type { SimTimers } from '../world/sim-timers.ts';
+import { assert } from '../../../common/base/assert.ts';
+import { leaderEpoch, monotonicMs, type MonotonicMs, offset, type Uuid } from '../../../common/base/brand.ts';
+import { LeaderEpochs } from '../../../common/base/leader-epochs.ts';
 import { LogPosition } from '../../../broker/core/raft/log-position.ts';
 import type { RaftFetchRequest, RaftFetchResponse, RaftRequest } from '../../../broker/core/raft/messages.ts';
 import { type Ballot, RaftNode } from '../../../broker/core/raft/raft-node.ts';

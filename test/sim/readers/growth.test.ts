@@ -1,9 +1,9 @@
 /** No group misses the records of new partitions. */
 import assert from 'node:assert/strict';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
-import { announceChangesApi } from '../../../broker/protocol/generated/announce-changes.ts';
-import { createPartitionsApi } from '../../../broker/protocol/generated/create-partitions.ts';
-import { commitOffsets } from '../../../client/group-offsets.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { announceChangesApi } from '../../../common/protocol/generated/announce-changes.ts';
+import { createPartitionsApi } from '../../../common/protocol/generated/create-partitions.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { type Actors, assertPending, scenario, scenarioWith } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

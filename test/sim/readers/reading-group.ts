@@ -1,7 +1,7 @@
 /** A topic and a group whose coordinator has no replica of it, so everything between them needs the network. */
 import assert from 'node:assert/strict';
-import { commitOffsets, committedOffsets } from '../../../client/group-offsets.ts';
-import { groupRetention, type PartitionRetention } from '../../../client/group-retention.ts';
+import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
+import { groupRetention, type PartitionRetention } from '../../../client/groups/group-retention.ts';
 import { readers } from '../scenario/raw-client.ts';
 import type { Actors } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

@@ -4,16 +4,16 @@ import { groupStatuses } from '../../../broker/process/broker-process.ts';
 import {
   consumerGroupHeartbeatApi,
   consumerGroupHeartbeatRequest,
-} from '../../../broker/protocol/generated/consumer-group-heartbeat.ts';
-import { describeGroupRetentionApi } from '../../../broker/protocol/generated/describe-group-retention.ts';
+} from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
+import { describeGroupRetentionApi } from '../../../common/protocol/generated/describe-group-retention.ts';
 import {
   describeGroupsApi,
   describeGroupsRequest,
-} from '../../../broker/protocol/generated/describe-groups.ts';
-import { describeTopicReadersApi } from '../../../broker/protocol/generated/describe-topic-readers.ts';
-import { listGroupsApi, listGroupsRequest } from '../../../broker/protocol/generated/list-groups.ts';
-import { offsetFetchApi, offsetFetchRequest } from '../../../broker/protocol/generated/offset-fetch.ts';
-import { errorsIn } from '../../access/rules.ts';
+} from '../../../common/protocol/generated/describe-groups.ts';
+import { describeTopicReadersApi } from '../../../common/protocol/generated/describe-topic-readers.ts';
+import { listGroupsApi, listGroupsRequest } from '../../../common/protocol/generated/list-groups.ts';
+import { offsetFetchApi, offsetFetchRequest } from '../../../common/protocol/generated/offset-fetch.ts';
+import { errorsIn } from '../access/rules.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { type Actors, scenario } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

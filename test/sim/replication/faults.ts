@@ -1,5 +1,5 @@
 /** The faults of a simulated cluster with replicated partitions. Each lasts for a random time. */
-import { electLeadersRequest } from '../../../broker/protocol/generated/elect-leaders.ts';
+import { electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
 import type { ReplicasUnderFaults } from './replicas-under-faults.ts';
 import type { ControllerFault } from './sim-metadata.ts';
 

@@ -7,12 +7,12 @@
  * - an offset has only one content in one leader epoch
  */
 import assert from 'node:assert/strict';
-import type { LeaderEpoch, Offset } from '../../../broker/base/brand.ts';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import type { PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
-import { readTail } from '../../../broker/log/log-reader.ts';
+import { readTail } from '../../../broker/log/read/log-reader.ts';
 import type { PartitionLog } from '../../../broker/log/partition-log.ts';
-import { batchCrc } from '../../../broker/protocol/record-batch.ts';
+import { batchCrc } from '../../../common/protocol/record-batch.ts';
 import type { ReplicaServer } from './replica-server.ts';
 
 /** The highest high watermark of any leader, with the epoch of the record before it. */

@@ -1,5 +1,5 @@
 /** Bugs that are planted in the replication of partitions to test that the simulation finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 const core = 'broker/core/partition';
 const host = 'broker/host/replication';
@@ -7,7 +7,7 @@ const host = 'broker/host/replication';
 export const mutants: readonly PlantedBug[] = [
   {
     name: 'acks=all waits only for the leader',
-    file: 'broker/server/api/produce-append.ts',
+    file: 'broker/server/api/produce/produce-append.ts',
     find: 'partition.awaitAck(',
     replace: 'partition.awaitOwnAck(',
     expects: /is acknowledged, but broker \d+ in the ISR does not have it/,

@@ -4,21 +4,21 @@
  * committed. In the end, all replicas must be in sync and have equal logs.
  */
 import assert from 'node:assert/strict';
-import type { Prng } from '../../../broker/base/prng.ts';
+import type { Prng } from '../../../common/base/prng.ts';
 import type { PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
 import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { latestTimestamp, listOffsets } from '../../../client/offsets.ts';
-import { type AuditedTopic, Auditor } from '../../chaos/auditor.ts';
-import type { History, Placed } from '../../chaos/history.ts';
-import { Violation } from '../../env/violation.ts';
-import { uuid } from '../../metadata/images.ts';
+import { type AuditedTopic, Auditor } from '../../clients/chaos/auditor.ts';
+import type { History, Placed } from '../../process/chaos/history.ts';
+import { Violation } from '../../support/violation.ts';
+import { uuid } from '../metadata/images.ts';
 import { SimWriter } from '../brokers/sim-writer.ts';
-import { CheckedHistory, type RecordEvent } from '../checked-history.ts';
-import { SimClient } from '../sim-client.ts';
-import { simEpochMs } from '../sim-clock.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { CheckedHistory, type RecordEvent } from '../world/checked-history.ts';
+import { SimClient } from '../world/sim-client.ts';
+import { simEpochMs } from '../world/sim-clock.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 import { LogInvariants } from './log-invariants.ts';
 import { ReplicaServer } from './replica-server.ts';
 import { SimMetadata } from './sim-metadata.ts';

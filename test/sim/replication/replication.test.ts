@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { scenario } from '../scenario/scenario.ts';
 import { run } from './run.ts';
 import { stories } from './stories.ts';

@@ -1,5 +1,5 @@
 /** Runs a cluster with replicated partitions, under faults that the seed determines. */
-import { type Run, runUnderFaults } from '../run-under-faults.ts';
+import { type Run, runUnderFaults } from '../world/run-under-faults.ts';
 import { disturb } from './faults.ts';
 import { ReplicasUnderFaults } from './replicas-under-faults.ts';
 

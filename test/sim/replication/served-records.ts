@@ -1,20 +1,20 @@
 /** Reads one replica like a consumer with read_committed. A follower answers such fetches too (KIP-392). */
 import assert from 'node:assert/strict';
-import { crc32c } from '../../../broker/base/crc32c.ts';
-import type { PeerPorts } from '../../../broker/peer/peer-connection.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import type { PeerPorts } from '../../../common/peer/peer-connection.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   fetchApi,
   fetchRequest,
   fetchRequestPartition,
   fetchRequestTopic,
-} from '../../../broker/protocol/generated/fetch.ts';
-import { batchPayload, decodeRecords } from '../../../broker/protocol/record.ts';
-import { wholeRecordBytes } from '../../../broker/protocol/writer.ts';
+} from '../../../common/protocol/generated/fetch.ts';
+import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts';
+import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { AbortedFilter } from '../../../client/aborted.ts';
 import { splitBatches } from '../../../client/batch-decoder.ts';
-import { askBroker } from '../sim-request.ts';
+import { askBroker } from '../world/sim-request.ts';
 
 /** A key with its value, which is null in a tombstone. */
 export type ServedRecord = readonly [key: string, value: string | null];

@@ -3,8 +3,8 @@
  * slow, loses responses, and can be cut. Images arrive in order, but each with its own delay.
  */
 import assert from 'node:assert/strict';
-import { type BrokerId, offset } from '../../../broker/base/brand.ts';
-import type { Prng } from '../../../broker/base/prng.ts';
+import { type BrokerId, offset } from '../../../common/base/brand.ts';
+import type { Prng } from '../../../common/base/prng.ts';
 import {
   Controller,
   type ControllerCommandName,
@@ -13,11 +13,11 @@ import {
 } from '../../../broker/core/controller/controller.ts';
 import { MetadataDelta } from '../../../broker/core/metadata/delta.ts';
 import { emptyImage, type MetadataImage } from '../../../broker/core/metadata/image.ts';
-import { type ControllerGate, ProposalError } from '../../../broker/host/quorum/controller-gate.ts';
-import { MetadataPublisher } from '../../../broker/host/quorum/metadata-view.ts';
-import { sleep, type Timers } from '../../../broker/port/timers.ts';
-import { now } from '../../metadata/images.ts';
-import type { SimWorld } from '../sim-world.ts';
+import { type ControllerGate, ProposalError } from '../../../broker/host/controller/controller-gate.ts';
+import { MetadataPublisher } from '../../../broker/host/metadata/metadata-view.ts';
+import { sleep, type Timers } from '../../../common/port/timers.ts';
+import { now } from '../metadata/images.ts';
+import type { SimWorld } from '../world/sim-world.ts';
 
 const sessionMs = 1_000;
 const delayMsMax = 20;

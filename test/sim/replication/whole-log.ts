@@ -1,9 +1,9 @@
 /** Reads the log of a replica from its files, up to an offset. */
 import assert from 'node:assert/strict';
-import type { Offset } from '../../../broker/base/brand.ts';
-import { ChunkPool } from '../../../broker/base/chunk.ts';
-import { crc32c } from '../../../broker/base/crc32c.ts';
-import { nextOffsetOf, readCold } from '../../../broker/log/log-reader.ts';
+import type { Offset } from '../../../common/base/brand.ts';
+import { ChunkPool } from '../../../common/base/chunk.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { nextOffsetOf, readCold } from '../../../broker/log/read/log-reader.ts';
 
 type ReadableLog = Parameters<typeof readCold>[0];
 

@@ -4,7 +4,7 @@ import {
   createTopicsApi,
   createTopicsRequest,
   createTopicsRequestTopic,
-} from '../../../broker/protocol/generated/create-topics.ts';
+} from '../../../common/protocol/generated/create-topics.ts';
 import { type Actors, assertWithin, scenario } from '../scenario/scenario.ts';
 
 async function create({ admin }: Actors, name: string): Promise<void> {

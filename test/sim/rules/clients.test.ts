@@ -1,19 +1,19 @@
 /** Rules 17 and 46 to 52 of docs/cluster-rules.md: producers, consumers, groups and transactions over a failover. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { endTxnApi } from '../../../broker/protocol/generated/end-txn.ts';
+import { endTxnApi } from '../../../common/protocol/generated/end-txn.ts';
 import {
   initProducerIdApi,
   initProducerIdRequest,
-} from '../../../broker/protocol/generated/init-producer-id.ts';
-import { atTransactionCoordinator } from '../../../client/coordinator.ts';
+} from '../../../common/protocol/generated/init-producer-id.ts';
+import { atTransactionCoordinator } from '../../../client/groups/coordinator.ts';
 import { ApiError } from '../../../client/errors.ts';
-import { committedOffsets } from '../../../client/group-offsets.ts';
+import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { GroupSession } from '../cluster/group-session.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { type Actors, assertPending, assertWithin, scenario, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { transactionalId } from '../sim-transactions.ts';
+import { transactionalId } from '../world/sim-transactions.ts';
 
 const transactionTimeoutMs = 10_000;
 

@@ -1,7 +1,7 @@
 /** All replicas of a compacted partition serve the same committed records, however long one of them was away. */
 import assert from 'node:assert/strict';
-import { brokerId } from '../../../broker/base/brand.ts';
-import { isControlBatch, batchBytes, batchRecordsCount } from '../../../broker/protocol/record-batch.ts';
+import { brokerId } from '../../../common/base/brand.ts';
+import { isControlBatch, batchBytes, batchRecordsCount } from '../../../common/protocol/record-batch.ts';
 import { tableOf } from '../replication/served-records.ts';
 import { wholeLog } from '../replication/whole-log.ts';
 import { type Actors, scenarioWith } from '../scenario/scenario.ts';

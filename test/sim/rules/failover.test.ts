@@ -1,11 +1,11 @@
 /** Rules 1 to 16 of docs/cluster-rules.md: brokers die, stop and return. All times are simulated. */
 import assert from 'node:assert/strict';
-import { ConnectError } from '../../../broker/port/network.ts';
-import { metadataApi, metadataRequest } from '../../../broker/protocol/generated/metadata.ts';
+import { ConnectError } from '../../../common/port/network.ts';
+import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
 import { settledMs } from '../../../broker/core/balance/balance-planner.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { committedOffsets } from '../../../client/group-offsets.ts';
+import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { assertWithin, scenario, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';

@@ -1,7 +1,7 @@
 /** Rules 40 to 45 of docs/cluster-rules.md, and other moves of replicas that the active controller begins by itself. */
 import assert from 'node:assert/strict';
-import { setDraining, untilDrained } from '../../../client/broker-drain.ts';
-import { committedOffsets } from '../../../client/group-offsets.ts';
+import { setDraining, untilDrained } from '../../../client/admin/broker-drain.ts';
+import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { assertWithin, scenario, scenarioWith, twoInSync } from '../scenario/scenario.ts';
 import { orders, type ScriptedCluster } from '../scenario/scripted-cluster.ts';
 import { SteadyWriter } from '../scenario/steady-writer.ts';

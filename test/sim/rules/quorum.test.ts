@@ -1,16 +1,16 @@
 /** Rules 18 to 29 of docs/cluster-rules.md: the metadata quorum. */
 import assert from 'node:assert/strict';
-import { metadataTopicId } from '../../../broker/base/uuid.ts';
+import { metadataTopicId } from '../../../common/base/uuid.ts';
 import { quorumCheck } from '../../../broker/observe/quorum-check.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
-import { addRaftVoterApi, addRaftVoterRequest } from '../../../broker/protocol/generated/add-raft-voter.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { addRaftVoterApi, addRaftVoterRequest } from '../../../common/protocol/generated/add-raft-voter.ts';
 import {
   fetchApi,
   fetchRequest,
   fetchRequestPartition,
   fetchRequestTopic,
-} from '../../../broker/protocol/generated/fetch.ts';
-import { setDraining } from '../../../client/broker-drain.ts';
+} from '../../../common/protocol/generated/fetch.ts';
+import { setDraining } from '../../../client/admin/broker-drain.ts';
 import { assertWithin, frequentSnapshots, scenario, scenarioWith, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SteadyWriter } from '../scenario/steady-writer.ts';

@@ -1,17 +1,17 @@
 /** Rules 30 to 39 of docs/cluster-rules.md, and others about replicas that follow and catch up. */
 import assert from 'node:assert/strict';
-import { brokerId } from '../../../broker/base/brand.ts';
+import { brokerId } from '../../../common/base/brand.ts';
 import { supportedFeatures } from '../../../broker/core/metadata/features.ts';
 import { ClusterSafety } from '../../../broker/observe/safety.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   alterPartitionApi,
   alterPartitionRequestPartition,
-} from '../../../broker/protocol/generated/alter-partition.ts';
+} from '../../../common/protocol/generated/alter-partition.ts';
 import {
   brokerRegistrationApi,
   brokerRegistrationRequest,
-} from '../../../broker/protocol/generated/broker-registration.ts';
+} from '../../../common/protocol/generated/broker-registration.ts';
 import { frequentSnapshots, scenario, scenarioWith, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SteadyWriter } from '../scenario/steady-writer.ts';

@@ -1,16 +1,16 @@
 /** Changes a cluster with the requests of Kafka's tools. Each change must succeed. */
 import assert from 'node:assert/strict';
 import { isReassigning } from '../../../broker/core/metadata/partition-image.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   alterPartitionReassignmentsApi,
   alterPartitionReassignmentsRequest,
-} from '../../../broker/protocol/generated/alter-partition-reassignments.ts';
-import { electLeadersApi, electLeadersRequest } from '../../../broker/protocol/generated/elect-leaders.ts';
-import { removeRaftVoterApi } from '../../../broker/protocol/generated/remove-raft-voter.ts';
-import { deleteTopics } from '../../../client/admin.ts';
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
+import { electLeadersApi, electLeadersRequest } from '../../../common/protocol/generated/elect-leaders.ts';
+import { removeRaftVoterApi } from '../../../common/protocol/generated/remove-raft-voter.ts';
+import { deleteTopics } from '../../../client/admin/admin.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { alterConfigs } from '../../../client/configs.ts';
+import { alterConfigs } from '../../../client/admin/configs.ts';
 import { orders, type ScriptedCluster } from './scripted-cluster.ts';
 
 const assertSuccess = ({ errorCode }: { readonly errorCode: number }): void =>

@@ -1,11 +1,11 @@
 /** Sends each request once, to the broker that the scenario names. So no retry hides an error. */
-import { isPeerFailure, PeerConnection, type PeerPorts } from '../../../broker/peer/peer-connection.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { isPeerFailure, PeerConnection, type PeerPorts } from '../../../common/peer/peer-connection.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   createTopicsApi,
   createTopicsRequest,
   createTopicsRequestTopic,
-} from '../../../broker/protocol/generated/create-topics.ts';
+} from '../../../common/protocol/generated/create-topics.ts';
 import {
   fetchApi,
   fetchRequest,
@@ -13,32 +13,32 @@ import {
   fetchRequestPartition,
   fetchRequestTopic,
   type FetchResponsePartition,
-} from '../../../broker/protocol/generated/fetch.ts';
-import { listOffsetsApi, listOffsetsRequest } from '../../../broker/protocol/generated/list-offsets.ts';
+} from '../../../common/protocol/generated/fetch.ts';
+import { listOffsetsApi, listOffsetsRequest } from '../../../common/protocol/generated/list-offsets.ts';
 import {
   metadataApi,
   metadataRequest,
   type MetadataResponse,
-} from '../../../broker/protocol/generated/metadata.ts';
+} from '../../../common/protocol/generated/metadata.ts';
 import {
   offsetCommitApi,
   offsetCommitRequest,
   offsetCommitRequestPartition,
   offsetCommitRequestTopic,
-} from '../../../broker/protocol/generated/offset-commit.ts';
+} from '../../../common/protocol/generated/offset-commit.ts';
 import {
   produceApi,
   produceRequest,
   produceRequestTopicData,
   type ProduceResponse,
-} from '../../../broker/protocol/generated/produce.ts';
-import { wholeRecordBytes } from '../../../broker/protocol/writer.ts';
+} from '../../../common/protocol/generated/produce.ts';
+import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { latestTimestamp } from '../../../client/offsets.ts';
-import { batchOf, record } from '../../wire/batch.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
 import { type ServedRecord, servedRecords } from '../replication/served-records.ts';
-import { brokerPort } from '../sim-broker.ts';
-import { askBroker, askOn, type SingleRequest } from '../sim-request.ts';
-import { SimTransactions, valuesIn } from '../sim-transactions.ts';
+import { brokerPort } from '../world/sim-broker.ts';
+import { askBroker, askOn, type SingleRequest } from '../world/sim-request.ts';
+import { SimTransactions, valuesIn } from '../world/sim-transactions.ts';
 import { orders, type ScriptedCluster } from './scripted-cluster.ts';
 
 /** The group of all scenarios. */

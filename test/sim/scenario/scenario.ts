@@ -11,8 +11,8 @@ import {
   batchBytes,
   batchLeaderEpoch,
   isControlBatch,
-} from '../../../broker/protocol/record-batch.ts';
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
+} from '../../../common/protocol/record-batch.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { wholeLog } from '../replication/whole-log.ts';
 import { Administrator } from './administrator.ts';
 import { RawClient } from './raw-client.ts';

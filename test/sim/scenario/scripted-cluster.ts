@@ -3,12 +3,12 @@ import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import type { PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
 import type { PartitionLog } from '../../../broker/log/partition-log.ts';
-import { silentLogger } from '../../../broker/port/logger.ts';
-import { ClusterOfThree, memberSettings } from '../cluster-of-three.ts';
+import { silentLogger } from '../../../common/port/logger.ts';
+import { ClusterOfThree, memberSettings } from '../world/cluster-of-three.ts';
 import { wholeLog } from '../replication/whole-log.ts';
-import { startBroker } from '../sim-broker.ts';
-import type { SimMachine } from '../sim-machine.ts';
-import { valuesIn } from '../sim-transactions.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import { valuesIn } from '../world/sim-transactions.ts';
 
 /** The topic of all scenarios. Methods without a topic mean its first partition. */
 export const orders = 'orders';

@@ -2,23 +2,23 @@
  * What clients with read_committed see during the run: the records of the topic in the order of a consumer, and the offsets that
  * producers commit in their transactions.
  */
-import { crc32c } from '../../../broker/base/crc32c.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   offsetFetchApi,
   offsetFetchRequest,
   offsetFetchRequestGroup,
   offsetFetchRequestTopic,
-} from '../../../broker/protocol/generated/offset-fetch.ts';
-import { nodeCompression } from '../../../broker/os/compression.ts';
-import { sleep } from '../../../broker/port/timers.ts';
+} from '../../../common/protocol/generated/offset-fetch.ts';
+import { nodeCompression } from '../../../common/os/compression.ts';
+import { sleep } from '../../../common/port/timers.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { Consumer } from '../../../client/consumer.ts';
-import { atCoordinator } from '../../../client/coordinator.ts';
+import { atCoordinator } from '../../../client/groups/coordinator.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
-import { SimClient } from '../sim-client.ts';
-import type { SimMachine } from '../sim-machine.ts';
+import { SimClient } from '../world/sim-client.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
 
 export interface CommittedViewOptions {
   readonly machine: SimMachine;

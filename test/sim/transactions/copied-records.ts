@@ -3,11 +3,11 @@
  * lost its partition (KIP-447).
  */
 import assert from 'node:assert/strict';
-import { sleep } from '../../../broker/port/timers.ts';
+import { sleep } from '../../../common/port/timers.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { GroupSession } from '../cluster/group-session.ts';
-import { SimClient } from '../sim-client.ts';
-import type { SimMachine } from '../sim-machine.ts';
+import { SimClient } from '../world/sim-client.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
 import { stableOffset } from './committed-view.ts';
 import { SimProducer } from './sim-producer.ts';
 import { groupId, sessionTimeoutMs, type Stage, topic } from './stage.ts';

@@ -1,6 +1,6 @@
 // Looks for a planted bug of transactions with whole clusters: under random faults, or in the scenario that the word names.
 
-import type { Simulation } from '../../env/hunt/simulation-process.ts';
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
 import { run as runFaults } from '../cluster/run.ts';
 import { scenarios } from './scenarios.ts';
 import { Stage } from './stage.ts';

@@ -1,5 +1,5 @@
 /** Bugs of transactions that are planted in the brokers of a cluster to test that the simulation finds them. */
-import type { PlantedBug } from '../../env/planted-bug.ts';
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
 
 export const mutants: readonly PlantedBug[] = [
   {
@@ -28,7 +28,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a batch is stored although the coordinator has refused its partition',
-    file: 'broker/host/replication/transactional-batches.ts',
+    file: 'broker/host/replication/append/transactional-batches.ts',
     find: 'code === errorCode.NONE ? verifications',
     replace: 'code >= 0 ? verifications',
     expects: /Missing expected rejection: a write with an old epoch is refused/,
@@ -36,7 +36,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'the marker of a transaction ends the verification of the next one',
-    file: 'broker/host/replication/transaction-end.ts',
+    file: 'broker/host/replication/append/transaction-end.ts',
     find: 'marker.producerEpoch - (isNextEpoch ? 1 : 0)',
     replace: 'marker.producerEpoch - (isNextEpoch ? 0 : 0)',
     expects: /was rejected: .* INVALID_TXN_STATE/,
@@ -52,7 +52,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'aborted transactions are missing in Fetch responses',
-    file: 'broker/log/transaction-index.ts',
+    file: 'broker/log/segment/transaction-index.ts',
     find: 'if (one.firstOffset < to) found.push(one);',
     replace: '',
     expects: /consumers skip the aborted transaction/,
@@ -68,7 +68,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a group shows its old offsets while a transaction ends',
-    file: 'broker/core/group/offset-fetch.ts',
+    file: 'broker/core/group/offsets/offset-fetch.ts',
     find: 'requireStable && view.pending',
     replace: 'false && view.pending',
     expects: /a stable offset waits for the end of the transaction/,

@@ -1,20 +1,20 @@
 /** A coordinator is cut off and replaced, but clients still reach it. Its old state must not end a healthy producer, or confirm a late batch. */
 import assert from 'node:assert/strict';
 import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { errorName } from '../../../broker/protocol/error-codes.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
 import {
   addPartitionsToTxnApi,
   addPartitionsToTxnRequest,
-} from '../../../broker/protocol/generated/add-partitions-to-txn.ts';
-import { describeTransactionsApi } from '../../../broker/protocol/generated/describe-transactions.ts';
-import { endTxnApi, endTxnRequest } from '../../../broker/protocol/generated/end-txn.ts';
+} from '../../../common/protocol/generated/add-partitions-to-txn.ts';
+import { describeTransactionsApi } from '../../../common/protocol/generated/describe-transactions.ts';
+import { endTxnApi, endTxnRequest } from '../../../common/protocol/generated/end-txn.ts';
 import {
   initProducerIdApi,
   initProducerIdRequest,
-} from '../../../broker/protocol/generated/init-producer-id.ts';
-import type { Api } from '../../../broker/protocol/schema.ts';
-import type { WireIdentity } from '../../transactions/requests.ts';
-import { askBroker } from '../sim-request.ts';
+} from '../../../common/protocol/generated/init-producer-id.ts';
+import type { Api } from '../../../common/protocol/schema.ts';
+import type { WireIdentity } from '../../process/transactions/requests.ts';
+import { askBroker } from '../world/sim-request.ts';
 import { SimProducer } from './sim-producer.ts';
 import { type Stage, topic } from './stage.ts';
 

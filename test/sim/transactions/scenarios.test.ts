@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { countOfRun, seedOfRun } from '../../env/seed.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { scenarios } from './scenarios.ts';
 import { Stage } from './stage.ts';
 

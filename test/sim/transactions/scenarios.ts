@@ -1,10 +1,10 @@
 /** Known ways in which transactions tear, hang or repeat. Random faults reach some of them only rarely. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
-import { describeTransaction } from '../../../client/transactions.ts';
-import type { WireIdentity } from '../../transactions/requests.ts';
-import { SimClient } from '../sim-client.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { describeTransaction } from '../../../client/admin/transactions.ts';
+import type { WireIdentity } from '../../process/transactions/requests.ts';
+import { SimClient } from '../world/sim-client.ts';
 import { copiedRecords } from './copied-records.ts';
 import { endedElsewhere, replacedCoordinator } from './replaced-coordinator.ts';
 import { rewrittenLog } from './rewritten-log.ts';

@@ -4,17 +4,17 @@
  */
 // A simulation does not wait for files, so this module must be loaded before the first transaction.
 import '../../../broker/host/transactions/transaction-coordinator.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
-import { endTxnApi, endTxnRequest } from '../../../broker/protocol/generated/end-txn.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { endTxnApi, endTxnRequest } from '../../../common/protocol/generated/end-txn.ts';
 import {
   initProducerIdApi,
   initProducerIdRequest,
-} from '../../../broker/protocol/generated/init-producer-id.ts';
-import { produceApi } from '../../../broker/protocol/generated/produce.ts';
-import { txnOffsetCommitApi } from '../../../broker/protocol/generated/txn-offset-commit.ts';
-import type { Api } from '../../../broker/protocol/schema.ts';
+} from '../../../common/protocol/generated/init-producer-id.ts';
+import { produceApi } from '../../../common/protocol/generated/produce.ts';
+import { txnOffsetCommitApi } from '../../../common/protocol/generated/txn-offset-commit.ts';
+import type { Api } from '../../../common/protocol/schema.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { atCoordinator, atTransactionCoordinator } from '../../../client/coordinator.ts';
+import { atCoordinator, atTransactionCoordinator } from '../../../client/groups/coordinator.ts';
 import { ApiError, PartitionError } from '../../../client/errors.ts';
 import {
   offsetRequest,
@@ -22,8 +22,8 @@ import {
   type TransactionalOffset,
   type TransactionalRecord,
   type WireIdentity,
-} from '../../transactions/requests.ts';
-import { simEpochMs } from '../sim-clock.ts';
+} from '../../process/transactions/requests.ts';
+import { simEpochMs } from '../world/sim-clock.ts';
 
 /** Newest versions with topic names. */
 const produceVersionMax = 12;

@@ -1,10 +1,10 @@
 /** A cluster for scenarios of transactions: one coordinator at a time, a topic with a partition on each broker, and a producer. */
 import { transactionTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import type { Replica } from '../../../broker/host/replication/replica.ts';
-import { Violation } from '../../env/violation.ts';
-import { committedValues } from '../../transactions/committed-values.ts';
-import type { WireIdentity } from '../../transactions/requests.ts';
-import { ClusterOfThree } from '../cluster-of-three.ts';
+import { Violation } from '../../support/violation.ts';
+import { committedValues } from '../../process/transactions/committed-values.ts';
+import type { WireIdentity } from '../../process/transactions/requests.ts';
+import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { stableOffset } from './committed-view.ts';
 import { SimProducer } from './sim-producer.ts';
 

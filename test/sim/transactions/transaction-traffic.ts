@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
-import type { Prng } from '../../../broker/base/prng.ts';
+import type { Prng } from '../../../common/base/prng.ts';
 import type { Cluster } from '../../../client/cluster.ts';
-import { committedValues } from '../../transactions/committed-values.ts';
-import type { SimMachine } from '../sim-machine.ts';
+import { committedValues } from '../../process/transactions/committed-values.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
 import { CommittedView, stableOffset } from './committed-view.ts';
 import { TransactionHistory } from './transaction-history.ts';
 import { Transactor } from './transactor.ts';

@@ -3,15 +3,15 @@
  * are committed. The last one may stay open. A request without a response is repeated, as clients do. After any other error, the producer
  * begins again with a new epoch. INVALID_TXN_STATE is always a bug of the brokers, because no request here is out of order.
  */
-import type { Prng } from '../../../broker/base/prng.ts';
-import { sleep } from '../../../broker/port/timers.ts';
-import { errorCode } from '../../../broker/protocol/error-codes.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { ApiError, KafkaClientError } from '../../../client/errors.ts';
-import { Violation } from '../../env/violation.ts';
-import type { WireIdentity } from '../../transactions/requests.ts';
-import { SimClient } from '../sim-client.ts';
-import type { SimMachine } from '../sim-machine.ts';
+import { Violation } from '../../support/violation.ts';
+import type { WireIdentity } from '../../process/transactions/requests.ts';
+import { SimClient } from '../world/sim-client.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
 import { stableOffset } from './committed-view.ts';
 import { SimProducer } from './sim-producer.ts';
 import { offsetOf, type TransactionEntry, type TransactionHistory, valueOf } from './transaction-history.ts';

@@ -1,7 +1,7 @@
 // Input and output of the assignors of consumer groups (KIP-848). The input is the members with their subscriptions and previous
 // targets, and the partition count of each topic. An assignor is a pure function of this input.
 
-import type { TopicId } from '../../../base/brand.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 
 /** Partitions by topic, without empty topics. */
 export type TopicPartitions = ReadonlyMap<TopicId, ReadonlySet<number>>;

@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { TopicId } from '../../../base/brand.ts';
-import { Prng } from '../../../base/prng.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { Prng } from '../../../../common/base/prng.ts';
 import type { Assignment, AssignorInput, AssignorMember } from './assignment.ts';
 import { assignorsNamed } from './assignors.ts';
 import { assignRange } from './range.ts';

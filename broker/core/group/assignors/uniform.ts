@@ -4,7 +4,7 @@
 // If all members subscribe to the same topics, their shares differ by at most one. Otherwise, partitions move to another subscriber
 // as long as it then still has fewer than the old owner had. Each move lowers the sum of squares, so the loop ends.
 
-import type { TopicId } from '../../../base/brand.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import {
   AssignmentDraft,
   inStableOrder,

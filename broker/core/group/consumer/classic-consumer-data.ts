@@ -2,21 +2,21 @@
 // an assignment (in SyncGroup). Kafka calls it ConsumerProtocol; it is older than the consumer protocol of KIP-848. Newer versions
 // only append fields, so an unknown version is read as the latest known one.
 
-import type { TopicId } from '../../../base/brand.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import {
   consumerProtocolAssignment,
   readConsumerProtocolAssignment,
   writeConsumerProtocolAssignment,
-} from '../../../protocol/generated/record/consumer-protocol-assignment.ts';
+} from '../../../../common/protocol/generated/record/consumer-protocol-assignment.ts';
 import {
   readConsumerProtocolSubscription,
   type ConsumerProtocolSubscription,
-} from '../../../protocol/generated/record/consumer-protocol-subscription.ts';
-import { ProtocolError } from '../../../protocol/protocol-error.ts';
-import { Reader } from '../../../protocol/reader.ts';
-import { Writer } from '../../../protocol/writer.ts';
+} from '../../../../common/protocol/generated/record/consumer-protocol-subscription.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import { Reader } from '../../../../common/protocol/reader.ts';
+import { Writer } from '../../../../common/protocol/writer.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
-import type { Member } from '../member.ts';
+import type { Member } from '../classic/member.ts';
 import { principalFields } from '../principal-tag.ts';
 import type { TopicCatalog } from '../topic-catalog.ts';
 import type { MemberMetadata } from './consumer-member.ts';

@@ -2,18 +2,21 @@
 // assignment and members do not wait for each other. A member that must revoke partitions stays in its old generation until it has
 // joined without them.
 
-import type { WallMs } from '../../../base/brand.ts';
-import { errorCode } from '../../../protocol/error-codes.ts';
-import { joinGroupResponse, type JoinGroupResponse } from '../../../protocol/generated/join-group.ts';
+import type { WallMs } from '../../../../common/base/brand.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  joinGroupResponse,
+  type JoinGroupResponse,
+} from '../../../../common/protocol/generated/join-group.ts';
 import {
   decideJoin,
   joinFault,
   requiresMemberId,
   timeoutsAndProtocolsOf,
   type JoinCommand,
-} from '../classic-join.ts';
+} from '../classic/classic-join.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
-import { consumerProtocolType } from '../group-subscription.ts';
+import { consumerProtocolType } from '../classic/group-subscription.ts';
 import type { GroupView } from '../group-view.ts';
 import { ConsumerDraft } from './consumer-draft.ts';
 import type { ConsumerGroup } from './consumer-group.ts';

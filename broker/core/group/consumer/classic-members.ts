@@ -2,19 +2,25 @@
 // them is the leader, because the coordinator computes the assignment. LeaveGroup can also remove members of the consumer protocol,
 // since administrators use it for that.
 
-import type { WallMs } from '../../../base/brand.ts';
-import { errorCode, type ErrorCode } from '../../../protocol/error-codes.ts';
+import type { WallMs } from '../../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   heartbeatResponse,
   type HeartbeatRequest,
   type HeartbeatResponse,
-} from '../../../protocol/generated/heartbeat.ts';
-import type { LeaveGroupRequestMember, LeaveGroupResponse } from '../../../protocol/generated/leave-group.ts';
-import { syncGroupResponse, type SyncGroupResponse } from '../../../protocol/generated/sync-group.ts';
-import { leaveAnswer, leavingMembers, type LeaveCommand } from '../classic-leave.ts';
-import type { SyncCommand } from '../classic-sync.ts';
+} from '../../../../common/protocol/generated/heartbeat.ts';
+import type {
+  LeaveGroupRequestMember,
+  LeaveGroupResponse,
+} from '../../../../common/protocol/generated/leave-group.ts';
+import {
+  syncGroupResponse,
+  type SyncGroupResponse,
+} from '../../../../common/protocol/generated/sync-group.ts';
+import { leaveAnswer, leavingMembers, type LeaveCommand } from '../classic/classic-leave.ts';
+import type { SyncCommand } from '../classic/classic-sync.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
-import { consumerProtocolType } from '../group-subscription.ts';
+import { consumerProtocolType } from '../classic/group-subscription.ts';
 import type { GroupView } from '../group-view.ts';
 import { ConsumerDraft } from './consumer-draft.ts';
 import { partitionKey, type ConsumerGroup } from './consumer-group.ts';

@@ -2,13 +2,13 @@
 // GROUP_ID_NOT_FOUND. The assignment of a member includes partitions that it must still revoke. Deleted topics are left out,
 // because their names are unknown.
 
-import { errorCode } from '../../../protocol/error-codes.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   consumerGroupDescribeResponseGroup,
   consumerGroupDescribeResponseMember,
   type ConsumerGroupDescribeResponseGroup,
   type ConsumerGroupDescribeResponseMember,
-} from '../../../protocol/generated/consumer-group-describe.ts';
+} from '../../../../common/protocol/generated/consumer-group-describe.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
 import { consumerGroupState, type ConsumerGroup } from './consumer-group.ts';

@@ -1,8 +1,8 @@
 // Collects the records of one decision about a consumer group. Each record is also applied to the draft's copy of the group, by the
 // same function that applies it live and in a replay. No change is visible outside before the records are applied.
 
-import { assert } from '../../../base/assert.ts';
-import { wallMs, type WallMs } from '../../../base/brand.ts';
+import { assert } from '../../../../common/base/assert.ts';
+import { wallMs, type WallMs } from '../../../../common/base/brand.ts';
 import type { GroupDecision, Released } from '../group-decision.ts';
 import type { DeadlineChange, StoredRecord } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';

@@ -1,7 +1,7 @@
 // Handles expired deadlines of consumer groups. A member is removed if it sent no heartbeat, did not revoke partitions in time, or,
 // as a classic member, did not join or sync in time. Also sets the deadlines of all members when a coordinator has loaded a group.
 
-import type { WallMs } from '../../../base/brand.ts';
+import type { WallMs } from '../../../../common/base/brand.ts';
 import type { GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
 import { deadlineKinds, deadlineKey, memberOfDeadline } from './consumer-deadlines.ts';

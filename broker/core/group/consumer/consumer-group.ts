@@ -12,11 +12,11 @@
 // - `subscribers` counts the members per topic name, `patternUsers` the members per pattern
 // - epochs never decrease
 
-import type { TopicId } from '../../../base/brand.ts';
-import { SortedMap } from '../../../base/sorted-map.ts';
-import type { ConsumerGroupCurrentMemberAssignmentValue } from '../../../protocol/generated/record/consumer-group-current-member-assignment-value.ts';
-import type { ConsumerGroupRegularExpressionValue } from '../../../protocol/generated/record/consumer-group-regular-expression-value.ts';
-import type { ConsumerGroupTargetAssignmentMetadataValue } from '../../../protocol/generated/record/consumer-group-target-assignment-metadata-value.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { SortedMap } from '../../../../common/base/sorted-map.ts';
+import type { ConsumerGroupCurrentMemberAssignmentValue } from '../../../../common/protocol/generated/record/consumer-group-current-member-assignment-value.ts';
+import type { ConsumerGroupRegularExpressionValue } from '../../../../common/protocol/generated/record/consumer-group-regular-expression-value.ts';
+import type { ConsumerGroupTargetAssignmentMetadataValue } from '../../../../common/protocol/generated/record/consumer-group-target-assignment-metadata-value.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
 import {
   classicTerms,

@@ -1,13 +1,13 @@
 // Consumer groups (KIP-848), tested with the state machine alone: timeouts, changes of topics, and conversions between the
-// protocols. test/groups compares the responses with Apache Kafka.
+// protocols. test/clients/groups compares the responses with Apache Kafka.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GroupFixture, joinError, testConfig } from '../../../../test/groups/group-fixture.ts';
-import { assignmentOf } from '../../../../test/groups/consumer-protocol.ts';
-import type { TopicId } from '../../../base/brand.ts';
-import { Prng } from '../../../base/prng.ts';
-import type { JoinGroupResponse } from '../../../protocol/generated/join-group.ts';
+import { GroupFixture, joinError, testConfig } from '../../../../test/sim/groups/group-fixture.ts';
+import { assignmentOf } from '../../../../test/sim/groups/consumer-protocol.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { Prng } from '../../../../common/base/prng.ts';
+import type { JoinGroupResponse } from '../../../../common/protocol/generated/join-group.ts';
 import { GroupMachine } from '../group-machine.ts';
 import { consumerGroupState } from './consumer-group.ts';
 

@@ -1,13 +1,13 @@
 // ConsumerGroupHeartbeat (key 68, KIP-848). With this single request, a member joins, extends its session, gets its assignment,
 // confirms revoked partitions, and leaves. The coordinator computes the assignment, and each member reconciles at its own pace.
 
-import type { WallMs } from '../../../base/brand.ts';
-import { errorCode } from '../../../protocol/error-codes.ts';
+import type { WallMs } from '../../../../common/base/brand.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   consumerGroupHeartbeatResponse,
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
-} from '../../../protocol/generated/consumer-group-heartbeat.ts';
+} from '../../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
 import { principalFields } from '../principal-tag.ts';

@@ -6,12 +6,12 @@
 //
 // Removing a member raises the epoch. If only classic members remain, the group becomes a classic group.
 
-import type { WallMs } from '../../../base/brand.ts';
+import type { WallMs } from '../../../../common/base/brand.ts';
 import {
   consumerGroupHeartbeatResponse,
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
-} from '../../../protocol/generated/consumer-group-heartbeat.ts';
+} from '../../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import type { GroupDecision } from '../group-decision.ts';
 import type { GroupView } from '../group-view.ts';
 import { ConsumerDraft } from './consumer-draft.ts';

@@ -1,16 +1,16 @@
 // A member of a consumer group (KIP-848), as an immutable value, and its records. For a member that uses the classic protocol,
 // `metadata.classicMemberMetadata` has its session timeout and protocols.
 
-import type { TopicId } from '../../../base/brand.ts';
-import { zeroUuid } from '../../../base/uuid.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type {
   ConsumerGroupCurrentMemberAssignmentValue,
   ConsumerGroupCurrentMemberAssignmentValueAssignedPartition,
-} from '../../../protocol/generated/record/consumer-group-current-member-assignment-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-current-member-assignment-value.ts';
 import type {
   ConsumerGroupMemberMetadataValue,
   ConsumerGroupMemberMetadataValueClassicMemberMetadata,
-} from '../../../protocol/generated/record/consumer-group-member-metadata-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-member-metadata-value.ts';
 import type { ConsumerRecord } from './consumer-records.ts';
 import { initialAssignment, type CurrentAssignment, type MemberState } from './current-assignment.ts';
 import { listed, type AssignedPartitions } from './partitions.ts';

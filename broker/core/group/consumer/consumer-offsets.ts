@@ -5,8 +5,8 @@
 // A commit may have an older epoch if the member has had the partition since that epoch (KIP-1251), because it may commit just
 // before it learns its new epoch. A fetch must have the current epoch, since the member starts to read from the result.
 
-import type { TopicId } from '../../../base/brand.ts';
-import { errorCode, type ErrorCode } from '../../../protocol/error-codes.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { classicTerms } from './consumer-member.ts';
 

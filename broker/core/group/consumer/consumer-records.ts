@@ -1,64 +1,64 @@
 // Records of consumer groups (KIP-848) in `__consumer_offsets`, in Kafka's formats. The version of the key is the record type. All
 // values have version 0.
 
-import type { Reader } from '../../../protocol/reader.ts';
-import type { RecordSchema } from '../../../protocol/schema.ts';
+import type { Reader } from '../../../../common/protocol/reader.ts';
+import type { RecordSchema } from '../../../../common/protocol/schema.ts';
 import {
   consumerGroupCurrentMemberAssignmentKeySchema,
   type ConsumerGroupCurrentMemberAssignmentKey,
-} from '../../../protocol/generated/record/consumer-group-current-member-assignment-key.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-current-member-assignment-key.ts';
 import {
   consumerGroupCurrentMemberAssignmentValueSchema,
   type ConsumerGroupCurrentMemberAssignmentValue,
-} from '../../../protocol/generated/record/consumer-group-current-member-assignment-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-current-member-assignment-value.ts';
 import {
   consumerGroupMemberMetadataKeySchema,
   type ConsumerGroupMemberMetadataKey,
-} from '../../../protocol/generated/record/consumer-group-member-metadata-key.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-member-metadata-key.ts';
 import {
   consumerGroupMemberMetadataValueSchema,
   type ConsumerGroupMemberMetadataValue,
-} from '../../../protocol/generated/record/consumer-group-member-metadata-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-member-metadata-value.ts';
 import {
   consumerGroupMetadataKeySchema,
   type ConsumerGroupMetadataKey,
-} from '../../../protocol/generated/record/consumer-group-metadata-key.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-metadata-key.ts';
 import {
   consumerGroupMetadataValueSchema,
   type ConsumerGroupMetadataValue,
-} from '../../../protocol/generated/record/consumer-group-metadata-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-metadata-value.ts';
 import {
   consumerGroupPartitionMetadataKeySchema,
   type ConsumerGroupPartitionMetadataKey,
-} from '../../../protocol/generated/record/consumer-group-partition-metadata-key.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-partition-metadata-key.ts';
 import {
   consumerGroupPartitionMetadataValueSchema,
   type ConsumerGroupPartitionMetadataValue,
-} from '../../../protocol/generated/record/consumer-group-partition-metadata-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-partition-metadata-value.ts';
 import {
   consumerGroupRegularExpressionKeySchema,
   type ConsumerGroupRegularExpressionKey,
-} from '../../../protocol/generated/record/consumer-group-regular-expression-key.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-regular-expression-key.ts';
 import {
   consumerGroupRegularExpressionValueSchema,
   type ConsumerGroupRegularExpressionValue,
-} from '../../../protocol/generated/record/consumer-group-regular-expression-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-regular-expression-value.ts';
 import {
   consumerGroupTargetAssignmentMemberKeySchema,
   type ConsumerGroupTargetAssignmentMemberKey,
-} from '../../../protocol/generated/record/consumer-group-target-assignment-member-key.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-target-assignment-member-key.ts';
 import {
   consumerGroupTargetAssignmentMemberValueSchema,
   type ConsumerGroupTargetAssignmentMemberValue,
-} from '../../../protocol/generated/record/consumer-group-target-assignment-member-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-target-assignment-member-value.ts';
 import {
   consumerGroupTargetAssignmentMetadataKeySchema,
   type ConsumerGroupTargetAssignmentMetadataKey,
-} from '../../../protocol/generated/record/consumer-group-target-assignment-metadata-key.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-target-assignment-metadata-key.ts';
 import {
   consumerGroupTargetAssignmentMetadataValueSchema,
   type ConsumerGroupTargetAssignmentMetadataValue,
-} from '../../../protocol/generated/record/consumer-group-target-assignment-metadata-value.ts';
+} from '../../../../common/protocol/generated/record/consumer-group-target-assignment-metadata-value.ts';
 
 interface Stored<Type extends string, Key, Value> {
   readonly type: Type;

@@ -10,7 +10,7 @@
 // - if `owned` is unknown, no partition counts as revoked
 // - a partition keeps the epoch of its assignment as long as the member has it
 
-import type { TopicId } from '../../../base/brand.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
 import {
   each,

@@ -1,6 +1,6 @@
 // Error result of a request about a consumer group: an error code, and a message for the log of the client.
 
-import { errorCode, type ErrorCode, type ErrorName } from '../../../protocol/error-codes.ts';
+import { errorCode, type ErrorCode, type ErrorName } from '../../../../common/protocol/error-codes.ts';
 
 export class GroupRefusal {
   readonly errorCode: ErrorCode;

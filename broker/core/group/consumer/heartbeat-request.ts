@@ -1,6 +1,6 @@
 // Validates the parts of a ConsumerGroupHeartbeat that do not depend on the group. The first error is returned.
 
-import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/generated/consumer-group-heartbeat.ts';
+import type { ConsumerGroupHeartbeatRequest } from '../../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import type { GroupView } from '../group-view.ts';
 import { joinEpoch, leaveEpoch, leaveForAWhileEpoch } from './consumer-member.ts';
 import { GroupRefusal } from './group-refusal.ts';

@@ -3,7 +3,7 @@
 
 import type { TopicVisibility } from '../topic-catalog.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
-import { sameProtocols } from '../member.ts';
+import { sameProtocols } from '../classic/member.ts';
 import { principalIn } from '../principal-tag.ts';
 import type { ConsumerDraft } from './consumer-draft.ts';
 import { partitionKey } from './consumer-group.ts';

@@ -5,14 +5,14 @@
 // The new group stores the current assignment of each member, not its target. If the group is converted back before the members
 // have rebalanced, the coordinator must still know which partitions they read.
 
-import { ClassicDraft } from '../classic-draft.ts';
-import { emptyGroup, withMember, type ClassicGroup } from '../classic-group.ts';
-import { prepareRebalance } from '../classic-rebalance.ts';
+import { ClassicDraft } from '../classic/classic-draft.ts';
+import { emptyGroup, withMember, type ClassicGroup } from '../classic/classic-group.ts';
+import { prepareRebalance } from '../classic/classic-rebalance.ts';
 import type { GroupDecision } from '../group-decision.ts';
-import { consumerProtocolType } from '../group-subscription.ts';
-import { metadataOf, noBytes, type Member } from '../member.ts';
+import { consumerProtocolType } from '../classic/group-subscription.ts';
+import { metadataOf, noBytes, type Member } from '../classic/member.ts';
 import { principalIn } from '../principal-tag.ts';
-import { chosenProtocol } from '../protocol-choice.ts';
+import { chosenProtocol } from '../classic/protocol-choice.ts';
 import type { ConsumerDraft } from './consumer-draft.ts';
 import { classicTerms, type ConsumerMember } from './consumer-member.ts';
 import { assignmentFor } from './classic-consumer-data.ts';

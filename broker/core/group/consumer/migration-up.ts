@@ -2,20 +2,20 @@
 // their generation as member epoch and with their assigned partitions, and keep using the classic protocol (`classic-members.ts`).
 // Pending join and sync requests get REBALANCE_IN_PROGRESS. An empty classic group is simply replaced.
 
-import type { TopicId, WallMs } from '../../../base/brand.ts';
-import { SortedMap } from '../../../base/sorted-map.ts';
-import { joinGroupResponse } from '../../../protocol/generated/join-group.ts';
-import { syncGroupResponse } from '../../../protocol/generated/sync-group.ts';
-import { errorCode } from '../../../protocol/error-codes.ts';
-import type { ConsumerProtocolSubscription } from '../../../protocol/generated/record/consumer-protocol-subscription.ts';
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
+import { SortedMap } from '../../../../common/base/sorted-map.ts';
+import { joinGroupResponse } from '../../../../common/protocol/generated/join-group.ts';
+import { syncGroupResponse } from '../../../../common/protocol/generated/sync-group.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { ConsumerProtocolSubscription } from '../../../../common/protocol/generated/record/consumer-protocol-subscription.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
-import type { ClassicGroup } from '../classic-group.ts';
+import type { ClassicGroup } from '../classic/classic-group.ts';
 import type { Released } from '../group-decision.ts';
 import type { StoredRecord } from '../group-records.ts';
-import { consumerProtocolType } from '../group-subscription.ts';
+import { consumerProtocolType } from '../classic/group-subscription.ts';
 import type { GroupView } from '../group-view.ts';
-import { metadataOf, type Member } from '../member.ts';
-import { chosenProtocol } from '../protocol-choice.ts';
+import { metadataOf, type Member } from '../classic/member.ts';
+import { chosenProtocol } from '../classic/protocol-choice.ts';
 import { ConsumerDraft } from './consumer-draft.ts';
 import { emptyConsumerGroup, partitionKey, type ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';

@@ -1,7 +1,7 @@
 // Sets of partitions by topic, as in the records and messages of consumer groups. Partitions of a member also have the member epoch
 // in which they were assigned (KIP-1251). Lists are sorted, so that equal sets give equal bytes.
 
-import type { TopicId } from '../../../base/brand.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
 
 /** Maps each partition to the member epoch of its assignment. */

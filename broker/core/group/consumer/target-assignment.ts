@@ -2,7 +2,7 @@
 // assignor is the one that most members request. A new target is computed at most once per `consumer.assignment.interval.ms`
 // (KIP-1263).
 
-import type { TopicId } from '../../../base/brand.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
 import type { AssignorInput, AssignorMember } from '../assignors/assignment.ts';
 import { assignors } from '../assignors/assignors.ts';
 import type { GroupConfig } from '../group-config.ts';

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Prng } from '../../../base/prng.ts';
+import { Prng } from '../../../../common/base/prng.ts';
 import { TopicPattern } from './topic-pattern.ts';
 
 function compiled(pattern: string): TopicPattern {

@@ -1,0 +1,127 @@
+// BrokerHeartbeat, as far as it changes the cluster. The host watches the sessions.
+//
+// A fenced broker becomes active when it has applied the metadata up to the last change of its registration. So a broker that was
+// paused does not lead a topic that it has not seen yet.
+//
+// A controlled shutdown has two steps. The first heartbeat with `wantShutDown` moves the leaderships that can move. The broker may
+// stop once all other brokers know the new leaders. It leads the rest until then: nobody else could.
+//
+// A broker that cannot write to its disk gives up its leaderships in the same way, but it does not stop. When it can write again, it gets
+// back into the ISRs of its partitions.
+
+import type { BrokerId, Uuid } from '../../../../common/base/brand.ts';
+import type { Decision } from '../../../../common/base/machine.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import { type BrokerImage, registrationRecord } from '../../metadata/brokers.ts';
+import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { leaderUnchanged, sameItems } from '../../metadata/partition-image.ts';
+import { changedRegistration, registrationChange, withPartitions } from './broker-fencing.ts';
+import type { ControllerView } from '../controller-view.ts';
+
+export interface BrokerHeartbeatCommand {
+  readonly brokerId: BrokerId;
+  readonly brokerEpoch: number;
+  /** Offset of the last metadata record that the broker has applied. */
+  readonly currentMetadataOffset: number;
+  readonly wantFence: boolean;
+  readonly wantShutDown: boolean;
+  /** Data folders that cannot be written. A broker of ours has only one. */
+  readonly offlineLogDirs: readonly Uuid[];
+  /** Data folders that get no new partitions. Null or undefined: unchanged. */
+  readonly cordonedLogDirs?: readonly Uuid[] | null;
+  /** Lowest such offset of the other brokers that are not fenced. Infinity if there are none. */
+  readonly othersMetadataOffset: number;
+}
+
+export interface BrokerHeartbeatResult {
+  readonly errorCode: ErrorCode;
+  readonly isCaughtUp: boolean;
+  readonly isFenced: boolean;
+  readonly shouldShutDown: boolean;
+}
+
+export function decideBrokerHeartbeat(
+  view: ControllerView,
+  command: BrokerHeartbeatCommand,
+): Decision<MetadataRecord, BrokerHeartbeatResult> {
+  const broker = view.image.brokers.get(command.brokerId);
+  if (broker?.epoch !== command.brokerEpoch) {
+    const response = { isCaughtUp: false, isFenced: true, shouldShutDown: false };
+    return { records: [], response: { errorCode: errorCode.STALE_BROKER_EPOCH, ...response } };
+  }
+  const isCaughtUp = command.currentMetadataOffset >= view.registrationOffset(broker.id);
+  const { records, ...state } = broker.fenced
+    ? heartbeatOfFenced(view, broker, command, isCaughtUp)
+    : heartbeatOfActive(view, broker, command, isCaughtUp);
+  const response = { errorCode: errorCode.NONE, isCaughtUp, ...state };
+  return { records: [...records, ...cordoned(broker, command)], response };
+}
+
+function cordoned(
+  broker: BrokerImage,
+  { cordonedLogDirs: now }: BrokerHeartbeatCommand,
+): readonly MetadataRecord[] {
+  const before = broker.cordonedLogDirs ?? [];
+  if (now === undefined || now === null || sameItems(now, before)) return [];
+  return [registrationChange(broker, { cordonedLogDirs: [...now] })];
+}
+
+interface Step {
+  readonly records: readonly MetadataRecord[];
+  readonly isFenced: boolean;
+  readonly shouldShutDown: boolean;
+}
+
+function heartbeatOfFenced(
+  view: ControllerView,
+  broker: BrokerImage,
+  { wantFence, wantShutDown, offlineLogDirs }: BrokerHeartbeatCommand,
+  isCaughtUp: boolean,
+): Step {
+  const canWrite = offlineLogDirs.length === 0;
+  // A broker that has begun to shut down serves again only after a new registration.
+  const isFenced = wantFence || wantShutDown || !isCaughtUp || (broker.inControlledShutdown && canWrite);
+  const inControlledShutdown = canWrite ? 0 : 1;
+  const records = isFenced ? [] : changedRegistration(view, broker, { fenced: -1, inControlledShutdown });
+  return { records, isFenced, shouldShutDown: wantShutDown };
+}
+
+function heartbeatOfActive(
+  view: ControllerView,
+  broker: BrokerImage,
+  command: BrokerHeartbeatCommand,
+  isCaughtUp: boolean,
+): Step {
+  const { wantFence, wantShutDown, othersMetadataOffset } = command;
+  if (!wantFence && !wantShutDown) {
+    const records = changedAbility(view, broker, command, isCaughtUp);
+    return { records, isFenced: false, shouldShutDown: false };
+  }
+  if (!wantFence && !broker.inControlledShutdown) {
+    const records = changedRegistration(view, broker, { inControlledShutdown: 1 });
+    if (records.some(isElection)) return { records, isFenced: false, shouldShutDown: false };
+  } else if (!wantFence && othersMetadataOffset < view.registrationOffset(broker.id)) {
+    return { records: [], isFenced: false, shouldShutDown: false };
+  }
+  const inControlledShutdown = wantShutDown ? 1 : 0;
+  const records = changedRegistration(view, broker, { fenced: 1, inControlledShutdown });
+  return { records, isFenced: true, shouldShutDown: wantShutDown };
+}
+
+/** The disk of the broker has become unwritable, or writable again. */
+function changedAbility(
+  view: ControllerView,
+  broker: BrokerImage,
+  { offlineLogDirs }: BrokerHeartbeatCommand,
+  isCaughtUp: boolean,
+): readonly MetadataRecord[] {
+  const canWrite = offlineLogDirs.length === 0;
+  if (canWrite !== broker.inControlledShutdown) return [];
+  if (!canWrite) return changedRegistration(view, broker, { inControlledShutdown: 1 });
+  // An old heartbeat may arrive after the first one of a shutdown.
+  if (!isCaughtUp) return [];
+  return withPartitions(view, broker, registrationRecord({ ...broker, inControlledShutdown: false }));
+}
+
+const isElection = ({ type, value }: MetadataRecord): boolean =>
+  type === 'PartitionChangeRecord' && value.leader !== leaderUnchanged;

@@ -1,0 +1,76 @@
+// AssignReplicasToDirs (KIP-858): a broker tells in which of its log directories it keeps replicas. Only Apache Kafka's brokers have several.
+//
+// With a directory that is lost, a broker of ours reports damaged data. These replicas leave ISR and ELR, and other brokers lead. The broker
+// then copies them again. A replica is never given up if no other one is in sync.
+
+import { brokerId, type BrokerId, type Uuid } from '../../../../common/base/brand.ts';
+import type { Decision } from '../../../../common/base/machine.ts';
+import { errorCode, type ErrorName } from '../../../../common/protocol/error-codes.ts';
+import type {
+  AssignReplicasToDirsRequest,
+  AssignReplicasToDirsResponse,
+} from '../../../../common/protocol/generated/assign-replicas-to-dirs.ts';
+import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import type { TopicImage } from '../../metadata/topics.ts';
+import type { ControllerView } from '../controller-view.ts';
+import { PartitionChanges } from '../partition-changes.ts';
+
+/** Stands for a log directory that is lost. */
+export const lostDirectoryId: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid;
+
+export function decideReplicaDirectories(
+  view: ControllerView,
+  request: AssignReplicasToDirsRequest,
+): Decision<MetadataRecord, AssignReplicasToDirsResponse> {
+  const { brokers, topics } = view.image;
+  const sender = brokerId(request.brokerId);
+  if (brokers.get(sender)?.epoch !== request.brokerEpoch) {
+    const response = { throttleTimeMs: 0, errorCode: errorCode.STALE_BROKER_EPOCH, directories: [] };
+    return { records: [], response };
+  }
+  const changes = new PartitionChanges(view);
+  const directories = request.directories.map(({ id, topics: assigned }) => ({
+    id,
+    topics: assigned.map(({ topicId, partitions }) => ({
+      topicId,
+      partitions: partitions.map(({ partitionIndex }) => {
+        const topic = topics.byId.get(topicId);
+        const error =
+          id === lostDirectoryId
+            ? loseReplica(changes, topic, partitionIndex, sender)
+            : placeReplica(changes, topic, partitionIndex, { broker: sender, id });
+        return { partitionIndex, errorCode: errorCode[error] };
+      }),
+    })),
+  }));
+  return {
+    records: changes.records,
+    response: { throttleTimeMs: 0, errorCode: errorCode.NONE, directories },
+  };
+}
+
+function loseReplica(
+  changes: PartitionChanges,
+  topic: TopicImage | undefined,
+  index: number,
+  sender: BrokerId,
+): ErrorName {
+  const before = topic && changes.current(topic, index);
+  if (topic === undefined || before === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION';
+  if (!before.isr.some((id) => id !== sender)) return 'ELIGIBLE_LEADERS_NOT_AVAILABLE';
+  changes.change(topic, index, { lostReplica: sender });
+  return 'NONE';
+}
+
+function placeReplica(
+  changes: PartitionChanges,
+  topic: TopicImage | undefined,
+  index: number,
+  directory: { readonly broker: BrokerId; readonly id: Uuid },
+): ErrorName {
+  const before = topic && changes.current(topic, index);
+  if (topic === undefined || before === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION';
+  if (!before.replicas.includes(directory.broker)) return 'NOT_LEADER_OR_FOLLOWER';
+  changes.change(topic, index, { directory });
+  return 'NONE';
+}

@@ -1,0 +1,80 @@
+// Decides when a fold enters its next phase, from a survey of the leaders of the topic. All of its input is either in the metadata or
+// makes a phase last longer when it is lost. So a new controller continues where the last one stopped.
+
+import { everyWriter, type Fold } from '../../../../common/protocol/fold.ts';
+import type { SurveyFoldResponsePartition } from '../../../../common/protocol/generated/survey-fold.ts';
+import { sameItems } from '../../metadata/partition-image.ts';
+import { endOf, isSource, sourcesOf } from '../../metadata/fold.ts';
+import { undone } from './partition-fold.ts';
+
+/** Clients that the metadata names for one topic, up to 150 bytes each. */
+export const writersMax = 1_000;
+
+export interface FoldFindings {
+  /** By partition. A partition whose leader has not answered is missing. */
+  readonly reports: ReadonlyMap<number, SurveyFoldResponsePartition>;
+  /** Clients that have written to a closed partition within the grace period. */
+  readonly writers: readonly string[];
+  /** The phase has lasted for the grace period. */
+  readonly isAfterGrace: boolean;
+  /** The metadata has named no writer for the grace period. Until then, an idle one may have cached the closed partitions. */
+  readonly haveWritersLeft: boolean;
+}
+
+/** Returns the offsets of these partitions, if all are done with the phase. */
+function offsetsOf({ reports }: FoldFindings, indices: readonly number[]): number[] | undefined {
+  const done = indices.flatMap((index) => reports.get(index) ?? []).filter(({ isDone }) => isDone);
+  return done.length === indices.length ? done.map(({ offset }) => offset) : undefined;
+}
+
+/** Returns `fold` itself if nothing changes. */
+export function nextFold(fold: Fold, findings: FoldFindings): Fold {
+  switch (fold.phase) {
+    case 'prepare': {
+      const cuts = offsetsOf(findings, [...Array(fold.to).keys()]);
+      return cuts === undefined ? fold : { ...fold, phase: 'fold', cuts };
+    }
+    case 'fold': {
+      const ends = offsetsOf(findings, sourcesOf(fold));
+      if (ends === undefined) return fold;
+      return fold.wantsUndo ? undone({ ...fold, ends }) : { ...fold, phase: 'drain', ends };
+    }
+    case 'drain':
+    case 'gone':
+      return afterDrain(withWriters(fold, findings), findings);
+    case 'undo':
+      return findings.isAfterGrace ? { ...fold, phase: 'done', history: resumed(fold) } : fold;
+    case 'done':
+      return fold;
+  }
+}
+
+function withWriters(fold: Fold, findings: FoldFindings): Fold {
+  const writers = findings.writers.length > writersMax ? [everyWriter] : findings.writers.toSorted();
+  // Later, a target may have expired the state of an idle producer. The older state of the source must not replace it.
+  const inherits = fold.inherits && !findings.isAfterGrace;
+  return sameItems(writers, fold.writers) && inherits === fold.inherits
+    ? fold
+    : { ...fold, writers, inherits };
+}
+
+const resumed = (fold: Fold): Fold['history'] =>
+  fold.history.map((one, index) =>
+    isSource(fold, index) ? { ...one, resumeOffset: endOf(fold, index) } : one,
+  );
+
+function afterDrain(fold: Fold, findings: FoldFindings): Fold {
+  const offsets = offsetsOf(findings, sourcesOf(fold));
+  if (offsets === undefined) return fold;
+  // A late marker may move the end of an empty source.
+  const history = fold.history.map((one, index) =>
+    isSource(fold, index)
+      ? { ...one, startOffset: Math.max(one.startOffset, offsets[index - fold.to]!) }
+      : one,
+  );
+  if (fold.phase === 'drain') return { ...fold, phase: 'gone', history };
+  if (findings.isAfterGrace && findings.haveWritersLeft && fold.writers.length === 0)
+    return { ...fold, phase: 'done', history: resumed({ ...fold, history }) };
+  const hasMoved = history.some(({ startOffset }, index) => startOffset !== fold.history[index]!.startOffset);
+  return hasMoved ? { ...fold, history } : fold;
+}

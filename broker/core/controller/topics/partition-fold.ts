@@ -1,0 +1,154 @@
+// FoldPartitions begins a fold, changes its deadline, or undoes it. The phases in between follow from what the leaders report
+// (`fold-phases.ts`). A topic has one fold at a time.
+//
+// The first fold of a cluster finalizes `caudal.fold.version`. So every node must support folds, and no other node can join later.
+
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
+import type { Decision } from '../../../../common/base/machine.ts';
+import type { Fold } from '../../../../common/protocol/fold.ts';
+import type { FoldPartitionsRequest } from '../../../../common/protocol/generated/fold-partitions.ts';
+import { topicFold, topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
+import { foldVersion, levelRecord } from '../../metadata/features.ts';
+import { isSource, recordWithFold } from '../../metadata/fold.ts';
+import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { isInternalTopic } from '../../metadata/topic-name.ts';
+import type { TopicImage } from '../../metadata/topics.ts';
+import { apiError, type ApiError, noError } from '../api-error.ts';
+import type { ControllerView } from '../controller-view.ts';
+import { supportProblem } from '../feature-update.ts';
+import { startOrderBarrier } from './order-barrier-start.ts';
+import { partitionsPerRequestMax } from './topic-creation.ts';
+
+export interface FoldCommand extends FoldPartitionsRequest {
+  /** Ids of the nodes that may become the active controller. */
+  readonly voterIds: readonly number[];
+}
+
+export interface FoldStepCommand {
+  readonly topicId: TopicId;
+  /** Has the revision of the fold that it replaces. */
+  readonly next: Fold;
+}
+
+/** Returns the records of each change of a fold. */
+export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRecord[] {
+  const { name, id: topicId, partitions, fold: before } = topic;
+  const isRemoval = before?.phase === 'gone' && changed.phase === 'done';
+  const fold: Fold = {
+    ...changed,
+    revision: (before?.revision ?? 0) + 1,
+    sinceMs: before?.phase === changed.phase ? before.sinceMs : now,
+    // Clients ignore the metadata of a partition that returns with a lower leader epoch.
+    history: changed.history.map((one, index) => {
+      if (!isRemoval || index >= partitions.length) return one;
+      const { leaderEpoch } = partitions[index]!;
+      const firstLeaderEpoch = isSource(changed, index) ? leaderEpoch + 1 : one.firstLeaderEpoch;
+      return { ...one, leaderEpoch, firstLeaderEpoch };
+    }),
+  };
+  const value = recordWithFold({ name, topicId }, fold, isRemoval ? fold.to : partitions.length);
+  return [{ type: 'TopicRecord', value }];
+}
+
+/** The step has no effect if the fold has changed since the leaders were asked. */
+export function decideFoldStep(
+  view: ControllerView,
+  { topicId, next }: FoldStepCommand,
+  now: WallMs,
+): Decision<MetadataRecord, void> {
+  const topic = view.image.topics.byId.get(topicId);
+  const isCurrent = topic !== undefined && topic.fold?.revision === next.revision;
+  return { records: isCurrent ? foldRecords(topic, next, now) : [], response: undefined };
+}
+
+export function decideFold(
+  view: ControllerView,
+  command: FoldCommand,
+  now: WallMs,
+): Decision<MetadataRecord, ApiError> {
+  const topic = view.image.topics.byName.get(command.name);
+  if (topic === undefined) {
+    const response = apiError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${command.name} does not exist.`);
+    return { records: [], response };
+  }
+  const { fold } = topic;
+  const next =
+    fold === undefined || fold.phase === 'done' ? begun(view, topic, command) : changed(fold, command);
+  if ('errorCode' in next) return { records: [], response: next };
+  if (next === fold) return { records: [], response: noError };
+  const barrier = barrierFor(view, topic, next, now);
+  if ('errorCode' in barrier) return { records: [], response: barrier };
+  if (command.validateOnly) return { records: [], response: noError };
+  const feature = view.image.features.has(foldVersion) ? [] : [levelRecord(foldVersion, 1)];
+  return { records: [...feature, ...foldRecords(topic, next, now), ...barrier], response: noError };
+}
+
+/** The number of writable partitions that a fold leads to. */
+const countAfter = ({ phase, wantsUndo, from, to }: Fold): number =>
+  wantsUndo || phase === 'undo' || phase === 'done' ? from : to;
+
+function barrierFor(
+  view: ControllerView,
+  { name, partitions, fold }: TopicImage,
+  next: Fold,
+  sinceMs: WallMs,
+): MetadataRecord[] | ApiError {
+  const from = fold === undefined || fold.phase === 'done' ? partitions.length : countAfter(fold);
+  const to = countAfter(next);
+  return from === to ? [] : startOrderBarrier(view, name, { from, to, sinceMs });
+}
+
+function begun(
+  { image, configs }: ControllerView,
+  { name, partitions, fold: last }: TopicImage,
+  { count: to, drainUntilMs, voterIds }: FoldCommand,
+): Fold | ApiError {
+  const from = partitions.length;
+  if (isInternalTopic(name)) return apiError('INVALID_TOPIC_EXCEPTION', `${name} is an internal topic.`);
+  if (to < 1 || to >= from || from % to !== 0) {
+    const message = `The topic ${name} has ${from} partition(s). It can only fold to a lower number that divides ${from}.`;
+    return apiError('INVALID_PARTITIONS', message);
+  }
+  if (from > partitionsPerRequestMax) {
+    const message = `A topic with more than ${partitionsPerRequestMax} partitions cannot fold.`;
+    return apiError('POLICY_VIOLATION', message);
+  }
+  const problem = supportProblem(image, { feature: foldVersion, maxVersionLevel: 1 }, voterIds);
+  if (problem !== undefined)
+    return apiError('UNSUPPORTED_VERSION', `A fold needs ${foldVersion} on all nodes. ${problem}`);
+  const history = Array.from(
+    { length: Math.max(from, last?.history.length ?? 0) },
+    (_, index) => last?.history[index] ?? topicFoldIndexHistory(),
+  );
+  const id = last === undefined ? 0 : last.id + last.from;
+  const copies = configs.topicConfig(image, name).cleanupPolicy.includes('compact');
+  return { ...topicFold({ id, from, to, copies, inherits: true, drainUntilMs, history }), phase: 'prepare' };
+}
+
+/** Returns `fold` itself if nothing changes. */
+function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold | ApiError {
+  const { phase, from, to } = fold;
+  if (phase === 'undo' ? count === from : phase === 'gone' && count === to) return fold;
+  if (phase === 'undo' || phase === 'gone' || (count !== to && count !== from)) return busy(name, fold);
+  if (count === to)
+    return fold.drainUntilMs === drainUntilMs && !fold.wantsUndo
+      ? fold
+      : { ...fold, drainUntilMs, wantsUndo: false };
+  if (phase === 'prepare') return { ...fold, phase: 'done' };
+  if (fold.copies)
+    return apiError('POLICY_VIOLATION', `The fold of the compacted topic ${name} cannot be undone.`);
+  // The undo needs the ends of the sources.
+  return phase === 'fold' ? { ...fold, wantsUndo: true } : undone(fold);
+}
+
+export const undone = (fold: Fold): Fold => ({ ...fold, phase: 'undo', wantsUndo: false, writers: [] });
+
+/** The error for a change of the partition count that must wait for the end of a fold. */
+export function busy(name: string, { phase, from, to }: Fold): ApiError {
+  const hint = {
+    undo: 'It ends after caudal.fold.grace.ms.',
+    gone: `The topic can grow to ${from} or more now. Other counts must wait until no client has written to a closed partition for caudal.fold.grace.ms.`,
+  }[phase as string];
+  const message = `The fold of ${name} from ${from} to ${to} partitions is in the phase ${phase}. ${hint ?? 'Undo it, or wait for its end.'}`;
+  return apiError('REASSIGNMENT_IN_PROGRESS', message);
+}

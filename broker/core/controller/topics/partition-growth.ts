@@ -1,0 +1,152 @@
+// CreatePartitions adds partitions to a topic, and never removes any. New partitions have as many replicas as the first one, or as
+// it will have after a reassignment.
+//
+// While a topic folds, it cannot grow until its closed partitions are gone. They are then reopened, all of them: clients that still use the
+// old count keep their keys in place.
+
+import { partitionId, type BrokerId, type WallMs } from '../../../../common/base/brand.ts';
+import type { Decision } from '../../../../common/base/machine.ts';
+import { isForwarding, listedCount } from '../../metadata/fold.ts';
+import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { recordOfPartition, targetReplicas } from '../../metadata/partition-image.ts';
+import type { TopicImage } from '../../metadata/topics.ts';
+import { apiError, noError, type ApiError } from '../api-error.ts';
+import type { ControllerView } from '../controller-view.ts';
+import { startOrderBarrier } from './order-barrier-start.ts';
+import { busy, foldRecords, undone } from './partition-fold.ts';
+import { PartitionLimit } from './partition-limit.ts';
+import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
+import { duplicatesOf, partitionsPerRequestMax } from './topic-creation.ts';
+
+export interface PartitionGrowth {
+  readonly name: string;
+  /** Total number of partitions after the change. */
+  readonly count: number;
+  /** Replicas of each new partition. Null: the controller chooses them. */
+  readonly assignments: readonly { readonly brokerIds: readonly number[] }[] | null;
+}
+
+export interface CreatePartitionsCommand {
+  readonly topics: readonly PartitionGrowth[];
+  readonly validateOnly: boolean;
+}
+
+export interface CreatePartitionsResult extends ApiError {
+  readonly name: string;
+}
+
+export function decidePartitionGrowth(
+  view: ControllerView,
+  command: CreatePartitionsCommand,
+  now: WallMs,
+): Decision<MetadataRecord, readonly CreatePartitionsResult[]> {
+  const duplicates = duplicatesOf(command.topics.map((topic) => topic.name));
+  const records: MetadataRecord[] = [];
+  const response: CreatePartitionsResult[] = [];
+  const answered = new Set<string>();
+  const room = new PartitionLimit(view);
+  for (const growth of command.topics) {
+    const { name } = growth;
+    if (duplicates.has(name)) {
+      if (!answered.has(name)) {
+        answered.add(name);
+        response.push({ name, ...apiError('INVALID_REQUEST', 'Duplicate topic name.') });
+      }
+      continue;
+    }
+    const grown = grow({ view, room, now }, growth, partitionsPerRequestMax - records.length);
+    if ('errorCode' in grown) {
+      response.push({ name, ...grown });
+    } else {
+      for (const record of grown) records.push(record);
+      response.push({ name, ...noError });
+    }
+  }
+  return { records: command.validateOnly ? [] : records, response };
+}
+
+interface RequestState {
+  readonly view: ControllerView;
+  readonly room: PartitionLimit;
+  readonly now: WallMs;
+}
+
+/** `recordsMax` is the number of records that the request may still create. */
+function grow(
+  { view, room, now }: RequestState,
+  growth: PartitionGrowth,
+  recordsMax: number,
+): MetadataRecord[] | ApiError {
+  const topic = view.image.topics.byName.get(growth.name);
+  if (topic === undefined) {
+    return apiError('UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.');
+  }
+  const before = topic.partitions.length;
+  const { fold } = topic;
+  const reopens = fold?.phase === 'gone' && growth.count >= before;
+  const isHigher = growth.count > listedCount(topic);
+  if (fold !== undefined && (fold.phase === 'prepare' || isForwarding(fold)) && isHigher && !reopens)
+    return busy(topic.name, fold);
+  if (!isHigher) return notHigher(topic, growth.count);
+  const added = growth.count - before;
+  const assignments = growth.assignments?.slice(before - listedCount(topic)) ?? null;
+  if (growth.assignments !== null && growth.assignments.length !== growth.count - listedCount(topic)) {
+    return apiError(
+      'INVALID_REPLICA_ASSIGNMENT',
+      `Attempted to add ${growth.count - listedCount(topic)} additional partition(s), but only ${growth.assignments.length} ` +
+        'assignment(s) were specified.',
+    );
+  }
+  if (added > recordsMax) {
+    const message = `Excessively large number of additional partitions per request: at most ${partitionsPerRequestMax} are made at a time.`;
+    return apiError('POLICY_VIOLATION', message);
+  }
+  const placed = placements(view, topic, { ...growth, assignments });
+  if ('errorCode' in placed) return placed;
+  const partitions = newPartitions(view.image.brokers, placed, before);
+  if ('errorCode' in partitions) return partitions;
+  const barrier = startOrderBarrier(view, topic.name, {
+    from: listedCount(topic),
+    to: growth.count,
+    sinceMs: now,
+  });
+  if ('errorCode' in barrier) return barrier;
+  const noRoom = room.take(topic.name, partitions);
+  if (noRoom !== undefined) return noRoom;
+  const records = partitions.map((partition, index): MetadataRecord => {
+    const value = recordOfPartition(topic.id, partitionId(before + index), partition);
+    // An index that a fold has removed continues its leader epochs.
+    value.leaderEpoch = (fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
+    return { type: 'PartitionRecord', value };
+  });
+  return [...(reopens ? foldRecords(topic, undone(fold), now) : []), ...records, ...barrier];
+}
+
+function notHigher(topic: TopicImage, count: number): ApiError {
+  const present = listedCount(topic);
+  return apiError(
+    'INVALID_PARTITIONS',
+    count === present
+      ? `Topic already has ${present} partition(s).`
+      : `The topic ${topic.name} currently has ${present} partition(s); ${count} would not be an increase.`,
+  );
+}
+
+function placements(
+  view: ControllerView,
+  topic: TopicImage,
+  growth: PartitionGrowth,
+): readonly BrokerId[][] | ApiError {
+  const { brokers } = view.image;
+  const before = topic.partitions.length;
+  const [first] = topic.partitions;
+  const replicationFactor = first === undefined ? 1 : targetReplicas(first).length;
+  if (growth.assignments === null) {
+    return placeReplicas(view.image, { start: before, partitions: growth.count - before, replicationFactor });
+  }
+  for (const { brokerIds } of growth.assignments) {
+    const problem = manualAssignmentProblem(brokers, brokerIds, replicationFactor);
+    if (problem !== undefined) return problem;
+  }
+  return growth.assignments.map(({ brokerIds }) => brokerIds as BrokerId[]);
+}

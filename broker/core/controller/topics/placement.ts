@@ -1,0 +1,187 @@
+// Places the replicas of new partitions. A manual assignment from the client is validated here. Otherwise the replicas of a partition
+// are spread over the racks first, and then over the brokers. Racks should have the same number of brokers: a smaller one gets more
+// replicas per broker.
+//
+// Leaders are assigned round-robin to live brokers. The followers of a broker differ from partition to partition, so that the
+// leaderships of a broker that fails are spread over all others. Brokers that do not run are expected back. One that was shut down gets
+// replicas if its rack has no live broker left. One that has failed, or that an operator drains or cordons, gets them only if there are
+// too few others. One whose grace has ended gets none.
+
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import type { BrokerId, LeaderEpoch, Uuid } from '../../../../common/base/brand.ts';
+import { expectedBrokers, isDraining } from '../../config/broker-marks.ts';
+import { brokerStateOf, type BrokerImage, type BrokersImage, isCordoned } from '../../metadata/brokers.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import type { PartitionImage } from '../../metadata/partition-image.ts';
+import { apiError, type ApiError } from '../api-error.ts';
+
+export interface PlacementRequest {
+  /** Round-robin index of the first partition. It differs per topic, to spread topics that have one partition. */
+  readonly start: number;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+}
+
+/** Returns the replicas of each partition, the leader first. */
+export function placeReplicas(
+  image: Pick<MetadataImage, 'brokers' | 'configs'>,
+  order: PlacementRequest,
+): BrokerId[][] | ApiError {
+  const { brokers } = image;
+  const { start, partitions, replicationFactor } = order;
+  const all = expectedBrokers(image);
+  const active = all.filter(({ id }) => brokerStateOf(brokers, id) === 'active');
+  const wanted = active.filter((broker) => !isDraining(image, broker.id) && !isCordoned(broker));
+  const live = alternatingRacks(wanted.length > 0 ? wanted : active);
+  if (live.length === 0 || replicationFactor > all.length) {
+    const known =
+      live.length === 0 ? `0 broker(s) are live, of ${all.length} that are` : `${all.length} broker(s) are`;
+    const gone = all.length < brokers.size ? ' and not gone' : '';
+    return apiError(
+      'INVALID_REPLICATION_FACTOR',
+      `Unable to replicate the partition ${replicationFactor} time(s): the target replication factor of ` +
+        `${replicationFactor} cannot be reached because only ${known} registered${gone}.`,
+    );
+  }
+  const away = all.filter((broker) => !live.includes(broker));
+  const stopped = away.filter(({ inControlledShutdown }) => inControlledShutdown);
+  const failed = away.filter((broker) => !stopped.includes(broker));
+  const held = new Map<BrokerId, number>();
+  return Array.from({ length: partitions }, (_, partition) => {
+    const placed = placePartition({ live, stopped, failed, held }, start + partition, replicationFactor);
+    for (const id of placed) held.set(id, (held.get(id) ?? 0) + 1);
+    return placed;
+  });
+}
+
+/** Orders the brokers so that neighbours are in different racks: the first of each rack, then the second of each. */
+function alternatingRacks(brokers: readonly BrokerImage[]): readonly BrokerImage[] {
+  const sizes = new Map<string | null, number>();
+  const placed = brokers.map((broker) => {
+    const place = sizes.get(broker.rack) ?? 0;
+    sizes.set(broker.rack, place + 1);
+    return { broker, place };
+  });
+  const racks = [...sizes.keys()].sort();
+  placed.sort((a, b) => a.place - b.place || racks.indexOf(a.broker.rack) - racks.indexOf(b.broker.rack));
+  return placed.map(({ broker }) => broker);
+}
+
+interface Candidates {
+  readonly live: readonly BrokerImage[];
+  readonly stopped: readonly BrokerImage[];
+  readonly failed: readonly BrokerImage[];
+  /** Replicas that this request has placed on each broker. */
+  readonly held: ReadonlyMap<BrokerId, number>;
+}
+
+function placePartition(
+  { live, stopped, failed, held }: Candidates,
+  at: number,
+  replicationFactor: number,
+): BrokerId[] {
+  const leader = at % live.length;
+  if (replicationFactor === 1) return [live[leader]!.id];
+  const others = [...live.slice(leader + 1), ...live.slice(0, leader)];
+  const shift = others.length === 0 ? 0 : Math.floor(at / live.length) % others.length;
+  const followers = [...others.slice(shift), ...others.slice(0, shift), ...stopped];
+  const chosen = [live[leader]!];
+  const copiesInRack = ({ rack }: BrokerImage): number =>
+    chosen.reduce((copies, one) => copies + Number(one.rack === rack), 0);
+  const compare = (a: BrokerImage, b: BrokerImage): number =>
+    copiesInRack(a) - copiesInRack(b) ||
+    Number(stopped.includes(a)) - Number(stopped.includes(b)) ||
+    (held.get(a.id) ?? 0) - (held.get(b.id) ?? 0);
+  /** Of equal brokers, the first one wins. */
+  const bestOf = (candidates: readonly BrokerImage[]): BrokerImage | undefined => {
+    let best: BrokerImage | undefined;
+    for (const broker of candidates)
+      if (!chosen.includes(broker) && (best === undefined || compare(broker, best) < 0)) best = broker;
+    return best;
+  };
+  while (chosen.length < replicationFactor) chosen.push(bestOf(followers) ?? bestOf(failed)!);
+  return chosen.map(({ id }) => id);
+}
+
+/** Returns the error in a manual assignment of one partition. `replicationFactor` is that of the partitions before it. */
+export function manualAssignmentProblem(
+  brokers: BrokersImage,
+  brokerIds: readonly number[],
+  replicationFactor: number | undefined,
+): ApiError | undefined {
+  const refuse = (message: string): ApiError => apiError('INVALID_REPLICA_ASSIGNMENT', message);
+  if (brokerIds.length === 0)
+    return refuse('The manual partition assignment includes an empty replica list.');
+  const seen = new Set<number>();
+  for (const id of brokerIds) {
+    if (!brokers.has(id as BrokerId)) {
+      return refuse(
+        `The manual partition assignment includes broker ${id}, but no such broker is registered.`,
+      );
+    }
+    if (seen.has(id)) {
+      return refuse(`The manual partition assignment includes the broker ${id} more than once.`);
+    }
+    seen.add(id);
+  }
+  if (replicationFactor !== undefined && brokerIds.length !== replicationFactor) {
+    return refuse(
+      `The manual partition assignment includes a partition with ${brokerIds.length} replica(s), but this is ` +
+        `not consistent with previous partitions, which have ${replicationFactor} replica(s).`,
+    );
+  }
+  return undefined;
+}
+
+/** Creates partitions from index `first` on. Those with the same replicas share one image. Returns an error if one has no leader. */
+export function newPartitions(
+  brokers: BrokersImage,
+  placed: readonly (readonly BrokerId[])[],
+  first: number,
+): PartitionImage[] | ApiError {
+  const byReplicas = new Map<string | BrokerId, PartitionImage>();
+  const partitions: PartitionImage[] = [];
+  for (const replicas of placed) {
+    const key = replicas.length === 1 ? replicas[0]! : replicas.join();
+    const partition = byReplicas.get(key) ?? newPartition(brokers, replicas, first + partitions.length);
+    if ('errorCode' in partition) return partition;
+    byReplicas.set(key, partition);
+    partitions.push(partition);
+  }
+  return partitions;
+}
+
+function newPartition(
+  brokers: BrokersImage,
+  replicas: readonly BrokerId[],
+  partition: number,
+): PartitionImage | ApiError {
+  const isr = replicas.filter((id) => brokerStateOf(brokers, id) === 'active');
+  const leader = isr[0];
+  if (leader === undefined) {
+    return apiError(
+      'INVALID_REPLICA_ASSIGNMENT',
+      `All brokers specified in the manual partition assignment for partition ${partition} are fenced or in ` +
+        'controlled shutdown.',
+    );
+  }
+  return {
+    replicas,
+    directories: replicas.map((id) => directoryOf(brokers, id)),
+    isr,
+    addingReplicas: [],
+    removingReplicas: [],
+    eligibleLeaderReplicas: [],
+    lastKnownElr: [],
+    leader,
+    leaderEpoch: 0 as LeaderEpoch,
+    partitionEpoch: 0,
+    leaderRecoveryState: 0,
+  };
+}
+
+/** The directory of a broker that has only one. Otherwise the zero id: the broker chooses. */
+export function directoryOf(brokers: BrokersImage, id: BrokerId): Uuid {
+  const logDirs = brokers.get(id)?.logDirs ?? [];
+  return logDirs.length === 1 ? (logDirs[0] ?? zeroUuid) : zeroUuid;
+}

@@ -1,0 +1,65 @@
+// Committed offsets of one partition of `__consumer_offsets`, by group, topic name and partition, like the keys in the log.
+//
+// Each offset belongs to a topic id. If a topic is deleted and created again, the old offsets are not returned for the new topic.
+// Old Kafka brokers stored no topic id. Their offsets have the zero id and apply to any topic of that name.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
+import type { OffsetCommitRecord } from '../group-records.ts';
+
+export type TopicOffsets = ReadonlyMap<string, ReadonlyMap<number, OffsetCommitValue>>;
+
+const nothing: TopicOffsets = new Map();
+
+export class CommittedOffsets {
+  readonly #groups = new Map<string, Map<string, Map<number, OffsetCommitValue>>>();
+
+  get(groupId: string, topic: string, partition: number): OffsetCommitValue | undefined {
+    return this.#groups.get(groupId)?.get(topic)?.get(partition);
+  }
+
+  /** Returns all offsets of a group, by topic and partition. */
+  topics(groupId: string): TopicOffsets {
+    return this.#groups.get(groupId) ?? nothing;
+  }
+
+  groupIds(): Iterable<string> {
+    return this.#groups.keys();
+  }
+
+  has(groupId: string): boolean {
+    return this.#groups.has(groupId);
+  }
+
+  apply({ key, value }: OffsetCommitRecord): void {
+    if (value === null) this.#remove(key.group, key.topic, key.partition);
+    else this.#partitions(key.group, key.topic).set(key.partition, value);
+  }
+
+  #partitions(groupId: string, topic: string): Map<number, OffsetCommitValue> {
+    let topics = this.#groups.get(groupId);
+    if (topics === undefined) this.#groups.set(groupId, (topics = new Map()));
+    let partitions = topics.get(topic);
+    if (partitions === undefined) topics.set(topic, (partitions = new Map()));
+    return partitions;
+  }
+
+  #remove(groupId: string, topic: string, partition: number): void {
+    const topics = this.#groups.get(groupId);
+    const partitions = topics?.get(topic);
+    if (topics === undefined || partitions === undefined) return;
+    partitions.delete(partition);
+    if (partitions.size === 0) topics.delete(topic);
+    if (topics.size === 0) this.#groups.delete(groupId);
+  }
+}
+
+/** True if an offset with the topic id `stored` belongs to the topic `asked`. The zero id matches any topic. */
+export function isOfTopic(stored: TopicId, asked: TopicId): boolean {
+  return stored === asked || stored === zeroUuid || asked === zeroUuid;
+}
+
+export function offsetTombstone(group: string, topic: string, partition: number): OffsetCommitRecord {
+  return { type: 'OffsetCommit', key: { group, topic, partition }, value: null };
+}

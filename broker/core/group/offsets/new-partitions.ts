@@ -1,0 +1,38 @@
+// Commits offset 0 for new partitions, in each group that has offsets or members for the topic. Without it, a consumer with
+// `auto.offset.reset=latest` would skip the records that are written before it notices the partition. An existing offset stays.
+//
+// An index that a fold has removed does not begin at 0, but at its old end.
+
+import type { WallMs } from '../../../../common/base/brand.ts';
+import type { AnnounceChangesRequestGrowth } from '../../../../common/protocol/generated/announce-changes.ts';
+import { isOfTopic } from './committed-offsets.ts';
+import type { OffsetCommitRecord } from '../group-records.ts';
+import type { GroupView } from '../group-view.ts';
+import { groupsReading } from '../topic-readers.ts';
+
+export function firstOffsets(
+  view: GroupView,
+  { topicId, from, to }: AnnounceChangesRequestGrowth,
+  now: WallMs,
+): OffsetCommitRecord[] {
+  const topic = view.catalog.byId(topicId);
+  if (topic === undefined) return [];
+  const first = {
+    leaderEpoch: -1,
+    metadata: '',
+    commitTimestamp: now,
+    expireTimestamp: -1,
+    topicId,
+  };
+  const records: OffsetCommitRecord[] = [];
+  for (const group of groupsReading(view, topic))
+    for (let partition = from; partition < to; partition++) {
+      const key = { group, topic: topic.name, partition };
+      const present = view.offsets.get(group, topic.name, partition);
+      const value = { ...first, offset: topic.history?.[partition]?.startOffset ?? 0 };
+      const isOwn = present !== undefined && isOfTopic(present.topicId, topicId);
+      const hasOffset = isOwn && (value.offset === 0 || present.offset >= value.offset);
+      if (!hasOffset && !view.pending.isPending(key)) records.push({ type: 'OffsetCommit', key, value });
+    }
+  return records;
+}

@@ -1,0 +1,91 @@
+// Offsets that open transactions commit (KIP-98). They are pending until the marker of their transaction, and then they are committed or
+// dropped. The newest record of a partition wins, whatever the order of the markers: this is also the record that compaction keeps.
+
+import type { OffsetCommitKey } from '../../../../common/protocol/generated/record/offset-commit-key.ts';
+import type { TransactionMarker } from '../../../../common/protocol/transaction-marker.ts';
+import type { OffsetCommitRecord, PendingOffsetRecord } from '../group-records.ts';
+
+/** Topic names have no slash. */
+const textOf = ({ group, topic, partition }: OffsetCommitKey): string => `${partition}/${topic}/${group}`;
+
+export class PendingOffsets {
+  /** By producer, and then by partition and group. */
+  readonly #transactions = new Map<number, Map<string, PendingOffsetRecord>>();
+  /** Producers with a pending offset, by partition and group, in the order of their records. */
+  readonly #writers = new Map<string, Set<number>>();
+  /** Number of pending offsets of each group. */
+  readonly #counts = new Map<string, number>();
+
+  isPending(key: OffsetCommitKey): boolean {
+    return this.#writers.size > 0 && this.#writers.has(textOf(key));
+  }
+
+  hasGroup(groupId: string): boolean {
+    return this.#counts.has(groupId);
+  }
+
+  *records(): Iterable<PendingOffsetRecord> {
+    for (const transaction of this.#transactions.values()) yield* transaction.values();
+  }
+
+  /** Groups with offsets in the open transaction of a producer. */
+  groupIds(producerId: number): ReadonlySet<string> {
+    return new Set(
+      this.#transactions
+        .get(producerId)
+        ?.values()
+        .map(({ key }) => key.group),
+    );
+  }
+
+  add(record: PendingOffsetRecord): void {
+    const { key, producerId } = record;
+    const text = textOf(key);
+    this.#remove(text, producerId);
+    let transaction = this.#transactions.get(producerId);
+    if (transaction === undefined) this.#transactions.set(producerId, (transaction = new Map()));
+    transaction.set(text, record);
+    const writers = this.#writers.get(text);
+    if (writers === undefined) this.#writers.set(text, new Set([producerId]));
+    else writers.add(producerId);
+    this.#counts.set(key.group, (this.#counts.get(key.group) ?? 0) + 1);
+  }
+
+  #remove(text: string, producerId: number): void {
+    const transaction = this.#transactions.get(producerId);
+    const record = transaction?.get(text);
+    if (transaction === undefined || record === undefined) return;
+    transaction.delete(text);
+    if (transaction.size === 0) this.#transactions.delete(producerId);
+    const writers = this.#writers.get(text)!;
+    writers.delete(producerId);
+    if (writers.size === 0) this.#writers.delete(text);
+    const { group } = record.key;
+    const left = this.#counts.get(group)! - 1;
+    if (left === 0) this.#counts.delete(group);
+    else this.#counts.set(group, left);
+  }
+
+  /** A newer record without a transaction replaces all pending offsets of the partition. */
+  replace(key: OffsetCommitKey): void {
+    if (this.#writers.size === 0) return;
+    const text = textOf(key);
+    for (const producerId of this.#writers.get(text) ?? []) this.#remove(text, producerId);
+  }
+
+  /** Ends a transaction. Returns the offsets that are committed now. */
+  end({ producerId, kind }: TransactionMarker): readonly OffsetCommitRecord[] {
+    const committed: OffsetCommitRecord[] = [];
+    for (const [text, { key, value }] of this.#transactions.get(producerId) ?? []) {
+      if (kind === 'commit') {
+        committed.push({ type: 'OffsetCommit', key, value });
+        for (const older of this.#writers.get(text)!) {
+          if (older === producerId) break;
+          this.#remove(text, older);
+        }
+      }
+      this.#remove(text, producerId);
+    }
+    return committed;
+  }
+}

@@ -1,0 +1,157 @@
+// Improves the distribution of replicas and leaderships, on the active controller only. The planner decides (core/balance). This part
+// asks it when the metadata has changed, or when a waiting time has ended, and executes its plan like a request of an administrator.
+// Once a minute, it asks the brokers how full their disks are.
+
+import { type BalanceConfig, BalancePlanner, settledMs } from '../../core/balance/balance-planner.ts';
+import {
+  type Move,
+  moveRequest,
+  type PartitionRef,
+  preferredElectionRequest,
+} from '../../core/balance/balance-requests.ts';
+import { DiskUses } from '../../core/balance/disk-uses.ts';
+import type { MetadataImage } from '../../core/metadata/image.ts';
+import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
+import type { TimerHandle } from '../../../common/port/timers.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { describeLogDirsApi } from '../../../common/protocol/generated/describe-log-dirs.ts';
+import type { BrokerPeers } from '../broker-peers.ts';
+import { storeAbsence } from '../membership/absence-reports.ts';
+import { type ControllerGate, ProposalError } from './controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+
+export interface ClusterBalancerOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  /** The committed metadata of this node. */
+  readonly metadata: MetadataView;
+  /** The controller of this node. */
+  readonly controller: ControllerGate;
+  readonly brokers: BrokerPeers;
+  readonly config: (image: MetadataImage) => BalanceConfig;
+}
+
+/** Time between two plans. */
+const pauseMsMin = 1_000;
+/** A plan reads all partitions, so the pause grows with their number: 10 s for a million. */
+const partitionsPerPauseMs = 100;
+/** Pause after a move was refused, for example because a broker has too many partitions. */
+const refusedMs = 60_000;
+/** There is a plan at least every hour. A grace can be longer than a timer can wait. */
+const pauseMsMax = 3_600_000;
+const diskReportMs = 60_000;
+
+export class ClusterBalancer {
+  readonly #options: ClusterBalancerOptions;
+  /** Defined while this node is the active controller. */
+  #planner: BalancePlanner | undefined;
+  #timer: TimerHandle | undefined;
+  /** Monotonic time of the timer. */
+  #dueAt = Infinity;
+  #disks = new DiskUses();
+  /** The brokers at the last plan. */
+  #plannedBrokers: MetadataImage['brokers'] | undefined;
+  #diskTimer: TimerHandle | undefined;
+
+  constructor(options: ClusterBalancerOptions) {
+    this.#options = options;
+    options.metadata.subscribe(() => this.#planSoon());
+  }
+
+  begin(): void {
+    this.#planner = new BalancePlanner();
+    this.#disks = new DiskUses();
+    this.#plannedBrokers = undefined;
+    this.#planSoon();
+  }
+
+  end(): void {
+    this.#planner = undefined;
+    this.#diskTimer?.cancel();
+    this.#timer?.cancel();
+    this.#dueAt = Infinity;
+  }
+
+  close(): void {
+    this.end();
+    this.#options.brokers.close();
+  }
+
+  #askForDisksIn(delayMs: number): void {
+    this.#diskTimer?.cancel();
+    this.#diskTimer = this.#options.ports.timers.after(delayMs, () => void this.#askForDisks());
+  }
+
+  async #askForDisks(): Promise<void> {
+    const { brokers, metadata, config } = this.#options;
+    this.#askForDisksIn(diskReportMs);
+    const image = metadata.image();
+    if (!config(image).autoReplicaRebalanceEnable) return;
+    const disks = new DiskUses();
+    const call = { request: { topics: null }, timeoutMs: diskReportMs / 6 };
+    const reports = Array.from(image.brokers.values(), async ({ id, fenced }) => {
+      try {
+        if (!fenced) disks.onReport(id, await brokers.call(id, describeLogDirsApi, call));
+      } catch (error) {
+        if (!isPeerFailure(error)) throw error;
+      }
+    });
+    await Promise.all(reports);
+    this.#disks = disks;
+    this.#planSoon();
+  }
+
+  #planSoon(): void {
+    const { ports, metadata } = this.#options;
+    const pauseMs = metadata.image().topics.partitionCount / partitionsPerPauseMs;
+    this.#planAt(ports.clock.monotonic() + Math.max(pauseMsMin, pauseMs));
+  }
+
+  #planAt(time: number): void {
+    const { clock, timers } = this.#options.ports;
+    const now = clock.monotonic();
+    const dueAt = Math.min(time, now + pauseMsMax);
+    if (this.#planner === undefined || dueAt >= this.#dueAt) return;
+    this.#timer?.cancel();
+    this.#dueAt = dueAt;
+    this.#timer = timers.after(dueAt - now, () => void this.#balance());
+  }
+
+  async #balance(): Promise<void> {
+    const { ports, metadata, controller, config } = this.#options;
+    const image = metadata.image();
+    this.#dueAt = Infinity;
+    // A new broker must have reported before it gets its fair share.
+    if (image.brokers !== this.#plannedBrokers) this.#askForDisksIn(settledMs / 2);
+    this.#plannedBrokers = image.brokers;
+    const plan = this.#planner!.plan(image, config(image), ports.clock.monotonic(), this.#disks);
+    this.#planAt(plan.nextAt);
+    try {
+      if (plan.elections.length > 0) await this.#elect(plan.elections);
+      if (plan.moves.length > 0) await this.#move(plan.moves);
+      for (const [id, absence] of plan.absences) await storeAbsence(controller, id, absence);
+    } catch (error) {
+      if (!(error instanceof ProposalError)) throw error;
+      ports.logger.warn('the cluster is not balanced yet', { reason: error.message });
+      this.#planSoon();
+    }
+  }
+
+  async #elect(partitions: readonly PartitionRef[]): Promise<void> {
+    const { ports, controller } = this.#options;
+    await controller.propose('electLeaders', preferredElectionRequest(partitions));
+    ports.logger.info('leaderships return to the preferred leaders', { partitions: partitions.length });
+  }
+
+  async #move(moves: readonly Move[]): Promise<void> {
+    const { ports, controller } = this.#options;
+    const { responses } = await controller.propose('alterReassignments', moveRequest(moves));
+    ports.logger.info('replicas move to other brokers', { partitions: moves.length });
+    const refused = responses
+      .flatMap(({ partitions }) => partitions)
+      .find((partition) => partition.errorCode !== errorCode.NONE);
+    if (refused === undefined) return;
+    ports.logger.warn('some replicas cannot move', { reason: refused.errorMessage });
+    this.#planAt(ports.clock.monotonic() + refusedMs);
+  }
+}

@@ -1,0 +1,84 @@
+// Registers this controller with the active one (KIP-919). It repeats the request until the registration is in the metadata, and sends it
+// again if another process with this id has registered meanwhile.
+//
+// Older releases of Caudal cannot read the record. So it is written only when the cluster has a level of `metadata.version`.
+
+import type { Uuid } from '../../../common/base/brand.ts';
+import { type SecurityProtocol, securityProtocols } from '../../../common/base/security-protocol.ts';
+import { controllerFeatures, metadataVersion } from '../../core/metadata/features.ts';
+import { controllerIn } from '../../core/metadata/keyed-records.ts';
+import type { Voter } from '../../core/raft/voter-set.ts';
+import { sleep, type Timers } from '../../../common/port/timers.ts';
+import {
+  controllerRegistrationRequest,
+  controllerRegistrationRequestFeature,
+  controllerRegistrationRequestListener,
+} from '../../../common/protocol/generated/controller-registration.ts';
+import { type ControllerGate, ProposalError } from './controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+
+export interface ControllerRegistrarOptions {
+  readonly timers: Timers;
+  readonly metadata: MetadataView;
+  readonly controller: ControllerGate;
+  readonly self: Voter;
+  readonly protocolOf: (listener: string) => SecurityProtocol;
+  /** Identifies this process. */
+  readonly incarnationId: Uuid;
+}
+
+const retryMs = 1_000;
+
+export class ControllerRegistrar {
+  readonly #options: ControllerRegistrarOptions;
+  #isRunning = false;
+  #isStopped = false;
+
+  constructor(options: ControllerRegistrarOptions) {
+    this.#options = options;
+    options.metadata.subscribe(() => this.#refresh());
+  }
+
+  #isDone(): boolean {
+    const { metadata, self, incarnationId } = this.#options;
+    const { features, keyed } = metadata.image();
+    if (this.#isStopped || !features.has(metadataVersion)) return true;
+    return controllerIn(keyed, self.id)?.incarnationId === incarnationId;
+  }
+
+  #refresh(): void {
+    if (this.#isRunning || this.#isDone()) return;
+    this.#isRunning = true;
+    void this.#register().finally(() => {
+      this.#isRunning = false;
+    });
+  }
+
+  async #register(): Promise<void> {
+    const { timers, controller, self, incarnationId, protocolOf } = this.#options;
+    const request = controllerRegistrationRequest({
+      controllerId: self.id,
+      incarnationId,
+      listeners: self.endpoints.map((endpoint) =>
+        controllerRegistrationRequestListener({
+          ...endpoint,
+          securityProtocol: securityProtocols.indexOf(protocolOf(endpoint.name)),
+        }),
+      ),
+      features: controllerFeatures.map((feature) => controllerRegistrationRequestFeature({ ...feature })),
+    });
+    while (!this.#isDone()) {
+      try {
+        await controller.propose('registerController', request);
+      } catch (error) {
+        if (!(error instanceof ProposalError)) throw error;
+      }
+      // The metadata of this node may arrive a little later.
+      await sleep(timers, retryMs);
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+}

@@ -1,0 +1,207 @@
+// The controller for a broker on which it does not run: commands travel as Kafka's own requests. Only commands that a broker gives by
+// itself are sent. Requests of administrators are forwarded as they are (server/forwarding.ts).
+//
+// All these requests may be repeated: epochs fence AlterPartition, a topic that exists is as good as a new one, and a block of producer
+// ids may remain unused. A configuration that is set twice has the same value.
+
+import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
+import type { CreateTopicResult, CreateTopicsCommand } from '../../core/controller/topics/topic-creation.ts';
+import { PeerError, type PeerPorts } from '../../../common/peer/peer-connection.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import { allocateProducerIdsApi } from '../../../common/protocol/generated/allocate-producer-ids.ts';
+import { alterPartitionApi } from '../../../common/protocol/generated/alter-partition.ts';
+import { assignReplicasToDirsApi } from '../../../common/protocol/generated/assign-replicas-to-dirs.ts';
+import {
+  brokerHeartbeatApi,
+  type BrokerHeartbeatRequest,
+  type BrokerHeartbeatResponse,
+} from '../../../common/protocol/generated/broker-heartbeat.ts';
+import {
+  brokerRegistrationApi,
+  type BrokerRegistrationRequest,
+  type BrokerRegistrationResponse,
+} from '../../../common/protocol/generated/broker-registration.ts';
+import { controllerRegistrationApi } from '../../../common/protocol/generated/controller-registration.ts';
+import {
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestAssignment,
+  createTopicsRequestConfig,
+  createTopicsRequestTopic,
+  type CreateTopicsRequest,
+  type CreateTopicsResponseTopic,
+} from '../../../common/protocol/generated/create-topics.ts';
+import { incrementalAlterConfigsApi } from '../../../common/protocol/generated/incremental-alter-configs.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
+import type { Api } from '../../../common/protocol/schema.ts';
+import type { ActiveController } from './active-controller.ts';
+import type { BrokerRegistry } from '../membership/broker-registry.ts';
+import type { HeardController } from '../membership/broker-sessions.ts';
+import { ControllerChannel } from './controller-channel.ts';
+import { type ControllerGate, ProposalError } from './controller-gate.ts';
+import type { MetadataArrival } from '../metadata/metadata-arrival.ts';
+import { configsRequest, configsResults } from './remote-configs.ts';
+
+export interface RemoteControllerOptions {
+  readonly ports: PeerPorts & { readonly clock: Clock };
+  readonly active: ActiveController;
+  readonly arrival: MetadataArrival;
+  /** The id of this broker. */
+  readonly clientId: string;
+  /** Time for the response to a heartbeat. Far below the session time, so that a lost one can be repeated. */
+  readonly heartbeatTimeoutMs: number;
+}
+
+type SentCommands = {
+  readonly [Name in ControllerCommandName]?: (
+    command: ControllerCommands[Name]['command'],
+  ) => Promise<ControllerCommands[Name]['response']>;
+};
+
+const timeoutMs = 5_000;
+const repeatMs = 10_000;
+
+export class RemoteController implements ControllerGate, BrokerRegistry {
+  readonly #arrival: MetadataArrival;
+  readonly #active: ActiveController;
+  readonly #clock: Clock;
+  #lastHeard: HeardController | undefined;
+  readonly #life: ControllerChannel;
+  readonly #partitions: ControllerChannel;
+  readonly #others: ControllerChannel;
+  readonly #sent: SentCommands = {
+    alterPartition: (request) => call(this.#partitions, alterPartitionApi, request),
+    assignReplicasToDirs: (request) => call(this.#life, assignReplicasToDirsApi, request),
+    allocateProducerIds: async (request) => {
+      const response = await call(this.#others, allocateProducerIdsApi, request);
+      return { ...response, errorCode: response.errorCode as ErrorCode, errorMessage: null };
+    },
+    registerController: async (request) => {
+      const { errorCode: code, errorMessage } = await call(this.#others, controllerRegistrationApi, request);
+      return { errorCode: code as ErrorCode, errorMessage };
+    },
+    createTopics: (command) => this.#createTopics(command),
+    alterConfigs: async (command) =>
+      configsResults(
+        await orProposalError(
+          this.#others.call(incrementalAlterConfigsApi, {
+            request: configsRequest(command),
+            codeOf: ({ responses }) => responses[0]?.errorCode ?? errorCode.NONE,
+            isRepeatable: true,
+          }),
+        ),
+      ),
+  };
+
+  constructor({ arrival, heartbeatTimeoutMs, ...options }: RemoteControllerOptions) {
+    this.#arrival = arrival;
+    this.#active = options.active;
+    this.#clock = options.ports.clock;
+    // A broker repeats its heartbeats and reports itself, with newer content.
+    this.#life = new ControllerChannel({ ...options, timeoutMs: heartbeatTimeoutMs, repeatMs: 0 });
+    this.#partitions = new ControllerChannel({ ...options, timeoutMs, repeatMs });
+    this.#others = new ControllerChannel({ ...options, timeoutMs, repeatMs });
+  }
+
+  async propose<Name extends ControllerCommandName>(
+    name: Name,
+    command: ControllerCommands[Name]['command'],
+  ): Promise<ControllerCommands[Name]['response']> {
+    const send = this.#sent[name];
+    if (send === undefined) throw new ProposalError('not-controller', `${name} is for the active controller`);
+    return send(command);
+  }
+
+  register(request: BrokerRegistrationRequest): Promise<BrokerRegistrationResponse> {
+    return call(this.#life, brokerRegistrationApi, request);
+  }
+
+  async heartbeat(request: BrokerHeartbeatRequest): Promise<BrokerHeartbeatResponse> {
+    const { leaderId } = this.#active;
+    const response = await call(this.#life, brokerHeartbeatApi, request);
+    if (leaderId !== undefined) this.#lastHeard = { id: leaderId, at: this.#clock.monotonic() };
+    return response;
+  }
+
+  /** The node that was the active controller when this broker last got a response to a heartbeat. */
+  get lastHeard(): HeardController | undefined {
+    return this.#lastHeard;
+  }
+
+  async #createTopics(command: CreateTopicsCommand): Promise<CreateTopicResult[]> {
+    const { topics } = await orProposalError(
+      this.#others.call(createTopicsApi, {
+        request: creationRequest(command),
+        codeOf: (response) => response.topics[0]?.errorCode ?? errorCode.NONE,
+        isRepeatable: true,
+      }),
+    );
+    const existing = topics.filter(
+      ({ errorCode: code }) => code === errorCode.NONE || code === errorCode.TOPIC_ALREADY_EXISTS,
+    );
+    if (!command.validateOnly)
+      await this.#arrival.until((image) => existing.every(({ name }) => image.topics.byName.has(name)));
+    return topics.map((topic) => creationResult(topic));
+  }
+
+  /** Pending commands reject with ProposalError. */
+  close(): void {
+    for (const channel of [this.#life, this.#partitions, this.#others]) channel.close();
+  }
+}
+
+const call = <Request, Response extends { readonly errorCode: number }>(
+  channel: ControllerChannel,
+  api: Api<Request, Response>,
+  request: Request,
+): Promise<Response> =>
+  orProposalError(
+    channel.call(api, { request, codeOf: (response) => response.errorCode, isRepeatable: true }),
+  );
+
+/** A command without a response counts as not executed, since its sender may repeat it. */
+async function orProposalError<Response>(response: Promise<Response>): Promise<Response> {
+  try {
+    return await response;
+  } catch (error) {
+    if (!(error instanceof PeerError)) throw error;
+    throw new ProposalError('not-controller', error.message);
+  }
+}
+
+const creationRequest = ({ topics, validateOnly }: CreateTopicsCommand): CreateTopicsRequest =>
+  createTopicsRequest({
+    validateOnly,
+    timeoutMs,
+    topics: topics.map(({ name, numPartitions, replicationFactor, assignments, configs }) =>
+      createTopicsRequestTopic({
+        name,
+        numPartitions,
+        replicationFactor,
+        assignments: assignments.map(({ partitionIndex, brokerIds }) =>
+          createTopicsRequestAssignment({ partitionIndex, brokerIds: [...brokerIds] }),
+        ),
+        configs: configs.map((config) => createTopicsRequestConfig(config)),
+      }),
+    ),
+  });
+
+const topicConfigSource = 1;
+
+const creationResult = ({
+  configs,
+  errorCode: code,
+  ...topic
+}: CreateTopicsResponseTopic): CreateTopicResult => ({
+  name: topic.name,
+  topicId: topic.topicId as CreateTopicResult['topicId'],
+  errorCode: code as ErrorCode,
+  errorMessage: topic.errorMessage,
+  numPartitions: topic.numPartitions,
+  replicationFactor: topic.replicationFactor,
+  configs: new Map(
+    (configs ?? [])
+      .filter(({ configSource, value }) => configSource === topicConfigSource && value !== null)
+      .map(({ name, value }) => [name, value as string]),
+  ),
+});

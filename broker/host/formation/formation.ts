@@ -1,0 +1,153 @@
+// Gives an empty data folder its identity: that of the cluster of its peers, or that of a new cluster. Until then, the node asks all
+// addresses of its list, again and again. A node with data asks nobody.
+//
+// `status` answers the same question of other nodes. It names a cluster only when the folder durably belongs to it.
+
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
+import { isNewLogDir, type LogDirIdentity, openLogDir } from '../../log/files/log-dir.ts';
+import { isPeerFailure } from '../../../common/peer/peer-connection.ts';
+import { PeerPool } from '../../../common/peer/peer-pool.ts';
+import { addressOf, type Endpoint } from '../../../common/port/network.ts';
+import { sleep, type TimerHandle } from '../../../common/port/timers.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import {
+  type FormationRules,
+  type FormationStep,
+  nextStep,
+  type NodeStatus,
+  statusWithoutData,
+} from './formation-decision.ts';
+import { askStatus } from './formation-wire.ts';
+
+export interface FormationOptions extends FormationRules {
+  readonly ports: Pick<BrokerPorts, 'disk' | 'network' | 'timers' | 'random' | 'logger'>;
+  /** The data folder. */
+  readonly directory: string;
+  readonly nodeId: BrokerId;
+  /** Addresses of the controllers. One of them may be this node. */
+  readonly peers: readonly Endpoint[];
+  readonly requestTimeoutMs: number;
+}
+
+/** Pause between two requests to the same address. */
+const askPauseMs = 200;
+/** The log tells why there is no cluster yet: first after this time, then after each interval. */
+const firstReportMs = 5_000;
+const reportIntervalMs = 30_000;
+
+export class Formation {
+  readonly #options: FormationOptions;
+  readonly #answers = new Map<string, NodeStatus | 'silent' | undefined>();
+  #directoryId: Uuid | undefined;
+  #clusterId: string | undefined;
+  #step: FormationStep = { kind: 'ask', reason: 'no node was asked yet', isProblem: false };
+  #onEnd: (() => void) | undefined;
+  #reporting: TimerHandle | undefined;
+  #isStopped = false;
+
+  constructor(options: FormationOptions) {
+    this.#options = options;
+    for (const peer of options.peers) this.#answers.set(addressOf(peer), undefined);
+  }
+
+  /** Undefined until it is known whether the folder has data. */
+  status(): NodeStatus | undefined {
+    if (this.#directoryId === undefined) return undefined;
+    const self = { id: this.#options.nodeId, directoryId: this.#directoryId };
+    return { ...statusWithoutData(self, this.#answers), clusterId: this.#clusterId };
+  }
+
+  /** Tells why there is no cluster yet. */
+  get problem(): string | undefined {
+    return this.#step.kind === 'ask' ? this.#step.reason : undefined;
+  }
+
+  /**
+   * Resolves when the folder has an identity: at once if it has data, else when there is a cluster. Resolves with undefined after
+   * `stop`. Rejects with LogDirError and DiskError.
+   */
+  async form(): Promise<LogDirIdentity | undefined> {
+    const { ports, directory: path, nodeId, clusterId } = this.#options;
+    const newUuid = (): Uuid => ports.random.uuid();
+    let newIdentity: Omit<LogDirIdentity, 'nodeId'> | undefined;
+    if (isNewLogDir(ports.disk, path)) {
+      const directoryId = newUuid();
+      this.#directoryId = directoryId;
+      await this.#agree();
+      if (this.#isStopped || this.#step.kind === 'ask') return undefined;
+      const isFounder = this.#step.kind === 'found';
+      newIdentity = {
+        clusterId: this.#step.kind === 'join' ? this.#step.clusterId : (clusterId ?? newUuid()),
+        directoryId,
+        isFounder,
+      };
+      ports.logger.info(isFounder ? 'founds a new cluster' : 'joins a cluster', {
+        clusterId: newIdentity.clusterId,
+      });
+    }
+    const request = { path, nodeId, clusterId, newUuid, ...(newIdentity && { newIdentity }) };
+    const { identity, lock } = await openLogDir(ports.disk, request);
+    lock.release();
+    this.#directoryId = identity.directoryId;
+    this.#clusterId = identity.clusterId;
+    return identity;
+  }
+
+  /** Resolves when this node can found or join a cluster, or after `stop`. */
+  async #agree(): Promise<void> {
+    const { timers } = this.#options.ports;
+    this.#reporting = timers.after(firstReportMs, () => this.#report());
+    const { ports, nodeId, requestTimeoutMs: connectTimeoutMs } = this.#options;
+    const pool = new PeerPool({ ports, clientId: `formation-${nodeId}`, connectTimeoutMs });
+    await new Promise<void>((resolve, reject) => {
+      this.#onEnd = resolve;
+      for (const peer of this.#options.peers) this.#follow(peer, pool).catch(reject);
+      this.#decide();
+    });
+    pool.close();
+    this.#reporting.cancel();
+  }
+
+  #decide(): void {
+    const self = { id: this.#options.nodeId, directoryId: this.#directoryId! };
+    this.#step = nextStep(self, this.#answers, this.#options);
+    if (this.#isOver) this.#onEnd?.();
+  }
+
+  /** Then, the answers no longer change: other nodes rely on what this node has told. */
+  get #isOver(): boolean {
+    return this.#isStopped || this.#step.kind !== 'ask';
+  }
+
+  /** Asks one address until there is a cluster. The next request starts after the end of the last one. */
+  async #follow(peer: Endpoint, pool: PeerPool): Promise<void> {
+    const { ports, requestTimeoutMs } = this.#options;
+    while (!this.#isOver) {
+      let answer: NodeStatus | undefined;
+      try {
+        answer = await askStatus(pool, peer, requestTimeoutMs);
+      } catch (error) {
+        if (!isPeerFailure(error)) throw error;
+      }
+      if (this.#isOver) break;
+      this.#answers.set(addressOf(peer), answer ?? 'silent');
+      this.#decide();
+      await sleep(ports.timers, askPauseMs);
+    }
+  }
+
+  #report(): void {
+    const { timers, logger } = this.#options.ports;
+    if (this.#step.kind !== 'ask') return;
+    const { reason, isProblem } = this.#step;
+    if (isProblem) logger.warn('this node can join no cluster', { reason });
+    else logger.info('waits for a cluster', { reason });
+    this.#reporting = timers.after(reportIntervalMs, () => this.#report());
+  }
+
+  /** Ends the wait for a cluster. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#onEnd?.();
+  }
+}

@@ -1,0 +1,44 @@
+// This broker as a member of its cluster, which may have no other one.
+
+import type { TopicId } from '../../../common/base/brand.ts';
+import type { ListenerAddress } from '../../core/config/listener-config.ts';
+
+export interface PartitionsOfTopic {
+  readonly topicId: TopicId;
+  readonly partitions: readonly number[];
+}
+
+/** What the controller must know of the data of this broker. */
+export interface BrokerData {
+  /** False while the disk is full or has failed. */
+  readonly canWrite: () => boolean;
+  /** Damaged replicas that the cluster counts on, although others have all records. */
+  readonly damagedReplicas: () => readonly PartitionsOfTopic[];
+}
+
+export interface BrokerMembership {
+  /** -1 before the first registration. */
+  readonly brokerEpoch: number;
+  /** True if no controller has renewed the session in time. Other brokers may then lead the partitions of this one. */
+  readonly mayBeReplaced: boolean;
+  /** Resolves when the broker is registered and may lead partitions. Its listeners must be open. */
+  begin(listeners: readonly ListenerAddress[], cleanShutdown: boolean): Promise<void>;
+  /** Called after configurations have changed. Registers again if the advertised addresses differ. */
+  refresh(): void;
+  /** Called when the disk has become full, has failed, or can be written again. */
+  onDiskState(): void;
+  /** Resolves when other brokers lead what they can lead. The broker must serve until then. */
+  shutDown(): Promise<void>;
+  stop(): void;
+}
+
+/** Membership of a separate controller: it has no listeners for clients and no partitions. */
+export const controllerOnly: BrokerMembership = {
+  brokerEpoch: -1,
+  mayBeReplaced: false,
+  begin: () => Promise.resolve(),
+  refresh: () => undefined,
+  onDiskState: () => undefined,
+  shutDown: () => Promise.resolve(),
+  stop: () => undefined,
+};

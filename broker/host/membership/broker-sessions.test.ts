@@ -1,0 +1,157 @@
+// Tests the sessions of brokers on the active controller, with a simulated clock and network. The simulation in test/sim/broker-life
+// tests them under faults.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { brokerOne } from '../../../test/sim/metadata/images.ts';
+import { SimWorld } from '../../../test/sim/world/sim-world.ts';
+import { type BrokerId, offset, type Offset, type Uuid } from '../../../common/base/brand.ts';
+import { supportedFeatures } from '../../core/metadata/features.ts';
+import { emptyImage } from '../../core/metadata/image.ts';
+import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
+import type { StreamHandler } from '../../../common/port/network.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { brokerHeartbeatRequest } from '../../../common/protocol/generated/broker-heartbeat.ts';
+import { brokerRegistrationRequest } from '../../../common/protocol/generated/broker-registration.ts';
+import { BrokerSessions } from './broker-sessions.ts';
+import type { ControllerGate } from '../controller/controller-gate.ts';
+import { type CommitLog, ControllerHost } from '../controller/controller-host.ts';
+import { MetadataPublisher } from '../metadata/metadata-view.ts';
+
+/** Commits at once. */
+class MemoryLog implements CommitLog {
+  endOffset: Offset = offset(0);
+
+  async append(records: readonly MetadataRecord[]): Promise<void> {
+    this.endOffset = offset(this.endOffset + records.length);
+  }
+
+  async maybeSnapshot(): Promise<void> {}
+
+  async close(): Promise<void> {}
+}
+
+const textId = (text: string): Uuid => text.padEnd(22, 'A') as Uuid;
+
+/** The sessions of an active controller on broker 1, at simulated time. Nobody listens at the addresses of the brokers. */
+class Sessions {
+  readonly world = new SimWorld(1);
+  readonly metadata = new MetadataPublisher(emptyImage);
+  readonly fenced: (readonly number[])[] = [];
+  readonly sessions: BrokerSessions;
+
+  constructor() {
+    const { ports } = this.world.machine('10.0.0.1');
+    const host = new ControllerHost({
+      log: new MemoryLog(),
+      publisher: this.metadata,
+      owner: { brokerId: brokerOne, staticConfigs: new Map() },
+      clock: ports.clock,
+      onFatal: (error) => this.world.fail(error),
+    });
+    const controller: ControllerGate = {
+      propose: (name, command) => {
+        if ('brokers' in command) this.fenced.push(command.brokers.map(({ brokerId }) => brokerId));
+        return host.propose(name, command);
+      },
+    };
+    const { metadata } = this;
+    this.sessions = new BrokerSessions({
+      ports,
+      metadata,
+      controller,
+      brokerId: brokerOne,
+      sessionTimeoutMs: 4_000,
+      interBrokerListener: undefined,
+      formerController: () => undefined,
+    });
+    this.sessions.begin();
+  }
+
+  /** Registers a new process. Returns its broker epoch, or the name of the error. */
+  async register(brokerId: number, process: string, hasAddress = false): Promise<number | string> {
+    const address = { name: 'PLAINTEXT', host: `10.0.0.${brokerId}`, port: 9092, securityProtocol: 0 };
+    const { errorCode, brokerEpoch } = await this.sessions.register(
+      brokerRegistrationRequest({
+        brokerId,
+        incarnationId: textId(process),
+        listeners: hasAddress ? [address] : [],
+        features: supportedFeatures.map((feature) => ({ ...feature })),
+        logDirs: [textId(`folder-of-${process}`)],
+      }),
+    );
+    return errorCode === 0 ? brokerEpoch : errorName(errorCode);
+  }
+
+  async heartbeat(brokerId: number, wantShutDown = false): Promise<void> {
+    const image = this.metadata.image();
+    await this.sessions.heartbeat(
+      brokerHeartbeatRequest({
+        brokerId,
+        brokerEpoch: image.brokers.get(brokerId as BrokerId)!.epoch,
+        currentMetadataOffset: image.lastContainedOffset,
+        wantShutDown,
+      }),
+    );
+  }
+
+  isActive(brokerId: number): boolean {
+    return this.metadata.image().brokers.get(brokerId as BrokerId)?.fenced === false;
+  }
+}
+
+test('brokers whose sessions end together are fenced by one command', async () => {
+  const cluster = new Sessions();
+  await cluster.world.run(async () => {
+    for (const id of [2, 3, 4]) await cluster.register(id, `process-${id}`);
+    for (const id of [2, 3, 4]) await cluster.heartbeat(id);
+    await cluster.world.sleep(2_000);
+    await cluster.heartbeat(4);
+    await cluster.world.sleep(2_500);
+  });
+  assert.deepEqual(cluster.fenced, [[2, 3]]);
+  assert.ok(cluster.isActive(4));
+});
+
+test('a broker may open its listener after it has become active; from then on, its death is noticed at once', async () => {
+  const cluster = new Sessions();
+  const machine = cluster.world.machine('10.0.0.2');
+  const sendHeartbeats = async (): Promise<void> => {
+    for (let count = 0; count < 5; count++) {
+      await cluster.heartbeat(2);
+      await cluster.world.sleep(500);
+    }
+  };
+  await cluster.world.run(async () => {
+    await cluster.register(2, 'process-2', true);
+    await sendHeartbeats();
+    await machine.ports.network.listen('10.0.0.2', 9092, () => silent);
+    await sendHeartbeats();
+    assert.deepEqual(cluster.fenced, []);
+    machine.kill();
+    await cluster.world.sleep(100);
+  });
+  assert.deepEqual(cluster.fenced, [[2]]);
+});
+
+const silent: StreamHandler = {
+  nextBuffer: () => undefined,
+  onBytes: () => undefined,
+  onClose: () => undefined,
+  onDrain: () => undefined,
+};
+
+test('a second process with a broker id is refused until the session of the first one ends', async () => {
+  const cluster = new Sessions();
+  const results = await cluster.world.run(async () => {
+    await cluster.register(2, 'first');
+    const early = await cluster.register(2, 'second');
+    await cluster.world.sleep(4_500);
+    const late = await cluster.register(2, 'second');
+    await cluster.heartbeat(2);
+    await cluster.heartbeat(2, true);
+    return [early, typeof late, typeof (await cluster.register(2, 'third'))];
+  });
+  assert.deepEqual(results, ['DUPLICATE_BROKER_REGISTRATION', 'number', 'number']);
+});

@@ -1,0 +1,123 @@
+// Registers the only broker of a cluster in its metadata, so that clients can find it. Brokers of a larger cluster have a
+// BrokerLifecycle instead.
+//
+// `advertised.listeners` may change while the broker runs, since addresses of load balancers and nodes are often known late. The
+// broker then registers again with the same incarnation id, so that no leader epoch changes.
+
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
+import type { BrokerEndpoint } from '../../core/metadata/brokers.ts';
+import { registeredFeatures } from '../../core/metadata/features.ts';
+import type { ListenerAddress } from '../../core/config/listener-config.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import {
+  type AdvertisedAddresses,
+  advertisedEndpoints,
+  areSameEndpoints,
+  endpointsText,
+} from './advertised-endpoints.ts';
+import type { BrokerMembership } from './broker-membership.ts';
+import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+
+export interface RegistrationOptions extends AdvertisedAddresses {
+  readonly ports: BrokerPorts;
+  readonly metadata: MetadataView;
+  readonly controller: ControllerGate;
+  readonly brokerId: BrokerId;
+  /** Id of the data folder. */
+  readonly directoryId: Uuid;
+}
+
+/** Back-off after the metadata log has rejected a registration. */
+const retryDelayMs = 1_000;
+
+export class Registration implements BrokerMembership {
+  /** There is no other broker. */
+  readonly mayBeReplaced = false;
+  readonly #options: RegistrationOptions;
+  readonly #incarnationId;
+  #listeners: readonly ListenerAddress[] = [];
+  #epoch = -1;
+  #running = false;
+  #stopped = false;
+
+  constructor(options: RegistrationOptions) {
+    this.#options = options;
+    this.#incarnationId = options.ports.random.uuid();
+  }
+
+  /** -1 before the first registration. */
+  get brokerEpoch(): number {
+    return this.#epoch;
+  }
+
+  /** Registers for the first time in this process. Rejects with ProposalError. */
+  async begin(listeners: readonly ListenerAddress[], cleanShutdown: boolean): Promise<void> {
+    this.#listeners = listeners;
+    await this.#register(cleanShutdown);
+  }
+
+  async #register(cleanShutdown: boolean): Promise<void> {
+    const { brokerId, directoryId, controller, config } = this.#options;
+    const { brokerEpoch } = await controller.propose('registerBroker', {
+      brokerId,
+      incarnationId: this.#incarnationId,
+      endpoints: this.#endpoints(),
+      features: registeredFeatures,
+      rack: config().brokerRack,
+      logDirs: [directoryId],
+      cleanShutdown,
+    });
+    this.#epoch = brokerEpoch;
+  }
+
+  #endpoints(): BrokerEndpoint[] {
+    return advertisedEndpoints(this.#listeners, this.#options);
+  }
+
+  /** Called after configurations have changed. Registers again if the advertised addresses differ. */
+  refresh(): void {
+    if (this.#epoch < 0 || this.#running || this.#stopped) return;
+    this.#running = true;
+    void this.#registerChanges().finally(() => {
+      this.#running = false;
+    });
+  }
+
+  async #registerChanges(): Promise<void> {
+    const { ports } = this.#options;
+    while (!this.#stopped && !this.#isRegistered()) {
+      try {
+        await this.#register(true);
+        ports.logger.info('advertised addresses changed', { listeners: endpointsText(this.#endpoints()) });
+      } catch (error) {
+        if (!(error instanceof ProposalError)) throw error;
+        if (error.reason === 'closed') return;
+        ports.logger.warn('changed advertised addresses are not registered yet', {
+          reason: error.message,
+          retryInMs: retryDelayMs,
+        });
+        await sleep(ports.timers, retryDelayMs);
+      }
+    }
+  }
+
+  #isRegistered(): boolean {
+    const { metadata, brokerId } = this.#options;
+    const registered = metadata.image().brokers.get(brokerId)?.endpoints ?? [];
+    return areSameEndpoints(this.#endpoints(), registered);
+  }
+
+  /** No other broker can lead. */
+  onDiskState(): void {}
+
+  /** No other broker can take over. */
+  async shutDown(): Promise<void> {
+    this.stop();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+  }
+}

@@ -1,0 +1,71 @@
+// Restarts a metadata quorum whose majority is lost for good, from the data folder of one remaining broker. A record at the end of its
+// metadata log makes this broker the only voter. So it leads after its next start, and commits all records of its log.
+//
+// The lost voters may have committed records that this log lacks. Nobody can know. So `readQuorum` first tells what the log has.
+
+import { leaderEpoch, type LeaderEpoch, type Offset } from '../../../common/base/brand.ts';
+import type { MetadataImage } from '../../core/metadata/image.ts';
+import { type ReplicaKey, VoterSet } from '../../core/raft/voter-set.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { Disk } from '../../../common/port/disk.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import { batchMaxTimestamp } from '../../../common/protocol/record-batch.ts';
+import { BallotFile } from './ballot-file.ts';
+import { encodeVoters, voterHistoryOf } from './control-records.ts';
+import { DurableOffset } from '../metadata-log/durable-offset.ts';
+import { metadataFolderName, openMetadataFolder } from '../metadata-log/metadata-folder.ts';
+import { replayMetadata } from '../metadata-log/metadata-replay.ts';
+import { positionOf, readRaftLog } from '../metadata-log/stored-raft-log.ts';
+
+export interface QuorumRecoveryOptions {
+  readonly disk: Disk;
+  readonly crc32c: Crc32c;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** No broker may use it. */
+  readonly logDirectory: string;
+}
+
+export interface StoredQuorum {
+  readonly voters: VoterSet;
+  readonly epoch: LeaderEpoch;
+  readonly endOffset: Offset;
+  /** Milliseconds since 1970. Undefined if nothing has changed since the last snapshot. */
+  readonly lastChangeAt: number | undefined;
+  /** The metadata with all records of the log, committed or not. */
+  readonly image: MetadataImage;
+}
+
+/** Reads the metadata log and changes nothing. Throws MetadataLogError and DiskError. */
+export function readQuorum({ disk, crc32c, logDirectory }: QuorumRecoveryOptions): StoredQuorum {
+  const tools = { disk, crc32c, folder: `${logDirectory}/${metadataFolderName}` };
+  const stored = readRaftLog(tools, new DurableOffset(disk, tools.folder, crc32c).read());
+  const last = stored.segments.at(-1);
+  const start = last?.batches.at(-1);
+  return {
+    voters: voterHistoryOf(stored, new VoterSet([])).latest,
+    epoch: positionOf(stored).lastEpoch,
+    endOffset: stored.endOffset,
+    lastChangeAt: start === undefined ? undefined : batchMaxTimestamp(last!.bytes, start),
+    image: replayMetadata(tools, stored).toImage(),
+  };
+}
+
+/** Makes `self` the only voter. Rejects with MetadataLogError and DiskError. */
+export async function makeOnlyVoter(self: ReplicaKey, options: QuorumRecoveryOptions): Promise<void> {
+  const { disk, crc32c, clock } = options;
+  const { log, tools } = await openMetadataFolder(options);
+  try {
+    const ballots = new BallotFile(disk, tools.folder);
+    // A new epoch: the lost voters may have written other records at this offset in the last one.
+    const epoch = leaderEpoch(Math.max(ballots.read().epoch, log.epoch) + 1);
+    await ballots.write({ epoch, votedFor: undefined });
+    // The broker adds its addresses when it leads.
+    const voters = new VoterSet([{ ...self, endpoints: [] }]);
+    const place = { baseOffset: log.endOffset, epoch, timestamp: clock.wall() };
+    await log.append(encodeVoters(voters, place, crc32c));
+  } finally {
+    await log.close();
+  }
+}

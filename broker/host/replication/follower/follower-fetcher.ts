@@ -1,0 +1,362 @@
+/**
+ * Fetches from one broker for all partitions that it leads and this broker follows, with one request at a time.
+ *
+ * - The next request leaves as soon as everything that came is on the disk. The `copy` lane does not wait for the disk, but
+ *   gives way to producers (`catch-up-pace.ts`).
+ * - A partition that cannot go on, or that is throttled, rests for a while, and the others continue.
+ * - After a failure, the next connection is opened within 50 ms to 1 s, to the address that the broker has then.
+ */
+import type { BrokerId, MonotonicMs } from '../../../../common/base/brand.ts';
+import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
+import { copyingEpoch } from '../../../core/partition/follower-progress.ts';
+import {
+  PeerConnection,
+  isPeerFailure,
+  PeerError,
+  type PeerPorts,
+} from '../../../../common/peer/peer-connection.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import type { Disk } from '../../../../common/port/disk.ts';
+import { ConnectError, type Endpoint, isConnectable } from '../../../../common/port/network.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  fetchApi,
+  type FetchRequest,
+  type FetchResponse,
+} from '../../../../common/protocol/generated/fetch.ts';
+import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
+import type { CatchUpPace } from './catch-up-pace.ts';
+import { FollowerSession, type SessionChanges } from './follower-session.ts';
+import type { FollowerLane, FollowerSource, FollowerStep, PartitionFollower } from './partition-follower.ts';
+import type { ReplicationThrottle } from '../replication-throttle.ts';
+
+/** The settings `replica.fetch.*`. */
+export interface FollowerFetchConfig {
+  readonly replicaFetchWaitMaxMs: number;
+  readonly replicaFetchMinBytes: number;
+  readonly replicaFetchMaxBytes: number;
+  readonly replicaFetchResponseMaxBytes: number;
+}
+
+export interface FollowerFetcherOptions {
+  readonly ports: PeerPorts & { readonly clock: Clock; readonly disk: Pick<Disk, 'untilWritable'> };
+  /** Memory for responses. Their records stay there as the newest part of the logs. */
+  readonly pool: ChunkPool;
+  readonly brokerId: BrokerId;
+  /** Epoch of the registration of this process; -1 before it. */
+  readonly brokerEpoch: () => number;
+  /** The rate of this broker for replicas that catch up. */
+  readonly throttle: ReplicationThrottle;
+  readonly catchUp: CatchUpPace;
+  /** The present address of a broker; undefined if it is unknown. */
+  readonly endpointOf: (broker: BrokerId) => Endpoint | undefined;
+  readonly config: () => FollowerFetchConfig;
+  /** The follower belongs to the fetcher of another lane now. */
+  readonly onLaneChange: (follower: PartitionFollower) => void;
+}
+
+const retryMsMin = 50;
+const retryMsMax = 1_000;
+const connectTimeoutMs = 1_000;
+/** A leader that reads from a slow disk needs this much longer than it may wait for records. */
+const answerGraceMs = 10_000;
+/** Partitions are often assigned in several steps. For this time after a new one, requests return early, to include the next. */
+const assignmentMs = 500;
+
+const retryMs = (failures: number): number => Math.min(retryMsMin * 2 ** failures, retryMsMax);
+/** The next request begins a new session at once. */
+const sessionErrors: ReadonlySet<number> = new Set([
+  errorCode.NONE,
+  errorCode.FETCH_SESSION_ID_NOT_FOUND,
+  errorCode.INVALID_FETCH_SESSION_EPOCH,
+  errorCode.FETCH_SESSION_TOPIC_ID_ERROR,
+]);
+
+interface ProcessedResponse {
+  /** Error code of the whole response. */
+  readonly code: number;
+  readonly bytes: number;
+  /** All partitions with records catch up fast enough to afford a pause. */
+  readonly canGiveWay: boolean;
+}
+
+export class FollowerFetcher implements FollowerSource {
+  readonly #leader: BrokerId;
+  readonly #lane: FollowerLane;
+  readonly #options: FollowerFetcherOptions;
+  readonly #followers = new Map<string, PartitionFollower>();
+  /** Keys of the partitions that the next request must name or leave out. */
+  readonly #changed = new Set<string>();
+  /** Partitions that cannot go on, with the time of their next fetch. */
+  readonly #resting = new Map<PartitionFollower, number>();
+  /** Wait for the disk. The next request waits for them. */
+  readonly #unsettled = new Set<PartitionFollower>();
+  #connection: PeerConnection | undefined;
+  #isRunning = false;
+  /** The connection was closed here, to send another request at once. */
+  #isInterrupted = false;
+  #assigningUntil = 0;
+  /** Ends the current pause. */
+  #wake: () => void = () => {};
+
+  constructor(leader: BrokerId, lane: FollowerLane, options: FollowerFetcherOptions) {
+    this.#leader = leader;
+    this.#lane = lane;
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#followers.size;
+  }
+
+  add(follower: PartitionFollower): void {
+    follower.source = this;
+    const { key } = follower;
+    this.#followers.set(key, follower);
+    this.#changed.add(key);
+    this.#awaitDisk(follower);
+    this.#interrupt();
+    if (!this.#isRunning) void this.#run();
+  }
+
+  remove(follower: PartitionFollower): void {
+    const { key } = follower;
+    if (this.#followers.get(key) === follower) this.#followers.delete(key);
+    this.#changed.add(key);
+    this.#resting.delete(follower);
+    this.#onSettled(follower);
+    if (this.#followers.size === 0) this.close();
+  }
+
+  /** A new leader cannot commit anything before its followers have fetched. So they do not wait until the current request returns. */
+  #interrupt(): void {
+    const now = this.#now;
+    const isAssigning = now < this.#assigningUntil;
+    this.#assigningUntil = now + assignmentMs;
+    this.#wake();
+    if (isAssigning || this.#connection === undefined) return;
+    this.#isInterrupted = true;
+    this.#connection.close();
+  }
+
+  close(): void {
+    this.#followers.clear();
+    this.#unsettled.clear();
+    this.#connection?.close();
+    this.#wake();
+  }
+
+  onProgress(follower: PartitionFollower): void {
+    if (follower.hasEnded || follower.isSettled) this.#onSettled(follower);
+    if (!follower.hasEnded && follower.lane !== this.#lane) this.#options.onLaneChange(follower);
+  }
+
+  #awaitDisk(follower: PartitionFollower): void {
+    if (this.#lane !== 'copy' && !follower.isSettled) this.#unsettled.add(follower);
+  }
+
+  #onSettled(follower: PartitionFollower): void {
+    if (this.#unsettled.delete(follower) && this.#unsettled.size === 0) this.#wake();
+  }
+
+  onRejected(follower: PartitionFollower): void {
+    this.#onStep(follower, 'failed');
+  }
+
+  get #now(): MonotonicMs {
+    return this.#options.ports.clock.monotonic();
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    let failures = 0;
+    while (this.#followers.size > 0) {
+      this.#isInterrupted = false;
+      try {
+        this.#connection = await this.#connect();
+        await this.#fetchFrom(this.#connection, () => {
+          failures = 0;
+        });
+      } catch (error) {
+        if (!isPeerFailure(error)) throw error;
+      }
+      this.#connection?.close();
+      this.#connection = undefined;
+      if (!this.#isInterrupted) await this.#pause(retryMs(failures++));
+    }
+    this.#isRunning = false;
+  }
+
+  async #connect(): Promise<PeerConnection> {
+    const { ports, pool, endpointOf, brokerId } = this.#options;
+    const endpoint = endpointOf(this.#leader);
+    if (endpoint === undefined || !isConnectable(endpoint))
+      throw new ConnectError('unknown-host', `broker ${this.#leader} has no address`);
+    const target = { ...endpoint, timeoutMs: connectTimeoutMs };
+    return PeerConnection.open({ ...ports, pool }, target, `broker-${brokerId}-fetcher-0`);
+  }
+
+  /** Returns when no partition is left. Rejects with PeerError. */
+  async #fetchFrom(connection: PeerConnection, onSuccess: () => void): Promise<void> {
+    let session = new FollowerSession();
+    while (this.#followers.size > 0) {
+      while (this.#unsettled.size > 0) await this.#pause(Infinity);
+      // Records stay in memory while the disk takes no writes.
+      const busy = this.#lane === 'copy' ? this.#options.ports.disk.untilWritable() : undefined;
+      if (busy !== undefined) await busy;
+      const { replicaFetchMaxBytes } = this.#options.config();
+      const fields = session.next(this.#changes(session.isNew), replicaFetchMaxBytes);
+      if (session.isEmpty) {
+        session = new FollowerSession();
+        await this.#pause(this.#waitMs());
+        continue;
+      }
+      const beganAt = this.#now;
+      const { code, bytes, canGiveWay } = await this.#ask(connection, session, fields);
+      if (!sessionErrors.has(code))
+        throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
+      onSuccess();
+      if (this.#lane !== 'copy') this.#options.catchUp.onProduced(bytes);
+      else if (bytes > 0 && canGiveWay) await this.#giveWay(bytes, beganAt);
+    }
+  }
+
+  async #giveWay(bytes: number, beganAt: MonotonicMs): Promise<void> {
+    const { ports, catchUp } = this.#options;
+    // The records are written at the end of the turn. That time counts too.
+    await new Promise<void>((resolve) => ports.timers.atEndOfTurn(resolve));
+    const pauseMs = catchUp.pauseAfter(bytes, this.#now - beganAt);
+    if (pauseMs > 0) await this.#pause(pauseMs);
+  }
+
+  /** The partitions whose state in the session must change; for a new session, all partitions. */
+  #changes(isNewSession: boolean): SessionChanges {
+    const now = this.#now;
+    for (const [follower, until] of this.#resting) {
+      if (until > now) continue;
+      this.#resting.delete(follower);
+      this.#changed.add(follower.key);
+    }
+    const changes = new Map<string, PartitionFollower | undefined>();
+    for (const key of isNewSession ? this.#followers.keys() : this.#changed) {
+      const follower = this.#followers.get(key);
+      changes.set(key, follower !== undefined && this.#isDue(follower) ? follower : undefined);
+    }
+    this.#changed.clear();
+    return changes;
+  }
+
+  #isDue(follower: PartitionFollower): boolean {
+    if (this.#resting.has(follower)) return false;
+    const { throttle, brokerId } = this.#options;
+    const waitMs = throttle.waitMs(follower, brokerId);
+    if (follower.canFetch && waitMs === 0) return true;
+    if (follower.canFetch) this.#restFor(follower, waitMs);
+    else this.#rest(follower);
+    return false;
+  }
+
+  #rest(follower: PartitionFollower): void {
+    this.#restFor(follower, retryMs(follower.failures++));
+  }
+
+  #restFor(follower: PartitionFollower, ms: number): void {
+    this.#resting.set(follower, this.#now + ms);
+    this.#changed.add(follower.key);
+  }
+
+  /** Sends a request and processes its response. */
+  #ask(
+    connection: PeerConnection,
+    session: FollowerSession,
+    fields: ReturnType<FollowerSession['next']>,
+  ): Promise<ProcessedResponse> {
+    const { brokerId, brokerEpoch, config } = this.#options;
+    const maxWaitMs = this.#waitMs();
+    const { replicaFetchMinBytes, replicaFetchResponseMaxBytes } = config();
+    // A literal, because `fetchRequest` would copy these fields over its defaults for each fetch.
+    const request: FetchRequest = {
+      clusterId: null,
+      replicaId: -1,
+      replicaState: {
+        replicaId: brokerId,
+        replicaEpoch: this.#lane === 'copy' ? copyingEpoch : brokerEpoch(),
+      },
+      maxWaitMs,
+      minBytes: replicaFetchMinBytes,
+      maxBytes: replicaFetchResponseMaxBytes,
+      isolationLevel: 0,
+      sessionId: fields.sessionId,
+      sessionEpoch: fields.sessionEpoch,
+      topics: fields.topics,
+      forgottenTopicsData: fields.forgottenTopicsData,
+      rackId: '',
+    };
+    const version = fetchApi.stableVersion;
+    return connection.call({
+      api: fetchApi,
+      version,
+      timeoutMs: maxWaitMs + answerGraceMs,
+      write: (writer) => fetchApi.writeRequest(writer, request, version),
+      read: (reader, chunk) => {
+        const response = fetchApi.readResponse(reader, version);
+        session.onResponse(response);
+        return this.#process(session, response, chunk);
+      },
+    });
+  }
+
+  /** The leader may wait for records until a resting partition continues. */
+  #waitMs(): number {
+    const now = this.#now;
+    const { replicaFetchWaitMaxMs } = this.#options.config();
+    let waitMs = replicaFetchWaitMaxMs;
+    if (now < this.#assigningUntil) waitMs = Math.min(waitMs, retryMsMin);
+    for (const until of this.#resting.values()) waitMs = Math.min(waitMs, until - now);
+    return Math.max(0, Math.ceil(waitMs));
+  }
+
+  #process(session: FollowerSession, response: FetchResponse, chunk: Chunk | undefined): ProcessedResponse {
+    const { throttle, brokerId } = this.#options;
+    const processed = { code: response.errorCode, bytes: 0, canGiveWay: true };
+    if (response.errorCode !== errorCode.NONE) return processed;
+    for (const { topicId, partitions } of response.responses) {
+      for (const partition of partitions) {
+        const named = session.find(topicId, partition.partitionIndex);
+        if (named === undefined) continue;
+        const { follower, fetchOffset } = named;
+        const bytes = wholeRecordBytes(partition.records).length;
+        throttle.onCopied(follower, brokerId, bytes);
+        this.#awaitStep(follower, follower.onResponse(fetchOffset, partition, chunk));
+        processed.bytes += bytes;
+        processed.canGiveWay &&= bytes === 0 || follower.catchesUpFast;
+      }
+    }
+    return processed;
+  }
+
+  #awaitStep(follower: PartitionFollower, step: FollowerStep | Promise<FollowerStep>): void {
+    if (!(step instanceof Promise)) return this.#onStep(follower, step);
+    this.#rest(follower);
+    void step.then((result) => this.#onStep(follower, result));
+  }
+
+  #onStep(follower: PartitionFollower, step: FollowerStep): void {
+    if (follower.hasEnded) return;
+    if (step === 'failed') return this.#rest(follower);
+    this.#resting.delete(follower);
+    if (step === 'same' && follower.lane === this.#lane) return;
+    this.#changed.add(follower.key);
+    if (follower.lane === this.#lane) this.#awaitDisk(follower);
+    else this.#options.onLaneChange(follower);
+  }
+
+  /** Waits, or returns early when something has changed. */
+  async #pause(ms: number): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#wake = resolve;
+    const timer = ms === Infinity ? undefined : this.#options.ports.timers.after(ms, resolve);
+    await promise;
+    timer?.cancel();
+  }
+}

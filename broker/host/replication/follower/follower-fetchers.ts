@@ -1,0 +1,51 @@
+// The fetchers of this broker: one for each broker that leads partitions which this broker follows, and for each lane. A partition
+// changes its lane when it is far behind, and when it has caught up.
+
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import { FollowerFetcher, type FollowerFetcherOptions } from './follower-fetcher.ts';
+import type { FollowerLane, PartitionFollower } from './partition-follower.ts';
+
+type FetchersOptions = Omit<FollowerFetcherOptions, 'onLaneChange'>;
+
+export class FollowerFetchers {
+  readonly #options: FetchersOptions;
+  readonly #fetchers = new Map<string, FollowerFetcher>();
+  readonly #fetcherOf = new Map<PartitionFollower, FollowerFetcher>();
+  #isClosed = false;
+
+  constructor(options: FetchersOptions) {
+    this.#options = options;
+  }
+
+  start(follower: PartitionFollower): void {
+    if (this.#isClosed) return;
+    const fetcher = this.#fetcherFor(follower.leader, follower.lane);
+    this.#fetcherOf.set(follower, fetcher);
+    fetcher.add(follower);
+  }
+
+  #fetcherFor(leader: BrokerId, lane: FollowerLane): FollowerFetcher {
+    const key = `${leader}/${lane}`;
+    let fetcher = this.#fetchers.get(key);
+    if (fetcher === undefined) {
+      const onLaneChange = (follower: PartitionFollower): void => {
+        this.stop(follower);
+        this.start(follower);
+      };
+      fetcher = new FollowerFetcher(leader, lane, { ...this.#options, onLaneChange });
+      this.#fetchers.set(key, fetcher);
+    }
+    return fetcher;
+  }
+
+  stop(follower: PartitionFollower): void {
+    this.#fetcherOf.get(follower)?.remove(follower);
+    this.#fetcherOf.delete(follower);
+  }
+
+  /** Closes all connections. Later calls of `start` have no effect. */
+  close(): void {
+    this.#isClosed = true;
+    for (const fetcher of this.#fetchers.values()) fetcher.close();
+  }
+}

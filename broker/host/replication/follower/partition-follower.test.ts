@@ -1,0 +1,143 @@
+// Tests what a follower does with the responses of its leader: copy, truncate, begin anew, or wait.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { settle } from '../../../../test/sim/crash/store-world.ts';
+import { ledByOne } from '../../../../test/sim/log/led-replica.ts';
+import { Follower } from '../../../../test/sim/log/follower.ts';
+import { timedBatch } from '../../../../test/sim/log/log-fixture.ts';
+import { withFlippedBit } from '../../../../test/support/wire/batch.ts';
+import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import { silentLogger } from '../../../../common/port/logger.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type FetchResponsePartition,
+  fetchResponsePartition,
+} from '../../../../common/protocol/generated/fetch.ts';
+import { placeBatch } from '../../../../common/protocol/record-batch.ts';
+import type { FollowerStep, PartitionFollower } from './partition-follower.ts';
+import { Replica } from '../replica.ts';
+
+function batchAt(offset: number, epoch = 1): Uint8Array {
+  const bytes = timedBatch([1]);
+  placeBatch(bytes, 0, offset, epoch);
+  return bytes;
+}
+
+/** Broker 1 leads in epoch 2. */
+class Trial {
+  readonly disk: Follower;
+  readonly replica: Replica;
+  readonly follower: PartitionFollower;
+
+  private constructor(disk: Follower) {
+    this.disk = disk;
+    this.replica = new Replica(disk.stored);
+    const { store } = disk.life.opened;
+    const context = {
+      store,
+      crc32c,
+      logger: silentLogger,
+      onStartMoved: () => undefined,
+      scheduleFlush: () => store.endOfTurn(),
+    };
+    this.follower = this.replica.follow(ledByOne(2, [1, 2]), context)!;
+  }
+
+  static async start(): Promise<Trial> {
+    return new Trial(await Follower.start());
+  }
+
+  async respond(fields: Partial<FetchResponsePartition>): Promise<FollowerStep> {
+    const step = this.follower.onResponse(
+      this.disk.stored.log.logEndOffset,
+      fetchResponsePartition({ highWatermark: 0, ...fields }),
+    );
+    await settle();
+    return step;
+  }
+
+  get position(): number[] {
+    const { fetchOffset, lastFetchedEpoch, logStartOffset } = this.follower.request(1_000);
+    return [fetchOffset, lastFetchedEpoch, logStartOffset];
+  }
+}
+
+test('a follower fetches from its log end when the records are on the disk, and follows the high watermark', async () => {
+  const trial = await Trial.start();
+  const release = trial.disk.hold((kind) => kind === 'write-durable');
+  const records = Buffer.concat([batchAt(0), batchAt(1, 2)]);
+  assert.equal(await trial.respond({ records, highWatermark: 1 }), 'moved');
+  assert.equal(trial.follower.isSettled, false);
+  assert.throws(() => trial.follower.request(1_000), /before its records were durable/);
+  release();
+  await settle(20);
+  assert.deepEqual([trial.position, trial.replica.highWatermark], [[2, 2, 0], 1]);
+  assert.equal(await trial.respond({ highWatermark: 2 }), 'same');
+  assert.deepEqual([trial.position, trial.replica.highWatermark], [[2, 2, 0], 2]);
+});
+
+test('a follower confirms a new log start offset when it is on the disk', async () => {
+  const trial = await Trial.start();
+  await trial.respond({ records: Buffer.concat([batchAt(0), batchAt(1)]), highWatermark: 2 });
+  const release = trial.disk.hold((kind) => kind === 'write-durable');
+  assert.equal(await trial.respond({ highWatermark: 2, logStartOffset: 1 }), 'moved');
+  assert.equal(trial.follower.isSettled, false);
+  release();
+  await settle(20);
+  assert.deepEqual(trial.position, [2, 1, 1]);
+});
+
+test('a follower truncates its log where the log of the leader diverges', async () => {
+  const trial = await Trial.start();
+  await trial.respond({ records: Buffer.concat([batchAt(0), batchAt(1), batchAt(2)]) });
+  assert.equal(await trial.respond({ divergingEpoch: { epoch: 1, endOffset: 1 } }), 'moved');
+  assert.deepEqual(trial.position, [1, 1, 0]);
+});
+
+test('a follower begins anew when its records are older than the log of the leader', async () => {
+  const trial = await Trial.start();
+  await trial.respond({ records: batchAt(0) });
+  const outOfRange = { errorCode: errorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 50 };
+  assert.equal(await trial.respond(outOfRange), 'moved');
+  await settle(20);
+  assert.deepEqual(trial.position, [50, -1, 50]);
+});
+
+test('a damaged batch is not written, and the follower tries again later', async () => {
+  const trial = await Trial.start();
+  const damaged = withFlippedBit(batchAt(0), batchAt(0).length - 1);
+  assert.equal(await trial.respond({ records: damaged }), 'failed');
+  assert.deepEqual(trial.position, [0, -1, 0]);
+  assert.equal(await trial.respond({ records: batchAt(0) }), 'moved');
+});
+
+test('while the disk is full, the pauses between fetches get longer', async () => {
+  const trial = await Trial.start();
+  const { disk, stored } = trial.disk;
+  let refused = 0;
+  trial.follower.source = {
+    onProgress() {},
+    onRejected(follower) {
+      refused++;
+      follower.failures++;
+    },
+  };
+  disk.capacityBytes = disk.usedBytes;
+  for (let count = 0; count < 3; count++) await trial.respond({ records: batchAt(0) });
+  assert.deepEqual([refused, trial.follower.failures, stored.log.logEndOffset], [3, 3, 0]);
+  disk.capacityBytes = Infinity;
+  for (const offset of [0, 1]) await trial.respond({ records: batchAt(offset) });
+  assert.deepEqual([trial.follower.failures, stored.log.logEndOffset], [0, 2]);
+});
+
+test('after a gap that compaction has left, a follower uses the copy lane until a checkpoint', async () => {
+  const trial = await Trial.start();
+  const compacted = Buffer.concat([batchAt(0), batchAt(7)]);
+  await trial.respond({ records: compacted, highWatermark: 8 });
+  assert.deepEqual([trial.follower.lane, trial.position], ['copy', [8, 1, 0]]);
+  assert.equal(trial.replica.stored.acknowledgeableOffset < 8, true);
+  await trial.disk.checkpoint();
+  await settle(20);
+  assert.deepEqual([trial.follower.lane, trial.follower.isSettled], ['durable', true]);
+});

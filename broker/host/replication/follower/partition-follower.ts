@@ -1,0 +1,393 @@
+/**
+ * This broker as a follower of a partition, for one leader epoch. It adds the batches of the leader to its log, removes records that
+ * the leader does not have, and takes over the log start offset and the high watermark.
+ *
+ * The follower fetches only when everything below its fetch offset is acknowledgeable, that is, on its disk. So the leader counts
+ * these records as replicated.
+ *
+ * A follower that is far behind copies without the write-ahead log (`copy` lane), until it has caught up and a checkpoint has made the
+ * copy durable. The leader does not count the fetches of this lane. Compacted records need this lane too, since the write-ahead log
+ * accepts no gaps. If records arrive too fast for that checkpoint, the follower pauses for the next one, and then catches up with the
+ * write-ahead log.
+ */
+import { assert } from '../../../../common/base/assert.ts';
+import type { BrokerId, LeaderEpoch, Offset, TopicId } from '../../../../common/base/brand.ts';
+import type { Chunk } from '../../../../common/base/chunk.ts';
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import type { LogStore } from '../../../log/log-store.ts';
+import type { StoredPartition } from '../../../log/stored-partition.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  FetchRequestPartition,
+  FetchResponsePartition,
+} from '../../../../common/protocol/generated/fetch.ts';
+import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
+import { batchesToAdd, type CopyPosition, InvalidCopyError, startOfOverlap } from './copied-batches.ts';
+import type { ReadablePartition } from '../read/delayed-fetch.ts';
+import type { PendingFetches } from '../read/pending-fetches.ts';
+
+/** The replica of this broker. Its state outlives the leader epoch. */
+export interface FollowingReplica {
+  readonly stored: StoredPartition;
+  readonly highWatermark: Offset;
+  readonly lastStableOffset: Offset;
+  readonly fetches: PendingFetches;
+  readonly offline: boolean;
+  /** True while `rewrite` runs. */
+  readonly isRewriting: boolean;
+  advanceHighWatermark(offset: Offset): boolean;
+  /** Runs work that shortens the log. No batches are added until it has ended. */
+  rewrite(work: () => Promise<void>): Promise<void>;
+}
+
+export interface FollowerContext {
+  readonly store: LogStore;
+  readonly crc32c: Crc32c;
+  readonly logger: Logger;
+  /** Writes everything that was added to logs, at the end of this turn. */
+  readonly scheduleFlush: () => void;
+  readonly onStartMoved: (stored: StoredPartition) => void;
+}
+
+/** Followers of one broker share its fetches if they wait for the same: the write-ahead log, the page cache, or nothing. */
+export type FollowerLane = 'durable' | 'replicated' | 'copy';
+
+/** Fetches from the leader for this follower. */
+export interface FollowerSource {
+  /** More is on the disk, or the follower has ended. */
+  onProgress(follower: PartitionFollower): void;
+  /** The disk has rejected records that were added. */
+  onRejected(follower: PartitionFollower): void;
+}
+
+/**
+ * `moved`: the next fetch has another fetch offset or log start offset. `same`: it has the same ones. `failed`: fetch again after a
+ * pause.
+ */
+export type FollowerStep = 'moved' | 'same' | 'failed';
+
+/** A follower is far behind if it needs this number of responses to catch up. */
+const responsesBehindMax = 8;
+
+/** The leader does not know about its leadership yet, or no longer has it. This is normal during an election. */
+const electionCodes: ReadonlySet<number> = new Set([
+  errorCode.NOT_LEADER_OR_FOLLOWER,
+  errorCode.UNKNOWN_LEADER_EPOCH,
+  errorCode.FENCED_LEADER_EPOCH,
+  errorCode.UNKNOWN_TOPIC_ID,
+  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+]);
+
+export const keyOf = (topicId: TopicId, partition: number): string => `${topicId}/${partition}`;
+
+export class PartitionFollower implements ReadablePartition {
+  readonly #replica: FollowingReplica;
+  readonly #context: FollowerContext;
+  readonly key: string;
+  readonly leader: BrokerId;
+  readonly leaderEpoch: LeaderEpoch;
+  source: FollowerSource | undefined;
+  /** Number of failed steps since the log last grew, or had everything. Each makes the next pause longer. */
+  failures = 0;
+  /** Records below it were written before the last response. */
+  #writtenTo = 0;
+  /** As of the last response. */
+  #leaderHighWatermark = 0;
+  #hasEnded = false;
+  /** Number of responses since the follower had all committed records. */
+  #responsesBehind = 0;
+  /** The positions at which the follower was found to be far behind. Undefined once it has all committed records. */
+  #catchUpStart: { readonly logEndOffset: number; readonly leaderHighWatermark: number } | undefined;
+  /** The log start offset has moved, and is not durable yet. */
+  #isStartPending = false;
+  /** The last step has failed, and this was logged. */
+  #hasFailed = false;
+
+  constructor(
+    replica: FollowingReplica,
+    { leader, leaderEpoch }: { readonly leader: BrokerId; readonly leaderEpoch: LeaderEpoch },
+    context: FollowerContext,
+  ) {
+    this.#replica = replica;
+    this.#context = context;
+    this.key = keyOf(this.topicId, this.partition);
+    this.leader = leader;
+    this.leaderEpoch = leaderEpoch;
+  }
+
+  get stored(): StoredPartition {
+    return this.#replica.stored;
+  }
+
+  get topicId(): TopicId {
+    return this.stored.log.topicId;
+  }
+
+  get topic(): string {
+    return this.stored.log.topic;
+  }
+
+  get fetches(): PendingFetches {
+    return this.#replica.fetches;
+  }
+
+  /** Consumers may read below it: these records are committed, and written here. */
+  get highWatermark(): Offset {
+    return Math.min(this.#replica.highWatermark, this.stored.log.writtenOffset) as Offset;
+  }
+
+  get lastStableOffset(): Offset {
+    return Math.min(this.#replica.lastStableOffset, this.stored.log.writtenOffset) as Offset;
+  }
+
+  get partition(): number {
+    return this.#replica.stored.log.partition;
+  }
+
+  get lane(): FollowerLane {
+    const { acksAfter, log } = this.#replica.stored;
+    return acksAfter === 'checkpoint' || this.#catchUpStart !== undefined ? 'copy' : log.config.flushMode;
+  }
+
+  /** Another leader epoch has begun, or the partition has left this broker. */
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  /** Number of committed records that this broker lacks. */
+  get lag(): number {
+    return Math.max(0, this.#leaderHighWatermark - this.#replica.stored.log.logEndOffset);
+  }
+
+  /** True if the follower is far behind, and copies at least twice as fast as the log of the leader grows. */
+  get catchesUpFast(): boolean {
+    const start = this.#catchUpStart;
+    if (start === undefined) return false;
+    const copied = this.stored.log.logEndOffset - start.logEndOffset;
+    return copied >= 2 * (this.#leaderHighWatermark - start.leaderHighWatermark);
+  }
+
+  /**
+   * False while the log gets shorter, and while the log has records that are not on the disk. A disk that is offline stays so
+   * until a restart.
+   */
+  get canFetch(): boolean {
+    const { isRewriting, offline } = this.#replica;
+    return !isRewriting && !offline && !this.#awaitsCheckpoint && (this.isSettled || this.lane === 'copy');
+  }
+
+  get #awaitsCheckpoint(): boolean {
+    const { hasMissedReturn, acksAfter, returnsToWal } = this.stored;
+    return hasMissedReturn && acksAfter === 'checkpoint' && returnsToWal;
+  }
+
+  /** True if everything in the log and its start offset are on the disk, or the disk has failed. */
+  get isSettled(): boolean {
+    const { log, acknowledgeableOffset } = this.#replica.stored;
+    return this.#replica.offline || (acknowledgeableOffset >= log.logEndOffset && !this.#isStartPending);
+  }
+
+  /** Epoch of the last record, -1 without records. A leader epoch that began here without records does not count. */
+  get #lastEpoch(): number {
+    const { logStartOffset, logEndOffset, epochs } = this.#replica.stored.log;
+    if (logEndOffset === logStartOffset) return -1;
+    return epochs.epochFor((logEndOffset - 1) as Offset) ?? -1;
+  }
+
+  request(maxBytes: number): FetchRequestPartition {
+    const { log } = this.#replica.stored;
+    assert(this.canFetch, 'a follower fetched before its records were durable');
+    return {
+      partition: this.partition,
+      currentLeaderEpoch: this.leaderEpoch,
+      fetchOffset: log.logEndOffset,
+      lastFetchedEpoch: this.#lastEpoch,
+      logStartOffset: log.logStartOffset,
+      partitionMaxBytes: maxBytes,
+      replicaDirectoryId: zeroUuid,
+      highWatermark: this.#replica.highWatermark,
+    };
+  }
+
+  /**
+   * Processes the response of the leader to a fetch from `fetchOffset`. Its records are in `chunk`. Never rejects for an error that concerns
+   * only this partition.
+   */
+  onResponse(
+    fetchOffset: number,
+    response: FetchResponsePartition,
+    chunk?: Chunk,
+  ): FollowerStep | Promise<FollowerStep> {
+    if (this.#awaitsCheckpoint) return 'failed';
+    if (this.#hasEnded || !this.canFetch) return 'same';
+    // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
+    if (fetchOffset > this.stored.log.logEndOffset) return 'failed';
+    if (response.errorCode !== errorCode.NONE) return this.#onError(response);
+    const { divergingEpoch } = response;
+    if (divergingEpoch.endOffset >= 0) return this.#truncate(this.#endOfCommonLog(divergingEpoch));
+    try {
+      return this.#copy(response, chunk);
+    } catch (error) {
+      if (!(error instanceof InvalidCopyError)) throw error;
+      return this.#fail(error.message);
+    }
+  }
+
+  #copy(response: FetchResponsePartition, chunk: Chunk | undefined): FollowerStep | Promise<FollowerStep> {
+    const { store, crc32c, scheduleFlush } = this.#context;
+    const { stored } = this.#replica;
+    const hasNewStart = this.#followStart(response.logStartOffset);
+    const position: CopyPosition = {
+      logEndOffset: stored.log.logEndOffset,
+      lastEpoch: this.#lastEpoch,
+      leaderEpoch: this.leaderEpoch,
+      highWatermark: response.highWatermark,
+    };
+    const received = wholeRecordBytes(response.records);
+    const overlap = startOfOverlap(received, position);
+    if (overlap !== undefined) return this.#truncate(overlap);
+    const batches = batchesToAdd(received, position, crc32c);
+    this.#hasFailed = false;
+    // A full disk rejects the records after each response.
+    if (batches.length === 0 || stored.log.writtenOffset > this.#writtenTo) this.failures = 0;
+    this.#writtenTo = stored.log.writtenOffset;
+    if (batches.length > 0) {
+      store.adopt(stored, batches, chunk);
+      this.fetches.onPlaced(stored.log.logEndOffset, batches.length);
+      scheduleFlush();
+    }
+    this.#leaderHighWatermark = response.highWatermark;
+    const committed = Math.min(response.highWatermark, stored.log.logEndOffset) as Offset;
+    if (this.#replica.advanceHighWatermark(committed)) this.fetches.wake();
+    this.#chooseLane(stored.log.logEndOffset - position.logEndOffset);
+    return batches.length > 0 || hasNewStart ? 'moved' : 'same';
+  }
+
+  /** `copied`: number of records in the last response. */
+  #chooseLane(copied: number): void {
+    const { store } = this.#context;
+    const { stored, lag } = this;
+    if (lag === 0) {
+      this.#responsesBehind = 0;
+      this.#catchUpStart = undefined;
+      if (stored.acksAfter === 'wal') stored.hasMissedReturn = false;
+      if (this.lane === 'copy' && !stored.returnsToWal) store.endCopy(stored);
+      return;
+    }
+    // Another copy would end like the last one.
+    if (stored.hasMissedReturn && stored.acksAfter === 'wal') return;
+    const responsesNeeded = ++this.#responsesBehind + (copied > 0 ? lag / copied : 0);
+    if (responsesNeeded < responsesBehindMax || this.#catchUpStart !== undefined) return;
+    if (stored.log.config.flushMode === 'durable') store.beginCopy(stored);
+    this.#catchUpStart = {
+      logEndOffset: stored.log.logEndOffset,
+      leaderHighWatermark: this.#leaderHighWatermark,
+    };
+  }
+
+  /**
+   * Deletes the records that the leader has deleted at the start of its log. Returns true if there are any. The next fetch confirms the
+   * new log start offset, so it waits until that is durable.
+   */
+  #followStart(leaderStart: number): boolean {
+    const { store, logger } = this.#context;
+    const { stored } = this.#replica;
+    const start = Math.min(leaderStart, stored.log.writtenOffset) as Offset;
+    if (start <= stored.log.logStartOffset) return false;
+    this.#isStartPending = true;
+    const onEnd = (): void => {
+      this.#isStartPending = false;
+      this.#context.onStartMoved(stored);
+      this.onProgress();
+    };
+    store.deleteRecordsBefore(stored, start).then(onEnd, (error: unknown) => {
+      if (!(error instanceof DiskError)) throw error;
+      // After a pause, the leader tells its log start offset again.
+      this.source?.onRejected(this);
+      onEnd();
+      logger.warn('old records of a replica are not deleted yet', {
+        log: stored.log.name,
+        reason: error.message,
+      });
+    });
+    return true;
+  }
+
+  /**
+   * The offset up to which both logs are equal, as far as this response tells. `epoch` is the latest one that the leader has and that
+   * is not newer than the last record here. If this log lacks it, the next fetch may find an even earlier end.
+   */
+  #endOfCommonLog({ epoch, endOffset }: FetchResponsePartition['divergingEpoch']): Offset {
+    const { log } = this.#replica.stored;
+    const own = log.epochs.endOffsetFor(epoch as LeaderEpoch, log.logEndOffset);
+    return Math.min(endOffset, own?.endOffset ?? endOffset) as Offset;
+  }
+
+  #onError({
+    errorCode: code,
+    logStartOffset,
+  }: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
+    const { log } = this.#replica.stored;
+    // All records here are older than the log of the leader, or there are none.
+    const isUseless = logStartOffset > log.logEndOffset || log.logStartOffset === log.logEndOffset;
+    if (code === errorCode.OFFSET_OUT_OF_RANGE && logStartOffset >= 0 && isUseless)
+      return this.#rewrite('restarted', (store, stored) =>
+        store.truncator.restartAt(stored, logStartOffset as Offset),
+      );
+    if (electionCodes.has(code)) return 'failed';
+    return this.#fail(`the leader answered with error code ${code}`);
+  }
+
+  #truncate(offset: Offset): Promise<FollowerStep> {
+    return this.#rewrite('truncated', (store, stored) => store.truncator.truncate(stored, offset));
+  }
+
+  async #rewrite(
+    what: 'truncated' | 'restarted',
+    work: (store: LogStore, stored: StoredPartition) => Promise<void>,
+  ): Promise<FollowerStep> {
+    const { store, logger } = this.#context;
+    const { stored } = this.#replica;
+    const { logEndOffset } = stored.log;
+    try {
+      await this.#replica.rewrite(() => work(store, stored));
+    } catch (error) {
+      if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
+      return this.#fail(`the log cannot be ${what}: ${error.message}`);
+    }
+    const to = stored.log.logEndOffset;
+    logger.info(`replica ${what}`, { log: stored.log.name, from: logEndOffset, to, leader: this.leader });
+    return 'moved';
+  }
+
+  #fail(reason: string): 'failed' {
+    if (!this.#hasFailed)
+      this.#context.logger.error('a partition cannot be copied', {
+        log: this.#replica.stored.log.name,
+        leader: this.leader,
+        reason,
+      });
+    this.#hasFailed = true;
+    return 'failed';
+  }
+
+  /** More records are acknowledgeable. */
+  onProgress(): void {
+    this.source?.onProgress(this);
+  }
+
+  /** The disk has rejected records, or they were truncated. */
+  onRefused(): void {
+    if (!this.#replica.isRewriting) this.source?.onRejected(this);
+    this.onProgress();
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    this.source?.onProgress(this);
+  }
+}

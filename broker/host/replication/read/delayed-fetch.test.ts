@@ -1,0 +1,228 @@
+// Tests how long a fetch waits: until its minimum is available, or until its timeout. Errors are returned at once. A cancelled
+// fetch releases its memory.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SimClock } from '../../../../test/sim/world/sim-clock.ts';
+import { SimTimers } from '../../../../test/sim/world/sim-timers.ts';
+import { lead } from '../../../../test/sim/log/led-replica.ts';
+import { LogFixture, timedBatch } from '../../../../test/sim/log/log-fixture.ts';
+import { batchOf, record } from '../../../../test/support/wire/batch.ts';
+import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import { StoredPartition } from '../../../log/stored-partition.ts';
+import { silentLogger } from '../../../../common/port/logger.ts';
+import { attribute } from '../../../../common/protocol/record-batch.ts';
+import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
+import { RequestDeadlines } from '../request-deadlines.ts';
+import {
+  DelayedFetch,
+  type FetchOptions,
+  type FetchResult,
+  type FetchTarget,
+  releaseAll,
+} from './delayed-fetch.ts';
+import type { PartitionLeader } from '../partition-leader.ts';
+import { ReadPath } from './read-path.ts';
+import { Replica } from '../replica.ts';
+
+const size = timedBatch([1]).length;
+
+class Bench {
+  readonly timers = new SimTimers();
+  readonly clock = new SimClock(this.timers);
+  readonly deadlines = new RequestDeadlines(this.clock, this.timers);
+  readonly fixture: LogFixture;
+  readonly replica: Replica;
+  readonly partition: PartitionLeader;
+
+  constructor(batches = 0) {
+    this.fixture = new LogFixture({ flushMode: 'replicated' });
+    this.replica = new Replica(new StoredPartition(this.fixture.log, false));
+    this.partition = lead(this.replica, 3);
+    for (let count = 0; count < batches; count++) this.append();
+  }
+
+  append(): void {
+    this.partition.fetches.onPlaced((this.fixture.log.logEndOffset + 1) as never, size);
+    this.fixture.append(timedBatch([1]));
+    this.partition.onProgress();
+  }
+
+  fetch(options: Partial<FetchOptions>, target: Partial<FetchTarget> = {}): Running {
+    const all = {
+      minBytes: 1,
+      maxBytes: 1 << 20,
+      maxWaitMs: 500,
+      reader: 'uncommitted' as const,
+      ...options,
+    };
+    const asked = {
+      partition: this.partition,
+      fetchOffset: 0,
+      maxBytes: 1 << 20,
+      currentLeaderEpoch: -1,
+      lastFetchedEpoch: -1,
+      knownHighWatermark: Infinity,
+      logStartOffset: -1,
+      toldLogStartOffset: -1,
+      committedBytes: this.partition.fetches.committedBytes,
+      isHeld: false,
+      ...target,
+    };
+    const readPath = new ReadPath({ pool: this.fixture.pool, crc32c, coldReadsMax: 2 });
+    const { deadlines, clock } = this;
+    return new Running(new DelayedFetch([asked], all, { readPath, deadlines, clock, logger: silentLogger }));
+  }
+}
+
+/** A running fetch, with its results once they are available. */
+class Running {
+  readonly fetch: DelayedFetch;
+  results: FetchResult[] | undefined;
+  readonly done: Promise<void>;
+
+  constructor(fetch: DelayedFetch) {
+    this.fetch = fetch;
+    const given = fetch.run();
+    if (!(given instanceof Promise)) this.results = given;
+    this.done = Promise.resolve(given).then((results) => {
+      this.results = results;
+    });
+  }
+
+  get bytes(): number | undefined {
+    return this.results?.[0]?.read.bytes;
+  }
+}
+
+test('answers at once when minBytes are available', () => {
+  const running = new Bench(3).fetch({ minBytes: size * 3 });
+  assert.equal(running.bytes, size * 3);
+});
+
+test('with too few bytes, waits for the timeout and returns them', async () => {
+  const bench = new Bench(1);
+  const running = bench.fetch({ minBytes: size * 2, maxWaitMs: 500 });
+  await bench.timers.run({ untilMs: 499 });
+  assert.equal(running.results, undefined);
+  await bench.timers.run({ untilMs: 510 });
+  assert.equal(running.bytes, size);
+});
+
+test('completes with the batch that reaches minBytes, not earlier', async () => {
+  const bench = new Bench(1);
+  const running = bench.fetch({ minBytes: size * 3 });
+  bench.append();
+  await bench.timers.run({ untilMs: 10 });
+  assert.equal(running.results, undefined);
+  bench.append();
+  await bench.timers.run({ untilMs: 20 });
+  assert.equal(running.bytes, size * 3);
+  assert.equal(bench.partition.fetches.size, 0);
+});
+
+test('answers at once when maxWaitMs is 0', () => {
+  assert.equal(new Bench().fetch({ maxWaitMs: 0 }).bytes, 0);
+});
+
+test('does not wait when minBytes exceeds maxBytes of the request or of the partition', () => {
+  const bench = new Bench(10);
+  assert.equal(bench.fetch({ minBytes: 1 << 20, maxBytes: size * 2 }).bytes, size * 2);
+  assert.equal(
+    bench.fetch({ minBytes: size * 2, maxBytes: 1 << 20 }, { maxBytes: size * 2 + 1 }).bytes,
+    size * 2,
+  );
+});
+
+test('returns at least one batch, even if it exceeds the limits', () => {
+  const bench = new Bench(2);
+  assert.equal(bench.fetch({ maxBytes: 1 }, { maxBytes: 1 }).bytes, size);
+  assert.equal(bench.fetch({ maxBytes: 0 }, { maxBytes: 0 }).bytes, size);
+});
+
+const faults: readonly (readonly [string, Partial<FetchTarget>, string])[] = [
+  ['an offset beyond the log end', { fetchOffset: 3 }, 'offset-out-of-range'],
+  ['an offset below the log start', { fetchOffset: -1 }, 'offset-out-of-range'],
+  ['an old leader epoch', { currentLeaderEpoch: 2 }, 'fenced-leader-epoch'],
+  ['a future leader epoch', { currentLeaderEpoch: 4 }, 'unknown-leader-epoch'],
+];
+for (const [what, target, fault] of faults)
+  test(`returns an error at once for ${what}`, () => {
+    assert.equal(new Bench(2).fetch({ minBytes: 1 << 20 }, target).results?.[0]?.fault, fault);
+  });
+
+test('completes when the log start offset moves past the fetch offset', async () => {
+  const bench = new Bench(2);
+  const running = bench.fetch({ minBytes: size * 9 });
+  bench.fixture.startAt(1);
+  bench.partition.fetches.wake();
+  await bench.timers.run({ untilMs: 1 });
+  assert.equal(running.results?.[0]?.fault, 'offset-out-of-range');
+});
+
+test('completes when the partition is removed', async () => {
+  const bench = new Bench(1);
+  const running = bench.fetch({ minBytes: size * 9 });
+  bench.fixture.log.closed = true;
+  bench.replica.resign();
+  await bench.timers.run({ untilMs: 1 });
+  assert.equal(running.results?.[0]?.fault, 'not-leader');
+});
+
+test('completes when the connection closes, and releases its memory', async () => {
+  const bench = new Bench(1);
+  const before = bench.fixture.pool.usedBytes;
+  const running = bench.fetch({ minBytes: size * 9 });
+  running.fetch.cancel();
+  await running.done;
+  assert.equal(bench.partition.fetches.size, 0);
+  bench.append();
+  await bench.timers.run({ untilMs: 1000 });
+  assert.equal(bench.fixture.pool.usedBytes, before);
+  assert.equal(running.bytes, 0);
+});
+
+test('reads older records from the file and returns the memory to the pool', async () => {
+  const bench = new Bench(3);
+  bench.fixture.log.tail.clear();
+  const before = bench.fixture.pool.usedBytes;
+  const running = bench.fetch({ minBytes: size });
+  assert.equal(running.results, undefined);
+  await running.done;
+  assert.equal(running.bytes, size * 3);
+  releaseAll(running.results!);
+  assert.equal(bench.fixture.pool.usedBytes, before);
+});
+
+test('returns a storage error for damaged records and logs each position once', async () => {
+  const bench = new Bench(3);
+  bench.fixture.log.tail.clear();
+  bench.fixture.flip(0, size - 1, 3);
+  for (let times = 0; times < 2; times++) {
+    const running = bench.fetch({ minBytes: 1 });
+    await running.done;
+    assert.equal(running.results?.[0]?.fault, 'storage');
+  }
+  assert.equal(bench.fixture.log.quarantined.size, 1);
+});
+
+test('returns no aborted records if retention deletes their segment during the read', async () => {
+  const bench = new Bench();
+  const { log } = bench.fixture;
+  const producer = { producerId: 1, producerEpoch: 0 };
+  bench.fixture.append(
+    batchOf([record('aborted')], { ...producer, baseSequence: 0, attributes: attribute.transactional }),
+  );
+  bench.fixture.append(encodeMarker({ ...producer, kind: 'abort', coordinatorEpoch: 0 }, 0, crc32c));
+  log.roll();
+  bench.append();
+  log.tail.clear();
+  const file = log.context.files.use(log.segments[0]!.logPath);
+  const read = file.read.bind(file);
+  file.read = (into, position) => read(into, position).finally(() => log.dropSegments(1));
+  const before = bench.fixture.pool.usedBytes;
+  const running = bench.fetch({ reader: 'committed' });
+  await running.done;
+  assert.deepEqual([running.bytes, running.results?.[0]?.logStartOffset], [0, 2]);
+  assert.equal(bench.fixture.pool.usedBytes, before);
+});

@@ -1,0 +1,63 @@
+// Reads for fetches: the newest records from memory, synchronously, and older ones from files. Readers that go through the log in order
+// get them in advance. Concurrent file reads are limited, so that consumers of old records do not occupy the whole thread pool.
+
+import type { SequentialReadLimits } from '../../../limits.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import type { ChunkPool } from '../../../../common/base/chunk.ts';
+import {
+  nextOffsetOf,
+  nothingRead,
+  readCold,
+  type ReadRange,
+  type ReadResult,
+  readTail,
+} from '../../../log/read/log-reader.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { SequentialReads } from '../../../log/read/sequential-reads.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
+import { ConcurrencyLimit } from '../concurrency-limit.ts';
+
+export interface ReadPathOptions {
+  readonly pool: ChunkPool;
+  readonly crc32c: Crc32c;
+  /** Maximum number of concurrent file reads. */
+  readonly coldReadsMax: number;
+  /** Undefined: nothing is read in advance. */
+  readonly inAdvance?: { readonly timers: Timers; readonly limits: SequentialReadLimits };
+}
+
+export class ReadPath {
+  readonly #options: ReadPathOptions;
+  readonly #limit: ConcurrencyLimit;
+  readonly #sequential: SequentialReads | undefined;
+
+  constructor(options: ReadPathOptions) {
+    this.#options = options;
+    this.#limit = new ConcurrencyLimit(options.coldReadsMax);
+    const { inAdvance } = options;
+    if (inAdvance === undefined) return;
+    this.#sequential = new SequentialReads({
+      ...options,
+      ...inAdvance,
+      inTurn: (read) => this.#limit.run(read),
+    });
+  }
+
+  /** Returns a result synchronously, or a promise when the bytes are not in memory. Rejects with DiskError or CorruptLogError. */
+  read(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {
+    if (range.offset >= range.limitOffset || range.maxBytes <= 0) return nothingRead;
+    const known = readTail(log, range) ?? this.#sequential?.read(log, range);
+    if (known === undefined) return this.#cold(log, range);
+    return known instanceof Promise ? known.then((read) => read ?? this.#cold(log, range)) : known;
+  }
+
+  #cold(log: PartitionLog, range: ReadRange): Promise<ReadResult> {
+    // The log may be closed while a read is queued.
+    return this.#limit.run(async () => {
+      if (log.closed) return nothingRead;
+      const read = await readCold(log, range, this.#options);
+      if (read.end !== undefined) this.#sequential?.expect(log, nextOffsetOf(read.parts), read.end);
+      return read;
+    });
+  }
+}

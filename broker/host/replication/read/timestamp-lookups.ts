@@ -1,0 +1,70 @@
+// Lookups by timestamp in the logs that this broker leads. They read from disk, may decompress batches, and share the thread pool
+// with other reads and writes. So their concurrency is limited, and further ones are queued.
+
+import type { Long } from '../../../../common/base/long.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import {
+  offsetForTimestamp,
+  offsetOfMaxTimestamp,
+  type TimestampedOffset,
+} from '../../../log/read/offset-lookup.ts';
+import { type Compression, DecompressionError } from '../../../../common/port/compression.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import type { PartitionLeader } from '../partition-leader.ts';
+import { ConcurrencyLimit } from '../concurrency-limit.ts';
+
+export interface TimestampLookupsOptions {
+  readonly compression: Compression;
+  readonly logger: Logger;
+  readonly lookUpsMax: number;
+}
+
+export class TimestampLookups {
+  readonly #options: TimestampLookupsOptions;
+  readonly #limit: ConcurrencyLimit;
+
+  constructor(options: TimestampLookupsOptions) {
+    this.#options = options;
+    this.#limit = new ConcurrencyLimit(options.lookUpsMax);
+  }
+
+  /**
+   * Finds the first record at or after the timestamp, or the newest record, below `limitOffset`. Returns undefined when there is
+   * none, and an error code when the log cannot be read.
+   */
+  async find(
+    partition: Pick<PartitionLeader, 'stored'>,
+    wanted: Long | 'newest',
+    limitOffset: number,
+  ): Promise<TimestampedOffset | ErrorCode | undefined> {
+    const target = { log: partition.stored.log, limitOffset, compression: this.#options.compression };
+    try {
+      return await this.#limit.run(() =>
+        wanted === 'newest' ? offsetOfMaxTimestamp(target) : offsetForTimestamp(target, wanted),
+      );
+    } catch (error) {
+      return this.#codeOf(partition, error);
+    }
+  }
+
+  #codeOf(partition: Pick<PartitionLeader, 'stored'>, error: unknown): ErrorCode {
+    const { log } = partition.stored;
+    // The topic was deleted while the lookup was queued or running. This is no disk error.
+    if (log.closed) return errorCode.NOT_LEADER_OR_FOLLOWER;
+    // A failing disk is logged as an error, for the operator. Records that cannot be decompressed are a fault of their producer and
+    // are logged as a warning.
+    const isStorageError = error instanceof DiskError || error instanceof CorruptLogError;
+    if (error instanceof CorruptLogError) log.quarantine(error);
+    if (!isStorageError && !(error instanceof DecompressionError) && !(error instanceof ProtocolError))
+      throw error;
+    this.#options.logger[isStorageError ? 'error' : 'warn']('lookup by timestamp failed', {
+      topic: log.topic,
+      partition: log.partition,
+      reason: error.message,
+    });
+    return errorCode.KAFKA_STORAGE_ERROR;
+  }
+}

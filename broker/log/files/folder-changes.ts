@@ -1,0 +1,52 @@
+// Creates and renames the folders of partitions. All functions throw DiskError.
+
+import type { Disk } from '../../../common/port/disk.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import type { Random } from '../../../common/port/random.ts';
+import { writeCheckedFile } from './atomic-file.ts';
+import {
+  deletedFolderName,
+  type PartitionFolder,
+  partitionFolderName,
+  strayFolderName,
+} from './partition-folder.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { encodePartitionMetadata, partitionMetadataName } from './partition-metadata.ts';
+
+export interface FolderContext {
+  readonly disk: Disk;
+  readonly directory: string;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/**
+ * Creates the folder at the first write, since most partitions of a large topic stay empty for long. An existing folder belongs
+ * to another topic that is no longer in the metadata. It is renamed and never written to.
+ */
+export function ensureFolder(context: FolderContext, log: PartitionLog): void {
+  if (log.hasFolder) return;
+  const { disk } = context;
+  setAside(context, log);
+  disk.makeDirectory(log.directory);
+  const metadata = new TextEncoder().encode(encodePartitionMetadata(log.topicId));
+  writeCheckedFile(disk, `${log.directory}/${partitionMetadataName}`, metadata);
+  log.hasFolder = true;
+}
+
+/** Renames the folder of a partition, if there is one. The broker neither uses nor deletes it. */
+export function setAside(context: FolderContext, { topic, partition }: PartitionFolder): void {
+  const { disk, directory, random, logger } = context;
+  const name = partitionFolderName(topic, partition);
+  if (!disk.exists(`${directory}/${name}`)) return;
+  const strayName = strayFolderName(topic, partition, random.uuid());
+  disk.rename(`${directory}/${name}`, `${directory}/${strayName}`);
+  logger.warn('folder renamed; the broker no longer uses it', { from: name, to: strayName });
+}
+
+/** Renames the folder of a log that will be deleted. Returns the new path. */
+export function markAsDeleted({ disk, directory, random }: FolderContext, log: PartitionLog): string {
+  const path = `${directory}/${deletedFolderName(log.topic, log.partition, random.uuid())}`;
+  disk.rename(log.directory, path);
+  return path;
+}

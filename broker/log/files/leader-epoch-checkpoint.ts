@@ -1,0 +1,29 @@
+// The file `leader-epoch-checkpoint` of a partition, in Kafka's format: a version, a count, then lines with epoch and start offset.
+// If it is damaged or missing, it is rebuilt from the leader epochs in the batches.
+
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import type { EpochStart } from '../../../common/base/leader-epochs.ts';
+
+export const leaderEpochCheckpointName = 'leader-epoch-checkpoint';
+
+export function encodeLeaderEpochs(starts: readonly EpochStart[]): string {
+  const lines = starts.map((start) => `${start.epoch} ${start.startOffset}`);
+  return ['0', String(starts.length), ...lines, ''].join('\n');
+}
+
+/** Undefined when the text is not a whole checkpoint, or its columns do not ascend. */
+export function decodeLeaderEpochs(text: string): EpochStart[] | undefined {
+  const [version, count, ...lines] = text.split('\n');
+  const starts: EpochStart[] = [];
+  for (const line of lines) {
+    if (line === '') continue;
+    const match = /^(\d+) (\d+)$/.exec(line);
+    if (match === null) return undefined;
+    const start = { epoch: Number(match[1]) as LeaderEpoch, startOffset: Number(match[2]) as Offset };
+    const last = starts.at(-1);
+    if (last !== undefined && (start.epoch <= last.epoch || start.startOffset < last.startOffset))
+      return undefined;
+    starts.push(start);
+  }
+  return version === '0' && count === String(starts.length) ? starts : undefined;
+}

@@ -1,0 +1,41 @@
+// The producer snapshots in the folder of a partition: `<offset>.snapshot` has the state before that offset.
+
+import type { ProducerEntry } from '../../core/partition/producer-state.ts';
+import { readFileIfAny } from './atomic-file.ts';
+import { decodeProducerSnapshot } from './producer-snapshot.ts';
+import { segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
+
+export const snapshotPath = (directory: string, offset: number): string =>
+  `${directory}/${segmentName(offset)}.snapshot`;
+
+const offsetsIn = (names: readonly string[]): number[] =>
+  names.map((name) => segmentBaseOffset(name, '.snapshot')).filter((offset) => offset !== undefined);
+
+export const fileNames = ({ disk, directory }: SegmentContext): readonly string[] =>
+  disk.list(directory).map(({ name }) => name);
+
+/** Reads the newest valid snapshot at or below `limit` among the files `names`. Throws DiskError. */
+export function newestSnapshot(
+  { disk, directory, crc32c }: SegmentContext,
+  names: readonly string[],
+  limit: number,
+): { readonly offset: number; readonly entries: readonly ProducerEntry[] } | undefined {
+  const offsets = offsetsIn(names).filter((offset) => offset <= limit);
+  for (const offset of offsets.sort((a, b) => b - a)) {
+    const bytes = readFileIfAny(disk, snapshotPath(directory, offset)) ?? new Uint8Array(0);
+    const entries = decodeProducerSnapshot(bytes, crc32c);
+    if (entries !== undefined) return { offset, entries };
+  }
+  return undefined;
+}
+
+/** Removes the snapshots in `names` that `isObsolete`. Returns true if there were any. Throws DiskError. */
+export function removeSnapshots(
+  { disk, directory }: SegmentContext,
+  names: readonly string[],
+  isObsolete: (offset: number) => boolean,
+): boolean {
+  const obsolete = offsetsIn(names).filter(isObsolete);
+  for (const offset of obsolete) disk.remove(snapshotPath(directory, offset));
+  return obsolete.length > 0;
+}

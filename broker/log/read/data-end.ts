@@ -1,0 +1,88 @@
+// Finds the first or the last record in a short range of a log. Transaction markers have offsets too, but no consumer ever gets them.
+
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchLastOffset,
+  batchProducerId,
+  isControlBatch,
+} from '../../../common/protocol/record-batch.ts';
+import { abortedBetween, type ReadRange, type ReadResult } from './log-reader.ts';
+import type { PartitionLog } from '../partition-log.ts';
+
+/** Maximum number of offsets that callers scan for markers. A longer range counts as data. */
+export const markersMax = 64;
+const readBytes = 65_536;
+/** A longer run of aborted records counts as data. */
+const skippedBytesMax = 4 * 1_048_576;
+
+export interface ColdReader {
+  read(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult>;
+}
+
+/**
+ * Returns the end offset of the data in [from, limit), or `from` if there is none. A range that cannot be read counts as data. The consumer
+ * that reads it gets the error.
+ */
+export async function readDataEnd(
+  reader: ColdReader,
+  log: PartitionLog,
+  from: number,
+  limit: number,
+): Promise<number> {
+  let end = from;
+  const isRead = await visitBatches(reader, log, { from, limit }, (bytes, at) => {
+    if (!isControlBatch(bytes, at) && batchBaseOffset(bytes, at) < limit)
+      end = batchLastOffset(bytes, at) + 1;
+    return true;
+  });
+  return isRead ? Math.min(end, limit) : limit;
+}
+
+/** Returns the first offset from `from` on that is neither a marker nor aborted. Offsets from `limit` on count as data. */
+export async function readDataStart(
+  reader: ColdReader,
+  log: PartitionLog,
+  from: number,
+  limit: number,
+): Promise<number> {
+  let [start, skippedBytes] = [from, 0];
+  await visitBatches(reader, log, { from, limit }, (bytes, at) => {
+    const [first, next] = [batchBaseOffset(bytes, at), batchLastOffset(bytes, at) + 1];
+    const producerId = batchProducerId(bytes, at);
+    const isSkipped =
+      isControlBatch(bytes, at) ||
+      abortedBetween(log, first, next).some((aborted) => aborted.producerId === producerId);
+    start = Math.max(start, isSkipped ? next : first);
+    skippedBytes += batchBytes(bytes, at);
+    return isSkipped && skippedBytes < skippedBytesMax;
+  });
+  return start;
+}
+
+/** Calls `visit` for each batch while it returns true. Resolves to false if the range cannot be read. */
+async function visitBatches(
+  reader: ColdReader,
+  log: PartitionLog,
+  { from, limit }: { readonly from: number; readonly limit: number },
+  visit: (bytes: Uint8Array, at: number) => boolean,
+): Promise<boolean> {
+  try {
+    for (let next = from, goesOn = true; goesOn && next < limit; ) {
+      const range = { offset: next, limitOffset: limit, maxBytes: readBytes, minOneBatch: true };
+      const { parts, chunks } = await reader.read(log, range);
+      const before = next;
+      for (const bytes of parts)
+        for (let at = 0; goesOn && at < bytes.length; at += batchBytes(bytes, at)) {
+          next = batchLastOffset(bytes, at) + 1;
+          goesOn = visit(bytes, at);
+        }
+      for (const chunk of chunks) chunk.release();
+      // The rest of the range was removed by compaction.
+      if (next === before) break;
+    }
+    return true;
+  } catch {
+    return false;
+  }
+}

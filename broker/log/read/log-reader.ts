@@ -1,0 +1,292 @@
+// Reads whole batches of a partition log, from the one that holds an offset up to a limit. The newest batches come from memory,
+// synchronously. Older ones are read from the file into pooled memory, and their checksums are verified. So a damaged record causes
+// an error and is never returned.
+
+import type { Chunk, ChunkPool } from '../../../common/base/chunk.ts';
+import type { Crc32c } from '../../../common/port/checksum.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchCrc,
+  batchHeaderBytes,
+  batchLastOffset,
+  batchMagic,
+  crcStart,
+  currentMagic,
+} from '../../../common/protocol/record-batch.ts';
+import { CorruptLogError } from '../corrupt-log.ts';
+import { isCompacted } from '../log-config.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import type { Segment } from '../segment/segment.ts';
+
+export interface ReadRange {
+  readonly offset: number;
+  /** Offsets at or above are not visible to this reader. */
+  readonly limitOffset: number;
+  readonly maxBytes: number;
+  /** Return the first batch even if it alone exceeds `maxBytes`. */
+  readonly minOneBatch: boolean;
+}
+
+/** Whole batches. The chunks own the memory of the parts; the reader releases each chunk once. */
+export interface ReadResult {
+  readonly parts: readonly Uint8Array[];
+  readonly bytes: number;
+  readonly chunks: readonly Chunk[];
+  /** The end of the last batch, if it was read from a file. */
+  readonly end?: FilePlace;
+}
+
+/** A position between two batches of a segment file. */
+export interface FilePlace {
+  readonly segment: Segment;
+  readonly position: number;
+  /** `segment.truncations` at the time when the position was found. */
+  readonly truncations: number;
+}
+
+export const nothingRead: ReadResult = { parts: [], bytes: 0, chunks: [] };
+
+/** Minimum size of a disk read, in bytes: usually enough to get from an index entry to the requested batch. */
+const readBytesMin = 16_384;
+/** Maximum size of a disk read, in bytes, whatever the client requests. */
+const readBytesMax = 64 << 20;
+
+interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** True when a plausible batch header starts at `at`. */
+const isBatch = (bytes: Uint8Array, at: number, to: number): boolean =>
+  at + batchHeaderBytes <= to &&
+  batchMagic(bytes, at) === currentMagic &&
+  batchBytes(bytes, at) >= batchHeaderBytes;
+
+/** The whole batches in `bytes[from, to)` that are within `range`. */
+export function selectBatches(bytes: Uint8Array, from: number, to: number, range: ReadRange): Span {
+  let start = from;
+  while (isBatch(bytes, start, to) && batchLastOffset(bytes, start) < range.offset)
+    start += batchBytes(bytes, start);
+  let end = start;
+  while (isBatch(bytes, end, to)) {
+    const next = end + batchBytes(bytes, end);
+    if (next > to || batchLastOffset(bytes, end) >= range.limitOffset) break;
+    if (next - start > range.maxBytes && !(range.minOneBatch && end === start)) break;
+    end = next;
+  }
+  return { start, end };
+}
+
+/** The offset after the last batch in `parts`, which must not be empty. */
+export function nextOffsetOf(parts: readonly Uint8Array[]): number {
+  const part = parts.at(-1)!;
+  let last = 0;
+  for (let at = 0; at < part.length; at += batchBytes(part, at)) last = at;
+  return batchLastOffset(part, last) + 1;
+}
+
+/**
+ * Returns the aborted transactions with records in [from, to). Their markers may be in later segments. `to` is at most the last stable
+ * offset.
+ */
+export function abortedBetween(log: PartitionLog, from: number, to: number): AbortedTxn[] {
+  const found: AbortedTxn[] = [];
+  for (let index = log.segmentIndexFor(from); index < log.segments.length; index++)
+    if (log.segments[index]!.transactions.collect(from, to, found)) break;
+  return found;
+}
+
+/** Reads `range` from memory. Returns undefined when the range starts before the cached tail. */
+export function readTail(log: PartitionLog, range: ReadRange): ReadResult | undefined {
+  let index = log.tail.findForRead(range.offset);
+  if (index < 0) return undefined;
+  const parts: Uint8Array[] = [];
+  const chunks: Chunk[] = [];
+  let bytes = 0;
+  for (let run = log.tail.at(index); run !== undefined; run = log.tail.at(++index)) {
+    const left: ReadRange = {
+      offset: range.offset,
+      limitOffset: range.limitOffset,
+      maxBytes: range.maxBytes - bytes,
+      minOneBatch: range.minOneBatch && bytes === 0,
+    };
+    const { chunk } = run.held;
+    const whole =
+      run.baseOffset >= range.offset &&
+      run.nextOffset <= range.limitOffset &&
+      run.end - run.start <= left.maxBytes;
+    const span = whole ? run : selectBatches(chunk.bytes, run.start, run.end, left);
+    if (span.end > span.start) {
+      chunk.retain();
+      chunks.push(chunk);
+      parts.push(chunk.bytes.subarray(span.start, span.end));
+      bytes += span.end - span.start;
+    }
+    if (span.end < run.end) break;
+  }
+  return bytes === 0 ? nothingRead : { parts, bytes, chunks };
+}
+
+export interface ColdReadDependencies {
+  readonly pool: ChunkPool;
+  readonly crc32c: Crc32c;
+}
+
+/** The part of `span` before the first batch whose checksum does not match. */
+function verified(bytes: Uint8Array, span: Span, crc32c: Crc32c): Span {
+  for (let at = span.start; at < span.end; at += batchBytes(bytes, at))
+    if (crc32c(bytes, at + crcStart, at + batchBytes(bytes, at)) !== batchCrc(bytes, at))
+      return { start: span.start, end: at };
+  return span;
+}
+
+/**
+ * Returns the position in `bytes[0, to)` where the batch headers stop being consistent. `room` is the distance from the start of
+ * `bytes` to the end of `segment`. Checksums do not cover the first header fields. So each header must be plausible, and offsets
+ * must ascend and stay within the segment. If two batches contradict each other, neither is trusted.
+ */
+function soundEnd(bytes: Uint8Array, to: number, segment: Segment, room: number): number {
+  let before = 0;
+  let nextOffset = segment.baseOffset;
+  let at = 0;
+  while (at < to) {
+    if (at + batchHeaderBytes > to) return to < room ? to : at;
+    if (!isBatch(bytes, at, to) || at + batchBytes(bytes, at) > room) return at;
+    const baseOffset = batchBaseOffset(bytes, at);
+    const lastOffset = batchLastOffset(bytes, at);
+    if (baseOffset < nextOffset) return before;
+    if (lastOffset < baseOffset || lastOffset >= segment.nextOffset) return at;
+    nextOffset = lastOffset + 1;
+    before = at;
+    at += batchBytes(bytes, at);
+  }
+  return to;
+}
+
+/**
+ * Checks a gap at `offset` after skipped batches. The gap is real only if the offsets of the skipped batches are correct, so their
+ * checksums are verified.
+ */
+function holeIsReal(bytes: Uint8Array, start: number, offset: number, crc32c: Crc32c): boolean {
+  if (start === 0 || batchBaseOffset(bytes, start) <= offset) return true;
+  return verified(bytes, { start: 0, end: start }, crc32c).end === start;
+}
+
+async function readSegment(
+  segment: Segment,
+  log: PartitionLog,
+  range: ReadRange,
+  { pool, crc32c }: ColdReadDependencies,
+): Promise<ReadResult | undefined> {
+  const indexes = await segment.indexes(log.config.indexIntervalBytes);
+  // Deleted concurrently: the file was renamed.
+  if (segment.removed || log.closed) return undefined;
+  let position = indexes.offsets.lookup(Math.max(0, range.offset - segment.baseOffset));
+  let want = Math.max(Math.min(range.maxBytes, readBytesMax), readBytesMin);
+  const { truncations } = segment;
+  const lease = log.context.files.lease(segment.logPath);
+  try {
+    while (position < segment.size) {
+      const size = Math.min(want, segment.size - position);
+      const chunk = pool.take(size);
+      let keep = false;
+      try {
+        const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
+        const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
+        const selected = selectBatches(chunk.bytes, 0, sound, range);
+        const span = verified(chunk.bytes, selected, crc32c);
+        if (span.end > span.start) {
+          if (!holeIsReal(chunk.bytes, span.start, range.offset, crc32c))
+            throw new CorruptLogError(segment.logPath, position, 'a checksum does not match');
+          keep = true;
+          const parts = [chunk.bytes.subarray(span.start, span.end)];
+          const end = { segment, position: position + span.end, truncations };
+          return { parts, bytes: span.end - span.start, chunks: [chunk], end };
+        }
+        if (selected.end > selected.start)
+          throw new CorruptLogError(segment.logPath, position + span.start, 'a checksum does not match');
+        if (have < size) throw new CorruptLogError(segment.logPath, position + have, 'the file ends early');
+        if (sound < have && span.start >= sound)
+          throw new CorruptLogError(segment.logPath, position + sound, 'no batch that belongs here');
+        if (span.start + batchHeaderBytes <= have) {
+          const length = batchBytes(chunk.bytes, span.start);
+          const refused =
+            batchLastOffset(chunk.bytes, span.start) >= range.limitOffset ||
+            (length > range.maxBytes && !range.minOneBatch);
+          if (refused) return nothingRead;
+          want = Math.max(length, readBytesMin);
+        }
+        position += span.start;
+      } finally {
+        if (!keep) chunk.release();
+      }
+    }
+    return undefined;
+  } finally {
+    lease.release();
+  }
+}
+
+/**
+ * Reads `size` bytes from `place` on, and returns the whole batches before the first damaged one. The caller owns the chunk. Undefined
+ * if there is no such batch. Rejects with DiskError.
+ */
+export async function readWholeBatches(
+  log: PartitionLog,
+  { segment, position }: FilePlace,
+  size: number,
+  { pool, crc32c }: ColdReadDependencies,
+): Promise<{ readonly chunk: Chunk; readonly end: number; readonly nextOffset: number } | undefined> {
+  const chunk = pool.take(size);
+  let keep = false;
+  const lease = log.context.files.lease(segment.logPath);
+  try {
+    const have = await lease.file.read(chunk.bytes.subarray(0, size), position);
+    const sound = soundEnd(chunk.bytes, have, segment, segment.size - position);
+    const { end } = verified(chunk.bytes, selectBatches(chunk.bytes, 0, sound, everything), crc32c);
+    if (end === 0) return undefined;
+    keep = true;
+    return { chunk, end, nextOffset: nextOffsetOf([chunk.bytes.subarray(0, end)]) };
+  } finally {
+    lease.release();
+    if (!keep) chunk.release();
+  }
+}
+
+const everything: ReadRange = { offset: 0, limitOffset: Infinity, maxBytes: Infinity, minOneBatch: false };
+
+/**
+ * Throws when records are missing between two segments. Only compaction leaves such gaps; otherwise a file is missing or truncated.
+ */
+function assertNoHole(log: PartitionLog, segment: Segment, next: Segment, range: ReadRange): void {
+  if (range.offset >= next.baseOffset || range.offset < log.logStartOffset) return;
+  if (isCompacted(log.config)) return;
+  const missing = `the records from ${range.offset} to ${next.baseOffset - 1} are missing`;
+  throw new CorruptLogError(segment.logPath, segment.size, missing);
+}
+
+/** Reads `range` from the segment files. Rejects with DiskError or CorruptLogError. */
+export async function readCold(
+  log: PartitionLog,
+  range: ReadRange,
+  dependencies: ColdReadDependencies,
+): Promise<ReadResult> {
+  let from = range.offset;
+  for (;;) {
+    const segment = log.segments[log.segmentIndexFor(from)]!;
+    const result = segment.size > 0 ? await readSegment(segment, log, range, dependencies) : undefined;
+    if (result !== undefined) return result;
+    if (log.closed) return nothingRead;
+    if (segment.removed) {
+      // Removed by retention, or replaced by compaction.
+      if (range.offset < log.logStartOffset) return nothingRead;
+      continue;
+    }
+    const next = log.segments[log.segments.indexOf(segment) + 1];
+    if (next === undefined) return nothingRead;
+    assertNoHole(log, segment, next, range);
+    from = next.baseOffset;
+  }
+}

@@ -1,0 +1,152 @@
+// Finds offsets by timestamp: the first record at or after a time, and the newest record (KIP-734). The search uses the time index
+// first, then the headers of the batches after the index entry, then the records of one batch.
+//
+// Indexes and headers are compared as numbers, which round above 2^53. That can only make the search begin early. Records are compared exactly.
+
+import type { Long } from '../../../common/base/long.ts';
+import {
+  batchHeader,
+  batchLastOffset,
+  batchLeaderEpoch,
+  batchNewestTime,
+} from '../../../common/protocol/record-batch.ts';
+import { decodeRecords, exactTimestamp, type KafkaRecord } from '../../../common/protocol/record.ts';
+import { type Compression, DecompressionError } from '../../../common/port/compression.ts';
+import type { ScannedBatch } from '../segment/batch-scan.ts';
+import { decompressedPayload, requestBytesMax } from '../batch/decompressed-payload.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { batchesOf } from '../segment/segment-batches.ts';
+import type { Segment } from '../segment/segment.ts';
+
+export interface TimestampedOffset {
+  readonly offset: number;
+  readonly timestamp: Long;
+  readonly leaderEpoch: number;
+}
+
+type RecordTime = Pick<KafkaRecord, 'offset' | 'timestamp' | 'largeTimestamp'>;
+
+interface Target {
+  readonly log: PartitionLog;
+  /** Records at or above this offset are not visible to the client. */
+  readonly limitOffset: number;
+  readonly compression: Compression;
+}
+
+/**
+ * Calls `visit` for each segment in order until it returns a result. While `visit` waits, retention may delete the segment, or
+ * compaction may replace it. The result is then discarded, and the search continues in the segment that now holds these offsets.
+ */
+async function inSegments<T>(
+  { log, limitOffset }: Target,
+  visit: (segment: Segment) => Promise<T | undefined>,
+): Promise<T | undefined> {
+  let from = log.logStartOffset as number;
+  while (!log.closed) {
+    const index = log.segmentIndexFor(from);
+    const segment = log.segments[index]!;
+    if (segment.baseOffset >= limitOffset) return undefined;
+    const found = segment.size === 0 ? undefined : await visit(segment);
+    if (segment.removed) continue;
+    if (found !== undefined) return found;
+    const next = log.segments[log.segments.indexOf(segment) + 1];
+    if (next === undefined) return undefined;
+    from = next.baseOffset;
+  }
+  return undefined;
+}
+
+/**
+ * Returns offset and timestamp of each record. For a batch that is too large to decompress, its first offset stands for all records, so a
+ * reader that starts there skips none.
+ */
+async function timesOf(batch: ScannedBatch, { compression, log }: Target): Promise<Iterable<RecordTime>> {
+  const header = batchHeader(batch.bytes, batch.start);
+  const newest = batchNewestTime(batch.bytes, batch.start);
+  try {
+    return decodeRecords(header, await decompressedPayload(batch, compression, requestBytesMax(log.config)));
+  } catch (error) {
+    if (!(error instanceof DecompressionError) || error.reason !== 'too-large') throw error;
+    return [{ offset: Math.max(header.baseOffset, log.logStartOffset), timestamp: newest }];
+  }
+}
+
+/** Returns the first visible record at or after `timestamp`, searching from the batch at `position`. */
+async function searchSegment(
+  segment: Segment,
+  position: number,
+  timestamp: Long,
+  target: Target,
+): Promise<TimestampedOffset | undefined> {
+  const { log } = target;
+  for await (const batch of batchesOf(log, segment, position)) {
+    const { bytes, start } = batch;
+    if (batchLastOffset(bytes, start) >= target.limitOffset) return undefined;
+    if (
+      batchNewestTime(bytes, start) < Number(timestamp) ||
+      batchLastOffset(bytes, start) < log.logStartOffset
+    )
+      continue;
+    const leaderEpoch = batchLeaderEpoch(bytes, start);
+    for (const record of await timesOf(batch, target))
+      if (exactTimestamp(record) >= timestamp && record.offset >= log.logStartOffset)
+        return { offset: record.offset, timestamp: exactTimestamp(record), leaderEpoch };
+  }
+  return undefined;
+}
+
+/**
+ * Returns the first visible record at or after `timestamp`. Rejects with DiskError, CorruptLogError, DecompressionError,
+ * ProtocolError.
+ */
+export function offsetForTimestamp(target: Target, exact: Long): Promise<TimestampedOffset | undefined> {
+  const { indexIntervalBytes } = target.log.config;
+  const timestamp = Number(exact);
+  return inSegments(target, async (segment) => {
+    if ((segment.knownMaxTimestamp ?? Infinity) < timestamp) return undefined;
+    const indexes = await segment.timedIndexes(indexIntervalBytes);
+    if (segment.removed || indexes.maxTimestamp.timestamp < timestamp) return undefined;
+    const before = indexes.times.lookupBelow(timestamp);
+    const position = before === undefined ? 0 : indexes.offsets.lookup(before.relativeOffset);
+    return searchSegment(segment, position, exact, target);
+  });
+}
+
+/** Returns the newest timestamp of a visible record, or -1. Reads the records of all batches that are not older than `from`. */
+async function newestVisible(target: Target, from: number): Promise<Long> {
+  const { log } = target;
+  let newest: Long = -1;
+  await inSegments(target, async (segment) => {
+    if ((segment.knownMaxTimestamp ?? Infinity) < from) return undefined;
+    for await (const batch of batchesOf(log, segment, 0)) {
+      const { bytes, start } = batch;
+      const time = batchNewestTime(bytes, start);
+      const isNewer = typeof newest === 'number' ? time > newest : time >= Number(newest);
+      if (time < from || !isNewer || batchLastOffset(bytes, start) < log.logStartOffset) continue;
+      for (const record of await timesOf(batch, target)) {
+        const isVisible = record.offset >= log.logStartOffset && record.offset < target.limitOffset;
+        if (isVisible && exactTimestamp(record) > newest) newest = exactTimestamp(record);
+      }
+    }
+    return undefined;
+  });
+  return newest;
+}
+
+/** Returns the record with the newest timestamp; of several, the first. Rejects like `offsetForTimestamp`. */
+export async function offsetOfMaxTimestamp(target: Target): Promise<TimestampedOffset | undefined> {
+  const { log } = target;
+  let newest = -1;
+  await inSegments(target, async (segment) => {
+    const indexes = await segment.timedIndexes(log.config.indexIntervalBytes);
+    newest = Math.max(newest, indexes.maxTimestamp.timestamp);
+    return undefined;
+  });
+  if (newest < 0) return undefined;
+  const exact = Number.isSafeInteger(newest) ? newest : await newestVisible(target, newest);
+  const found = Number(exact) < newest ? undefined : await offsetForTimestamp(target, exact);
+  if (found !== undefined || log.closed) return found;
+  // The record from the indexes is below the log start or not visible yet, so all visible records are scanned.
+  const visible = await newestVisible(target, 0);
+  return visible < 0 ? undefined : offsetForTimestamp(target, visible);
+}

@@ -1,0 +1,39 @@
+// `timestampNear` estimates the time of a record from memory alone: from its batch in the tail, else from the time index, else from
+// the newest timestamp of the segment. Without any of these it returns undefined.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
+import { timestampNear } from './record-age.ts';
+
+test('returns the first timestamp of the batch when the record is in the tail', () => {
+  const fixture = new LogFixture();
+  assert.equal(timestampNear(fixture.log, 0), undefined);
+  for (const times of [[100, 110], [120], [130, 140]]) fixture.append(timedBatch(times));
+  assert.deepEqual(
+    [0, 1, 2, 3, 4].map((offset) => timestampNear(fixture.log, offset)),
+    [100, 100, 120, 130, 130],
+  );
+});
+
+test('before the tail, uses the time index, or else the newest timestamp of the segment', () => {
+  const fixture = new LogFixture({ segmentBytes: 1 << 20, indexIntervalBytes: 0 });
+  for (let time = 1; time <= 10; time++) fixture.append(timedBatch([time * 10]));
+  fixture.log.roll();
+  fixture.append(timedBatch([500]));
+  fixture.log.tail.clear();
+  for (let offset = 0; offset < 9; offset++) {
+    const near = timestampNear(fixture.log, offset)!;
+    const written = (offset + 1) * 10;
+    assert.ok(near >= written && near <= written + 10, `${near} for offset ${offset} of time ${written}`);
+  }
+  const [sealed] = fixture.log.segments;
+  sealed!.evictIndexes();
+  assert.equal(timestampNear(fixture.log, 3), 100, 'the newest timestamp of the segment');
+});
+
+test('returns undefined when the producer set no timestamp', () => {
+  const fixture = new LogFixture();
+  fixture.append(timedBatch([-1]));
+  assert.equal(timestampNear(fixture.log, 0), undefined);
+});

@@ -1,0 +1,32 @@
+// Estimates when a record was written. Uses only what is in memory, because metrics must not wait for a disk.
+
+import { batchBaseTimestamp, batchBytes, batchLastOffset } from '../../../common/protocol/record-batch.ts';
+import type { PartitionLog } from '../partition-log.ts';
+
+/**
+ * Returns the approximate time of a record, in milliseconds since the epoch:
+ * - near the end of the log: the first timestamp of its batch
+ * - before that: the largest timestamp up to the next index entry, or up to the end of its segment. The record is not newer than
+ *   that.
+ *
+ * Returns undefined when none of this is in memory, or when the producer set no timestamp.
+ */
+export function timestampNear(log: PartitionLog, offset: number): number | undefined {
+  const near = inTail(log, offset) ?? inIndex(log, offset);
+  return near === undefined || near < 0 ? undefined : near;
+}
+
+function inTail(log: PartitionLog, offset: number): number | undefined {
+  const index = log.tail.find(offset);
+  const run = index < 0 ? undefined : log.tail.at(index);
+  if (run === undefined) return undefined;
+  const { bytes } = run.held.chunk;
+  for (let at = run.start; at < run.end; at += batchBytes(bytes, at))
+    if (batchLastOffset(bytes, at) >= offset) return batchBaseTimestamp(bytes, at);
+  return undefined;
+}
+
+function inIndex(log: PartitionLog, offset: number): number | undefined {
+  const segment = log.segments[log.segmentIndexFor(offset)];
+  return segment?.timestampUpTo(offset) ?? segment?.knownMaxTimestamp;
+}

@@ -1,0 +1,67 @@
+// The truncations and deletions of one partition in the write-ahead log. They are read before the log of the partition is opened:
+// records that a truncation has removed must not reappear, neither from its segments nor from older write-ahead entries.
+
+import { walKey } from '../wal/wal-history.ts';
+import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
+
+interface Cut {
+  /** Number of the group with the entry. */
+  readonly group: number;
+  /** The log was truncated here; 0 for a deletion. */
+  readonly offset: number;
+}
+
+export class LoggedTruncations {
+  /** The highest log start offset in the file. */
+  startOffset = 0;
+  readonly #cuts: Cut[] = [];
+  /** For each cut, the lowest offset of it and all later ones. */
+  #limits: number[] | undefined;
+  #passed = 0;
+
+  add(cut: Cut): void {
+    this.#cuts.push(cut);
+    this.startOffset = Math.min(this.startOffset, cut.offset);
+  }
+
+  /** The lowest offset at which the log was truncated after `group`, by default at any time; Infinity if it was not. */
+  lowestAfter(group = -1): number {
+    return this.#cuts.reduce(
+      (lowest, cut) => (cut.group > group ? Math.min(lowest, cut.offset) : lowest),
+      Infinity,
+    );
+  }
+
+  /** Called when the replay reaches the next cut. */
+  pass(): void {
+    this.#passed++;
+  }
+
+  /** Entries of the replay at or above this offset are invalid, because a later cut has removed their records. */
+  get limit(): number {
+    this.#limits ??= this.#lowestFromEach();
+    return this.#limits[this.#passed] ?? Infinity;
+  }
+
+  #lowestFromEach(): number[] {
+    let lowest = Infinity;
+    return this.#cuts
+      .toReversed()
+      .map(({ offset }) => (lowest = Math.min(lowest, offset)))
+      .toReversed();
+  }
+}
+
+/** Reads the cuts of all partitions. The keys are those of `walKey`. Rejects with WalDamagedError and DiskError. */
+export async function readLoggedCuts(wal: WriteAheadLog): Promise<Map<string, LoggedTruncations>> {
+  const found = new Map<string, LoggedTruncations>();
+  for await (const entry of wal.history.aroundControls()) {
+    if (entry.kind === 'append') continue;
+    const key = walKey(entry.topicId, entry.partition);
+    const cuts = found.get(key) ?? new LoggedTruncations();
+    found.set(key, cuts);
+    if (entry.kind === 'start-offset') cuts.startOffset = Math.max(cuts.startOffset, entry.offset);
+    else cuts.add({ group: entry.group, offset: entry.kind === 'truncate' ? entry.offset : 0 });
+  }
+  return found;
+}

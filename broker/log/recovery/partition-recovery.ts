@@ -1,0 +1,484 @@
+// Opens the folder of one partition. After a clean shutdown only file names and sizes are read. After an unclean one, all batches
+// after the recovery point are scanned and their checksums verified. The log is truncated at the first invalid batch, since pages
+// reach the disk in any order.
+//
+// Data below the recovery point was synced, so it is not scanned. If it must be read and is damaged, the partition is rejected and
+// never truncated: a flipped bit is not a torn tail.
+
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import { applyToProducers } from '../../core/partition/batch-producers.ts';
+import { LeaderEpochs } from '../../../common/base/leader-epochs.ts';
+import { ProducerState } from '../../core/partition/producer-state.ts';
+import {
+  batchBaseOffset,
+  batchCrc,
+  batchLastOffset,
+  batchLeaderEpoch,
+  batchNewestTime,
+} from '../../../common/protocol/record-batch.ts';
+import { loadAborted } from './aborted-transactions.ts';
+import { readTextIfAny } from '../files/atomic-file.ts';
+import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
+import { CorruptLogError } from '../corrupt-log.ts';
+import { decodeLeaderEpochs, leaderEpochCheckpointName } from '../files/leader-epoch-checkpoint.ts';
+import type { PartitionLogState } from '../partition-log.ts';
+import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+import { syncReadBytesMax, type RecoveryReads } from './recovery-reads.ts';
+import { ScannedTail } from './scanned-tail.ts';
+import { Segment, segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
+import { finishSwaps, isLeftOver } from '../segment/segment-swap.ts';
+import { newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
+
+/** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
+export class DamagedLogError extends Error {
+  override readonly name = 'DamagedLogError';
+}
+
+export interface OpenPartitionOptions {
+  readonly context: SegmentContext;
+  readonly reads: RecoveryReads;
+  readonly clean: boolean;
+  /** Another program wrote the folder. It may delete segments before the new log start offset is durable. */
+  readonly foreign: boolean;
+  readonly point: RecoveryPoint | undefined;
+  /** Recovery point if `point` is undefined, from Kafka's checkpoint. */
+  readonly recoveryOffset: number | undefined;
+  /** The lowest offset at which the log was truncated after its last checkpoint; Infinity if it was not. */
+  readonly truncatedTo: number;
+  /** All records after the last checkpoint are in the write-ahead log. */
+  readonly isLogged: boolean;
+  /** The durable log start offset; 0 when none was stored. */
+  readonly logStartOffset: number;
+}
+
+export interface OpenedPartition extends PartitionLogState {
+  /** The last checkpoint. If the log was truncated later, only the part that is still valid. */
+  readonly point: RecoveryPoint | undefined;
+  readonly scanned: ScannedTail;
+  /** Bytes that were truncated from the end. */
+  readonly cutBytes: number;
+  /** The log differs from its last checkpoint. */
+  readonly changed: boolean;
+}
+
+interface Recovery {
+  readonly options: OpenPartitionOptions;
+  /** Files of the folder, listed once. Files that this recovery has renamed or removed may still be included. */
+  readonly names: readonly string[];
+  readonly epochs: LeaderEpochs;
+  readonly producers: ProducerState;
+  readonly scanned: ScannedTail;
+  /** The producer state is complete up to this offset. */
+  producersFrom: number;
+  cutBytes: number;
+  /** Files were renamed or removed. */
+  namesChanged: boolean;
+}
+
+/** Finishes the swaps of compaction that a crash interrupted, then lists the files. Rejects with DamagedLogError, DiskError. */
+async function listNames(context: SegmentContext): Promise<readonly string[]> {
+  const list = (): string[] => context.disk.list(context.directory).map((entry) => entry.name);
+  const names = list();
+  if (!names.some(isLeftOver)) return names;
+  const damagedSwap = await finishSwaps(context, names);
+  if (damagedSwap !== undefined) throw new DamagedLogError(`${damagedSwap} was durable and is damaged`);
+  return list();
+}
+
+/** Everything below was durable at the last checkpoint. */
+const durableEnd = ({ point, recoveryOffset }: OpenPartitionOptions): number =>
+  point?.offset ?? recoveryOffset ?? 0;
+
+function segmentsIn(
+  names: readonly string[],
+  options: OpenPartitionOptions,
+): { readonly segments: Segment[]; readonly removed: boolean } {
+  const { context, clean, point } = options;
+  const bases = names
+    .map((name) => segmentBaseOffset(name, '.log'))
+    .filter((base) => base !== undefined)
+    .sort((a, b) => a - b);
+  let removed = removeOrphans(context, names, bases);
+  // The empty active segment of a checkpoint has no file, but must still be added, even before later segments. Otherwise the
+  // segment before it would become active and grow again, although it is not scanned and its indexes are trusted.
+  const empty =
+    point?.position === 0 && bases.some((base) => base < point.segment) && !bases.includes(point.segment)
+      ? point.segment
+      : undefined;
+  if (empty !== undefined) bases.splice(bases.filter((base) => base < empty).length, 0, empty);
+  const present = new Set(names);
+  const segments = bases.map((base, index) => {
+    const path = `${context.directory}/${segmentName(base)}.log`;
+    const size = base === empty ? 0 : context.files.use(path).size();
+    const segment = new Segment(context, base, size, bases[index + 1] ?? base);
+    // The last checkpoint synced the indexes of segments that were sealed by then. All other index files may be stale.
+    segment.sealed = index < bases.length - 1 && (clean || base < (point?.segment ?? 0));
+    segment.indexesSynced = segment.sealed;
+    const hasIndexes =
+      present.has(`${segmentName(base)}.index`) || present.has(`${segmentName(base)}.timeindex`);
+    if (hasIndexes && !segment.sealed && !clean && segment.removeIndexes()) removed = true;
+    return segment;
+  });
+  return { segments, removed };
+}
+
+/**
+ * Removes the lists of aborted transactions whose segment never reached the disk: a later segment could have the same name. Returns
+ * true if there were any.
+ */
+function removeOrphans(
+  { disk, directory }: SegmentContext,
+  names: readonly string[],
+  bases: readonly number[],
+): boolean {
+  const orphans = names.filter((name) => {
+    const base = segmentBaseOffset(name, '.txnindex');
+    return base !== undefined && !bases.includes(base);
+  });
+  for (const name of orphans) disk.remove(`${directory}/${name}`);
+  return orphans.length > 0;
+}
+
+function readEpochs({ context, point }: OpenPartitionOptions): LeaderEpochs {
+  const { disk, directory } = context;
+  if (point !== undefined)
+    return new LeaderEpochs(
+      point.epochs.map(([epoch, startOffset]) => ({
+        epoch: epoch as LeaderEpoch,
+        startOffset: startOffset as Offset,
+      })),
+    );
+  const text = readTextIfAny(disk, `${directory}/${leaderEpochCheckpointName}`);
+  return new LeaderEpochs(text === undefined ? [] : decodeLeaderEpochs(text));
+}
+
+/** Loads the newest valid producer snapshot at or below `limit`. Returns its offset, or -1 when there is none. */
+function loadSnapshot({ options: { context }, names, producers }: Recovery, limit: number): number {
+  const snapshot = newestSnapshot(context, names, limit);
+  if (snapshot !== undefined) producers.restore(snapshot.entries);
+  return snapshot?.offset ?? -1;
+}
+
+/** Applies a scanned batch to the leader epochs, and to the producer state unless that already includes it. */
+function applyBatch(recovery: Recovery, segment: Segment, { bytes, start }: ScannedBatch): void {
+  const baseOffset = batchBaseOffset(bytes, start) as Offset;
+  const epoch = Math.max(0, batchLeaderEpoch(bytes, start)) as LeaderEpoch;
+  if (recovery.epochs.epochFor(baseOffset) !== epoch) recovery.epochs.assign(epoch, baseOffset);
+  if (baseOffset < recovery.producersFrom) return;
+  const aborted = applyToProducers(recovery.producers, bytes, start);
+  if (aborted !== undefined && baseOffset >= durableEnd(recovery.options)) segment.transactions.add(aborted);
+}
+
+/**
+ * True if the batch was truncated, but the disk still has it. If the write-ahead log has all later records, `truncatedTo` shows this.
+ * Otherwise the leader epoch shows it: a stale batch has a lower one than the record before it.
+ */
+function wasTruncated({ options, epochs }: Recovery, bytes: Uint8Array, start: number): boolean {
+  const baseOffset = batchBaseOffset(bytes, start) as Offset;
+  if (options.isLogged && baseOffset >= options.truncatedTo) return true;
+  return Math.max(0, batchLeaderEpoch(bytes, start)) < (epochs.epochFor(baseOffset) ?? 0);
+}
+
+type TailEnd = ScanEnd | { readonly kind: 'truncated'; readonly position: number };
+
+/** Scans `segment` from `start` and applies each batch. Returns why and where the scan ended. */
+async function scanFrom(
+  recovery: Recovery,
+  segment: Segment,
+  start: { readonly position: number; readonly offset: number; readonly durableOffset: number },
+  buffer: Uint8Array | undefined,
+): Promise<TailEnd> {
+  const { context, reads } = recovery.options;
+  const lease = context.files.lease(segment.logPath);
+  const { crc32c } = context;
+  segment.nextOffset = start.offset;
+  try {
+    const scan = scanBatches({
+      file: { read: (into, position) => reads.read(lease.file, into, position) },
+      from: start.position,
+      to: segment.size,
+      crc32c,
+      minOffset: start.offset,
+      ...(buffer !== undefined && { buffer }),
+    });
+    let step = await scan.next();
+    for (; step.done !== true; step = await scan.next()) {
+      const { bytes, start: at } = step.value;
+      const baseOffset = batchBaseOffset(bytes, at);
+      if (baseOffset >= start.durableOffset && wasTruncated(recovery, bytes, at))
+        return { kind: 'truncated', position: step.value.position };
+      if (segment.firstTimestamp < 0) segment.firstTimestamp = batchNewestTime(bytes, at);
+      applyBatch(recovery, segment, step.value);
+      if (baseOffset >= start.durableOffset) recovery.scanned.add({ baseOffset, crc: batchCrc(bytes, at) });
+      segment.nextOffset = batchLastOffset(bytes, at) + 1;
+    }
+    return step.value;
+  } finally {
+    lease.release();
+  }
+}
+
+/**
+ * Scans `segment` from `start` and truncates it at the first invalid batch. Returns false if it did. Throws DamagedLogError if that
+ * batch is below `durableOffset`.
+ */
+async function scanSegment(
+  recovery: Recovery,
+  segment: Segment,
+  start: { readonly position: number; readonly offset: number },
+  durableOffset: number,
+): Promise<boolean> {
+  const { reads } = recovery.options;
+  const scan = (buffer?: Uint8Array): Promise<TailEnd> =>
+    scanFrom(recovery, segment, { ...start, durableOffset }, buffer);
+  const isShort = segment.size - start.position <= syncReadBytesMax;
+  const end = await (isShort ? reads.withBuffer(scan) : scan());
+  if (end.kind === 'end') return true;
+  const { position } = end;
+  const { nextOffset } = segment;
+  if (end.kind === 'invalid' && nextOffset < durableOffset)
+    throw new DamagedLogError(
+      `${segment.logPath} at byte ${position}: ${end.reason}; offsets from ${nextOffset} to ${durableOffset} were durable`,
+    );
+  recovery.cutBytes += segment.size - position;
+  segment.truncate(position, nextOffset);
+  return false;
+}
+
+/** Returns the start of the scan: the recovery point, or an earlier position if the producer state needs older batches. */
+function scanStart(
+  recovery: Recovery,
+  segments: readonly Segment[],
+): {
+  readonly index: number;
+  readonly position: number;
+  readonly offset: number;
+  readonly durableOffset: number;
+} {
+  const { options } = recovery;
+  const point = options.point;
+  const pointIndex =
+    point === undefined ? -1 : segments.findIndex((segment) => segment.baseOffset === point.segment);
+  if (point !== undefined && pointIndex >= 0 && segments[pointIndex]!.size >= point.position) {
+    if (point.snapshot >= 0) recovery.producersFrom = loadSnapshot(recovery, point.offset);
+    const known = point.snapshot < 0 || recovery.producersFrom === point.offset;
+    if (known) recovery.producersFrom = point.offset;
+    segments[pointIndex]!.firstTimestamp = point.firstTimestamp;
+    const { position, offset: durableOffset } = point;
+    const offset = position === 0 ? segments[pointIndex]!.baseOffset : durableOffset;
+    if (known) return { index: pointIndex, position, offset, durableOffset };
+  }
+  const durableOffset = durableEnd(options);
+  if (recovery.producersFrom < 0) recovery.producersFrom = loadSnapshot(recovery, durableOffset);
+  const from =
+    recovery.producersFrom < 0 ? segments[0]!.baseOffset : Math.min(durableOffset, recovery.producersFrom);
+  const found = segments.findLastIndex((segment) => segment.baseOffset <= from);
+  const index = Math.max(0, found);
+  return { index, position: 0, offset: segments[index]!.baseOffset, durableOffset };
+}
+
+/**
+ * Removes producer snapshots above the last checkpoint. They may describe lost batches, and a later start would trust them. Returns
+ * true if there were any.
+ */
+function removeUncovered({ options, names }: Recovery): boolean {
+  return removeSnapshots(options.context, names, (offset) => offset > durableEnd(options));
+}
+
+/** Removes the segments after `index`, because they do not continue it. Throws DamagedLogError if one of them was durable. */
+function dropLater(recovery: Recovery, segments: Segment[], index: number, durableOffset: number): void {
+  for (const later of segments.splice(index + 1)) {
+    if (later.baseOffset < durableOffset)
+      throw new DamagedLogError(`${later.logPath} was durable, but the segment before it ends early`);
+    recovery.cutBytes += later.size;
+    // Also for an empty segment: its file must not reappear when the log has grown past it.
+    recovery.namesChanged = true;
+    later.markDeleted();
+  }
+  segments[index]!.sealed = false;
+}
+
+async function scanTail(recovery: Recovery, segments: Segment[]): Promise<void> {
+  if (removeUncovered(recovery)) recovery.namesChanged = true;
+  const begin = scanStart(recovery, segments);
+  let start = { position: begin.position, offset: begin.offset };
+  for (let index = begin.index; index < segments.length; index++) {
+    const segment = segments[index]!;
+    // One byte less than the start position, so that the next checkpoint syncs the file. An earlier recovery may have truncated it
+    // here, and the process may have died before that was durable.
+    segment.syncedBytes = start.position - 1;
+    const whole = await scanSegment(recovery, segment, start, begin.durableOffset);
+    if (!whole) return dropLater(recovery, segments, index, begin.durableOffset);
+    const next = segments[index + 1];
+    if (next === undefined) return;
+    // Directory entries reach the disk in any order too: a later segment may exist without the one before it.
+    if (next.baseOffset !== segment.nextOffset)
+      return dropLater(recovery, segments, index, begin.durableOffset);
+    start = { position: 0, offset: next.baseOffset };
+  }
+}
+
+/**
+ * A clean start loads the index files of active segments above this size. Smaller ones are indexed at the first lookup, by a scan.
+ */
+export const eagerIndexBytes = 65_536;
+
+/** True if the checkpoint of a clean shutdown describes the log exactly, so that no scan is needed. */
+function isExact(options: OpenPartitionOptions, active: Segment): boolean {
+  const { point, clean } = options;
+  return (
+    clean && point !== undefined && point.segment === active.baseOffset && point.position === active.size
+  );
+}
+
+/**
+ * Removes segments whose deletion was interrupted by a crash. Returns true if there were any.
+ *
+ * The new log start offset is durable before a segment below it is deleted, and only segments that a checkpoint covers are deleted.
+ * So any other missing segment is lost data.
+ */
+function finishDeletions(options: OpenPartitionOptions, segments: Segment[]): boolean {
+  const { logStartOffset, foreign } = options;
+  const needed = segments.findLastIndex((segment) => segment.baseOffset <= logStartOffset);
+  const obsolete = segments.splice(0, Math.max(0, needed));
+  for (const segment of obsolete) segment.markDeleted();
+  const first = segments[0];
+  if (first === undefined || first.baseOffset <= logStartOffset || foreign) return obsolete.length > 0;
+  if (durableEnd(options) > logStartOffset)
+    throw new DamagedLogError(
+      `${first.logPath} is the first segment, but the log starts at ${logStartOffset}`,
+    );
+  // No checkpoint covers a record of this log. So the directory entry of the first segment did not reach the disk.
+  for (const segment of segments.splice(0)) segment.markDeleted();
+  return true;
+}
+
+/**
+ * Returns the last checkpoint, lowered to the offset of a later truncation. The segment with the records before that offset is scanned
+ * from its start: the disk may still have the truncated records behind them.
+ */
+function validPoint(
+  { point, truncatedTo }: OpenPartitionOptions,
+  names: readonly string[],
+): RecoveryPoint | undefined {
+  if (point === undefined || truncatedTo >= point.offset) return point;
+  const bases = names.map((name) => segmentBaseOffset(name, '.log') ?? Infinity);
+  const segment = bases.reduce((last, base) => (base < truncatedTo ? Math.max(last, base) : last), -1);
+  return {
+    ...point,
+    offset: truncatedTo,
+    segment: segment < 0 ? truncatedTo : segment,
+    position: 0,
+    firstTimestamp: -1,
+    epochs: point.epochs.filter(([, startOffset]) => startOffset < truncatedTo),
+    cleanedOffset: Math.min(point.cleanedOffset ?? 0, truncatedTo),
+    highWatermark: Math.min(point.highWatermark ?? 0, truncatedTo),
+  };
+}
+
+/**
+ * Removes all segments if a later truncation has removed them. Returns true if it did. If the partition has left the broker or was
+ * restarted (`truncatedTo` is 0), segments of its former log could be among the new ones.
+ */
+function dropTruncated({ isLogged, truncatedTo }: OpenPartitionOptions, segments: Segment[]): boolean {
+  if (segments.length === 0) return false;
+  if (truncatedTo > 0 && (!isLogged || segments[0]!.baseOffset <= truncatedTo)) return false;
+  for (const segment of segments.splice(0)) segment.markDeleted();
+  return true;
+}
+
+/** Returns true if lists of aborted transactions were rebuilt. Throws DamagedLogError and DiskError. */
+async function loadTransactions(
+  options: OpenPartitionOptions,
+  segments: readonly Segment[],
+  limits: { readonly names: readonly string[]; readonly end: number },
+): Promise<boolean> {
+  try {
+    return await loadAborted(segments, { ...options, ...limits });
+  } catch (error) {
+    if (error instanceof CorruptLogError) throw new DamagedLogError(error.message);
+    throw error;
+  }
+}
+
+/** Opens the folder. Throws DamagedLogError and DiskError. */
+export async function openPartition(given: OpenPartitionOptions): Promise<OpenedPartition> {
+  const { context } = given;
+  const names = await listNames(context);
+  const options = { ...given, point: validPoint(given, names) };
+  const { segments, removed } = segmentsIn(names, options);
+  const wasTruncated = dropTruncated(options, segments);
+  const hasDeleted = finishDeletions(options, segments);
+  const hasRebuilt = await loadTransactions(given, segments, { names, end: durableEnd(options) });
+  const namesChanged = hasDeleted || removed || wasTruncated || hasRebuilt;
+  if (segments.length === 0) {
+    // A power cut before the first segment's directory entry was durable leaves the folder empty. The log need not start at 0.
+    const base = Math.max(options.point?.offset ?? 0, options.logStartOffset);
+    segments.push(new Segment(context, base, 0, base));
+  }
+  const recovery: Recovery = {
+    options,
+    names,
+    epochs: readEpochs(options),
+    producers: new ProducerState(),
+    scanned: new ScannedTail(),
+    producersFrom: -1,
+    cutBytes: 0,
+    namesChanged,
+  };
+  const active = segments.at(-1)!;
+  const { point } = options;
+  if (point !== undefined && isExact(options, active)) {
+    active.nextOffset = point.offset;
+    active.firstTimestamp = point.firstTimestamp;
+    if (active.size > eagerIndexBytes) active.loadStored();
+    const wanted = point.snapshot;
+    if (wanted < 0 || loadSnapshot(recovery, wanted) === wanted) return finish(recovery, segments);
+    recovery.producers.clear();
+  }
+  await scanTail(recovery, segments);
+  return finish(recovery, segments);
+}
+
+/**
+ * Restarts the log at `start`, which is beyond all remaining records. The offsets below it were assigned before and must not be
+ * reused.
+ */
+function restartAt(recovery: Recovery, segments: readonly Segment[], start: number): Segment[] {
+  for (const segment of segments) segment.markDeleted();
+  recovery.scanned.truncate(0);
+  recovery.namesChanged = true;
+  return [new Segment(recovery.options.context, start, 0, start)];
+}
+
+function isAsCheckpointed({ options, scanned, cutBytes }: Recovery, segments: readonly Segment[]): boolean {
+  const { point } = options;
+  const active = segments.at(-1)!;
+  return (
+    point !== undefined &&
+    scanned.count === 0 &&
+    cutBytes === 0 &&
+    active.baseOffset === point.segment &&
+    active.size === point.position
+  );
+}
+
+function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition {
+  const durableStart = recovery.options.logStartOffset;
+  const segments = durableStart > found.at(-1)!.nextOffset ? restartAt(recovery, found, durableStart) : found;
+  const end = segments.at(-1)!.nextOffset;
+  const start = Math.max(segments[0]!.baseOffset, durableStart);
+  recovery.producers.keep();
+  recovery.epochs.truncateFromEnd(Math.max(end, 1) as Offset);
+  recovery.epochs.truncateFromStart(start as Offset);
+  return {
+    point: recovery.options.point,
+    segments,
+    logStartOffset: start as Offset,
+    epochs: recovery.epochs,
+    producers: recovery.producers,
+    scanned: recovery.scanned,
+    cutBytes: recovery.cutBytes,
+    changed: recovery.namesChanged || !isAsCheckpointed(recovery, segments),
+  };
+}

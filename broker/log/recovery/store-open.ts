@@ -1,0 +1,442 @@
+// Opens all logs of a disk. After a clean shutdown it reads only the checkpoints. After an unclean one it scans the tails and
+// replays the write-ahead log (store-replay.ts).
+//
+// The marker of a clean shutdown is removed durably before anything else. The write-ahead log is released only once all its data
+// is durable in the segments. So an interrupted recovery can run again and gives the same result.
+
+import type { Offset, TopicId } from '../../../common/base/brand.ts';
+import { type Disk, DiskError } from '../../../common/port/disk.ts';
+import { readTextIfAny, replaceFile } from '../files/atomic-file.ts';
+import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
+import { Checkpointer, logStartCheckpointName, recoveryPointCheckpointName } from '../checkpointer.ts';
+import type { LogConfig } from '../log-config.ts';
+import { type LoggedTruncations, readLoggedCuts } from './logged-truncations.ts';
+import { LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
+import { readOffsetCheckpoint } from '../files/offset-checkpoint.ts';
+import { processInParallel } from '../parallel-work.ts';
+import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
+import { decodePartitionMetadata, partitionMetadataName } from '../files/partition-metadata.ts';
+import {
+  DamagedLogError,
+  eagerIndexBytes,
+  type OpenedPartition,
+  openPartition,
+  type OpenPartitionOptions,
+} from './partition-recovery.ts';
+import {
+  type RecoveryPoint,
+  readRecoveryCheckpoint,
+  recoveryCheckpointName,
+} from '../files/recovery-checkpoint.ts';
+import { RecoveryReads } from './recovery-reads.ts';
+import { ScannedTail } from './scanned-tail.ts';
+import type { StoredPartition } from '../stored-partition.ts';
+import { type ReplayTarget, StoreReplay } from './store-replay.ts';
+import { rebuildProducers } from '../truncation.ts';
+import type { WalEntry } from '../wal/wal-format.ts';
+import { walKey } from '../wal/wal-history.ts';
+import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
+
+/** The quorum keeps the log of this topic, not the store. */
+const metadataTopic = '__cluster_metadata';
+
+export const cleanShutdownName = '.kafka_cleanshutdown';
+
+/** Topic name and configuration of a partition, from the cluster metadata. */
+export interface KnownPartition {
+  readonly topic: string;
+  readonly config: LogConfig;
+}
+
+export interface OpenStoreOptions {
+  readonly context: LogStoreContext;
+  readonly wal: WriteAheadLog;
+  /** There was no write-ahead log: another program wrote the folder, and its checkpoints are valid. */
+  readonly foreign: boolean;
+  /** Returns undefined when this broker does not have the partition. */
+  readonly known: (topicId: TopicId, partition: number) => KnownPartition | undefined;
+  /** Topics whose deletion is committed. Folders that a crash left behind are deleted. */
+  readonly removed: ReadonlySet<TopicId>;
+  /** True for a partition that a fold has removed. Its folder is deleted too. */
+  readonly isRetired?: (topicId: TopicId, partition: number) => boolean;
+  /** A step of the recovery begins. `progress` tells at any time how far it is. */
+  readonly onStep?: ((progress: () => string) => void) | undefined;
+}
+
+export interface OpenedStore {
+  readonly store: LogStore;
+  readonly checkpointer: Checkpointer;
+  readonly wasClean: boolean;
+  /** Folders of partitions that the cluster does not know. They stay unchanged. */
+  readonly strays: readonly string[];
+  /** Partitions with damaged durable bytes, and the reason. Their files stay unchanged, and they are not served. */
+  readonly damaged: DamagedPartitions;
+  readonly replayedBatches: number;
+}
+
+interface Opening {
+  readonly options: OpenStoreOptions;
+  readonly store: LogStore;
+  readonly checkpointer: Checkpointer;
+  readonly wasClean: boolean;
+  readonly points: ReadonlyMap<string, RecoveryPoint>;
+  readonly recoveryOffsets: ReadonlyMap<string, Offset>;
+  readonly startOffsets: ReadonlyMap<string, Offset>;
+  /** The keys are those of `walKey`. */
+  readonly cuts: ReadonlyMap<string, LoggedTruncations>;
+  readonly reads: RecoveryReads;
+  readonly scanned: Map<StoredPartition, ScannedTail>;
+  /** The last checkpoint of each log. A log that ends earlier has lost records. */
+  readonly pointOf: Map<StoredPartition, RecoveryPoint>;
+  /** Logs whose torn tail was truncated. */
+  readonly cutTails: Set<StoredPartition>;
+  /** Folders of unknown partitions by name, with their topic id if it is known. */
+  readonly strays: Map<string, TopicId | undefined>;
+  /** Partitions in the write-ahead log that the cluster does not place on this broker, without a deletion after their entries. */
+  readonly unknown: Map<string, { readonly topicId: TopicId; readonly partition: number }>;
+  readonly damaged: DamagedPartitions;
+}
+
+/** Number of partitions that are opened in parallel. */
+const opensInFlight = 8;
+/** Number of partitions that a start or a stop syncs in parallel. Nothing else waits for the disk then. */
+const syncsInFlight = 10;
+
+/**
+ * Collects what the checkpoints and the write-ahead log know about a folder. Checkpoints identify folders by name. So they are
+ * ignored if the topic was deleted and created again under that name.
+ */
+function optionsFor(
+  opening: Opening,
+  identity: PartitionIdentity,
+  { flushMode }: LogConfig,
+): OpenPartitionOptions {
+  const name = `${identity.topic}-${identity.partition}`;
+  const { disk, files, crc32c, directory } = opening.options.context;
+  const named = opening.points.get(name);
+  const point = named?.topicId === identity.topicId ? named : undefined;
+  const { foreign } = opening.options;
+  const cuts = opening.cuts.get(walKey(identity.topicId, identity.partition));
+  const truncatedTo = cuts?.lowestAfter(point?.walGroup) ?? Infinity;
+  const startOffset = (foreign ? opening.startOffsets.get(name) : point?.logStartOffset) ?? 0;
+  return {
+    context: { disk, files, crc32c, directory: `${directory}/${name}` },
+    reads: opening.reads,
+    clean: opening.wasClean,
+    foreign,
+    point,
+    truncatedTo,
+    isLogged: flushMode === 'durable',
+    recoveryOffset: foreign ? opening.recoveryOffsets.get(name) : undefined,
+    logStartOffset: Math.max(Math.min(startOffset, truncatedTo), cuts?.startOffset ?? 0),
+  };
+}
+
+async function openFolder(opening: Opening, name: string): Promise<void> {
+  const { disk, directory } = opening.options.context;
+  const folder = parsePartitionFolder(name);
+  if (folder === undefined || folder.topic === metadataTopic) return;
+  const text = readTextIfAny(disk, `${directory}/${name}/${partitionMetadataName}`);
+  // The topic id is also in a checkpoint that covers records of the folder. If both sources lack it, no checkpoint has covered the
+  // folder. Then the write-ahead log has all its acknowledged records, and the folder may be the rest of an older topic with that
+  // name.
+  const point = opening.points.get(name);
+  const covered = point !== undefined && point.offset > 0 ? point.topicId : undefined;
+  const topicId = (text === undefined ? undefined : decodePartitionMetadata(text)) ?? covered;
+  const known = topicId === undefined ? undefined : opening.options.known(topicId, folder.partition);
+  if (topicId === undefined || known?.topic !== folder.topic) {
+    opening.strays.set(name, topicId);
+    const { removed, isRetired } = opening.options;
+    if (topicId !== undefined && (removed.has(topicId) || isRetired?.(topicId, folder.partition) === true))
+      dropStray(opening, topicId, folder.partition);
+    return;
+  }
+  const identity: PartitionIdentity = { topic: folder.topic, topicId, partition: folder.partition };
+  try {
+    const { config } = known;
+    const opened = await openPartition(optionsFor(opening, identity, config));
+    addOpened(opening, { identity, config, opened });
+  } catch (error) {
+    if (!(error instanceof DamagedLogError)) throw error;
+    opening.damaged.mark(identity, { ...durableRange(opening, identity), reason: error.message });
+  }
+}
+
+/** The offsets that were durable, as the checkpoints say. */
+function durableRange(
+  { points, recoveryOffsets, cuts }: Opening,
+  { topic, topicId, partition }: PartitionIdentity,
+): Pick<Damage, 'start' | 'end'> {
+  const name = `${topic}-${partition}`;
+  const point = points.get(name);
+  const own = point?.topicId === topicId ? point : undefined;
+  const cut = cuts.get(walKey(topicId, partition))?.lowestAfter(own?.walGroup) ?? Infinity;
+  const end = Math.min(own?.offset ?? recoveryOffsets.get(name) ?? 0, cut);
+  return { start: Math.min(own?.logStartOffset ?? 0, end), end };
+}
+
+interface OpenedFolder {
+  readonly identity: PartitionIdentity;
+  readonly config: LogConfig;
+  readonly opened: OpenedPartition;
+}
+
+function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder): void {
+  const { point } = opened;
+  const stored = opening.store.add(identity, config, opened);
+  if (point !== undefined) opening.pointOf.set(stored, point);
+  stored.log.cleanedOffset = (point?.cleanedOffset ?? 0) as Offset;
+  stored.highWatermark = (point?.highWatermark ?? 0) as Offset;
+  stored.log.recoveryPoint = (opening.wasClean ? stored.log.writtenOffset : (point?.offset ?? 0)) as Offset;
+  if (point !== undefined) opening.checkpointer.adopt(stored, point);
+  stored.checkpointDue = opened.changed;
+  // After a kill, created and removed files may not be durable yet, so the folder needs a sync. `partition.metadata` needs one too,
+  // unless a checkpoint covers records of the log.
+  stored.log.namesDirty = opened.changed || !opening.wasClean;
+  stored.log.metadataSynced = opening.wasClean || (point?.offset ?? 0) > 0;
+  stored.log.epochsDirty = opened.changed;
+  opening.scanned.set(stored, opened.scanned);
+  if (opened.cutBytes === 0) return;
+  opening.cutTails.add(stored);
+  opening.options.context.logger.warn('log tail truncated', {
+    partition: stored.log.name,
+    bytes: opened.cutBytes,
+    logEndOffset: stored.log.logEndOffset,
+  });
+}
+
+/** Returns the partition of a write-ahead entry. Creates it again if a power cut lost its folder. */
+function targetOf(opening: Opening, entry: WalEntry): ReplayTarget | undefined {
+  const { store, options } = opening;
+  const { topicId, partition } = entry;
+  let stored = store.byTopicId(topicId, partition);
+  if (stored === undefined) {
+    const known = options.known(topicId, partition);
+    const key = walKey(topicId, partition);
+    if (entry.kind === 'drop') opening.unknown.delete(key);
+    else if (known === undefined) opening.unknown.set(key, { topicId, partition });
+    if (known === undefined || opening.damaged.has(`${known.topic}-${partition}`)) return undefined;
+    stored = store.add({ topic: known.topic, topicId, partition }, known.config);
+    stored.log.recoveryPoint = 0 as Offset;
+    stored.checkpointDue = true;
+  }
+  return {
+    stored,
+    scanned: opening.scanned.get(stored) ?? new ScannedTail(),
+    cuts: opening.cuts.get(walKey(topicId, partition)),
+  };
+}
+
+/** Repeats a deletion whose rename did not reach the disk. */
+function dropStray(opening: Opening, topicId: TopicId, partition: number): void {
+  const { disk, directory, random } = opening.options.context;
+  for (const [name, id] of opening.strays) {
+    const folder = parsePartitionFolder(name);
+    if (id !== topicId || folder?.partition !== partition) continue;
+    const path = `${directory}/${deletedFolderName(folder.topic, partition, random.uuid())}`;
+    disk.rename(`${directory}/${name}`, path);
+    opening.store.deletions.addFolders([path], 0);
+    opening.strays.delete(name);
+  }
+}
+
+/** Marks a partition as damaged if its folder is missing, although a checkpoint covers records of it. */
+function checkPresent(opening: Opening, point: RecoveryPoint): void {
+  const { topic, partition, topicId } = point;
+  const { start, end } = durableRange(opening, point);
+  if (end <= start || opening.damaged.has(`${topic}-${partition}`)) return;
+  if (opening.options.known(topicId, partition)?.topic !== topic) return;
+  if (opening.store.byTopicId(topicId, partition) !== undefined) return;
+  const reason = `its folder is missing, but records up to offset ${end} were durable`;
+  opening.damaged.mark(point, { start, end, reason });
+}
+
+/**
+ * Records that this broker no longer has some partitions of the last checkpoint or of the write-ahead log: they are on other brokers
+ * now. If one returns before the next checkpoint, its old recovery point and its old records must not be used.
+ */
+async function forgetAbsent({ store, options, points, unknown, damaged }: Opening): Promise<void> {
+  // On a full disk, an entry might never become durable. The start must not wait for it.
+  if (store.wal.isStalled) return;
+  for (const { topic, partition, topicId } of points.values())
+    if (!damaged.has(`${topic}-${partition}`))
+      unknown.set(walKey(topicId, partition), { topicId, partition });
+  const absent = [...unknown.values()].filter(
+    ({ topicId, partition }) =>
+      store.byTopicId(topicId, partition) === undefined && !options.removed.has(topicId),
+  );
+  await Promise.all(absent.map(({ topicId, partition }) => store.forget(topicId, partition)));
+}
+
+/** Marks a partition as damaged if its log ends below the last checkpoint after the replay: the disk has lost durable records. */
+function checkEnd(opening: Opening, stored: StoredPartition, { offset: end }: RecoveryPoint): void {
+  const { log } = stored;
+  if (log.closed || log.logEndOffset >= end) return;
+  const reason = `it ends at ${log.logEndOffset}, but records up to offset ${end} were durable`;
+  opening.damaged.mark(log, { start: log.logStartOffset, end, reason });
+  opening.store.takeOutOfService(stored);
+}
+
+async function openFolders(opening: Opening): Promise<void> {
+  const { disk, directory } = opening.options.context;
+  const names = disk.list(directory).filter((entry) => entry.directory);
+  const deleted = names
+    .filter((entry) => isDeletedFolder(entry.name))
+    .map((entry) => `${directory}/${entry.name}`);
+  opening.store.deletions.addFolders(deleted, 0);
+  const kept = names.filter((entry) => !isDeletedFolder(entry.name));
+  opening.options.onStep?.(
+    () => `opening the logs: ${opening.scanned.size} of about ${kept.length} are checked`,
+  );
+  await processInParallel(
+    kept,
+    () => opensInFlight,
+    ({ name }) => openFolder(opening, name),
+  );
+}
+
+/**
+ * Opens the write-ahead log for appends. After an unclean shutdown its entries are kept, if there is room after them, until
+ * background checkpoints have synced the records to the segments. So the start need not wait for that.
+ */
+async function startWriteAhead(opening: Opening, truncated: ReadonlySet<StoredPartition>): Promise<void> {
+  const { store, checkpointer, wasClean, options } = opening;
+  const { wal } = store;
+  const resumes = !wasClean && wal.canResume;
+  if (resumes) {
+    const unsynced = [...store.partitions()].filter(
+      (stored) => truncated.has(stored) || !isRecoverable(opening, stored),
+    );
+    await checkpointer.sync(unsynced, syncsInFlight);
+    if (unsynced.length > 0) await options.context.disk.syncDirectory(options.context.directory);
+    await wal.resume();
+    store.checkpointAsked = true;
+  } else {
+    if (!wasClean) await checkpointer.run(syncsInFlight);
+    await wal.reset(
+      opening.points.values().reduce((last, { walGroup = -1 }) => Math.max(last, walGroup), -1),
+    );
+  }
+  for (const stored of store.partitions()) {
+    const { log, acksAfter } = stored;
+    stored.durableOffset = resumes && acksAfter === 'write' ? log.recoveryPoint : log.writtenOffset;
+  }
+}
+
+/** True if another recovery would restore this log as it is: all its records were synced or are in the write-ahead log. */
+function isRecoverable({ store, cutTails }: Opening, stored: StoredPartition): boolean {
+  const { log, acksAfter } = stored;
+  if (cutTails.has(stored)) return false;
+  const end = Math.max(log.recoveryPoint, store.wal.history.endOf(log.topicId, log.partition));
+  return acksAfter === 'write' || log.writtenOffset <= end;
+}
+
+/** Returns the last group of the write-ahead log from the marker of a clean shutdown. Undefined if there is none. Throws DiskError. */
+export function readClosedAt(disk: Disk, directory: string): number | undefined {
+  const marker = readTextIfAny(disk, `${directory}/${cleanShutdownName}`) ?? '';
+  const group = /"walGroup":(\d+)}/.exec(marker)?.[1];
+  return group === undefined ? undefined : Number(group);
+}
+
+/** Opens the store. Rejects with DiskError, DamagedLogError and WalDamagedError. */
+export async function openLogStore(options: OpenStoreOptions): Promise<OpenedStore> {
+  const { context, wal } = options;
+  const { disk, directory, crc32c } = context;
+  const store = new LogStore(context, wal);
+  const checkpointer = new Checkpointer(store);
+  const cleanPath = `${directory}/${cleanShutdownName}`;
+  const wasClean = disk.exists(cleanPath);
+  const foreignOffsets = (name: string): Map<string, Offset> =>
+    options.foreign ? readOffsetCheckpoint(disk, `${directory}/${name}`) : new Map<string, Offset>();
+  const opening: Opening = {
+    options,
+    store,
+    checkpointer,
+    wasClean,
+    points: readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c),
+    recoveryOffsets: foreignOffsets(recoveryPointCheckpointName),
+    startOffsets: foreignOffsets(logStartCheckpointName),
+    cuts: await readLoggedCuts(wal),
+    reads: new RecoveryReads(context.clock),
+    scanned: new Map(),
+    pointOf: new Map(),
+    cutTails: new Set(),
+    strays: new Map(),
+    unknown: new Map(),
+    damaged: new DamagedPartitions(store, checkpointer),
+  };
+  if (wasClean) {
+    disk.remove(cleanPath);
+    await disk.syncDirectory(directory);
+  }
+  await openFolders(opening);
+  for (const point of opening.points.values()) checkPresent(opening, point);
+  const replay = new StoreReplay(store, {
+    find: (entry) => targetOf(opening, entry),
+    onDropped: ({ topicId, partition }) => dropStray(opening, topicId, partition),
+    onDamage: ({ log }, reason) => {
+      const logged = wal.history.endOf(log.topicId, log.partition);
+      const end = Math.max(logged, log.logEndOffset + 1);
+      opening.damaged.mark(log, { start: log.logStartOffset, end, reason });
+    },
+  });
+  options.onStep?.(
+    () =>
+      `replaying the write-ahead log: ${replay.entries} entries are read, ${replay.appended} batches restored`,
+  );
+  await replay.run(wal.history.entries());
+  for (const [stored, point] of opening.pointOf) checkEnd(opening, stored, point);
+  for (const stored of replay.truncated) {
+    const hadNone = opening.pointOf.get(stored)?.snapshot === -1;
+    if (!stored.log.closed)
+      await rebuildProducers(stored.log, hadNone ? stored.log.recoveryPoint : undefined);
+  }
+  await startWriteAhead(opening, replay.truncated);
+  await forgetAbsent(opening);
+  const { strays, damaged } = opening;
+  return {
+    store,
+    checkpointer,
+    wasClean,
+    strays: [...strays.keys()],
+    damaged,
+    replayedBatches: replay.appended,
+  };
+}
+
+/** Writes the indexes of the active segment. The next start loads them instead of scanning the log. */
+async function closePartition({ log }: StoredPartition, disk: Disk): Promise<void> {
+  const { active } = log;
+  if (!log.hasFolder) return;
+  if (active.isLoaded) {
+    active.writeIndexes();
+    if (active.size > eagerIndexBytes) await active.syncIndexes();
+  } else active.removeIndexes();
+  await disk.syncDirectory(log.directory);
+}
+
+/** Throws DiskError when the disk is offline. */
+function assertOnline({ state, context }: LogStore): void {
+  if (state === 'offline') throw new DiskError('io', context.directory, 'the disk is offline');
+}
+
+/** Closes a store: syncs everything, then writes the marker of a clean shutdown. Rejects with DiskError. */
+export async function closeLogStore(
+  store: LogStore,
+  checkpointer: Checkpointer,
+  brokerEpoch: number,
+): Promise<void> {
+  const { disk, directory } = store.context;
+  await store.close();
+  assertOnline(store);
+  await checkpointer.run(syncsInFlight);
+  await processInParallel(
+    store.partitions(),
+    () => opensInFlight,
+    (stored) => closePartition(stored, disk),
+  );
+  assertOnline(store);
+  const marker = { version: 0, brokerEpoch, walGroup: store.wal.durableGroup };
+  await replaceFile(disk, `${directory}/${cleanShutdownName}`, JSON.stringify(marker));
+  store.context.files.closeAll();
+}

@@ -1,0 +1,175 @@
+// Replays the write-ahead log onto the logs that recovery has scanned. The entries of a partition are applied in order:
+//
+//   append        At the log's end: appended. Below it: skipped if the log has the same batch; otherwise the log is truncated
+//                 there and the batch is appended. Above it: durable records are missing, so the partition is taken out of service.
+//   start-offset  Advances the log start offset.
+//   truncate      Recovery has already truncated the log (logged-truncations.ts). Appends before this entry that it removed are
+//                 skipped.
+//   drop          The same. If the cluster no longer has the partition, its folder is removed.
+//
+// Appends of deleted records only change the state of their producers. Appends below the recovery point are skipped, and all entries of
+// partitions that the cluster no longer has.
+
+import type { Offset } from '../../../common/base/brand.ts';
+import { applyToProducers } from '../../core/partition/batch-producers.ts';
+import type { ProducerState } from '../../core/partition/producer-state.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchCrc,
+  batchLastOffset,
+  batchProducerId,
+} from '../../../common/protocol/record-batch.ts';
+import { CorruptLogError } from '../corrupt-log.ts';
+import { ensureFolder } from '../files/folder-changes.ts';
+import type { LoggedTruncations } from './logged-truncations.ts';
+import type { LogStore } from '../log-store.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import type { ScannedTail } from './scanned-tail.ts';
+import type { StoredPartition } from '../stored-partition.ts';
+import { truncateLog } from '../truncation.ts';
+import type { WalAppendEntry, WalDropEntry, WalEntry } from '../wal/wal-format.ts';
+
+export interface ReplayTarget {
+  readonly stored: StoredPartition;
+  readonly scanned: ScannedTail;
+  readonly cuts: LoggedTruncations | undefined;
+}
+
+export interface ReplayCallbacks {
+  /** Returns the partition of an entry, and creates it if its folder was lost. Undefined when the cluster does not have it. */
+  find(entry: WalEntry): ReplayTarget | undefined;
+  /** The partition was deleted, and the cluster does not have it any more. */
+  onDropped(entry: WalDropEntry): void;
+  /** Durable records are missing. The partition is out of service then, and its files stay unchanged. */
+  onDamage(stored: StoredPartition, reason: string): void;
+}
+
+/** Pending bytes that trigger a flush. Limits the memory of a replay, and the work that a kill undoes. */
+const flushBytes = 1 << 20;
+
+/**
+ * Applies a batch that was deleted after the last checkpoint to the state of its producer. Otherwise the next batch of the producer
+ * would be out of order. The state may include later batches already.
+ */
+function applyDeleted(producers: ProducerState, bytes: Uint8Array, at: number): void {
+  const last = producers.get(batchProducerId(bytes, at))?.batches.at(-1);
+  if (last !== undefined && last.lastOffset >= batchBaseOffset(bytes, at)) return;
+  applyToProducers(producers, bytes, at);
+  producers.keep();
+}
+
+export class StoreReplay {
+  readonly #store: LogStore;
+  readonly #callbacks: ReplayCallbacks;
+  /** Truncated logs. Their producer state must be rebuilt from the log. */
+  readonly truncated: Set<StoredPartition> = new Set();
+  entries = 0;
+  appended = 0;
+
+  constructor(store: LogStore, callbacks: ReplayCallbacks) {
+    this.#store = store;
+    this.#callbacks = callbacks;
+  }
+
+  /** Rejects with DiskError. */
+  async run(entries: AsyncIterable<WalEntry>): Promise<void> {
+    const touched = new Set<PartitionLog>();
+    for await (const entry of entries) {
+      this.entries++;
+      const target = this.#callbacks.find(entry);
+      if (target === undefined) {
+        if (entry.kind === 'drop') this.#callbacks.onDropped(entry);
+        continue;
+      }
+      if (await this.#apply(target, entry)) touched.add(target.stored.log);
+    }
+    for (const log of touched) if (!log.closed) this.#flush(log);
+  }
+
+  /** Returns true if the log may have batches that are not written yet. */
+  async #apply(target: ReplayTarget, entry: WalEntry): Promise<boolean> {
+    const { stored, cuts } = target;
+    if (entry.kind === 'truncate' || entry.kind === 'drop') cuts?.pass();
+    if (entry.kind === 'drop') return false;
+    if (entry.kind === 'append') {
+      await this.#append(target, entry);
+      if (stored.log.pendingBytes > flushBytes) this.#flush(stored.log);
+      return true;
+    }
+    this.#flush(stored.log);
+    stored.checkpointDue = true;
+    if (entry.kind === 'start-offset')
+      this.#advanceStart(stored.log, Math.min(entry.offset, cuts?.limit ?? Infinity) as Offset);
+    return false;
+  }
+
+  /**
+   * Advances the log start offset. If it is beyond the log's end, the records in between are lost. They were not acknowledged as
+   * durable, but their offsets must not be reused.
+   */
+  #advanceStart(log: PartitionLog, offset: Offset): void {
+    if (offset <= log.writtenOffset) return log.advanceStart(offset);
+    ensureFolder(this.#store.context, log);
+    log.truncateFullyTo(offset);
+  }
+
+  #flush(log: PartitionLog): void {
+    if (log.pendingBytes === 0) return;
+    ensureFolder(this.#store.context, log);
+    try {
+      log.write();
+    } finally {
+      log.release();
+    }
+  }
+
+  async #append(target: ReplayTarget, { bytes }: WalAppendEntry): Promise<void> {
+    const { stored, scanned, cuts } = target;
+    const { log } = stored;
+    const limit = cuts?.limit ?? Infinity;
+    for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
+      const baseOffset = batchBaseOffset(bytes, at);
+      if (baseOffset >= limit) return;
+      const needless = Math.max(Math.min(log.recoveryPoint, log.logEndOffset), log.segments[0]!.baseOffset);
+      if (batchLastOffset(bytes, at) < needless) {
+        if (baseOffset >= log.recoveryPoint) applyDeleted(log.producers, bytes, at);
+        continue;
+      }
+      if (baseOffset < log.logEndOffset) {
+        const there = scanned.from(baseOffset);
+        if (there?.baseOffset === baseOffset && there.crc === batchCrc(bytes, at)) continue;
+        if (!(await this.#truncate(target, baseOffset as Offset))) return;
+      }
+      if (baseOffset > log.logEndOffset) {
+        this.#flush(log);
+        const reason = `it ends at ${log.logEndOffset}, the write-ahead log goes on at ${baseOffset}`;
+        return this.#takeOutOfService(stored, reason);
+      }
+      log.adopt(bytes.subarray(at, at + batchBytes(bytes, at)), undefined, undefined);
+      stored.checkpointDue = true;
+      this.appended++;
+    }
+  }
+
+  #takeOutOfService(stored: StoredPartition, reason: string): void {
+    this.#store.takeOutOfService(stored);
+    this.#callbacks.onDamage(stored, reason);
+  }
+
+  /** Returns false if the log is damaged. */
+  async #truncate({ stored, scanned }: ReplayTarget, offset: Offset): Promise<boolean> {
+    const { log } = stored;
+    this.#flush(log);
+    this.truncated.add(stored);
+    scanned.truncate(offset);
+    try {
+      await truncateLog(log, offset, () => undefined);
+      return true;
+    } catch (error) {
+      if (!(error instanceof CorruptLogError)) throw error;
+      this.#takeOutOfService(stored, error.message);
+      return false;
+    }
+  }
+}

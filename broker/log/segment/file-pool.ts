@@ -1,0 +1,88 @@
+// Cache of open files with a maximum size: a broker with ten thousand partitions has more segments than file descriptors. The least
+// recently used file without a lease is closed first. Synchronous callers use a file until their next await; asynchronous callers
+// take a lease.
+
+import type { Disk, DiskFile } from '../../../common/port/disk.ts';
+
+interface Entry {
+  readonly file: DiskFile;
+  leases: number;
+  /** Dropped while leased: the release of the last lease closes the file. */
+  dropped: boolean;
+}
+
+export interface FileLease {
+  readonly file: DiskFile;
+  release(): void;
+}
+
+export class FilePool {
+  readonly #disk: Disk;
+  readonly #filesMax: number;
+  /** Ordered by last use, oldest first. */
+  readonly #entries = new Map<string, Entry>();
+
+  constructor(disk: Disk, filesMax: number) {
+    this.#disk = disk;
+    this.#filesMax = filesMax;
+  }
+
+  get openFiles(): number {
+    return this.#entries.size;
+  }
+
+  #entry(path: string): Entry {
+    let entry = this.#entries.get(path);
+    // The order of use matters only near the limit.
+    if (entry !== undefined && this.#entries.size < this.#filesMax / 2) return entry;
+    if (entry === undefined) {
+      this.#makeRoom();
+      entry = { file: this.#disk.open(path, 'create'), leases: 0, dropped: false };
+    } else this.#entries.delete(path);
+    this.#entries.set(path, entry);
+    return entry;
+  }
+
+  #makeRoom(): void {
+    if (this.#entries.size < this.#filesMax) return;
+    for (const [path, entry] of this.#entries) {
+      if (entry.leases > 0) continue;
+      this.#entries.delete(path);
+      entry.file.close();
+      return;
+    }
+  }
+
+  /** The file at `path`, created when missing; for use before the next await. Throws DiskError. */
+  use(path: string): DiskFile {
+    return this.#entry(path).file;
+  }
+
+  /** The file at `path`, kept open until the lease is released. Throws DiskError. */
+  lease(path: string): FileLease {
+    const entry = this.#entry(path);
+    entry.leases++;
+    let released = false;
+    return {
+      file: entry.file,
+      release: () => {
+        if (released) return;
+        released = true;
+        if (--entry.leases === 0 && entry.dropped) entry.file.close();
+      },
+    };
+  }
+
+  /** Removes the file at `path` from the cache, because it will be renamed or deleted. */
+  drop(path: string): void {
+    const entry = this.#entries.get(path);
+    if (entry === undefined) return;
+    this.#entries.delete(path);
+    if (entry.leases > 0) entry.dropped = true;
+    else entry.file.close();
+  }
+
+  closeAll(): void {
+    for (const path of this.#entries.keys()) this.drop(path);
+  }
+}

@@ -1,0 +1,137 @@
+// Replaces segments by their cleaned copy. After a crash at any moment, either all old segments exist or the new one. The suffixes
+// are Kafka's. The folder is synced between any two steps, since directory entries reach the disk in any order:
+//
+//   b.log.cleaned   while the copy is written; a start removes it
+//   b.log.swap      the copy is complete and durable; a start finishes the remaining steps
+//   old segments    renamed to b.log.deleted, c.log.deleted, ... with their indexes, unlinked later
+//   b.log           the final name of the copy
+//
+// In memory, the old segments are replaced in one turn. For a while the new one is then read under its `.swap` name.
+
+import type { Disk } from '../../../common/port/disk.ts';
+import { batchLastOffset } from '../../../common/protocol/record-batch.ts';
+import { scanBatches } from './batch-scan.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import { type Segment, segmentBaseOffset, type SegmentContext, segmentName } from './segment.ts';
+
+/** Syncs the new segment and its indexes. This must happen before it gets its `.swap` name. Rejects with DiskError. */
+async function syncContent(output: Segment): Promise<void> {
+  output.seal();
+  await output.sync();
+  await output.syncIndexes();
+}
+
+/**
+ * Replaces `inputs` by `output`, a `.cleaned` segment with the same offsets. `inputs` must be durable.
+ *
+ * Resolves with the names of the old files, to be unlinked later, once the new files are durable under their final names. If the
+ * log has changed in the meantime, `output` is discarded and the result is undefined. After a DiskError, the next start finishes or
+ * reverts the swap.
+ */
+export async function swapSegments(
+  log: PartitionLog,
+  inputs: readonly Segment[],
+  output: Segment,
+): Promise<readonly string[] | undefined> {
+  const { disk } = log.context;
+  await syncContent(output);
+  const isUnchanged = (): boolean => !log.closed && log.hasSealed(inputs);
+  if (!isUnchanged()) return giveUp(log, output);
+  output.enter('.swap');
+  await disk.syncDirectory(log.directory);
+  if (!isUnchanged()) return giveUp(log, output);
+  const old = log.replaceSegments(inputs, output);
+  await disk.syncDirectory(log.directory);
+  if (log.closed || output.removed) return old;
+  output.enter('');
+  await disk.syncDirectory(log.directory);
+  return old;
+}
+
+async function giveUp(log: PartitionLog, output: Segment): Promise<undefined> {
+  if (log.closed) {
+    output.leave();
+    return undefined;
+  }
+  output.discard();
+  // Without this sync, the file could reappear after a crash, when the log has already grown.
+  await log.context.disk.syncDirectory(log.directory);
+  return undefined;
+}
+
+/** Names of files that an interrupted swap or deletion leaves behind. */
+const leftOver = /^\d{20}\.(log|index|timeindex|txnindex)\.(cleaned|swap|deleted)$/;
+
+export const isLeftOver = (name: string): boolean => leftOver.test(name);
+
+/** Returns the offset after the last batch of a `.swap` file, or undefined when the file is damaged. */
+async function endOf(context: SegmentContext, path: string, baseOffset: number): Promise<number | undefined> {
+  const { files, crc32c } = context;
+  const lease = files.lease(path);
+  try {
+    const size = lease.file.size();
+    let nextOffset = baseOffset;
+    const scan = scanBatches({ file: lease.file, from: 0, to: size, crc32c, minOffset: baseOffset });
+    let step = await scan.next();
+    for (; step.done !== true; step = await scan.next())
+      nextOffset = batchLastOffset(step.value.bytes, step.value.start) + 1;
+    return step.value.kind === 'end' && step.value.position === size ? nextOffset : undefined;
+  } finally {
+    lease.release();
+    files.drop(path);
+  }
+}
+
+function renameAll(
+  disk: Disk,
+  directory: string,
+  names: readonly string[],
+  to: (name: string) => string,
+): void {
+  for (const name of names)
+    if (disk.exists(`${directory}/${name}`)) disk.rename(`${directory}/${name}`, `${directory}/${to(name)}`);
+}
+
+/**
+ * Finishes interrupted swaps and removes other leftover files. `names` are all files of the folder. If a `.swap` file is damaged,
+ * the function leaves it unchanged and resolves with its path. Rejects with DiskError.
+ */
+export async function finishSwaps(
+  context: SegmentContext,
+  names: readonly string[],
+): Promise<string | undefined> {
+  const { disk, directory } = context;
+  const left = names.filter(isLeftOver);
+  const swaps = left.filter((one) => one.endsWith('.log.swap'));
+  // After a kill, directory entries may not be durable yet. A later power cut could then lose both the new segment and the old
+  // ones.
+  if (swaps.length > 0) await disk.syncDirectory(directory);
+  for (const name of swaps) {
+    const baseOffset = segmentBaseOffset(name, '.log.swap')!;
+    const end = await endOf(context, `${directory}/${name}`, baseOffset);
+    if (end === undefined) return `${directory}/${name}`;
+    await finishSwap(context, names, { baseOffset, end });
+  }
+  for (const name of left) if (disk.exists(`${directory}/${name}`)) disk.remove(`${directory}/${name}`);
+  await disk.syncDirectory(directory);
+  return undefined;
+}
+
+async function finishSwap(
+  { disk, directory }: SegmentContext,
+  names: readonly string[],
+  { baseOffset, end }: { readonly baseOffset: number; readonly end: number },
+): Promise<void> {
+  const isReplaced = (name: string): boolean =>
+    ['.log', '.index', '.timeindex', '.txnindex'].some((suffix) => {
+      const base = segmentBaseOffset(name, suffix);
+      return base !== undefined && base >= baseOffset && base < end;
+    });
+  renameAll(disk, directory, names.filter(isReplaced), (name) => `${name}.deleted`);
+  await disk.syncDirectory(directory);
+  const swapped = ['.index', '.timeindex', '.txnindex', '.log'].map(
+    (suffix) => `${segmentName(baseOffset)}${suffix}.swap`,
+  );
+  renameAll(disk, directory, swapped, (name) => name.slice(0, -'.swap'.length));
+  await disk.syncDirectory(directory);
+}

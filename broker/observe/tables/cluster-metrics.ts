@@ -1,0 +1,97 @@
+// Metrics that only brokers of a cluster have. They are separate from broker-metrics.ts, so that a single broker does not load them.
+
+import type { MetricDefinition } from '../../../common/base/metrics.ts';
+import { counter, gauge } from '../../../common/base/metric-kinds.ts';
+
+/** Replication and the brokers of the cluster. */
+export const replicationMetrics: Readonly<
+  Record<
+    | 'atMinIsr'
+    | 'reassigning'
+    | 'isrShrinks'
+    | 'isrExpands'
+    | 'maxLag'
+    | 'activeBrokers'
+    | 'fencedBrokers'
+    | 'notPreferred',
+    MetricDefinition
+  >
+> = {
+  atMinIsr: gauge(
+    'kafka_server_replicamanager_atminisrpartitioncount',
+    'Partitions led here with exactly min.insync.replicas in-sync replicas.',
+  ),
+  reassigning: gauge(
+    'kafka_server_replicamanager_reassigningpartitions',
+    'Partitions led here that are moved to other brokers.',
+  ),
+  isrShrinks: counter(
+    'kafka_server_replicamanager_isrshrinks_total',
+    'Changes that removed a replica from the ISR of a partition led here.',
+  ),
+  isrExpands: counter(
+    'kafka_server_replicamanager_isrexpands_total',
+    'Changes that added a replica to the ISR of a partition led here.',
+  ),
+  maxLag: gauge(
+    'kafka_server_replicafetchermanager_maxlag',
+    'Largest number of committed records that a replica on this broker lacks.',
+    ['clientid'],
+  ),
+  activeBrokers: gauge(
+    'kafka_controller_kafkacontroller_activebrokercount',
+    'Registered brokers that are not fenced.',
+  ),
+  fencedBrokers: gauge(
+    'kafka_controller_kafkacontroller_fencedbrokercount',
+    'Registered brokers that are fenced, because they have stopped or do not respond.',
+  ),
+  notPreferred: gauge(
+    'kafka_controller_kafkacontroller_preferredreplicaimbalancecount',
+    'Partitions whose leader is not the preferred replica.',
+  ),
+};
+
+/** The metadata quorum, as this node sees it. */
+export const quorumMetrics: Readonly<
+  Record<
+    | 'state'
+    | 'leader'
+    | 'epoch'
+    | 'highWatermark'
+    | 'logEndOffset'
+    | 'voters'
+    | 'observers'
+    | 'sinceLastCommit',
+    MetricDefinition
+  >
+> = {
+  state: gauge(
+    'kafka_server_raftmetrics_current_state',
+    '1 for the current state: leader, follower, observer, prospective, candidate or unattached.',
+    ['current_state'],
+  ),
+  leader: gauge(
+    'kafka_server_raftmetrics_current_leader',
+    'Node that leads the metadata quorum; -1 if none is known.',
+  ),
+  epoch: gauge('kafka_server_raftmetrics_current_epoch', 'Epoch of the metadata quorum.'),
+  highWatermark: gauge(
+    'kafka_server_raftmetrics_high_watermark',
+    'Offset below which metadata is committed; -1 if it is unknown.',
+  ),
+  logEndOffset: gauge('kafka_server_raftmetrics_log_end_offset', 'End of the metadata log of this node.'),
+  voters: gauge('kafka_server_raftmetrics_number_of_voters', 'Voters of the metadata quorum.'),
+  observers: gauge(
+    'kafka_server_raftmetrics_number_of_observers',
+    'Nodes that copy the metadata without a vote. Only the leader has this metric.',
+  ),
+  sinceLastCommit: gauge(
+    'caudal_metadata_since_last_commit_seconds',
+    'Time since this node applied committed metadata. It also grows while nothing is changed.',
+  ),
+};
+
+export const clusterMetrics: readonly MetricDefinition[] = [replicationMetrics, quorumMetrics].flatMap(
+  (table) => Object.values(table),
+);

@@ -1,0 +1,80 @@
+// Envelope (key 58, KIP-590), version 0. A broker forwards the request of a client to the active controller, which executes it as if it
+// had come directly. The response contains the metadata offset of the change.
+
+import { assert } from '../../../../common/base/assert.ts';
+import type { MetadataView } from '../../../host/metadata/metadata-view.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  envelopeApi,
+  type EnvelopeRequest,
+  envelopeResponse,
+} from '../../../../common/protocol/generated/envelope.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import { Writer } from '../../../../common/protocol/writer.ts';
+import { Dispatcher } from '../../dispatch.ts';
+import { addressText } from '../../../../common/base/host-address.ts';
+import type { InFlightRequest } from '../../connection/in-flight-request.ts';
+import { metadataOffsetField } from '../../cluster/metadata-offset-tag.ts';
+import { principalIn } from '../../cluster/principal-bytes.ts';
+import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+/** An Envelope contains frames without their length. */
+const lengthBytes = 4;
+
+export interface EnvelopeDependencies {
+  /** The requests that may be forwarded. */
+  readonly routes: readonly AnyRoute[];
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly logger: Logger;
+}
+
+export function envelopeRoute({ routes, metadata, logger }: EnvelopeDependencies): AnyRoute {
+  const dispatcher = new Dispatcher(routes, logger);
+  return route(envelopeApi, {
+    overlaps: true,
+    handle: async (envelope, context) => {
+      const bytes = envelope.requestData;
+      const frame = { bytes, start: 0, end: bytes.length, chunk: undefined };
+      let request: InFlightRequest;
+      try {
+        request = dispatcher.decode(frame, clientOf(context, envelope), context.receivedAt);
+      } catch (error) {
+        if (!(error instanceof ProtocolError)) throw error;
+        return envelopeResponse({ errorCode: errorCode.INVALID_REQUEST });
+      }
+      const responseData = await execute(dispatcher, request);
+      const unknownTags = [metadataOffsetField(metadata.image().lastContainedOffset)];
+      return envelopeResponse({ responseData, unknownTags });
+    },
+    failure: (_request, code) => envelopeResponse({ errorCode: code }),
+  });
+}
+
+/** The connection between the client and the forwarding broker. Only the address and the principal of the client are known here. */
+const clientOf = (
+  { connection: { id, listenerName } }: RequestContext,
+  { clientHostAddress, requestPrincipal }: EnvelopeRequest,
+): ConnectionInfo => ({
+  id,
+  listenerName,
+  remoteAddress: addressText(clientHostAddress),
+  principal: principalIn(requestPrincipal),
+  clientSoftware: '',
+  setClientSoftware: () => undefined,
+});
+
+/** Returns the response with its header, as the client would get it. */
+async function execute(dispatcher: Dispatcher, request: InFlightRequest): Promise<Uint8Array> {
+  let answer: object | undefined;
+  try {
+    answer = await dispatcher.handle(request);
+  } catch (error) {
+    answer = dispatcher.fail(request, error);
+  }
+  assert(answer !== undefined, 'each request of an administrator has a response');
+  const writer = new Writer();
+  dispatcher.encode(writer, request, answer);
+  return writer.toBytes().subarray(lengthBytes);
+}

@@ -1,0 +1,110 @@
+// The common part of AlterConfigs and IncrementalAlterConfigs. All resources of a request are one command for the controller. The
+// response has an error code and message per resource, in the order of the request.
+
+import { brokerConfigDefinition } from '../../../core/config/config-tables.ts';
+import { configResourceType } from '../../../core/metadata/configs.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { errorCode as errorCodes } from '../../../../common/protocol/error-codes.ts';
+import type { Api } from '../../../../common/protocol/schema.ts';
+import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
+import { route, type AnyRoute } from '../../route.ts';
+
+interface Resource {
+  readonly resourceType: number;
+  readonly resourceName: string;
+}
+
+export interface AlterationRequest<Config> {
+  readonly resources: readonly (Resource & { readonly configs: readonly Config[] })[];
+  readonly validateOnly: boolean;
+}
+
+/** The index is the code of IncrementalAlterConfigs. */
+export const operations = ['set', 'delete', 'append', 'subtract'] as const;
+
+interface Change {
+  readonly name: string;
+  /** Undefined if the protocol does not define the operation code of the request. */
+  readonly operation: (typeof operations)[number] | undefined;
+  readonly value: string | null;
+}
+
+interface ResourceAnswer {
+  errorCode: number;
+  errorMessage: string | null;
+  resourceType: number;
+  resourceName: string;
+}
+
+export interface AlterationResponse {
+  throttleTimeMs: number;
+  responses: ResourceAnswer[];
+}
+
+export interface AlterationOptions<Config> {
+  /** True: configurations that the request does not name return to their defaults. */
+  readonly replace: boolean;
+  readonly changeOf: (config: Config) => Change;
+}
+
+export function configAlterationRoute<Config, Request extends AlterationRequest<Config>>(
+  api: Api<Request, AlterationResponse>,
+  { controller, logger }: Pick<AdminDependencies, 'controller' | 'logger'>,
+  { replace, changeOf }: AlterationOptions<Config>,
+): AnyRoute {
+  return route(api, {
+    handle(request) {
+      const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
+        resource: { type: resourceType, name: resourceName },
+        changes: configs.map((config) => changeOf(config)),
+      }));
+      const { validateOnly } = request;
+      const work = controller
+        .propose('alterConfigs', { resources, replace, validateOnly })
+        .then((results) => {
+          for (const [at, { resource, changes }] of resources.entries())
+            if (
+              !validateOnly &&
+              resource.type === configResourceType.broker &&
+              results[at]?.errorCode === errorCodes.NONE
+            )
+              warnOfUnknownNames(logger, changes);
+          return responseOf(
+            results.map(({ resource, errorCode, errorMessage }) => ({
+              errorCode,
+              errorMessage,
+              resourceType: resource.type,
+              resourceName: resource.name,
+            })),
+          );
+        });
+      return orRefusal(work, (code, message) => refused(request, code, message));
+    },
+    failure: (request, code) => refused(request, code, null),
+  });
+}
+
+/** The client gets no error for a misspelled name, so the log must show it. */
+function warnOfUnknownNames(logger: Logger, changes: readonly Change[]): void {
+  const names = changes
+    .filter(({ name, operation }) => operation === 'set' && brokerConfigDefinition(name) === undefined)
+    .map(({ name }) => name.slice(0, 255));
+  if (names.length > 0)
+    logger.warn('unknown broker configurations are stored, but have no effect', { names });
+}
+
+const responseOf = (responses: ResourceAnswer[]): AlterationResponse => ({ throttleTimeMs: 0, responses });
+
+const refused = (
+  { resources }: { readonly resources: readonly Resource[] },
+  errorCode: number,
+  errorMessage: string | null,
+): AlterationResponse =>
+  responseOf(
+    resources.map(({ resourceType, resourceName }) => ({
+      errorCode,
+      errorMessage,
+      resourceType,
+      resourceName,
+    })),
+  );

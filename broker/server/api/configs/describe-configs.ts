@@ -1,0 +1,188 @@
+// DescribeConfigs (key 32), versions 1-4. Returns the effective configurations of a topic, group or broker, each with its source.
+//
+// - A broker resource with an empty name returns only the dynamic configurations of all brokers.
+// - Without configuration keys, or with an empty list, all configurations are returned. Unknown keys are ignored.
+// - Sensitive values are null. The value of an unknown name counts as sensitive.
+// - A broker logger resource returns the log level (broker-loggers.ts).
+//
+// Changes by version: v1 sources and synonyms · v3 types and documentation · v4 flexible
+
+import {
+  brokerConfigEntries,
+  configSource,
+  groupConfigEntries,
+  topicConfigEntries,
+  type BrokerConfigLayers,
+  type ConfigEntry,
+} from '../../../core/config/effective-config.ts';
+import { configTypeCode, meaningOf } from '../../../core/config/config-definition.ts';
+import { brokerConfigDefinition } from '../../../core/config/config-tables.ts';
+import { allBrokers, groupOverridesOf, topicOverridesOf } from '../../../core/config/config-layers.ts';
+import { configResourceType } from '../../../core/metadata/configs.ts';
+import { topicNameProblem } from '../../../core/metadata/topic-name.ts';
+import { errorCode, type ErrorName } from '../../../../common/protocol/error-codes.ts';
+import {
+  describeConfigsApi,
+  describeConfigsResponse,
+  describeConfigsResponseConfig,
+  describeConfigsResponseResult,
+  describeConfigsResponseSynonym,
+  type DescribeConfigsRequest,
+  type DescribeConfigsRequestResource,
+  type DescribeConfigsResponse,
+  type DescribeConfigsResponseConfig,
+  type DescribeConfigsResponseResult,
+} from '../../../../common/protocol/generated/describe-configs.ts';
+import type { AdminDependencies } from '../admin-dependencies.ts';
+import { describeLoggers } from './broker-loggers.ts';
+import { route, type AnyRoute } from '../../route.ts';
+
+type Dependencies = Pick<AdminDependencies, 'metadata' | 'configs' | 'brokerId' | 'logger'>;
+
+export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
+  return route(describeConfigsApi, {
+    handle: (request) =>
+      describeConfigsResponse({
+        results: request.resources.map((resource) => resultOf(dependencies, request, resource)),
+      }),
+    failure(request, code): DescribeConfigsResponse {
+      const results = request.resources.map(({ resourceType, resourceName }) =>
+        describeConfigsResponseResult({ errorCode: code, errorMessage: null, resourceType, resourceName }),
+      );
+      return describeConfigsResponse({ results });
+    },
+  });
+}
+
+interface ResourceError {
+  readonly code: ErrorName;
+  readonly message: string | null;
+}
+
+function resultOf(
+  dependencies: Dependencies,
+  request: DescribeConfigsRequest,
+  resource: DescribeConfigsRequestResource,
+): DescribeConfigsResponseResult {
+  const { resourceType, resourceName, configurationKeys } = resource;
+  const found = configsOf(dependencies, request, resource);
+  if ('code' in found) {
+    return describeConfigsResponseResult({
+      errorCode: errorCode[found.code],
+      errorMessage: found.message,
+      resourceType,
+      resourceName,
+    });
+  }
+  const keys =
+    configurationKeys === null || configurationKeys.length === 0 ? undefined : new Set(configurationKeys);
+  return describeConfigsResponseResult({
+    errorMessage: null,
+    resourceType,
+    resourceName,
+    configs: found.filter(({ name }) => keys === undefined || keys.has(name)),
+  });
+}
+
+function configsOf(
+  dependencies: Dependencies,
+  request: DescribeConfigsRequest,
+  resource: DescribeConfigsRequestResource,
+): readonly DescribeConfigsResponseConfig[] | ResourceError {
+  const { resourceType, resourceName } = resource;
+  if (resourceType === configResourceType.brokerLogger) return describeLoggers(dependencies, resourceName);
+  const entries = entriesOf(dependencies, resource);
+  if ('code' in entries) return entries;
+  const known = entries.map((entry) => configOf(entry, request));
+  if (resourceType !== configResourceType.broker) return known;
+  const { broker, cluster } = dependencies.configs.layers(dependencies.metadata.image());
+  return [
+    ...known,
+    ...unknownConfigs({ broker: resourceName === allBrokers ? new Map() : broker, cluster }, request),
+  ];
+}
+
+function unknownConfigs(
+  { broker, cluster }: Omit<BrokerConfigLayers, 'static'>,
+  { includeSynonyms }: DescribeConfigsRequest,
+): DescribeConfigsResponseConfig[] {
+  const names = [...new Set([...broker.keys(), ...cluster.keys()])];
+  return names
+    .filter((name) => brokerConfigDefinition(name) === undefined)
+    .map((name) => {
+      const sources = [
+        ...(broker.has(name) ? [configSource.dynamicBroker] : []),
+        ...(cluster.has(name) ? [configSource.dynamicDefaultBroker] : []),
+      ];
+      return describeConfigsResponseConfig({
+        name,
+        value: null,
+        readOnly: true,
+        configSource: sources[0]!,
+        isSensitive: true,
+        synonyms: includeSynonyms ? sources.map((source) => ({ name, value: null, source })) : [],
+        documentation: null,
+      });
+    });
+}
+
+function entriesOf(
+  { metadata, configs, brokerId }: Dependencies,
+  { resourceType, resourceName }: DescribeConfigsRequestResource,
+): readonly ConfigEntry[] | ResourceError {
+  const image = metadata.image();
+  const layers = configs.layers(image);
+  if (resourceType === configResourceType.topic) {
+    const problem = topicNameProblem(resourceName);
+    if (problem !== undefined) return { code: 'INVALID_TOPIC_EXCEPTION', message: problem };
+    if (!image.topics.byName.has(resourceName)) return { code: 'UNKNOWN_TOPIC_OR_PARTITION', message: null };
+    return topicConfigEntries(topicOverridesOf(image, resourceName), layers);
+  }
+  if (resourceType === configResourceType.broker) {
+    if (resourceName === allBrokers) return dynamicConfigsOfAllBrokers(layers);
+    if (!/^\d+$/.test(resourceName)) {
+      const message = `Broker id must be an integer, but it is: ${resourceName}`;
+      return { code: 'INVALID_REQUEST', message };
+    }
+    if (Number(resourceName) === brokerId) return brokerConfigEntries(layers);
+    const message = `Unexpected broker id, expected ${brokerId} or empty string, but received ${resourceName}`;
+    return { code: 'INVALID_REQUEST', message };
+  }
+  if (resourceType === configResourceType.group) {
+    if (resourceName === '') return { code: 'INVALID_REQUEST', message: 'The group name must not be empty.' };
+    return groupConfigEntries(groupOverridesOf(image, resourceName), layers);
+  }
+  return {
+    code: 'INVALID_REQUEST',
+    message: `Configurations of resource type ${resourceType} are not served.`,
+  };
+}
+
+function dynamicConfigsOfAllBrokers(layers: BrokerConfigLayers): readonly ConfigEntry[] {
+  const only = {
+    broker: new Map<string, string>(),
+    cluster: layers.cluster,
+    static: new Map<string, string>(),
+  };
+  return brokerConfigEntries(only)
+    .filter((entry) => layers.cluster.has(entry.name))
+    .map((entry) => ({
+      ...entry,
+      synonyms: entry.synonyms.filter((synonym) => synonym.source === configSource.dynamicDefaultBroker),
+    }));
+}
+
+function configOf(entry: ConfigEntry, request: DescribeConfigsRequest): DescribeConfigsResponseConfig {
+  return describeConfigsResponseConfig({
+    name: entry.name,
+    value: entry.value,
+    readOnly: entry.readOnly,
+    configSource: entry.source,
+    isSensitive: entry.sensitive,
+    synonyms: request.includeSynonyms
+      ? entry.synonyms.map((synonym) => describeConfigsResponseSynonym(synonym))
+      : [],
+    configType: configTypeCode[entry.definition.type],
+    documentation: request.includeDocumentation ? meaningOf(entry.definition) : null,
+  });
+}

@@ -1,0 +1,143 @@
+// The fetch sessions of a broker (`fetch-session.ts`).
+//
+// A session belongs to the client, not to the connection. Its epoch counts the requests. A request with a wrong epoch is rejected,
+// and the client starts a new session. The number of sessions is limited: a new session evicts the one that was idle longest, if
+// that one was idle for at least `evictIdleMs`. A follower always gets a session, because it may fetch thousands of partitions.
+
+import type { MonotonicMs } from '../../../../common/base/brand.ts';
+import { topicNameLengthMax } from '../../../core/metadata/topic-name.ts';
+import type { FetchRequest } from '../../../../common/protocol/generated/fetch.ts';
+import { FetchSession, type FetchSessionOwner } from './fetch-session.ts';
+import { WatchedPartition } from './watched-partition.ts';
+
+export type SessionFault = 'session-not-found' | 'invalid-epoch' | 'topic-id-error';
+
+export interface FetchPlan {
+  readonly session: FetchSession | undefined;
+  /** The partitions to read. */
+  readonly watched: readonly WatchedPartition[];
+  /** True if the response omits partitions without news. */
+  readonly incremental: boolean;
+}
+
+export interface FetchSessionLimits {
+  readonly sessionsMax: number;
+  /** Total over all sessions. */
+  readonly partitionsMax: number;
+  /** A session that was idle for this long may be evicted for a new one. */
+  readonly evictIdleMs: number;
+}
+
+const finalEpoch = -1;
+const initialEpoch = 0;
+export const noSession = 0;
+
+const withoutSession = ({ topics }: FetchRequest): FetchPlan => ({
+  session: undefined,
+  watched: topics.flatMap((topic) => topic.partitions.map((one) => new WatchedPartition(topic, one))),
+  incremental: false,
+});
+
+/** A session keeps the names, and its limit counts only partitions. So it takes no name that is longer than that of a topic. */
+const hasLongName = ({ topics }: FetchRequest): boolean =>
+  topics.some(({ topic }) => topic.length > topicNameLengthMax);
+
+export class FetchSessionCache {
+  readonly #limits: FetchSessionLimits;
+  readonly #nextId: () => number;
+  /** In order of last use, oldest first. */
+  readonly #sessions = new Map<number, FetchSession>();
+  #partitions = 0;
+
+  /** `random` returns 32 random bits. */
+  constructor(limits: FetchSessionLimits, random: () => number) {
+    this.#limits = limits;
+    this.#nextId = () => {
+      for (;;) {
+        const id = (random() & 0x7fffffff) >>> 0;
+        if (id !== noSession && !this.#sessions.has(id)) return id;
+      }
+    };
+  }
+
+  get size(): number {
+    return this.#sessions.size;
+  }
+
+  get partitions(): number {
+    return this.#partitions;
+  }
+
+  /** Returns the partitions that this request reads, and updates the session. Other principals cannot use or end a session. */
+  plan(
+    request: FetchRequest,
+    owner: FetchSessionOwner,
+    now: MonotonicMs,
+    rightsVersion?: number,
+  ): FetchPlan | SessionFault {
+    const { sessionId, sessionEpoch } = request;
+    const found = this.#sessions.get(sessionId);
+    const session = found?.owner.principal === owner.principal ? found : undefined;
+    if (sessionEpoch === finalEpoch || sessionEpoch === initialEpoch) {
+      if (session !== undefined) this.drop(sessionId);
+      const plan = sessionEpoch === finalEpoch ? withoutSession(request) : this.#open(request, owner, now);
+      plan.session?.onRights(rightsVersion);
+      return plan;
+    }
+    if (session === undefined || session.owner.follower !== owner.follower) return 'session-not-found';
+    if (session.owner.usesTopicIds !== owner.usesTopicIds) return 'topic-id-error';
+    if (session.epoch !== sessionEpoch) return 'invalid-epoch';
+    session.onRights(rightsVersion);
+    const watched = this.#use(session, request, now);
+    // Partitions that are added later count too. A session that exceeds the limit is dropped.
+    if (
+      (this.#partitions > this.#limits.partitionsMax && owner.follower === undefined) ||
+      hasLongName(request)
+    ) {
+      this.drop(sessionId);
+      return 'session-not-found';
+    }
+    return { session, watched, incremental: true };
+  }
+
+  #open(request: FetchRequest, owner: FetchSessionOwner, now: MonotonicMs): FetchPlan {
+    const count = request.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    const hasRoom =
+      count > 0 && !hasLongName(request) && (this.#makeRoom(count, now) || owner.follower !== undefined);
+    if (!hasRoom) return withoutSession(request);
+    const session = new FetchSession(this.#nextId(), owner);
+    // A new session has nothing to forget.
+    const watched = this.#use(session, { ...request, forgottenTopicsData: [] }, now);
+    return { session, watched, incremental: false };
+  }
+
+  #use(session: FetchSession, request: FetchRequest, now: MonotonicMs): readonly WatchedPartition[] {
+    this.#sessions.delete(session.id);
+    this.#sessions.set(session.id, session);
+    const before = session.size;
+    const watched = session.onRequest(request, now);
+    this.#partitions += session.size - before;
+    return watched;
+  }
+
+  /** Returns false if the cache is full. The client then names all partitions in each request. */
+  #makeRoom(partitions: number, now: MonotonicMs): boolean {
+    const fits = (): boolean =>
+      this.#sessions.size < this.#limits.sessionsMax &&
+      this.#partitions + partitions <= this.#limits.partitionsMax;
+    for (const session of this.#sessions.values()) {
+      if (fits()) return true;
+      if (now - session.lastUsed < this.#limits.evictIdleMs) return false;
+      this.drop(session.id);
+    }
+    return fits();
+  }
+
+  drop(id: number): void {
+    const session = this.#sessions.get(id);
+    if (session === undefined) return;
+    this.#sessions.delete(id);
+    this.#partitions -= session.size;
+    session.close();
+  }
+}

@@ -1,0 +1,385 @@
+// Fetch (key 1), versions 4-18. Requests name topics up to version 12, and use topic ids from version 13 on. Sessions exist from
+// version 7 on (`fetch-session.ts`).
+//
+// - The response has whole batches, from the one that contains the fetch offset on. The first batch is returned even if it is
+//   larger than the limits (KIP-74). Otherwise all records together stay within `maxBytes`.
+// - The response waits up to `maxWaitMs` for `minBytes`, which is limited to `maxBytes`. An error in any partition is returned at
+//   once.
+// - A fetch offset below the log start offset or above the log end offset gets OFFSET_OUT_OF_RANGE, with -1 for all offsets, so
+//   that clients call ListOffsets.
+// - A consumer that gives its rack is sent to an in-sync replica there (version 11). Followers serve consumers up to the high watermark
+//   that they know.
+// - A follower reads all written records. The leader counts the records below its fetch offset as replicated. So it must send its
+//   current broker epoch (version 15). Otherwise all partitions have an error: a forged replica id must not change the state of a
+//   partition.
+// - A consumer needs the right Read on each topic, at each request of a session. A follower needs ClusterAction.
+
+import { assert } from '../../../../common/base/assert.ts';
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import {
+  DelayedFetch,
+  type FetchDependencies,
+  type FetchFault,
+  type FetchResult,
+  type ReadablePartition,
+  releaseAll,
+  unreadResult,
+} from '../../../host/replication/read/delayed-fetch.ts';
+import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic, NotServed, ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import type { ReplicationThrottle } from '../../../host/replication/replication-throttle.ts';
+import { nothingRead } from '../../../log/read/log-reader.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type FetchRequest,
+  type FetchResponse,
+  type FetchResponsePartition,
+  type FetchResponseResponse,
+  fetchApi,
+  fetchResponse,
+} from '../../../../common/protocol/generated/fetch.ts';
+import {
+  type FetchPlan,
+  type FetchSessionCache,
+  noSession,
+  type SessionFault,
+} from './fetch-session-cache.ts';
+import type { FetchSession } from './fetch-session.ts';
+import type { RequestContext } from '../../request-context.ts';
+import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
+import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
+import { type Answer, type AnyRoute, route } from '../../route.ts';
+
+export interface FetchHandlerDependencies extends FetchDependencies {
+  readonly replicas: ReplicaManager;
+  readonly sessions: FetchSessionCache;
+  /** Maximum of record bytes in one response, whatever the request allows (`fetch.max.bytes`). */
+  readonly maxBytes: () => number;
+  readonly observer: FetchObserver;
+}
+
+/** Gets each partition of a response, for metrics. `topic` is undefined for an unknown topic. */
+export interface FetchObserver {
+  onFetched(topic: string, bytes: number): void;
+  onFetchFailed(topic: string | undefined, errorCode: number): void;
+}
+
+const codeOf: Record<FetchFault, ErrorCode> = {
+  'offset-out-of-range': errorCode.OFFSET_OUT_OF_RANGE,
+  'fenced-leader-epoch': errorCode.FENCED_LEADER_EPOCH,
+  'unknown-leader-epoch': errorCode.UNKNOWN_LEADER_EPOCH,
+  'not-leader': errorCode.NOT_LEADER_OR_FOLLOWER,
+  storage: errorCode.KAFKA_STORAGE_ERROR,
+};
+
+const sessionCodeOf: Record<SessionFault, ErrorCode> = {
+  'session-not-found': errorCode.FETCH_SESSION_ID_NOT_FOUND,
+  'invalid-epoch': errorCode.INVALID_FETCH_SESSION_EPOCH,
+  'topic-id-error': errorCode.FETCH_SESSION_TOPIC_ID_ERROR,
+};
+
+const topicIdVersion = 13;
+const currentLeaderVersion = 16;
+/** From this version on, consumers may read from followers. */
+const nearestReplicaVersion = 11;
+const failedOutcome = (code: ErrorCode): Outcome => ({
+  code,
+  result: {
+    fault: undefined,
+    highWatermark: -1,
+    lastStableOffset: -1,
+    logStartOffset: -1,
+    divergingEpoch: undefined,
+    read: nothingRead,
+    aborted: [],
+  },
+});
+
+interface Outcome {
+  readonly code: ErrorCode;
+  readonly result: FetchResult;
+  /** The consumer should fetch from this in-sync replica in its rack. */
+  readonly nearest?: BrokerId;
+}
+
+/** The partitions of a response, in order. A partition has no outcome until it was read. */
+type Outcomes = Map<WatchedPartition, Outcome | undefined>;
+
+class FetchHandler {
+  readonly #dependencies: FetchHandlerDependencies;
+
+  constructor(dependencies: FetchHandlerDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  handle(request: FetchRequest, context: RequestContext): Answer<FetchResponse> {
+    const usesTopicIds = context.apiVersion >= topicIdVersion;
+    const { sessions, clock, replicas } = this.#dependencies;
+    const follower = followerOf(request);
+    const isBroker = follower !== undefined && replicas.brokers.has(follower.id);
+    const { access } = context;
+    const owner = {
+      usesTopicIds,
+      follower: isBroker ? follower.id : undefined,
+      principal: access?.principal,
+    };
+    const plan = sessions.plan(request, owner, clock.monotonic(), access?.version);
+    if (typeof plan === 'string') return fetchResponse({ errorCode: sessionCodeOf[plan] });
+    const { session } = plan;
+    const epoch = session?.epoch;
+    const outcomes: Outcomes = new Map();
+    const targets: readonly WatchedTarget[] =
+      follower === undefined
+        ? this.#forConsumer(plan, request, context, outcomes)
+        : this.#forFollower(plan, usesTopicIds, follower, outcomes);
+    const heldMs =
+      follower === undefined ? Infinity : holdThrottled(follower, targets, replicas.leaderThrottle);
+    const fetch = new DelayedFetch(
+      targets,
+      {
+        minBytes: request.minBytes,
+        maxBytes: Math.max(0, Math.min(request.maxBytes, this.#dependencies.maxBytes())),
+        maxWaitMs: outcomes.size > targets.length ? 0 : Math.min(request.maxWaitMs, heldMs),
+        reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
+      },
+      this.#dependencies,
+      session?.hasIdle === true ? session : undefined,
+    );
+    const finish = (results: FetchResult[]): FetchResponse => {
+      context.afterSend(() => releaseAll(results));
+      fetch.targets.forEach(({ watched, partition }, index) => {
+        const result = results[index]!;
+        if (follower !== undefined)
+          replicas.leaderThrottle?.onCopied(partition.stored.log, follower.id, result.read.bytes);
+        outcomes.set(watched, {
+          code: result.fault === undefined ? errorCode.NONE : codeOf[result.fault],
+          result,
+        });
+      });
+      const response = this.#respond(plan, outcomes, { request, usesTopicIds, context });
+      // After a later request of the session, the positions in the targets are outdated.
+      if (session !== undefined && session.epoch === epoch) prepareNext(session, fetch.targets, results);
+      return response;
+    };
+    const results = fetch.run();
+    if (!(results instanceof Promise)) return finish(results);
+    context.onClose(() => {
+      fetch.cancel();
+      // A reader that misses a response must start a new session.
+      if (session !== undefined) sessions.drop(session.id);
+    });
+    return results.then(finish);
+  }
+
+  /** Returns the partitions that the follower may copy, in the order of the plan. The others go to `outcomes`. */
+  #forFollower(
+    plan: FetchPlan,
+    usesTopicIds: boolean,
+    follower: FetchingFollower,
+    outcomes: Outcomes,
+  ): WatchedTarget[] {
+    const { replicas } = this.#dependencies;
+    const find = (topic: HostedTopic | undefined, partition: number): PartitionLeader | NotServed =>
+      replicas.leaderOf(topic, partition);
+    const targets = this.#targets(plan, { usesTopicIds }, outcomes, find);
+    return targets.filter((target) => reportFollower(follower, target, outcomes));
+  }
+
+  /** Returns the partitions that the consumer may read here, in the order of the plan. The others go to `outcomes`. */
+  #forConsumer(
+    plan: FetchPlan,
+    { rackId }: FetchRequest,
+    { apiVersion, access }: RequestContext,
+    outcomes: Outcomes,
+  ): WatchedTarget[] {
+    const { replicas } = this.#dependencies;
+    const reader = { usesTopicIds: apiVersion >= topicIdVersion, access };
+    const targets = this.#targets(plan, reader, outcomes, (topic, partition) =>
+      apiVersion < nearestReplicaVersion
+        ? replicas.leaderOf(topic, partition)
+        : replicas.readableOf(topic, partition),
+    );
+    return rackId === '' ? targets : targets.filter((target) => !sendToNearest(rackId, target, outcomes));
+  }
+
+  #targets<Partition extends ReadablePartition>(
+    plan: FetchPlan,
+    { usesTopicIds, access }: { readonly usesTopicIds: boolean } & Pick<RequestContext, 'access'>,
+    outcomes: Outcomes,
+    find: (topic: HostedTopic | undefined, partition: number) => Partition | NotServed,
+  ): WatchedTarget<Partition>[] {
+    const { replicas } = this.#dependencies;
+    const targets: WatchedTarget<Partition>[] = [];
+    for (const watched of plan.watched) {
+      const topic = usesTopicIds ? replicas.topicById(watched.topicId) : replicas.topicByName(watched.topic);
+      const name = usesTopicIds ? topic?.name : watched.topic;
+      if (name !== undefined && access?.check('Read', 'Topic', name) === false) {
+        outcomes.set(watched, failedOutcome(errorCode.TOPIC_AUTHORIZATION_FAILED));
+        continue;
+      }
+      const partition = find(topic, watched.partition);
+      if (!('errorCode' in partition)) {
+        targets.push(watched.targetOn(partition));
+        outcomes.set(watched, undefined);
+      } else if (topic === undefined && usesTopicIds)
+        outcomes.set(watched, failedOutcome(errorCode.UNKNOWN_TOPIC_ID));
+      else outcomes.set(watched, failedOutcome(partition.errorCode));
+    }
+    return targets;
+  }
+
+  #respond(
+    plan: FetchPlan,
+    outcomes: Outcomes,
+    how: { readonly request: FetchRequest; readonly usesTopicIds: boolean; readonly context: RequestContext },
+  ): FetchResponse {
+    const { observer, replicas } = this.#dependencies;
+    const topics = new Map<string, FetchResponseResponse>();
+    const leaders = new CurrentLeaders(replicas.brokers, how.context.connection.listenerName);
+    for (const [watched, outcome] of outcomes) {
+      assert(outcome !== undefined, 'a partition of a fetch was not read');
+      const hasChanged = watched.tell(outcome.result);
+      const news = hasChanged || outcome.code !== errorCode.NONE || outcome.nearest !== undefined;
+      if (plan.incremental && !news) continue;
+      const key = how.usesTopicIds ? watched.topicId : watched.topic;
+      let topic = topics.get(key);
+      if (topic === undefined) {
+        topic = { topic: watched.topic, topicId: watched.topicId, partitions: [] };
+        topics.set(key, topic);
+      }
+      const known = how.usesTopicIds
+        ? replicas.topicById(watched.topicId)
+        : replicas.topicByName(watched.topic);
+      const answer = partitionAnswer(watched.partition, outcome, committedOnly(how.request));
+      if (how.context.apiVersion >= currentLeaderVersion)
+        answer.currentLeader = { ...leaders.forError(outcome.code, known, watched.partition) };
+      topic.partitions.push(answer);
+      if (outcome.code !== errorCode.NONE) observer.onFetchFailed(known?.name, outcome.code);
+      else if (known !== undefined) observer.onFetched(known.name, outcome.result.read.bytes);
+    }
+    return {
+      throttleTimeMs: 0,
+      errorCode: errorCode.NONE,
+      sessionId: plan.session?.id ?? noSession,
+      responses: [...topics.values()],
+      nodeEndpoints: leaders.endpoints,
+    };
+  }
+}
+
+/** Stands for the broker epoch that requests before version 15 do not have. It matches no broker. */
+const missingEpoch = -2;
+
+/** Broker id and epoch in the request of a follower. */
+interface FetchingFollower {
+  readonly id: BrokerId;
+  readonly epoch: number;
+}
+
+export function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower | undefined {
+  if (replicaId >= 0) return { id: replicaId as BrokerId, epoch: missingEpoch };
+  return replicaState.replicaId < 0
+    ? undefined
+    : { id: replicaState.replicaId as BrokerId, epoch: replicaState.replicaEpoch };
+}
+
+/** Reports the fetch offset to the leader. Returns false if the sender must not copy the partition. */
+function reportFollower(
+  { id, epoch }: FetchingFollower,
+  target: WatchedTarget<PartitionLeader>,
+  outcomes: Outcomes,
+): boolean {
+  const error = target.partition.followerError(id, epoch);
+  if (error === undefined) target.partition.onFollowerFetch(id, epoch, target);
+  else outcomes.set(target.watched, failedOutcome(error));
+  return error === undefined;
+}
+
+/** Marks throttled partitions, which get no records now. Returns the time until the first of them may continue. */
+function holdThrottled(
+  { id }: FetchingFollower,
+  targets: readonly WatchedTarget[],
+  throttle: ReplicationThrottle | undefined,
+): number {
+  let shortestMs = Infinity;
+  if (throttle === undefined) return shortestMs;
+  for (const target of targets) {
+    const waitMs = throttle.waitMs(target.partition.stored.log, id);
+    if (waitMs === 0) continue;
+    target.isHeld = true;
+    shortestMs = Math.min(shortestMs, waitMs);
+  }
+  return shortestMs;
+}
+
+/** Returns true if the consumer is sent to an in-sync replica in its rack (KIP-392). */
+function sendToNearest(
+  rack: string,
+  { watched, partition, fetchOffset }: WatchedTarget,
+  outcomes: Outcomes,
+): boolean {
+  const nearest = partition instanceof PartitionLeader ? partition.replicaIn(rack, fetchOffset) : undefined;
+  if (nearest === undefined) return false;
+  outcomes.set(watched, { code: errorCode.NONE, result: unreadResult(partition), nearest });
+  return true;
+}
+
+/** Tells the session which partitions its next fetch reads last, and which it may skip. */
+function prepareNext(
+  session: FetchSession,
+  targets: readonly WatchedTarget[],
+  results: readonly FetchResult[],
+): void {
+  targets.forEach((target, index) => {
+    const { read, fault, divergingEpoch } = results[index]!;
+    if (read.bytes > 0) session.onServed(target.watched);
+    else if (fault === undefined && divergingEpoch === undefined) session.onNothingRead(target);
+  });
+}
+
+const committedOnly = ({ isolationLevel }: FetchRequest): boolean => isolationLevel === 1;
+
+function partitionAnswer(
+  partition: number,
+  { code, result, nearest }: Outcome,
+  isCommittedOnly: boolean,
+): FetchResponsePartition {
+  return {
+    partitionIndex: partition,
+    errorCode: code,
+    highWatermark: result.highWatermark,
+    lastStableOffset: result.lastStableOffset,
+    logStartOffset: result.logStartOffset,
+    abortedTransactions: isCommittedOnly
+      ? result.aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
+      : null,
+    preferredReadReplica: nearest ?? -1,
+    records: [...result.read.parts],
+    divergingEpoch: result.divergingEpoch ?? { epoch: -1, endOffset: -1 },
+    currentLeader: { ...unknownLeader },
+    snapshotId: { endOffset: -1, epoch: -1 },
+  };
+}
+
+const failure = (request: FetchRequest, code: number, { apiVersion }: RequestContext): FetchResponse =>
+  apiVersion >= 7 ? fetchResponse({ errorCode: code }) : failedPartitions(request, code);
+
+export function failedPartitions(request: FetchRequest, code: number): FetchResponse {
+  return fetchResponse({
+    responses: request.topics.map((topic) => ({
+      topic: topic.topic,
+      topicId: topic.topicId,
+      partitions: topic.partitions.map((partition) =>
+        partitionAnswer(partition.partition, failedOutcome(code as ErrorCode), false),
+      ),
+    })),
+  });
+}
+
+export function fetchRoute(dependencies: FetchHandlerDependencies): AnyRoute {
+  const handler = new FetchHandler(dependencies);
+  return route(fetchApi, {
+    handle: (request, context) => handler.handle(request, context),
+    failure,
+  });
+}

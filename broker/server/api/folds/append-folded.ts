@@ -1,0 +1,102 @@
+// AppendFolded (key 1022), version 0. The leader of a closed partition passes a batch to the leader of its target. There it takes the way
+// of a Produce request in the version of the client, with these differences:
+//
+// - The batch gets the producer id of its lane, and a new checksum.
+// - The coordinator of its transaction is asked with the real producer id. It adds the target, also for an old client.
+
+import type { PartitionVerifier } from '../../../host/coordinator/partition-verifier.ts';
+import type { Folds } from '../../../host/fold/folds.ts';
+import { fitsIntoLane, inLane, laneVerifier } from '../../../host/fold/lane-batches.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  appendFoldedApi,
+  type AppendFoldedRequest,
+  type AppendFoldedResponse,
+  appendFoldedResponse,
+} from '../../../../common/protocol/generated/append-folded.ts';
+import type { ProduceRequest, ProduceResponse } from '../../../../common/protocol/generated/produce.ts';
+import type { RequestContext } from '../../request-context.ts';
+import type { FoldedBatch } from '../produce/produce-preparation.ts';
+import { type Answer, type AnyRoute, route } from '../../route.ts';
+
+export interface AppendFoldedDependencies {
+  readonly replicas: ReplicaManager;
+  readonly folds: Folds;
+  readonly crc32c: Crc32c;
+  readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
+}
+
+export type ProduceFolded = (
+  request: ProduceRequest,
+  context: RequestContext,
+  folded: FoldedBatch,
+) => Answer<ProduceResponse>;
+
+export type AppendToTarget = (
+  request: AppendFoldedRequest,
+  context: RequestContext,
+) => Promise<AppendFoldedResponse>;
+
+/** It has no `access`: the leader of the source has checked the rights of the client. */
+const asProduce = (context: RequestContext, apiVersion: number): RequestContext => ({
+  apiKey: context.apiKey,
+  apiVersion,
+  correlationId: context.correlationId,
+  clientId: context.clientId,
+  connection: context.connection,
+  receivedAt: context.receivedAt,
+  chunk: undefined,
+  afterSend: (callback) => context.afterSend(callback),
+  isClosed: () => context.isClosed(),
+  closeConnection: (reason) => context.closeConnection(reason),
+  onClose: (callback) => context.onClose(callback),
+});
+
+/** Hands the batch to `produce` before it returns, so batches keep their order. */
+export async function appendFolded(
+  { replicas, folds, crc32c, partitionVerifier }: AppendFoldedDependencies,
+  produce: ProduceFolded,
+  received: AppendFoldedRequest,
+  context: RequestContext,
+): Promise<AppendFoldedResponse> {
+  const { topicId, transactionalId, acks, timeoutMs, batch } = received;
+  const topic = replicas.topicById(topicId);
+  if (topic === undefined) return appendFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
+  if (acks === 0) return appendFoldedResponse({ errorCode: errorCode.INVALID_REQUIRED_ACKS });
+  if (!fitsIntoLane(batch)) {
+    const errorMessage = 'a closed partition takes no batches of this producer id';
+    return appendFoldedResponse({ errorCode: errorCode.INVALID_RECORD, errorMessage });
+  }
+  const request = {
+    ...received,
+    batch: inLane(received, crc32c),
+    handover: new Uint8Array(received.handover),
+  };
+  const partitionData = [{ index: request.target, records: request.batch }];
+  const response = await produce(
+    { transactionalId, acks, timeoutMs, topicData: [{ name: topic.name, topicId, partitionData }] },
+    asProduce(context, request.produceVersion),
+    {
+      mustWait: folds.work?.target.mustWait(request) ?? true,
+      untilReady: async () => (await folds.loaded()).target.untilReady(request),
+      admit: () => folds.work!.target.admit(request),
+      verifier: laneVerifier(partitionVerifier, request),
+    },
+  );
+  const {
+    errorCode: code,
+    errorMessage,
+    baseOffset,
+    logAppendTimeMs,
+  } = response!.responses[0]!.partitionResponses[0]!;
+  return { errorCode: code, errorMessage, baseOffset, logAppendTimeMs };
+}
+
+export const appendFoldedRoute = (handle: AppendToTarget): AnyRoute =>
+  route(appendFoldedApi, {
+    overlaps: true,
+    handle,
+    failure: (_, code) => appendFoldedResponse({ errorCode: code }),
+  });

@@ -1,0 +1,14 @@
+// FetchFolded (key 1025), version 0. The target of a compacted partition reads its committed records, to copy them.
+
+import type { Folds } from '../../../host/fold/folds.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import { fetchFoldedApi, fetchFoldedResponse } from '../../../../common/protocol/generated/fetch-folded.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const fetchFoldedRoute = (folds: Folds): AnyRoute =>
+  route(fetchFoldedApi, {
+    handle: (request) =>
+      folds.work?.copies.readSource(request) ??
+      fetchFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER }),
+    failure: (_, code) => fetchFoldedResponse({ errorCode: code }),
+  });

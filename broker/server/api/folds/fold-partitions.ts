@@ -1,0 +1,40 @@
+// FoldPartitions (key 1020), version 0. Reduces the partitions of a topic to a divisor. The count from before undoes a running fold.
+// CreatePartitions never does this: programs send it with an old count and rely on its error.
+// The fold of a topic that Kafka Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
+
+import { approvalProblem } from '../../../host/readers/fold-approval.ts';
+import type { Readers } from '../../../host/readers/readers.ts';
+import {
+  foldPartitionsApi,
+  type FoldPartitionsResponse,
+  foldPartitionsResponse,
+} from '../../../../common/protocol/generated/fold-partitions.ts';
+import { type AdminDependencies, orRefusal } from '../admin-dependencies.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const foldPartitionsRoute = ({
+  controller,
+  voterIds = () => [],
+}: Pick<AdminDependencies, 'controller' | 'voterIds'>): AnyRoute =>
+  route(foldPartitionsApi, {
+    handle: (request) =>
+      orRefusal(
+        controller
+          .propose('foldPartitions', { ...request, voterIds: voterIds() })
+          .then(foldPartitionsResponse),
+        (errorCode, errorMessage) => ({ errorCode, errorMessage }),
+      ),
+    failure: (_, errorCode) => foldPartitionsResponse({ errorCode }),
+  });
+
+/** The controller knows no groups. So the broker that receives a request checks its approvals, and then passes it to `command`. */
+export const afterApproval = (command: AnyRoute, readers: Readers): AnyRoute =>
+  route(foldPartitionsApi, {
+    handle: async (request, context) =>
+      (await approvalProblem(
+        readers.dependencies,
+        request,
+        (id) => context.access?.allows('Describe', 'Group', id) ?? true,
+      )) ?? ((await command.handle(request, context)) as FoldPartitionsResponse),
+    failure: (_, errorCode) => foldPartitionsResponse({ errorCode }),
+  });

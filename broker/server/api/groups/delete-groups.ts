@@ -1,0 +1,32 @@
+// DeleteGroups (key 42), versions 0-3. Deletes groups without members, with their committed offsets. Each group has its own error
+// code.
+//
+// Changes by version: v2 flexible · v3 error messages
+
+import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
+import {
+  deleteGroupsApi,
+  deleteGroupsResponse,
+  deleteGroupsResponseResult,
+  type DeleteGroupsResponseResult,
+} from '../../../../common/protocol/generated/delete-groups.ts';
+import type { GroupDependencies } from './group-dependencies.ts';
+import { route, type AnyRoute } from '../../route.ts';
+
+export function deleteGroupsRoute({ groups }: GroupDependencies): AnyRoute {
+  const deleteOne = async (groupId: string): Promise<DeleteGroupsResponseResult> => {
+    const answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
+    return result(groupId, answer instanceof CoordinatorRefusal ? answer.errorCode : answer[0]!);
+  };
+  return route(deleteGroupsApi, {
+    async handle({ groupsNames }) {
+      // Deleted in order, so the second occurrence of a name gets GROUP_ID_NOT_FOUND.
+      return deleteGroupsResponse({ results: await groups.inTurns(groupsNames, deleteOne) });
+    },
+    failure: ({ groupsNames }, code) =>
+      deleteGroupsResponse({ results: groupsNames.map((groupId) => result(groupId, code)) }),
+  });
+}
+
+const result = (groupId: string, code: number): DeleteGroupsResponseResult =>
+  deleteGroupsResponseResult({ groupId, errorCode: code });

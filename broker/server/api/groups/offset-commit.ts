@@ -1,0 +1,41 @@
+// OffsetCommit (key 8), versions 2-10. `core/group/offset-commit.ts` has the rules.
+//
+// Up to version 9, requests name topics. Their offsets are stored with the current topic id, so that a later topic with the same
+// name does not inherit them. From version 10 on, requests have topic ids. An empty group id is allowed here, as in Kafka: some
+// consumers use it to store their offsets.
+//
+// Commits of one connection overlap. The coordinator decides on each one before its handler waits for anything. So they are decided
+// in the order of arrival, and one sync makes all of them durable.
+//
+// Changes by version: v2-4 retention time · v3 throttle time · v6 leader epochs · v7 static members · v8 flexible · v9
+// GROUP_ID_NOT_FOUND · v10 topic ids
+
+import {
+  offsetCommitApi,
+  offsetCommitResponse,
+} from '../../../../common/protocol/generated/offset-commit.ts';
+import { commitKnownTopics, committedTopics } from './committed-topics.ts';
+import { type GroupDependencies, topicIdsVersion } from './group-dependencies.ts';
+import { route, type AnyRoute } from '../../route.ts';
+
+export function offsetCommitRoute({ groups, image }: GroupDependencies): AnyRoute {
+  return route(offsetCommitApi, {
+    async handle(request, { apiVersion }) {
+      const byId = apiVersion >= topicIdsVersion;
+      const codes = await commitKnownTopics(image(), request.topics, byId, (topics) =>
+        groups.ask(request.groupId, 'commit', {
+          apiVersion,
+          groupId: request.groupId,
+          generation: request.generationIdOrMemberEpoch,
+          memberId: request.memberId,
+          groupInstanceId: request.groupInstanceId,
+          retentionTimeMs: request.retentionTimeMs,
+          topics,
+        }),
+      );
+      return offsetCommitResponse({ topics: committedTopics(request.topics, codes) });
+    },
+    failure: ({ topics }, code) => offsetCommitResponse({ topics: committedTopics(topics, code) }),
+    overlaps: true,
+  });
+}

@@ -1,0 +1,146 @@
+// DeleteRecords (key 21), versions 0-2. Advances the log start offset to the given offset, or to the high watermark for -1.
+// `lowWatermark` in the response is the new log start offset. All in-sync replicas have it on their disks before the response is sent, so
+// that deleted records do not return with the next leader.
+//
+// Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION for a topic without `delete` in its cleanup policy,
+// INVALID_TOPIC_EXCEPTION for an internal topic, REQUEST_TIMED_OUT if the replicas take longer than `timeoutMs`.
+
+import { monotonicAdd, offset as toOffset } from '../../../../common/base/brand.ts';
+import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
+import { ackErrorCode } from '../../../host/replication/ack-queue.ts';
+import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import type { RequestDeadlines } from '../../../host/replication/request-deadlines.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type DeleteRecordsRequest,
+  type DeleteRecordsResponse,
+  type DeleteRecordsResponsePartition,
+  deleteRecordsApi,
+  deleteRecordsResponse,
+} from '../../../../common/protocol/generated/delete-records.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export interface DeleteRecordsDependencies {
+  readonly replicas: ReplicaManager;
+  readonly deadlines: RequestDeadlines;
+  readonly clock: Clock;
+  /** Deletes segments below the new log start offset. */
+  readonly retain: (partition: PartitionLeader) => Promise<void>;
+}
+
+const toHighWatermark = -1;
+
+const refused = (partitionIndex: number, code: ErrorCode): DeleteRecordsResponsePartition => ({
+  partitionIndex,
+  errorCode: code,
+  lowWatermark: -1,
+});
+
+/** Returns errors synchronously, so that a request with thousands of unknown partitions does not create a promise for each. */
+function deleteRecords(
+  dependencies: DeleteRecordsDependencies,
+  topic: HostedTopic | undefined,
+  asked: { readonly partitionIndex: number; readonly offset: number; readonly timeoutMs: number },
+): DeleteRecordsResponsePartition | Promise<DeleteRecordsResponsePartition> {
+  const { partitionIndex, timeoutMs } = asked;
+  if (topic === undefined) return refused(partitionIndex, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  const partition = dependencies.replicas.leaderOf(topic, partitionIndex);
+  if (!(partition instanceof PartitionLeader)) return refused(partitionIndex, partition.errorCode);
+  if (isInternalTopic(topic.name)) return refused(partitionIndex, errorCode.INVALID_TOPIC_EXCEPTION);
+  if (!topic.config.cleanupPolicy.includes('delete'))
+    return refused(partitionIndex, errorCode.POLICY_VIOLATION);
+  const target = asked.offset === toHighWatermark ? partition.highWatermark : asked.offset;
+  if (target < 0 || target > partition.highWatermark)
+    return refused(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
+  if (!partition.isWritable) return refused(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
+  return moveStart(dependencies, { partition, partitionIndex, target, timeoutMs });
+}
+
+interface Move {
+  readonly partition: PartitionLeader;
+  readonly partitionIndex: number;
+  readonly target: number;
+  readonly timeoutMs: number;
+}
+
+async function moveStart(
+  dependencies: DeleteRecordsDependencies,
+  { partition, partitionIndex, target, timeoutMs }: Move,
+): Promise<DeleteRecordsResponsePartition> {
+  const { stored } = partition;
+  try {
+    await dependencies.replicas.store.deleteRecordsBefore(stored, toOffset(target));
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return refused(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
+  }
+  if (stored.log.closed) return refused(partitionIndex, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  const replication = untilReplicated(dependencies, partition, timeoutMs);
+  await dependencies.retain(partition);
+  const code = await replication;
+  if (code !== errorCode.NONE) return refused(partitionIndex, code);
+  return { partitionIndex, errorCode: errorCode.NONE, lowWatermark: stored.log.logStartOffset };
+}
+
+/** Resolves when all in-sync replicas have the log start offset, with an error code if that fails. */
+function untilReplicated(
+  { deadlines, clock }: DeleteRecordsDependencies,
+  partition: PartitionLeader,
+  timeoutMs: number,
+): Promise<ErrorCode> {
+  return new Promise((resolve) => {
+    const onDeadline = (): void => resolve(errorCode.REQUEST_TIMED_OUT);
+    const waiter = { onDeadline, onStop: onDeadline };
+    const bucket = deadlines.add(waiter, monotonicAdd(clock.monotonic(), Math.max(0, timeoutMs)));
+    const settle = (code: ErrorCode): void => {
+      deadlines.remove(waiter, bucket);
+      resolve(code);
+    };
+    partition.awaitStart(
+      {
+        onAcknowledged: () => settle(errorCode.NONE),
+        onRefused: (_, reason) => settle(ackErrorCode[reason]),
+      },
+      0,
+    );
+  });
+}
+
+function failure(request: DeleteRecordsRequest, code: number): DeleteRecordsResponse {
+  return deleteRecordsResponse({
+    topics: request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map((asked) => refused(asked.partitionIndex, code as ErrorCode)),
+    })),
+  });
+}
+
+export function deleteRecordsRoute(dependencies: DeleteRecordsDependencies): AnyRoute {
+  return route(deleteRecordsApi, {
+    handle: async (request) => {
+      const response = deleteRecordsResponse();
+      const moving: Promise<void>[] = [];
+      for (const { name, partitions } of request.topics) {
+        const topic = dependencies.replicas.topicByName(name);
+        const answers: DeleteRecordsResponsePartition[] = [];
+        response.topics.push({ name, partitions: answers });
+        for (const [place, asked] of partitions.entries()) {
+          const answer = deleteRecords(dependencies, topic, { ...asked, timeoutMs: request.timeoutMs });
+          if (answer instanceof Promise)
+            moving.push(
+              answer.then((moved) => {
+                answers[place] = moved;
+              }),
+            );
+          else answers[place] = answer;
+        }
+      }
+      await Promise.all(moving);
+      return response;
+    },
+    failure,
+  });
+}

@@ -1,0 +1,168 @@
+// ListOffsets (key 2), versions 1-11. Returns the offset for a timestamp, or for one of these special values:
+//
+//   -1 latest                    the high watermark; with read_committed, the last stable offset
+//   -2 earliest                  the log start offset
+//   -3 max timestamp             the record with the highest timestamp (v7, KIP-734)
+//   -4 earliest local            same as earliest, because there is no tiered storage (v8)
+//   -5 latest tiered             always -1 (v9)
+//   -6 earliest pending upload   always -1 (v11)
+//
+// The offset is -1 if all records are older than the timestamp. The response has leader epochs from version 4 on.
+//
+// A new leader answers OFFSET_NOT_AVAILABLE until it knows which records of earlier leaders are committed. Otherwise the offset could
+// be lower than one that was returned before. Until version 4, the error is LEADER_NOT_AVAILABLE.
+//
+// Before the broker reports an unknown partition, it catches up with the metadata. Other brokers may already list this one as the leader.
+// librdkafka passes UNKNOWN_TOPIC_OR_PARTITION to the application.
+
+import type { Long } from '../../../../common/base/long.ts';
+import type { NodeMetadata } from '../../../host/metadata/node-metadata.ts';
+import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type ListOffsetsRequest,
+  type ListOffsetsRequestPartition,
+  type ListOffsetsResponse,
+  type ListOffsetsResponsePartition,
+  listOffsetsApi,
+  listOffsetsResponse,
+} from '../../../../common/protocol/generated/list-offsets.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export interface ListOffsetsDependencies {
+  readonly replicas: ReplicaManager;
+  readonly lookUps: TimestampLookups;
+  readonly catchUp: NodeMetadata['catchUp'];
+}
+
+const leaderEpochVersion = 4;
+const offsetNotAvailableVersion = 5;
+
+const latest = -1;
+const earliest = -2;
+const maxTimestamp = -3;
+const earliestLocal = -4;
+const latestTiered = -5;
+const earliestPendingUpload = -6;
+
+/** First version that supports the special value. */
+const versionOf: ReadonlyMap<number, number> = new Map([
+  [latest, 1],
+  [earliest, 1],
+  [maxTimestamp, 7],
+  [earliestLocal, 8],
+  [latestTiered, 9],
+  [earliestPendingUpload, 11],
+]);
+
+function answer(
+  partitionIndex: number,
+  fields: Partial<ListOffsetsResponsePartition>,
+): ListOffsetsResponsePartition {
+  return { partitionIndex, errorCode: errorCode.NONE, timestamp: -1, offset: -1, leaderEpoch: -1, ...fields };
+}
+
+const notAvailable = (partitionIndex: number, version: number): ListOffsetsResponsePartition =>
+  answer(partitionIndex, {
+    errorCode:
+      version < offsetNotAvailableVersion ? errorCode.LEADER_NOT_AVAILABLE : errorCode.OFFSET_NOT_AVAILABLE,
+  });
+
+class ListOffsetsHandler {
+  readonly #dependencies: ListOffsetsDependencies;
+
+  constructor(dependencies: ListOffsetsDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  async handle(request: ListOffsetsRequest, version: number): Promise<ListOffsetsResponse> {
+    const { replicas, catchUp } = this.#dependencies;
+    if (catchUp !== undefined && this.#hasUnknownPartition(request)) await catchUp();
+    const response = listOffsetsResponse();
+    for (const topic of request.topics) {
+      const hosted = replicas.topicByName(topic.name);
+      const partitions: ListOffsetsResponsePartition[] = [];
+      for (const asked of topic.partitions) {
+        const partition = replicas.leaderOf(hosted, asked.partitionIndex);
+        partitions.push(
+          partition instanceof PartitionLeader
+            ? await this.#lookUp(partition, asked, { readCommitted: request.isolationLevel === 1, version })
+            : answer(asked.partitionIndex, { errorCode: partition.errorCode }),
+        );
+      }
+      // The field does not exist in these versions, and the encoder rejects a value in it.
+      if (version < leaderEpochVersion) for (const one of partitions) one.leaderEpoch = -1;
+      response.topics.push({ name: topic.name, partitions });
+    }
+    return response;
+  }
+
+  #hasUnknownPartition({ topics }: ListOffsetsRequest): boolean {
+    return topics.some(({ name, partitions }) => {
+      const count = this.#dependencies.replicas.topicByName(name)?.replicas.length ?? 0;
+      return partitions.some(({ partitionIndex }) => partitionIndex >= count);
+    });
+  }
+
+  async #lookUp(
+    partition: PartitionLeader,
+    asked: ListOffsetsRequestPartition,
+    how: { readonly readCommitted: boolean; readonly version: number },
+  ): Promise<ListOffsetsResponsePartition> {
+    const { partitionIndex, currentLeaderEpoch, timestamp } = asked;
+    if (timestamp < 0 && how.version < (versionOf.get(Number(timestamp)) ?? Infinity))
+      return answer(partitionIndex, { errorCode: errorCode.UNSUPPORTED_VERSION });
+    if (currentLeaderEpoch >= 0 && currentLeaderEpoch !== partition.leaderEpoch)
+      return answer(partitionIndex, {
+        errorCode:
+          currentLeaderEpoch < partition.leaderEpoch
+            ? errorCode.FENCED_LEADER_EPOCH
+            : errorCode.UNKNOWN_LEADER_EPOCH,
+      });
+    const limit = how.readCommitted ? partition.lastStableOffset : partition.highWatermark;
+    const { log } = partition.stored;
+    const { leaderEpoch } = partition;
+    if (timestamp === latest)
+      return partition.knowsHighWatermark
+        ? answer(partitionIndex, { offset: limit, leaderEpoch })
+        : notAvailable(partitionIndex, how.version);
+    if (timestamp === earliest || timestamp === earliestLocal) {
+      const epoch = log.epochs.epochFor(log.logStartOffset);
+      return answer(partitionIndex, { offset: log.logStartOffset, leaderEpoch: epoch ?? -1 });
+    }
+    if (timestamp === latestTiered || timestamp === earliestPendingUpload) return answer(partitionIndex, {});
+    const found = await this.#search(partition, partitionIndex, { timestamp, limit });
+    // A record that matches may be committed, although this leader does not know it yet.
+    const isUnsure = found.offset < 0 && found.errorCode === errorCode.NONE && !partition.knowsHighWatermark;
+    return isUnsure ? notAvailable(partitionIndex, how.version) : found;
+  }
+
+  async #search(
+    partition: PartitionLeader,
+    partitionIndex: number,
+    { timestamp, limit }: { readonly timestamp: Long; readonly limit: number },
+  ): Promise<ListOffsetsResponsePartition> {
+    const wanted = timestamp === maxTimestamp ? 'newest' : timestamp;
+    const found = await this.#dependencies.lookUps.find(partition, wanted, limit);
+    return answer(partitionIndex, typeof found === 'number' ? { errorCode: found } : (found ?? {}));
+  }
+}
+
+function failure(request: ListOffsetsRequest, code: number): ListOffsetsResponse {
+  return listOffsetsResponse({
+    topics: request.topics.map((topic) => ({
+      name: topic.name,
+      partitions: topic.partitions.map((asked) => answer(asked.partitionIndex, { errorCode: code })),
+    })),
+  });
+}
+
+export function listOffsetsRoute(dependencies: ListOffsetsDependencies): AnyRoute {
+  const handler = new ListOffsetsHandler(dependencies);
+  return route(listOffsetsApi, {
+    handle: (request, context) => handler.handle(request, context.apiVersion),
+    failure,
+  });
+}

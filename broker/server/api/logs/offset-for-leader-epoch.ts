@@ -1,0 +1,67 @@
+// OffsetForLeaderEpoch (key 23), versions 2-4. Returns the end offset of a leader epoch. With it, a consumer detects that records
+// which it has read were truncated (KIP-320). For an unknown epoch, both fields are -1.
+
+import type { LeaderEpoch } from '../../../../common/base/brand.ts';
+import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { NotServed, ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type OffsetForLeaderEpochRequest,
+  type OffsetForLeaderEpochRequestPartition,
+  type OffsetForLeaderEpochResponse,
+  type OffsetForLeaderEpochResponsePartition,
+  offsetForLeaderEpochApi,
+  offsetForLeaderEpochResponse,
+} from '../../../../common/protocol/generated/offset-for-leader-epoch.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+function answer(partition: number, code: number): OffsetForLeaderEpochResponsePartition {
+  return { partition, errorCode: code, leaderEpoch: -1, endOffset: -1 };
+}
+
+function lookUp(
+  partition: PartitionLeader | NotServed,
+  asked: OffsetForLeaderEpochRequestPartition,
+): OffsetForLeaderEpochResponsePartition {
+  if (!(partition instanceof PartitionLeader)) return answer(asked.partition, partition.errorCode);
+  const { currentLeaderEpoch } = asked;
+  if (currentLeaderEpoch >= 0 && currentLeaderEpoch < partition.leaderEpoch)
+    return answer(asked.partition, errorCode.FENCED_LEADER_EPOCH);
+  if (currentLeaderEpoch > partition.leaderEpoch)
+    return answer(asked.partition, errorCode.UNKNOWN_LEADER_EPOCH);
+  const { log } = partition.stored;
+  // The current epoch may have no record yet. Its end is the log end offset.
+  const end =
+    asked.leaderEpoch === partition.leaderEpoch
+      ? { epoch: partition.leaderEpoch, endOffset: log.logEndOffset }
+      : log.epochs.endOffsetFor(asked.leaderEpoch as LeaderEpoch, log.logEndOffset);
+  if (end === undefined) return answer(asked.partition, errorCode.NONE);
+  return {
+    partition: asked.partition,
+    errorCode: errorCode.NONE,
+    leaderEpoch: end.epoch,
+    endOffset: end.endOffset,
+  };
+}
+
+function respond(
+  request: OffsetForLeaderEpochRequest,
+  each: (topic: string, asked: OffsetForLeaderEpochRequestPartition) => OffsetForLeaderEpochResponsePartition,
+): OffsetForLeaderEpochResponse {
+  return offsetForLeaderEpochResponse({
+    topics: request.topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map((asked) => each(topic, asked)),
+    })),
+  });
+}
+
+export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
+  return route(offsetForLeaderEpochApi, {
+    handle: (request) =>
+      respond(request, (topic, asked) =>
+        lookUp(replicas.leaderOf(replicas.topicByName(topic), asked.partition), asked),
+      ),
+    failure: (request, code) => respond(request, (_, asked) => answer(asked.partition, code)),
+  });
+}

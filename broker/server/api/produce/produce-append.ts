@@ -1,0 +1,294 @@
+// Appends the batches of one Produce request, and builds its response with an error code for each partition.
+
+import { isClosed, isInFold, writerName } from '../../../core/metadata/fold.ts';
+import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
+import type { FoldingLeader } from '../../../host/fold/fold-context.ts';
+import type { FoldSource } from '../../../host/fold/fold-source.ts';
+import type { Folds } from '../../../host/fold/folds.ts';
+import {
+  type AppendFault,
+  type AppendPath,
+  type AppendRefusal,
+  isRefusal,
+} from '../../../host/replication/append/append-path.ts';
+import type { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
+import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../host/replication/replica-manager.ts';
+import type { BatchFault } from '../../../log/batch/batch-validation.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  ProduceRequest,
+  ProduceRequestPartitionData,
+  ProduceRequestTopicData,
+  ProduceResponse,
+  ProduceResponsePartitionResponse,
+} from '../../../../common/protocol/generated/produce.ts';
+import { batchRecordsCount } from '../../../../common/protocol/record-batch.ts';
+import type { RequestContext } from '../../request-context.ts';
+import type { AppendToTarget } from '../folds/append-folded.ts';
+import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from './delayed-produce.ts';
+import {
+  type FoldedBatch,
+  type PreparedBatches,
+  recordsOf,
+  takesZstd,
+  topicOf,
+} from './produce-preparation.ts';
+import { type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
+import type { Answer } from '../../route.ts';
+
+export interface AppendDependencies extends DelayedProduceDependencies {
+  readonly appendPath: AppendPath;
+  readonly folds: Folds;
+}
+
+export interface PreparedRequest {
+  readonly request: ProduceRequest;
+  readonly context: RequestContext;
+  readonly prepared: PreparedBatches;
+  readonly sampling: BatchSampling;
+  readonly refusedBatches: RefusedBatches;
+  /** Defined if the request comes from the leader of a closed partition, which tracks the refused batches of its client. */
+  readonly folded: FoldedBatch | undefined;
+  readonly appendFolded: AppendToTarget;
+}
+
+const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
+  corrupt: errorCode.CORRUPT_MESSAGE,
+  'invalid-record': errorCode.INVALID_RECORD,
+  'too-large': errorCode.MESSAGE_TOO_LARGE,
+  'invalid-timestamp': errorCode.INVALID_TIMESTAMP,
+  'unsupported-compression': errorCode.UNSUPPORTED_COMPRESSION_TYPE,
+  'stale-producer-epoch': errorCode.INVALID_PRODUCER_EPOCH,
+  'out-of-order-sequence': errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  transactional: errorCode.INVALID_TXN_STATE,
+  storage: errorCode.KAFKA_STORAGE_ERROR,
+};
+
+const behindRefused = 'an earlier batch of this partition was refused';
+const notFinal = 'the partition changes its log in a fold, and waits for a replica';
+/** Time for which a batch with acks=0 may wait for its target. */
+const unacknowledgedTimeoutMs = 30_000;
+const unverified = 'the transaction coordinator has not confirmed the partition';
+
+export class ProduceAppend {
+  readonly #dependencies: AppendDependencies;
+  readonly #input: PreparedRequest;
+  readonly #response: ProduceResponse = { responses: [], throttleTimeMs: 0, nodeEndpoints: [] };
+  readonly #delayed: DelayedProduce;
+  #hasForwarded = false;
+
+  constructor(dependencies: AppendDependencies, input: PreparedRequest) {
+    this.#dependencies = dependencies;
+    this.#input = input;
+    this.#delayed = new DelayedProduce(
+      this.#response,
+      dependencies,
+      input.context,
+      input.folded ? undefined : input.refusedBatches,
+    );
+  }
+
+  run(): Answer<ProduceResponse> {
+    const { request, context, refusedBatches, folded } = this.#input;
+    const response = this.#response;
+    response.responses = request.topicData.map((topicData) => {
+      const topic = topicOf(this.#dependencies.replicas, topicData, context);
+      const missing = topic === undefined ? this.#missingCode(topicData) : errorCode.NONE;
+      const partitionResponses = topicData.partitionData.map((data) => {
+        const records = recordsOf(data);
+        const isOwn = folded === undefined && topic !== undefined && !isClosed(topic.image, data.index);
+        const leader = isOwn ? topic.replicas[data.index]?.leader : undefined;
+        const repeated = leader && refusedBatches.errorFor(context, leader, records);
+        if (repeated !== undefined)
+          return this.#refused(topic, data, partitionAnswer(data.index, repeated, behindRefused));
+        const answer =
+          topic === undefined
+            ? this.#refused(undefined, data, partitionAnswer(data.index, missing, null))
+            : this.#append(topic, data);
+        if (answer.errorCode === errorCode.NONE || folded !== undefined) return answer;
+        const place = { topic: topicData.name, topicId: topicData.topicId, partition: data.index };
+        refusedBatches.onRefused(context, place, sequenceOf(records), answer.errorCode);
+        return answer;
+      });
+      return { name: topicData.name, topicId: topicData.topicId, partitionResponses };
+    });
+    if (request.acks !== 0) return this.#delayed.answer(request.timeoutMs);
+    if (!this.#hasForwarded) return closeAfterError(response, context);
+    return Promise.resolve(this.#delayed.answer(unacknowledgedTimeoutMs)).then((late) =>
+      closeAfterError(late, context),
+    );
+  }
+
+  /** The reason why `topicOf` has returned no topic. */
+  #missingCode(data: ProduceRequestTopicData): ErrorCode {
+    const { apiVersion, access } = this.#input.context;
+    const name =
+      apiVersion >= topicIdVersion ? this.#dependencies.replicas.topicById(data.topicId)?.name : data.name;
+    if (name === undefined) return errorCode.UNKNOWN_TOPIC_ID;
+    return access?.check('Write', 'Topic', name) === false
+      ? errorCode.TOPIC_AUTHORIZATION_FAILED
+      : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  }
+
+  #append(topic: HostedTopic, data: ProduceRequestPartitionData): ProduceResponsePartitionResponse {
+    const { request, context, prepared, sampling } = this.#input;
+    const delayed = this.#delayed;
+    const { appendPath, membership, observer, replicas } = this.#dependencies;
+    const partition = replicas.leaderOf(topic, data.index);
+    if (!(partition instanceof PartitionLeader)) {
+      const answer = partitionAnswer(data.index, partition.errorCode, partition.message);
+      delayed.nameLeader(answer, topic);
+      return this.#refused(topic, data, answer);
+    }
+    // Only coordinators write to internal topics.
+    if (isInternalTopic(topic.name))
+      return this.#refused(topic, data, partitionAnswer(data.index, errorCode.INVALID_TOPIC_EXCEPTION, null));
+    const { fold } = topic.image;
+    const refusal = this.#input.folded?.admit();
+    if (refusal !== undefined) return partitionAnswer(data.index, refusal, null);
+    const inFold = fold && this.#inFold({ topic, fold, leader: partition }, data);
+    if (inFold !== undefined) return inFold;
+    if (request.acks === -1 && partition.isUnderMinIsr(topic.config.minInsyncReplicas))
+      return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, null));
+    const records = recordsOf(data);
+    const changed = prepared.recompressed.get(data);
+    if (changed?.refusal !== undefined)
+      return this.#refused(topic, data, refusalAnswer(data.index, changed.refusal, partition));
+    const verification = prepared.verified.get(data);
+    if (typeof verification === 'number')
+      return this.#refused(
+        topic,
+        data,
+        partitionAnswer(data.index, this.#unlessReplaced(verification), unverified),
+      );
+    const result = appendPath.append({
+      topic,
+      partition,
+      records,
+      owner: changed === undefined ? context.chunk : undefined,
+      zstdAllowed: changed !== undefined || takesZstd(context),
+      opened: prepared.opened.get(data),
+      sampling,
+      verification,
+    });
+    if (isRefusal(result)) {
+      const refused = refusalAnswer(data.index, result, partition);
+      if (isAboutEarlierBatches(result)) refused.errorCode = this.#unlessReplaced(codeOf[result.fault]);
+      return this.#refused(topic, data, refused);
+    }
+    observer.onAppended(topic.name, changed?.receivedBytes ?? records.length, batchRecordsCount(records, 0));
+    // The log has its own copy. This one is released now, because the response may wait for a long time.
+    if (changed !== undefined) data.records = null;
+    const answer = partitionAnswer(data.index, errorCode.NONE, null);
+    answer.baseOffset = result.baseOffset;
+    answer.logAppendTimeMs = result.logAppendTime;
+    // A replaced leader would lose the records. Only its followers can confirm that it still leads.
+    if (request.acks === -1 || (request.acks === 1 && membership.mayBeReplaced))
+      partition.awaitAck(result.nextOffset, delayed, delayed.expect(answer, partition, sequenceOf(records)));
+    else if (request.acks === 1)
+      partition.awaitOwnAck(
+        result.nextOffset,
+        delayed,
+        delayed.expect(answer, partition, sequenceOf(records)),
+      );
+    return answer;
+  }
+
+  /**
+   * Returns NOT_LEADER_OR_FOLLOWER instead of `code` if this broker may be replaced. A replaced leader lacks the batches and markers of
+   * its successor, and may not find the transaction coordinator. So `code` may be wrong, and could stop a healthy producer.
+   */
+  #unlessReplaced(code: ErrorCode): ErrorCode {
+    return this.#dependencies.membership.mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : code;
+  }
+
+  /** Returns undefined if the partition takes the batch itself. */
+  #inFold(
+    partition: FoldingLeader,
+    data: ProduceRequestPartitionData,
+  ): ProduceResponsePartitionResponse | undefined {
+    const { context } = this.#input;
+    const { topic } = partition;
+    if (!isInFold(topic.image, data.index)) return undefined;
+    const source = this.#dependencies.folds.work?.source;
+    if (source?.takesBatch(partition, context.connection) !== true)
+      return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, notFinal));
+    return isClosed(topic.image, data.index) ? this.#forward(source, partition, recordsOf(data)) : undefined;
+  }
+
+  #forward(
+    source: FoldSource,
+    partition: FoldingLeader,
+    batch: Uint8Array,
+  ): ProduceResponsePartitionResponse {
+    const { request, context, refusedBatches, appendFolded } = this.#input;
+    const { leader } = partition;
+    const { log } = leader.stored;
+    const sequence = sequenceOf(batch);
+    const answer = partitionAnswer(leader.partition, errorCode.NONE, null);
+    const slot = this.#delayed.expect(answer, leader, sequence);
+    this.#hasForwarded = true;
+    const hasPredecessor: boolean = source.forward(partition, {
+      batch,
+      acks: request.acks,
+      timeoutMs: request.acks === 0 ? unacknowledgedTimeoutMs : request.timeoutMs,
+      transactionalId: request.transactionalId,
+      produceVersion: context.apiVersion,
+      connection: context.connection,
+      writer: writerName(context.clientId, context.connection.remoteAddress),
+      isBehindRefused: refusedBatches.isBehindRefused(context, log, sequence),
+      appendHere: (forwarded) => appendFolded(forwarded, context),
+      onResponse: (response) => {
+        refusedBatches.onRefused(context, log, sequence, response.errorCode);
+        const isBehind = hasPredecessor && response.errorCode === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
+        const repeated = {
+          ...response,
+          errorCode: errorCode.NOT_LEADER_OR_FOLLOWER,
+          errorMessage: behindRefused,
+        };
+        this.#delayed.onForwarded(slot, isBehind ? repeated : response);
+      },
+    });
+    return answer;
+  }
+
+  #refused(
+    topic: HostedTopic | undefined,
+    { records }: ProduceRequestPartitionData,
+    answer: ProduceResponsePartitionResponse,
+  ): ProduceResponsePartitionResponse {
+    const bytes = records instanceof Uint8Array ? records.length : 0;
+    this.#dependencies.observer.onRefused(topic?.name, answer.errorCode, bytes);
+    return answer;
+  }
+}
+
+const isAboutEarlierBatches = ({ fault }: AppendRefusal): boolean =>
+  fault === 'out-of-order-sequence' || fault === 'transactional';
+
+function refusalAnswer(
+  index: number,
+  refusal: AppendRefusal,
+  partition: PartitionLeader,
+): ProduceResponsePartitionResponse {
+  const answer = partitionAnswer(index, codeOf[refusal.fault], refusal.message);
+  answer.logStartOffset = partition.stored.log.logStartOffset;
+  const firstRecord = refusal.fault === 'invalid-record' ? [{ index: 0, message: refusal.message }] : [];
+  answer.recordErrors = (refusal.records ?? firstRecord).map(({ index: batchIndex, message }) => ({
+    batchIndex,
+    batchIndexErrorMessage: message,
+  }));
+  return answer;
+}
+
+/** Ends a request with acks=0. */
+function closeAfterError(response: ProduceResponse, context: RequestContext): undefined {
+  const codes = new Set<number>();
+  for (const topic of response.responses)
+    for (const answer of topic.partitionResponses)
+      if (answer.errorCode !== errorCode.NONE) codes.add(answer.errorCode);
+  if (codes.size > 0)
+    context.closeConnection(`Produce request with acks=0 failed with error code ${[...codes].join(', ')}`);
+  return undefined;
+}

@@ -1,0 +1,241 @@
+// The asynchronous steps before the batches of a Produce request are appended. Most requests need none of them.
+//
+// - Some batches must be recompressed in the `compression.type` of the topic, or decompressed and checked (`record-validator.ts`).
+// - The first batch of a transaction in a partition needs a confirmation of the coordinator (`transactional-batches.ts`).
+// - In a topic that folds, a batch may have to wait until it is certain which log takes it (`host/fold/fold-source.ts`).
+
+import { isClosed } from '../../../core/metadata/fold.ts';
+import type { PartitionVerifier } from '../../../host/coordinator/partition-verifier.ts';
+import type { WrittenPartition } from '../../../host/fold/fold-source.ts';
+import type { Folds } from '../../../host/fold/folds.ts';
+import type { AppendPath } from '../../../host/replication/append/append-path.ts';
+import { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
+import {
+  type BatchInOtherCodec,
+  isInOtherCodec,
+  noneRecompressed,
+  type RecompressedBatches,
+  type Recompression,
+} from '../../../host/replication/append/recompression.ts';
+import type { RecordValidator, ValidationReason } from '../../../host/replication/append/record-validator.ts';
+import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import {
+  type FirstBatch,
+  firstBatches,
+  type VerifiedBatches,
+  verifyBatches,
+} from '../../../host/replication/append/transactional-batches.ts';
+import type { CheckedRecords } from '../../../log/batch/record-check.ts';
+import type { ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  ProduceRequest,
+  ProduceRequestPartitionData,
+  ProduceRequestTopicData,
+} from '../../../../common/protocol/generated/produce.ts';
+import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
+import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
+import { topicIdVersion } from './refused-batches.ts';
+
+export interface PreparationDependencies {
+  readonly replicas: ReplicaManager;
+  readonly appendPath: AppendPath;
+  readonly validator: RecordValidator;
+  readonly recompression: Recompression;
+  readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
+  readonly folds: Folds;
+}
+
+/** A request with one batch, which a closed partition has passed to its target (`append-folded.ts`). */
+export interface FoldedBatch {
+  readonly mustWait: boolean;
+  untilReady(): Promise<void>;
+  /** Returns the reason if the target must not take the batch now. */
+  admit(): ErrorCode | undefined;
+  readonly verifier: Pick<PartitionVerifier, 'ask'>;
+}
+
+/** Results of `RecordValidator.validate`, per partition of the request. */
+type OpenedBatches = ReadonlyMap<ProduceRequestPartitionData, CheckedRecords | undefined>;
+
+/** Results of the steps before the append. */
+export interface PreparedBatches {
+  opened: OpenedBatches;
+  recompressed: RecompressedBatches;
+  verified: VerifiedBatches;
+}
+
+export const nothingToPrepare: Readonly<PreparedBatches> = {
+  opened: new Map(),
+  recompressed: noneRecompressed,
+  verified: new Map(),
+};
+
+export interface Preparation {
+  /** Complete after both steps. */
+  readonly prepared: PreparedBatches;
+  /** May overlap with earlier requests of the connection. */
+  firstStep(): Promise<void>;
+  /** Runs after the earlier requests of the connection, because one of them may have begun the transaction. */
+  lastStep(): Promise<void>;
+}
+
+interface BatchToOpen {
+  readonly topic: HostedTopic;
+  readonly data: ProduceRequestPartitionData;
+  readonly reason: ValidationReason;
+}
+
+const noRecords = new Uint8Array(0);
+
+export const recordsOf = ({ records }: ProduceRequestPartitionData): Uint8Array =>
+  records instanceof Uint8Array ? records : noRecords;
+
+const zstdVersion = 7;
+
+export const takesZstd = ({ apiVersion }: RequestContext): boolean => apiVersion >= zstdVersion;
+
+/** Undefined if the topic is unknown, or if the client may not write to it. */
+export function topicOf(
+  replicas: ReplicaManager,
+  { topicId, name }: ProduceRequestTopicData,
+  { apiVersion, access }: RequestContext,
+): HostedTopic | undefined {
+  const topic = apiVersion >= topicIdVersion ? replicas.topicById(topicId) : replicas.topicByName(name);
+  return topic && access?.allows('Write', 'Topic', topic.name) === false ? undefined : topic;
+}
+
+export class ProducePreparation {
+  readonly #dependencies: PreparationDependencies;
+  readonly #samplings = new WeakMap<ConnectionInfo, BatchSampling>();
+
+  constructor(dependencies: PreparationDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Returns undefined if the batches can be appended at once. `mustWait`: they cannot, whatever they need. */
+  plan(
+    request: ProduceRequest,
+    context: RequestContext,
+    mustWait: boolean,
+    folded?: FoldedBatch,
+  ): Preparation | undefined {
+    const inOtherCodec = this.#batchesInOtherCodec(request, context);
+    const batches = inOtherCodec.length > 0 ? [] : this.#batchesToOpen(request, context);
+    const isReady = inOtherCodec.length + batches.length + this.#firstBatches(request, context).length === 0;
+    if (isReady && !mustWait && !(folded?.mustWait ?? this.#awaitsFold(request, context))) return undefined;
+    const prepared = { ...nothingToPrepare };
+    return {
+      prepared,
+      firstStep: async () => {
+        if (inOtherCodec.length > 0)
+          prepared.recompressed = await this.#dependencies.recompression.replace(inOtherCodec);
+        prepared.opened = await this.#open(
+          inOtherCodec.length > 0 ? this.#batchesToOpen(request, context) : batches,
+        );
+      },
+      lastStep: async () => {
+        const { folds, partitionVerifier } = this.#dependencies;
+        if (folded !== undefined) await folded.untilReady();
+        else if (folds.isUsed)
+          await (await folds.loaded()).source.untilReady(
+            this.#partitionsOf(request, context),
+            context.connection,
+          );
+        if (folded?.admit() === undefined)
+          prepared.verified = await this.#verify(request, context, folded?.verifier ?? partitionVerifier);
+      },
+    };
+  }
+
+  #awaitsFold(request: ProduceRequest, context: RequestContext): boolean {
+    const { isUsed, work } = this.#dependencies.folds;
+    if (!isUsed) return false;
+    return this.#partitionsOf(request, context).some(
+      (one) => work?.source.mustWait(one, context.connection) ?? true,
+    );
+  }
+
+  /** Returns the partitions of topics that have folded. */
+  #partitionsOf({ topicData }: ProduceRequest, context: RequestContext): WrittenPartition[] {
+    return topicData.flatMap((data) => {
+      const topic = topicOf(this.#dependencies.replicas, data, context);
+      return topic?.image.fold === undefined ? [] : data.partitionData.map(({ index }) => ({ topic, index }));
+    });
+  }
+
+  #firstBatches({ transactionalId, topicData }: ProduceRequest, context: RequestContext): FirstBatch[] {
+    if (transactionalId === null || transactionalId === '') return [];
+    const { replicas } = this.#dependencies;
+    return topicData.flatMap((data) =>
+      firstBatches(replicas, topicOf(replicas, data, context), data.partitionData),
+    );
+  }
+
+  async #verify(
+    request: ProduceRequest,
+    context: RequestContext,
+    verifier: FoldedBatch['verifier'],
+  ): Promise<VerifiedBatches> {
+    const batches = this.#firstBatches(request, context);
+    return verifyBatches(verifier, batches, {
+      transactionalId: request.transactionalId ?? '',
+      version: context.apiVersion,
+    });
+  }
+
+  samplingOf({ connection }: RequestContext): BatchSampling {
+    const known = this.#samplings.get(connection);
+    if (known !== undefined) return known;
+    const sampling = new BatchSampling();
+    this.#samplings.set(connection, sampling);
+    return sampling;
+  }
+
+  /** Returns the batches to recompress. Invalid batches are left out, since the append rejects them. */
+  #batchesInOtherCodec(request: ProduceRequest, context: RequestContext): BatchInOtherCodec[] {
+    const batches: BatchInOtherCodec[] = [];
+    for (const topicData of request.topicData) {
+      const topic = topicOf(this.#dependencies.replicas, topicData, context);
+      if (topic === undefined || topic.config.compressionType === 'producer') continue;
+      for (const data of topicData.partitionData) {
+        const records = recordsOf(data);
+        if (!isInOtherCodec(topic.config, records) || isClosed(topic.image, data.index)) continue;
+        const refusal = this.#dependencies.appendPath.validate({
+          topic,
+          records,
+          zstdAllowed: takesZstd(context),
+        });
+        if (refusal === undefined) batches.push({ config: topic.config, data });
+      }
+    }
+    return batches;
+  }
+
+  #batchesToOpen(request: ProduceRequest, context: RequestContext): BatchToOpen[] {
+    const { validator } = this.#dependencies;
+    const batches: BatchToOpen[] = [];
+    for (const topicData of request.topicData)
+      for (const data of topicData.partitionData) {
+        const records = recordsOf(data);
+        if (records.length < batchHeaderBytes || validator.isCheckedInPlace(records)) continue;
+        const topic = topicOf(this.#dependencies.replicas, topicData, context);
+        if (topic === undefined) break;
+        if (isClosed(topic.image, data.index)) continue;
+        const batch = { topic, partition: data.index, records };
+        const reason = validator.reasonToOpen(batch, this.samplingOf(context));
+        if (reason !== undefined) batches.push({ topic, data, reason });
+      }
+    return batches;
+  }
+
+  async #open(batches: readonly BatchToOpen[]): Promise<OpenedBatches> {
+    const opened = new Map<ProduceRequestPartitionData, CheckedRecords | undefined>();
+    await Promise.all(
+      batches.map(async ({ topic, data, reason }) => {
+        const batch = { topic, partition: data.index, records: recordsOf(data) };
+        opened.set(data, await this.#dependencies.validator.validate(batch, reason));
+      }),
+    );
+    return opened;
+  }
+}

@@ -1,0 +1,90 @@
+// An idempotent producer has up to five batches of a partition in flight. If the broker refuses one of them for a temporary reason, those
+// behind it get the same error, even if the reason has ended. For example, the broker may have become the leader in between.
+//
+// They must not get OUT_OF_ORDER_SEQUENCE_NUMBER. librdkafka would raise its epoch for all partitions, and its retries there would be stored
+// twice. Nor may they be appended because the producer is still unknown: they would overtake the refused batch.
+
+import { topicNameLengthMax } from '../../../core/metadata/topic-name.ts';
+import { producerBatchOf } from '../../../host/replication/append/append-path.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  batchBaseSequence,
+  batchHeaderBytes,
+  batchProducerId,
+} from '../../../../common/protocol/record-batch.ts';
+import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
+
+/** Version of Produce from which requests have topic ids instead of names. */
+export const topicIdVersion = 13;
+/** Partitions for each connection. The oldest refusal is forgotten first. */
+const refusalsMax = 1_000;
+const batchesInFlightMax = 5;
+
+const temporaryCodes: ReadonlySet<number> = new Set([
+  errorCode.NOT_LEADER_OR_FOLLOWER,
+  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCode.UNKNOWN_TOPIC_ID,
+  errorCode.NOT_ENOUGH_REPLICAS,
+  errorCode.KAFKA_STORAGE_ERROR,
+]);
+
+export interface ProducedPartition {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+}
+
+interface RefusedBatch {
+  readonly code: ErrorCode;
+  /** The lowest sequence that was refused. */
+  readonly sequence: number;
+  /** After this number of batches, a gap is that of the producer. */
+  repeatsLeft: number;
+}
+
+const keyOf = ({ apiVersion }: RequestContext, { topic, topicId, partition }: ProducedPartition): string =>
+  `${apiVersion >= topicIdVersion ? topicId : topic}/${partition}`;
+
+/** Returns -1 unless the batch is from an idempotent producer. */
+export const sequenceOf = (records: Uint8Array): number =>
+  records.length >= batchHeaderBytes && batchProducerId(records, 0) >= 0 ? batchBaseSequence(records, 0) : -1;
+
+export class RefusedBatches {
+  readonly #byConnection = new WeakMap<ConnectionInfo, Map<string, RefusedBatch>>();
+
+  onRefused(context: RequestContext, place: ProducedPartition, sequence: number, code: number): void {
+    if (sequence < 0 || !temporaryCodes.has(code) || place.topic.length > topicNameLengthMax) return;
+    const refusals = this.#byConnection.get(context.connection) ?? new Map<string, RefusedBatch>();
+    this.#byConnection.set(context.connection, refusals);
+    const key = keyOf(context, place);
+    const lowest = Math.min(sequence, refusals.get(key)?.sequence ?? sequence);
+    refusals.set(key, { code: code as ErrorCode, sequence: lowest, repeatsLeft: batchesInFlightMax });
+    if (refusals.size > refusalsMax) refusals.delete(refusals.keys().next().value!);
+  }
+
+  /** For a closed partition, where only the target knows if the batch would leave a gap. */
+  isBehindRefused(context: RequestContext, place: ProducedPartition, sequence: number): boolean {
+    const refusals = this.#byConnection.get(context.connection);
+    const refused = refusals?.get(keyOf(context, place));
+    if (refused === undefined || sequence < 0) return false;
+    if (sequence > refused.sequence && refused.repeatsLeft-- > 0) return true;
+    refusals!.delete(keyOf(context, place));
+    return false;
+  }
+
+  /** Returns the error for a batch that is behind a refused one. */
+  errorFor(context: RequestContext, leader: PartitionLeader, records: Uint8Array): ErrorCode | undefined {
+    const { log } = leader.stored;
+    const refusals = this.#byConnection.get(context.connection);
+    const refused = refusals?.get(keyOf(context, log));
+    if (refused === undefined || sequenceOf(records) < 0) return undefined;
+    const batch = producerBatchOf(records);
+    const { kind } = leader.checkProducer(batch);
+    const mayLeaveGap = kind === 'out-of-order' || leader.producer(batch.producerId) === undefined;
+    if (mayLeaveGap && batch.baseSequence > refused.sequence && refused.repeatsLeft-- > 0)
+      return refused.code;
+    if (kind !== 'duplicate') refusals!.delete(keyOf(context, log));
+    return undefined;
+  }
+}

@@ -1,0 +1,12 @@
+// AnnounceChanges (key 1001), version 0. Brokers send it to the group coordinators, before partitions are added or records expire.
+
+import { receiveAnnouncement } from '../../../host/readers/announcements.ts';
+import type { Readers } from '../../../host/readers/readers.ts';
+import { announceChangesApi } from '../../../../common/protocol/generated/announce-changes.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const announceChangesRoute = (readers: Readers): AnyRoute =>
+  route(announceChangesApi, {
+    handle: (request) => receiveAnnouncement(readers.dependencies, request),
+    failure: (_, errorCode) => ({ errorCode }),
+  });

@@ -1,0 +1,17 @@
+// DescribeBacklogs (key 1002), version 0. Group coordinators ask the leaders of partitions about the records that their groups have not read.
+
+import { describeBacklogs } from '../../../host/readers/backlogs.ts';
+import type { Readers } from '../../../host/readers/readers.ts';
+import {
+  describeBacklogsApi,
+  describeBacklogsResponseBacklog,
+} from '../../../../common/protocol/generated/describe-backlogs.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const describeBacklogsRoute = (readers: Readers): AnyRoute =>
+  route(describeBacklogsApi, {
+    handle: (request) => describeBacklogs(readers.dependencies, request),
+    failure: ({ positions }, errorCode) => ({
+      backlogs: positions.map(() => describeBacklogsResponseBacklog({ errorCode })),
+    }),
+  });

@@ -1,0 +1,25 @@
+// DescribeGroupRetention (key 1003), version 0. For each partition with a committed offset: the time until unread records expire, and the
+// records that have expired unread.
+
+import type { Readers } from '../../../host/readers/readers.ts';
+import {
+  describeGroupRetentionApi,
+  describeGroupRetentionResponse,
+} from '../../../../common/protocol/generated/describe-group-retention.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const describeGroupRetentionRoute = (readers: Readers): AnyRoute =>
+  route(describeGroupRetentionApi, {
+    async handle({ groupId }) {
+      const { watch, dependencies } = readers;
+      if (watch.positionsOf(groupId).length > 0) await watch.refresh([groupId]);
+      const refusal = dependencies.groups.refusalOf(groupId);
+      if (refusal !== undefined) return describeGroupRetentionResponse({ errorCode: refusal.errorCode });
+      const partitions = watch.positionsOf(groupId).map(({ topic, partition }) => {
+        const { expiresInSeconds = -1, lostRecords, losses } = watch.retentionOf(groupId, topic, partition);
+        return { topic: topic.name, partition, expiresInSeconds, lostRecords, losses: [...losses] };
+      });
+      return describeGroupRetentionResponse({ partitions });
+    },
+    failure: (_, errorCode) => describeGroupRetentionResponse({ errorCode }),
+  });

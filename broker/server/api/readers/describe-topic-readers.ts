@@ -1,0 +1,16 @@
+// DescribeTopicReaders (key 1010), version 0. The groups that read a topic, with their offsets. Tools ask any broker, which asks all
+// coordinators. If one is not available, the error is COORDINATOR_NOT_AVAILABLE.
+
+import { describeTopicReaders } from '../../../host/readers/reader-lookup.ts';
+import type { Readers } from '../../../host/readers/readers.ts';
+import {
+  describeTopicReadersApi,
+  describeTopicReadersResponse,
+} from '../../../../common/protocol/generated/describe-topic-readers.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const describeTopicReadersRoute = (readers: Readers): AnyRoute =>
+  route(describeTopicReadersApi, {
+    handle: (request) => describeTopicReaders(readers.dependencies, request),
+    failure: (_, errorCode) => describeTopicReadersResponse({ errorCode }),
+  });

@@ -1,0 +1,17 @@
+// FindUnreadRecords (key 1011), version 0. Brokers with an order barrier ask the leaders of the partitions that had the keys before.
+
+import type { Readers } from '../../../host/readers/readers.ts';
+import { findUnreadRecords } from '../../../host/readers/unread-records.ts';
+import {
+  findUnreadRecordsApi,
+  findUnreadRecordsResponseRange,
+} from '../../../../common/protocol/generated/find-unread-records.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const findUnreadRecordsRoute = (readers: Readers): AnyRoute =>
+  route(findUnreadRecordsApi, {
+    handle: (request) => findUnreadRecords(readers.dependencies, request),
+    failure: ({ positions }, errorCode) => ({
+      ranges: positions.map(() => findUnreadRecordsResponseRange({ errorCode })),
+    }),
+  });

@@ -1,0 +1,75 @@
+// CreatePartitions (key 37), versions 0-3. `count` is the new total number of partitions. It must be higher than the current one.
+// With `validateOnly`, nothing is changed. While a group coordinator is not available, the error is REQUEST_TIMED_OUT.
+//
+// Changes by version: v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED
+
+import type { Readers } from '../../../host/readers/readers.ts';
+import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
+import { errorCode as codes } from '../../../../common/protocol/error-codes.ts';
+import {
+  createPartitionsApi,
+  createPartitionsResponse,
+  createPartitionsResponseResult,
+  type CreatePartitionsRequest,
+  type CreatePartitionsResponse,
+} from '../../../../common/protocol/generated/create-partitions.ts';
+import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
+import { route, type AnyRoute } from '../../route.ts';
+
+export function createPartitionsRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
+  return route(createPartitionsApi, {
+    handle({ topics, validateOnly }) {
+      const work = controller.propose('createPartitions', { topics, validateOnly }).then((results) =>
+        createPartitionsResponse({
+          results: results.map((result) => createPartitionsResponseResult(result)),
+        }),
+      );
+      return orRefusal(work, (code, message) => refused({ topics }, code, message));
+    },
+    failure: (request, code) => refused(request, code, null),
+  });
+}
+
+/** Half of the client's timeout, so that it gets the reason. Some clients send 0. */
+const waitMsOf = ({ timeoutMs }: CreatePartitionsRequest): number =>
+  Math.min(10_000, Math.max(1_000, timeoutMs / 2));
+
+/** Passes a request to `command` when the groups of its topics have offsets for the new partitions. */
+export function afterGroupsKnow(
+  command: AnyRoute,
+  readers: Pick<Readers, 'prepareGrowth'>,
+  timers: Timers,
+): AnyRoute {
+  return route(createPartitionsApi, {
+    async handle(request, context) {
+      const execute = async (change: Partial<CreatePartitionsRequest>): Promise<CreatePartitionsResponse> =>
+        (await command.handle({ ...request, ...change }, context)) as CreatePartitionsResponse;
+      const checked = await execute({ validateOnly: true });
+      const valid = new Set(checked.results.flatMap((one) => (one.errorCode === codes.NONE ? one.name : [])));
+      const topics = request.topics.filter(({ name }) => valid.has(name));
+      if (request.validateOnly || topics.length === 0) return checked;
+      // The check and the execution each place all new partitions. Other requests are served between them.
+      await afterNextTurn(timers);
+      const reason = await readers.prepareGrowth(topics, waitMsOf(request));
+      const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
+      const { results, throttleTimeMs } =
+        reason === undefined
+          ? await execute({ topics })
+          : refused({ topics }, codes.REQUEST_TIMED_OUT, message);
+      const byName = new Map(results.map((result) => [result.name, result]));
+      return { throttleTimeMs, results: checked.results.map((result) => byName.get(result.name) ?? result) };
+    },
+    failure: (request, code) => refused(request, code, null),
+  });
+}
+
+function refused(
+  request: Pick<CreatePartitionsRequest, 'topics'>,
+  errorCode: number,
+  errorMessage: string | null,
+): CreatePartitionsResponse {
+  const results = request.topics.map(({ name }) =>
+    createPartitionsResponseResult({ name, errorCode, errorMessage }),
+  );
+  return createPartitionsResponse({ results });
+}

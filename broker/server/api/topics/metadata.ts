@@ -1,0 +1,234 @@
+// Metadata (key 3), versions 0-13. Returns the brokers, the controller, and topics with the leaders of their partitions.
+//
+// Topics of the request: null means all topics, and an empty list means none. In version 0, an empty list means all. From version
+// 12 on, a request can have topic ids with a null name. An unknown id gets UNKNOWN_TOPIC_ID. In versions 10 and 11, the id must be
+// zero.
+//
+// Auto-creation: an unknown topic is created if `auto.create.topics.enable` is true and the request allows it, as every request
+// before version 4 does. The response waits for the new topic and has its partitions. An invalid name gets INVALID_TOPIC_EXCEPTION,
+// also without auto-creation. So does a name that collides with another topic. After other codes, clients would repeat the request.
+//
+// Rights: a topic needs Describe, whether it exists or not. A list of all topics leaves out the others. Auto-creation needs Create on the
+// topic or on the cluster.
+//
+// Partitions that a fold has emptied are listed only to clients that still write to them.
+//
+// Changes by version: v1 null for all topics, controller, isInternal, rack · v2 cluster id · v3 throttle time · v4
+// allowAutoTopicCreation · v5 offline replicas · v7 leader epochs · v8 authorized operations · v9 flexible · v10 topic ids in the
+// response · v11 no authorized operations of the cluster · v12 topic ids in the request · v13 error code of the whole response
+
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import type { Uuid } from '../../../../common/base/brand.ts';
+import { countListedTo, writerName } from '../../../core/metadata/fold.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { isInternalTopic, topicNameProblem } from '../../../core/metadata/topic-name.ts';
+import type { TopicImage } from '../../../core/metadata/topics.ts';
+import { clusterResourceName } from '../../../../common/protocol/acl-codes.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  metadataApi,
+  metadataResponse,
+  metadataResponseBroker,
+  metadataResponsePartition,
+  metadataResponseTopic,
+  type MetadataRequest,
+  type MetadataRequestTopic,
+  type MetadataResponse,
+  type MetadataResponseTopic,
+} from '../../../../common/protocol/generated/metadata.ts';
+import { affordableTopics } from '../../quota/mutation-quota.ts';
+import type { Access } from '../../access/access.ts';
+import type { RequestContext } from '../../request-context.ts';
+import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
+import { clusterOperations, operationsNotRequested, topicOperations } from '../authorized-operations.ts';
+import { brokersOn, controllerAmong, leaderErrorCode, offlineReplicas } from './cluster-brokers.ts';
+import { route, type AnyRoute } from '../../route.ts';
+
+type Dependencies = Omit<AdminDependencies, 'staticConfigs'>;
+
+const idsSinceVersion = 12;
+
+export function metadataRoute(dependencies: Dependencies): AnyRoute {
+  return route(metadataApi, {
+    handle(request, context) {
+      if (hasTopicIds(request) && context.apiVersion < idsSinceVersion) {
+        return failure(request, errorCode.INVALID_REQUEST);
+      }
+      const image = dependencies.metadata.image();
+      const { access } = context;
+      const missing = missingTopics(dependencies, request, image);
+      if (missing.length === 0) return answer(dependencies, request, context, new Map());
+      const denied = new Set(missing.filter((name) => !mayCreate(access, name)));
+      const denials = [...denied].map((name): [string, number] => [
+        name,
+        errorCode.TOPIC_AUTHORIZATION_FAILED,
+      ]);
+      const allowed = affordableTopics(
+        dependencies,
+        missing.filter((name) => !denied.has(name)),
+        context,
+      );
+      if (allowed.length === 0) return answer(dependencies, request, context, new Map(denials));
+      return create(dependencies, allowed, access).then((codes) =>
+        answer(dependencies, request, context, new Map([...denials, ...codes])),
+      );
+    },
+    failure,
+  });
+}
+
+function failure(request: MetadataRequest, code: number): MetadataResponse {
+  const topics = (request.topics ?? []).map(({ name, topicId }) => failedTopic(name, topicId, code));
+  return metadataResponse({ topics, errorCode: code });
+}
+
+const hasTopicIds = (request: MetadataRequest): boolean =>
+  request.topics?.some((topic) => topic.name === null || topic.topicId !== zeroUuid) ?? false;
+
+/** Returns the names of unknown topics that this request may create. */
+function missingTopics(
+  { configs }: Dependencies,
+  request: MetadataRequest,
+  image: MetadataImage,
+): readonly string[] {
+  if (!request.allowAutoTopicCreation || request.topics === null) return [];
+  const names = new Set<string>();
+  for (const { name, topicId } of request.topics) {
+    if (name === null || topicId !== zeroUuid || image.topics.byName.has(name)) continue;
+    if (topicNameProblem(name) === undefined && !isInternalTopic(name)) names.add(name);
+  }
+  return names.size > 0 && configs.brokerConfig(image).autoCreateTopicsEnable ? [...names] : [];
+}
+
+const mayCreate = (access: Access | undefined, name: string): boolean =>
+  access === undefined ||
+  (access.allows('Describe', 'Topic', name) &&
+    (access.allows('Create', 'Cluster', clusterResourceName) || access.check('Create', 'Topic', name)));
+
+/** Creates topics with the defaults of the broker. Returns the error codes of those that could not be created. */
+async function create(
+  { controller, random }: Dependencies,
+  names: readonly string[],
+  access: Access | undefined,
+): Promise<ReadonlyMap<string, number>> {
+  const topics = names.map((name) => ({
+    name,
+    topicId: random.uuid(),
+    numPartitions: -1,
+    replicationFactor: -1,
+    assignments: [],
+    configs: [],
+  }));
+  const work = controller
+    .propose('createTopics', { topics, validateOnly: false })
+    .then((results) => results.map(({ name, errorCode: code }): [string, number] => [name, code]));
+  const codes = await orRefusal(work, (code) => names.map((name): [string, number] => [name, code]));
+  for (const [name, code] of codes)
+    if (code === errorCode.NONE) access?.onChanged(`Topic:${name}`, 'auto-creation');
+  return new Map(
+    codes.filter(([, code]) => code !== errorCode.NONE && code !== errorCode.TOPIC_ALREADY_EXISTS),
+  );
+}
+
+function answer(
+  { metadata, clusterId, brokerId }: Dependencies,
+  request: MetadataRequest,
+  context: RequestContext,
+  creationErrors: ReadonlyMap<string, number>,
+): MetadataResponse {
+  const image = metadata.image();
+  const brokers = brokersOn(image, context.connection.listenerName).filter(({ broker }) => !broker.fenced);
+  const { access } = context;
+  const described = (topic: TopicImage): MetadataResponseTopic =>
+    topicOf(
+      image,
+      listedTo(topic, context),
+      request.includeTopicAuthorizedOperations ? topicOperations(access, topic.name) : operationsNotRequested,
+    );
+  const topics: MetadataResponseTopic[] = [];
+  if (wantsAll(request, context.apiVersion)) {
+    for (const topic of image.topics.byName.values())
+      if (access?.allows('Describe', 'Topic', topic.name) !== false) topics.push(described(topic));
+  } else {
+    for (const wanted of distinct(request.topics ?? [])) {
+      topics.push(wantedTopic(image, wanted, { creationErrors, described, access }));
+    }
+  }
+  return metadataResponse({
+    brokers: brokers.map(({ broker, host, port }) =>
+      metadataResponseBroker({ nodeId: broker.id, host, port, rack: broker.rack }),
+    ),
+    clusterId,
+    controllerId: controllerAmong(brokers, brokerId),
+    topics,
+    clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
+      ? clusterOperations(access)
+      : operationsNotRequested,
+  });
+}
+
+const wantsAll = (request: MetadataRequest, version: number): boolean =>
+  request.topics === null || (version === 0 && request.topics.length === 0);
+
+/** Removes duplicate topics, so that each is returned once. */
+function distinct(topics: readonly MetadataRequestTopic[]): Iterable<MetadataRequestTopic> {
+  return new Map(topics.map((topic) => [`${topic.name} ${topic.topicId}`, topic])).values();
+}
+
+interface TopicAnswering {
+  readonly creationErrors: ReadonlyMap<string, number>;
+  readonly described: (topic: TopicImage) => MetadataResponseTopic;
+  readonly access: Access | undefined;
+}
+
+function wantedTopic(
+  image: MetadataImage,
+  { name, topicId }: MetadataRequestTopic,
+  { creationErrors, described, access }: TopicAnswering,
+): MetadataResponseTopic {
+  const isHidden = (topic: string): boolean => access?.check('Describe', 'Topic', topic) === false;
+  if (topicId !== zeroUuid) {
+    const topic = image.topics.byId.get(topicId);
+    if (topic === undefined) return failedTopic(null, topicId, errorCode.UNKNOWN_TOPIC_ID);
+    return isHidden(topic.name)
+      ? failedTopic(null, topicId, errorCode.TOPIC_AUTHORIZATION_FAILED)
+      : described(topic);
+  }
+  if (name === null) return failedTopic(name, topicId, errorCode.INVALID_REQUEST);
+  if (isHidden(name)) return metadataResponseTopic({ name, errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED });
+  const topic = image.topics.byName.get(name);
+  if (topic !== undefined) return described(topic);
+  const bad = topicNameProblem(name) !== undefined;
+  const code = bad ? errorCode.INVALID_TOPIC_EXCEPTION : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  return failedTopic(name, topicId, creationErrors.get(name) ?? code);
+}
+
+const failedTopic = (name: string | null, topicId: Uuid, code: number): MetadataResponseTopic =>
+  metadataResponseTopic({ name, topicId, errorCode: code, isInternal: isInternalTopic(name ?? '') });
+
+function listedTo(topic: TopicImage, { clientId, connection }: RequestContext): TopicImage {
+  if (topic.fold?.phase !== 'gone') return topic;
+  const count = countListedTo(topic, writerName(clientId, connection.remoteAddress));
+  return { ...topic, partitions: topic.partitions.slice(0, count) };
+}
+
+function topicOf(image: MetadataImage, topic: TopicImage, operations: number): MetadataResponseTopic {
+  return metadataResponseTopic({
+    name: topic.name,
+    topicId: topic.id,
+    isInternal: isInternalTopic(topic.name),
+    partitions: topic.partitions.map((partition, partitionIndex) =>
+      metadataResponsePartition({
+        errorCode: leaderErrorCode(image, partition),
+        partitionIndex,
+        leaderId: partition.leader,
+        leaderEpoch: partition.leaderEpoch,
+        // Not copied for each client, since the encoder only reads them. An image may have ten thousand partitions.
+        replicaNodes: partition.replicas as readonly number[] as number[],
+        isrNodes: partition.isr as readonly number[] as number[],
+        offlineReplicas: offlineReplicas(image, partition),
+      }),
+    ),
+    topicAuthorizedOperations: operations,
+  });
+}

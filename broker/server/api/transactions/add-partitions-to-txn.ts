@@ -1,0 +1,146 @@
+// AddPartitionsToTxn (key 24), versions 0-5. Adds partitions to a transaction before a producer writes to them. If one of the partitions
+// does not exist, none is added: it gets UNKNOWN_TOPIC_OR_PARTITION, and the others get OPERATION_NOT_ATTEMPTED.
+//
+// Clients send a single transaction, up to version 3. Leaders of partitions send many, from version 4 on (KIP-890). They add the
+// partitions of new clients, and only verify those of older clients: a partition that is not in the transaction gets
+// TRANSACTION_ABORTABLE.
+//
+// A leader that verifies a batch for a closed partition names its target, which is added then. Without a target, a closed partition gets
+// a temporary error: the leader knows an undo that this broker does not know yet, so this broker might send no marker.
+//
+// Changes by version: v2 PRODUCER_FENCED · v3 flexible · v4 several transactions, verification · v5 TRANSACTION_ABORTABLE
+
+import type { ProducerId } from '../../../../common/base/brand.ts';
+import { isClosed } from '../../../core/metadata/fold.ts';
+import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
+import { foldTargetTag } from '../../../host/coordinator/partition-verifier.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  addPartitionsToTxnApi,
+  addPartitionsToTxnRequestTransaction,
+  addPartitionsToTxnResponse,
+  type AddPartitionsToTxnRequest,
+  type AddPartitionsToTxnRequestTransaction,
+  type AddPartitionsToTxnResponse,
+} from '../../../../common/protocol/generated/add-partitions-to-txn.ts';
+import { numberIn } from '../../../../common/protocol/number-tag.ts';
+import { hasPartition } from '../groups/group-dependencies.ts';
+import { route, type AnyRoute } from '../../route.ts';
+import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
+
+export const severalTransactionsVersion = 4;
+const fencedVersion = 2;
+
+type CodeOf = (topic: string, partition: number) => ErrorCode;
+
+export function addPartitionsToTxnRoute(dependencies: TransactionDependencies): AnyRoute {
+  return route(addPartitionsToTxnApi, {
+    handle: (request, { apiVersion }) => addPartitionsToTxn(dependencies, request, apiVersion),
+    failure: (request, code, { apiVersion }) =>
+      responseOf(
+        transactionsOf(request, apiVersion).map((transaction) => ({
+          transaction,
+          codeOf: () => code as ErrorCode,
+        })),
+        apiVersion,
+      ),
+    overlaps: true,
+  });
+}
+
+/** `PartitionVerifier` calls it directly if the coordinator is on this broker. */
+export async function addPartitionsToTxn(
+  dependencies: TransactionDependencies,
+  request: AddPartitionsToTxnRequest,
+  version: number,
+): Promise<AddPartitionsToTxnResponse> {
+  const results = transactionsOf(request, version).map(async (transaction) => ({
+    transaction,
+    codeOf: await decide(dependencies, transaction, version),
+  }));
+  return responseOf(await Promise.all(results), version);
+}
+
+const transactionsOf = (
+  request: AddPartitionsToTxnRequest,
+  version: number,
+): readonly AddPartitionsToTxnRequestTransaction[] =>
+  version >= severalTransactionsVersion
+    ? request.transactions
+    : [
+        addPartitionsToTxnRequestTransaction({
+          transactionalId: request.v3AndBelowTransactionalId,
+          producerId: request.v3AndBelowProducerId,
+          producerEpoch: request.v3AndBelowProducerEpoch,
+          topics: request.v3AndBelowTopics,
+        }),
+      ];
+
+async function decide(
+  { transactions, image }: TransactionDependencies,
+  {
+    transactionalId,
+    producerId,
+    producerEpoch,
+    verifyOnly,
+    topics,
+    unknownTags,
+  }: AddPartitionsToTxnRequestTransaction,
+  version: number,
+): Promise<CodeOf> {
+  const { byName } = image().topics;
+  const exists = (topic: string, partition: number): boolean => hasPartition(byName.get(topic), partition);
+  if (topics.some(({ name, partitions }) => partitions.some((one) => !exists(name, one))))
+    return (topic, partition) =>
+      exists(topic, partition) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const foldTarget = verifyOnly ? numberIn(unknownTags, foldTargetTag) : undefined;
+  if (foldTarget !== undefined && !topics.every(({ name }) => exists(name, foldTarget)))
+    return () => errorCode.INVALID_REQUEST;
+  const isFromLeader = version >= severalTransactionsVersion && foldTarget === undefined;
+  if (
+    isFromLeader &&
+    topics.some(({ name, partitions }) => partitions.some((one) => isClosed(byName.get(name)!, one)))
+  )
+    return () => errorCode.COORDINATOR_LOAD_IN_PROGRESS;
+  const command = {
+    foldTarget,
+    transactionalId,
+    producerId: producerId as ProducerId,
+    producerEpoch,
+    topics: topics.map(({ name, partitions }) => ({ topic: name, partitionIds: partitions })),
+    clientVersion: version >= severalTransactionsVersion ? 2 : 0,
+  };
+  const coordinator = await transactions.coordinator();
+  const answer = verifyOnly
+    ? await coordinator.openPartitions(command)
+    : await coordinator.addPartitions(command);
+  if (answer instanceof CoordinatorRefusal) return () => answer.errorCode;
+  if (typeof answer === 'number') return () => knownCode(answer, version, fencedVersion);
+  return (topic, partition) =>
+    answer.some((one) => one.topic === topic && one.partitionIds.includes(partition))
+      ? errorCode.NONE
+      : errorCode.TRANSACTION_ABORTABLE;
+}
+
+interface Result {
+  readonly transaction: AddPartitionsToTxnRequestTransaction;
+  readonly codeOf: CodeOf;
+}
+
+function responseOf(results: readonly Result[], version: number): AddPartitionsToTxnResponse {
+  const byTransaction = results.map(({ transaction: { transactionalId, topics }, codeOf }) => ({
+    transactionalId,
+    topicResults: topics.map(({ name, partitions }) => ({
+      name,
+      resultsByPartition: partitions.map((partitionIndex) => ({
+        partitionIndex,
+        partitionErrorCode: codeOf(name, partitionIndex),
+      })),
+    })),
+  }));
+  return addPartitionsToTxnResponse(
+    version >= severalTransactionsVersion
+      ? { resultsByTransaction: byTransaction }
+      : { resultsByTopicV3AndBelow: byTransaction[0]!.topicResults },
+  );
+}

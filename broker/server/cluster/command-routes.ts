@@ -1,0 +1,66 @@
+// The requests of administrators that only the active controller executes. Other brokers forward them.
+
+import type { ReplicaManager } from '../../host/replication/replica-manager.ts';
+import type { AdminDependencies } from '../api/admin-dependencies.ts';
+import { alterClientQuotasRoute } from '../api/security/alter-client-quotas.ts';
+import { alterConfigsRoute } from '../api/configs/alter-configs.ts';
+import { alterPartitionReassignmentsRoute } from '../api/topics/alter-partition-reassignments.ts';
+import { alterUserScramCredentialsRoute } from '../api/security/alter-user-scram-credentials.ts';
+import { createAclsRoute } from '../api/security/create-acls.ts';
+import { createPartitionsRoute } from '../api/topics/create-partitions.ts';
+import { createTopicsRoute } from '../api/topics/create-topics.ts';
+import { deleteAclsRoute } from '../api/security/delete-acls.ts';
+import { deleteTopicsRoute } from '../api/topics/delete-topics.ts';
+import { electLeadersRoute } from '../api/topics/elect-leaders.ts';
+import { foldPartitionsRoute } from '../api/folds/fold-partitions.ts';
+import { incrementalAlterConfigsRoute } from '../api/configs/incremental-alter-configs.ts';
+import type { AnyRoute } from '../route.ts';
+import { unregisterBrokerRoute } from '../api/cluster/unregister-broker.ts';
+import { unregisterControllerRoute } from '../api/cluster/unregister-controller.ts';
+import { updateFeaturesRoute } from '../api/cluster/update-features.ts';
+import { withMutationQuota } from '../quota/mutation-quota.ts';
+
+export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
+  alterClientQuotasRoute(dependencies),
+  alterConfigsRoute(dependencies),
+  alterPartitionReassignmentsRoute(dependencies),
+  alterUserScramCredentialsRoute(dependencies),
+  createAclsRoute(dependencies),
+  withMutationQuota(createPartitionsRoute(dependencies), dependencies),
+  withMutationQuota(createTopicsRoute(dependencies), dependencies),
+  deleteAclsRoute(dependencies),
+  withMutationQuota(deleteTopicsRoute(dependencies), dependencies),
+  electLeadersRoute(dependencies),
+  foldPartitionsRoute(dependencies),
+  incrementalAlterConfigsRoute(dependencies),
+  updateFeaturesRoute(dependencies),
+];
+
+/**
+ * Adds the APIs that a single broker does not serve. It would not notice that it is no longer registered, and it has no separate
+ * controllers.
+ */
+export const clusterCommandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
+  ...commandRoutes(dependencies).map((command) => afterNodesKnow(command, dependencies)),
+  unregisterBrokerRoute(dependencies),
+  unregisterControllerRoute(dependencies),
+];
+
+/** Holds the response until the other brokers know the change. Otherwise the next request of the client might not find its new topic. */
+const afterNodesKnow = (command: AnyRoute, { untilNodesKnow }: AdminDependencies): AnyRoute =>
+  heldUntil(command, () => untilNodesKnow?.());
+
+/** Holds the response until this broker has created and dropped the logs of a large change. */
+export const afterLogsChanged = (
+  command: AnyRoute,
+  replicas: Pick<ReplicaManager, 'untilApplied'>,
+): AnyRoute => heldUntil(command, () => replicas.untilApplied());
+
+const heldUntil = (command: AnyRoute, condition: () => Promise<void> | undefined): AnyRoute => ({
+  ...command,
+  async handle(request, context) {
+    const response = await command.handle(request, context);
+    await condition();
+    return response;
+  },
+});

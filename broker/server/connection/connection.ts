@@ -1,0 +1,488 @@
+// One client connection. It reads frames, starts their requests in order, and sends the responses in the same order. Its memory is
+// bounded:
+//   in-flight requests   by RequestPipeline
+//   received bytes       by `backlogBytesMax`; then the connection stops reading
+//   unsent responses     by `outputBytesMax`; then no further request starts
+//
+// States:
+//   open -> ending           no further request starts; closes when the last responses are sent, or after `lingerMs`
+//   open, ending -> closed   happens once; each callback of each request still runs, at the latest when its handler ends
+//
+// Reading is paused while a frame waits for memory, the backlog is full, the peer does not read its responses, back-pressure
+// holds back a Produce request of this connection, or the client has exceeded a quota.
+
+import { AssertionError } from '../../../common/base/assert.ts';
+import type { MonotonicMs } from '../../../common/base/brand.ts';
+import { certificateIdIn } from '../../../common/base/certificate-id.ts';
+import type { ChunkPool } from '../../../common/base/chunk.ts';
+import { anonymous, type Principal, userPrincipal } from '../../../common/base/principal.ts';
+import type { ConnectionLimits } from '../../../common/peer/limits.ts';
+import type { Clock } from '../../../common/port/clock.ts';
+import type { LogFields } from '../../../common/port/logger.ts';
+import type { Stream, StreamHandler } from '../../../common/port/network.ts';
+import type { Tracer } from '../../../common/port/tracer.ts';
+import { apiKey } from '../../../common/protocol/api-keys.ts';
+import { headerPrefixBytes } from '../../../common/protocol/frame.ts';
+import { appendFoldedApi } from '../../../common/protocol/generated/append-folded.ts';
+import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
+import type { Admission } from './admission.ts';
+import type { Dispatcher } from '../dispatch.ts';
+import { FrameAssembler, type Frame, type FrameBounds } from '../../../common/peer/frame-assembler.ts';
+import type { InFlightRequest } from './in-flight-request.ts';
+import type { LogLimiter } from '../log-limiter.ts';
+import { ConnectionThrottle, type Throttling } from '../quota/connection-throttle.ts';
+import type { ReceiveBudget } from '../../../common/peer/receive-budget.ts';
+import type { ConnectionInfo } from '../request-context.ts';
+import type { ConnectionEnd, RequestObserver } from '../request-observer.ts';
+import { RequestPipeline } from './request-pipeline.ts';
+import { endSpan, startSpan } from './request-span.ts';
+import { ResponseSender } from './response-sender.ts';
+import type { SaslListener, SaslSession } from './sasl-session.ts';
+import type { ResponseFlusher } from './response-flusher.ts';
+import type { WriterPool } from './writer-pool.ts';
+
+const isWrite = (route: { readonly api: { readonly key: number } } | undefined): boolean =>
+  route?.api.key === apiKey.Produce || route?.api.key === appendFoldedApi.key;
+
+/** Dependencies that all connections share. */
+export interface ConnectionServices {
+  readonly dispatcher: Dispatcher;
+  readonly admission: Admission;
+  readonly observer: RequestObserver;
+  readonly clock: Clock;
+  readonly log: LogLimiter;
+  readonly pool: ChunkPool;
+  readonly budget: ReceiveBudget;
+  readonly writers: WriterPool;
+  readonly flusher: ResponseFlusher;
+  readonly limits: ConnectionLimits;
+  /** `socket.request.max.bytes`. */
+  readonly requestBytesMax: number;
+  /** `connections.max.idle.ms`; a negative value disables the timeout. */
+  readonly idleMs: number;
+  /** Undefined on the listener of a controller, where no quotas apply. */
+  readonly throttling?: Throttling | undefined;
+  /** `ssl.client.certificate.ids`. */
+  readonly certificateIds?: () => readonly string[];
+  /** Creates spans for sampled requests. Undefined while tracing is disabled. */
+  tracer?: Tracer;
+}
+
+export interface ConnectionOptions {
+  readonly id: number;
+  readonly listenerName: string;
+  readonly stream: Stream;
+  readonly services: ConnectionServices;
+  /** Undefined on a listener without SASL. */
+  readonly sasl?: SaslListener | undefined;
+  readonly onGone: (connection: Connection) => void;
+}
+
+const boundsOf = ({ budget, requestBytesMax }: ConnectionServices): FrameBounds => ({
+  budget,
+  frameBytesMin: headerPrefixBytes,
+  frameBytesMax: requestBytesMax,
+});
+
+export class Connection implements StreamHandler, ConnectionInfo {
+  readonly id: number;
+  readonly listenerName: string;
+  readonly remoteAddress: string;
+  readonly throttle: ConnectionThrottle | undefined;
+  principal: Principal = anonymous;
+  certificateId: string | undefined;
+  readonly sasl: SaslSession | undefined;
+  #clientSoftware = '';
+  readonly #stream: Stream;
+  readonly #services: ConnectionServices;
+  readonly #onGone: (connection: Connection) => void;
+  readonly #assembler: FrameAssembler;
+  readonly #pipeline: RequestPipeline;
+  readonly #sender: ResponseSender;
+  /** Last time that bytes were received or sent. */
+  #activeAt: MonotonicMs;
+  #frameBeganAt: MonotonicMs;
+  /** Start of the current turn of this connection on the event loop, and the last clock reading since then. */
+  #turnBeganAt: MonotonicMs;
+  #now: MonotonicMs;
+  #queuedBytesSeen = 0;
+  /** True once a request other than ApiVersions has started. */
+  #isUsed = false;
+  #receiving = false;
+  #awaitsFlush = false;
+  #awaitsAdmission = false;
+  #paused = false;
+  #ending = false;
+  #endReason: ConnectionEnd = 'stop';
+  #closed = false;
+
+  constructor(options: ConnectionOptions) {
+    const { id, listenerName, stream, services, onGone } = options;
+    this.id = id;
+    this.listenerName = listenerName;
+    this.remoteAddress = stream.remoteAddress;
+    this.#stream = stream;
+    this.#services = services;
+    this.#onGone = onGone;
+    this.#activeAt = services.clock.monotonic();
+    this.#frameBeganAt = this.#activeAt;
+    this.#turnBeganAt = this.#activeAt;
+    this.#now = this.#activeAt;
+    this.#assembler = new FrameAssembler({
+      pool: services.pool,
+      limits: services.limits,
+      ...(options.sasl?.bounds ?? boundsOf(services)),
+      onFrame: (frame, receivedEnd) => this.#onFrame(frame, receivedEnd),
+      onRoom: () => this.#onRoom(),
+    });
+    this.throttle = services.throttling && new ConnectionThrottle(services.throttling, () => this.#proceed());
+    this.#pipeline = new RequestPipeline(services.limits);
+    this.#sender = new ResponseSender({
+      stream,
+      dispatcher: services.dispatcher,
+      writers: services.writers,
+      onSent: () => this.#onSent(),
+    });
+    this.sasl = options.sasl?.open(this, services);
+  }
+
+  get clientSoftware(): string {
+    return this.#clientSoftware;
+  }
+
+  /** Requests that have started and have no response yet. */
+  get waitingRequests(): number {
+    return this.#pipeline.waitingCount;
+  }
+
+  /** True if the client has sent at most ApiVersions, and was active within the last `ms`. */
+  isStarting(ms: number): boolean {
+    return !this.#isUsed && this.#services.clock.monotonic() - this.#activeAt < ms;
+  }
+
+  setClientSoftware(text: string): void {
+    this.#clientSoftware = text;
+  }
+
+  onAuthenticated(principal: Principal): void {
+    this.principal = principal;
+    this.#assembler.setBounds(boundsOf(this.#services));
+  }
+
+  // StreamHandler
+
+  onSecure(user: string | undefined, alternativeNames = ''): void {
+    this.certificateId = certificateIdIn(alternativeNames);
+    if (
+      this.certificateId !== undefined &&
+      this.#services.certificateIds?.().includes(this.certificateId) !== true
+    )
+      return this.#refuse(`the certificate of ${user} is revoked`);
+    if (user !== undefined) this.principal = userPrincipal(user);
+  }
+
+  nextBuffer(): Uint8Array | undefined {
+    return this.#assembler.nextBuffer();
+  }
+
+  onBytes(bytes: Uint8Array): void {
+    if (this.#closed || this.#ending) return;
+    const now = this.#services.clock.monotonic();
+    this.#activeAt = now;
+    if (this.#assembler.pendingBytes === 0) this.#frameBeganAt = now;
+    this.#receive(now, () => this.#assembler.receive(bytes));
+  }
+
+  onClose(): void {
+    this.#close('peer');
+  }
+
+  onDrain(): void {
+    // Nothing to do: `onSent` has already handled it.
+  }
+
+  // Requests
+
+  /** Runs the assembler over new or buffered bytes, sends the responses that are ready, then pauses or resumes reading. */
+  #receive(now: MonotonicMs, step: () => void): void {
+    this.#receiving = true;
+    this.#turnBeganAt = now;
+    this.#now = now;
+    try {
+      step();
+    } catch (error) {
+      this.#onError(error);
+    } finally {
+      this.#receiving = false;
+    }
+    if (this.#closed) return;
+    this.#sender.flush();
+    this.#regulate();
+  }
+
+  /** Returns false if the frame must wait. Otherwise, returns the end of the frames that were taken. */
+  #onFrame(frame: Frame, receivedEnd: number): false | number {
+    if (this.#ending || this.#isTurnOver()) return false;
+    const route = this.#services.dispatcher.route(frame);
+    if (!this.#pipeline.mayStart(route) || this.#isOutputFull()) return false;
+    if (isWrite(route) && !this.#admitProduce()) return false;
+    if (this.throttle?.mayBegin() === false) return false;
+    this.#frameBeganAt = this.#activeAt;
+    const request =
+      this.sasl?.decode(frame, this.#activeAt) ??
+      this.#services.dispatcher.decode(frame, this, this.#activeAt);
+    if (this.throttle?.admits(request) === false) return false;
+    if (receivedEnd > frame.end) this.#joinRepeats(request, frame, receivedEnd);
+    this.#services.observer.onRequest(request);
+    if (this.#services.tracer !== undefined) startSpan(this.#services.tracer, request);
+    this.#pipeline.start(request);
+    this.#isUsed ||= request.route.api.key !== apiKey.ApiVersions;
+    const answer = this.#settle(request, () => this.#services.dispatcher.handle(request));
+    this.throttle?.onHandled(request);
+    if (answer instanceof Promise) this.#await(request, answer);
+    else this.#answer(request, answer);
+    return request.joined?.end ?? frame.end;
+  }
+
+  /** Adds the similar requests behind `frame` to `request`. It adds none while quotas or traces are on: they count single requests. */
+  #joinRepeats(request: InFlightRequest, frame: Frame, receivedEnd: number): void {
+    const { repeats } = request.route;
+    const { tracer, requestBytesMax: frameBytesMax } = this.#services;
+    if (repeats === undefined || tracer !== undefined || this.throttle?.hasQuotas === true) return;
+    const bounds = { receivedEnd, countMax: this.#pipeline.room - 1, frameBytesMax };
+    request.joined = repeats.join(request.body, request.apiVersion, frame, bounds);
+    request.bytes += request.joined?.bytes ?? 0;
+  }
+
+  /** Returns true when this connection has used up its time slice. It continues in the next turn of the event loop. */
+  #isTurnOver(): boolean {
+    if (this.#now - this.#turnBeganAt < this.#services.limits.turnMsMax) return false;
+    this.#flushSoon(true);
+    return true;
+  }
+
+  #flushSoon(hasBacklog: boolean): void {
+    if (this.#awaitsFlush) return;
+    this.#awaitsFlush = true;
+    if (hasBacklog) this.#services.flusher.addAtEndOfTurn(this);
+    else this.#services.flusher.add(this);
+  }
+
+  #isOutputFull(): boolean {
+    const { outputBytesMax } = this.#services.limits;
+    if (this.#sender.unflushedBytes >= outputBytesMax) this.#sender.flush();
+    return this.#sender.queuedBytes() >= outputBytesMax;
+  }
+
+  #admitProduce(): boolean {
+    const { admission } = this.#services;
+    if (admission.produceAllowed()) return true;
+    if (!this.#awaitsAdmission) {
+      this.#awaitsAdmission = true;
+      admission.onAllowed(() => {
+        this.#awaitsAdmission = false;
+        this.#proceed();
+      });
+    }
+    return false;
+  }
+
+  #await(request: InFlightRequest, answer: Promise<object | undefined>): void {
+    answer.then(
+      (value) => this.#answerLater(request, () => value),
+      (error: unknown) => this.#answerLater(request, () => this.#services.dispatcher.fail(request, error)),
+    );
+  }
+
+  #answerLater(request: InFlightRequest, answer: () => object | undefined): void {
+    try {
+      const value = this.#settle(request, answer);
+      if (this.#closed) return this.#pipeline.answer(request, undefined);
+      this.#answer(request, value);
+    } catch (error) {
+      return this.#onError(error);
+    }
+    if (!this.#closed) this.#flushSoon(this.#assembler.isBlocked);
+  }
+
+  /** Returns the result of `answer`. If it throws, the request ends without a response, and the caller closes the connection. */
+  #settle<T>(request: InFlightRequest, answer: () => T): T {
+    try {
+      return answer();
+    } catch (error) {
+      this.#pipeline.answer(request, undefined);
+      throw error;
+    }
+  }
+
+  #answer(request: InFlightRequest, answer: object | undefined): void {
+    this.#pipeline.answer(request, answer);
+    let next = this.#pipeline.takeAnswered();
+    if (next === undefined) return;
+    this.#now = this.#services.clock.monotonic();
+    for (; next !== undefined; next = this.#pipeline.takeAnswered()) this.#encode(next, this.#now);
+  }
+
+  #encode(request: InFlightRequest, now: MonotonicMs): void {
+    const { answer } = request;
+    let bytes = 0;
+    let code = 0;
+    if (answer === undefined) {
+      request.finish();
+    } else {
+      bytes = this.#send(request, this.throttle?.tell(request, answer) ?? answer);
+      code = (answer as { readonly errorCode?: number }).errorCode ?? 0;
+    }
+    if (request.span !== undefined) endSpan(request, code, bytes);
+    this.#services.observer.onResponse(request, code, now - request.receivedAt, bytes);
+    if (request.closeReason !== undefined) throw new ProtocolError(request.closeReason);
+  }
+
+  #send(request: InFlightRequest, answer: object): number {
+    try {
+      return this.#sender.encode(request, answer);
+    } catch (error) {
+      request.finish();
+      throw error;
+    }
+  }
+
+  /** Handles all errors that peers and handlers cause. An AssertionError is rethrown and ends the process. */
+  #onError(error: unknown): void {
+    if (error instanceof AssertionError) throw error;
+    if (this.#closed) return;
+    this.#sender.flush();
+    if (error instanceof ProtocolError) return this.#refuse(error.message);
+    this.#services.log.error('connection closed after an unexpected error', { error, ...this.#logFields() });
+    this.#close('error');
+  }
+
+  /** Sends all responses that are ready with one write, and starts the requests that have waited for them. */
+  flush(): void {
+    this.#awaitsFlush = false;
+    if (this.#closed) return;
+    this.#activeAt = this.#services.clock.monotonic();
+    this.#sender.flush();
+    this.#proceed();
+  }
+
+  #onSent(): void {
+    if (this.#closed) return;
+    this.#proceed();
+  }
+
+  #onRoom(): void {
+    if (!this.#closed) this.#regulate();
+  }
+
+  /** Retries after a condition that blocked requests may have changed. */
+  #proceed(): void {
+    if (this.#closed || this.#receiving) return;
+    if (this.#ending) return this.#finishEnding();
+    if (this.#assembler.isBlocked) {
+      const now = this.#services.clock.monotonic();
+      this.#frameBeganAt = now;
+      this.#receive(now, () => this.#assembler.proceed());
+    } else {
+      this.#regulate();
+    }
+  }
+
+  /** Pauses or resumes reading, according to the limits. */
+  #regulate(): void {
+    const pause = this.#mustPause();
+    if (pause === this.#paused || this.#closed) return;
+    this.#paused = pause;
+    if (pause) return this.#stream.pause();
+    // The peer could not send while reading was paused, so its timeouts start now.
+    this.#activeAt = this.#services.clock.monotonic();
+    this.#frameBeganAt = this.#activeAt;
+    this.#stream.resume();
+  }
+
+  #mustPause(): boolean {
+    const { limits } = this.#services;
+    if (this.#ending || this.#assembler.isStarved || this.throttle?.stopsReading === true) return true;
+    if (!this.#assembler.isBlocked) return false;
+    return (
+      this.#awaitsAdmission ||
+      this.#assembler.pendingBytes >= limits.backlogBytesMax ||
+      this.#sender.queuedBytes() >= limits.outputBytesMax
+    );
+  }
+
+  // Closing
+
+  /** Called periodically. Closes the connection when it is idle or when a frame arrives too slowly. */
+  sweep(now: MonotonicMs): void {
+    if (this.#closed) return;
+    const { idleMs, limits } = this.#services;
+    const queuedBytes = this.#stream.queuedBytes();
+    if (queuedBytes < this.#queuedBytesSeen) this.#activeAt = now;
+    this.#queuedBytesSeen = queuedBytes;
+    const quietMs = now - this.#activeAt;
+    if (this.#ending) {
+      if (quietMs >= limits.lingerMs) this.#close(this.#endReason);
+      return;
+    }
+    if (this.#isFrameLate(now)) return this.#refuse('a request was not received completely in time');
+    // A connection that waits for the broker is not idle. Examples: a pending fetch, a producer under back-pressure.
+    if (this.#pipeline.waitingCount > 0 || this.#awaitsFlush) return;
+    if (this.#awaitsAdmission || this.#assembler.isStarved) return;
+    if (idleMs >= 0 && quietMs >= idleMs) this.#close('idle');
+  }
+
+  #isFrameLate(now: MonotonicMs): boolean {
+    const { limits } = this.#services;
+    const pendingBytes = this.#assembler.pendingBytes;
+    if (pendingBytes === 0 || this.#assembler.isBlocked || this.#paused) return false;
+    return now - this.#frameBeganAt > limits.frameGraceMs + pendingBytes / limits.frameBytesPerMsMin;
+  }
+
+  /** Closes the connection without a response and logs the reason. */
+  #refuse(reason: string): void {
+    this.#services.log.warn('connection closed by the broker', { reason, ...this.#logFields() });
+    this.#close('refused');
+  }
+
+  #logFields(): LogFields {
+    const { id: connectionId, listenerName: listener, remoteAddress, clientSoftware } = this;
+    return { connectionId, listener, remoteAddress, clientSoftware };
+  }
+
+  /** Starts no further request, and closes the connection once the running requests have their responses. */
+  end(reason: ConnectionEnd = 'stop'): void {
+    if (this.#closed || this.#ending) return;
+    this.#ending = true;
+    this.#endReason = reason;
+    this.#activeAt = this.#services.clock.monotonic();
+    this.#regulate();
+    this.#finishEnding();
+  }
+
+  #finishEnding(): void {
+    if (!this.#pipeline.isEmpty) return;
+    this.#sender.flush();
+    if (this.#stream.queuedBytes() === 0) this.#close(this.#endReason);
+  }
+
+  /** Closes immediately. */
+  destroy(reason: ConnectionEnd = 'stop'): void {
+    this.#close(reason);
+  }
+
+  #close(reason: ConnectionEnd): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    // A graceful end only makes sense when the kernel has taken all bytes. Otherwise the peer is too slow or gone.
+    if (this.#ending && this.#stream.queuedBytes() === 0) this.#stream.end();
+    else this.#stream.destroy();
+    this.throttle?.close();
+    this.#assembler.close();
+    this.sasl?.close();
+    this.#pipeline.abandon();
+    this.#sender.close();
+    this.#services.observer.onConnectionEnd(this.listenerName, reason);
+    this.#onGone(this);
+  }
+}

@@ -1,0 +1,111 @@
+// Sends the responses of one connection. It encodes them one after another into a pooled writer and sends them with one gathering
+// write. Invariant: a writer returns to its pool, and `afterSend` callbacks run, only after the bytes are sent or the stream is
+// closed.
+
+import { AssertionError } from '../../../common/base/assert.ts';
+import type { Stream } from '../../../common/port/network.ts';
+import type { Writer } from '../../../common/protocol/writer.ts';
+import type { Dispatcher } from '../dispatch.ts';
+import type { InFlightRequest } from './in-flight-request.ts';
+import type { WriterPool } from './writer-pool.ts';
+
+export interface ResponseSenderOptions {
+  readonly stream: Stream;
+  readonly dispatcher: Dispatcher;
+  readonly writers: WriterPool;
+  /** Called after bytes were sent. */
+  readonly onSent: () => void;
+}
+
+export class ResponseSender {
+  readonly #options: ResponseSenderOptions;
+  #writer: Writer | undefined;
+  /** Complete responses from before a failed encoding. They are sent before the content of the writer. */
+  #parts: Uint8Array[] = [];
+  #partsBytes = 0;
+  /** Requests in the writer that have `afterSend` callbacks. */
+  #awaitingSend: InFlightRequest[] = [];
+
+  constructor(options: ResponseSenderOptions) {
+    this.#options = options;
+  }
+
+  /** Encoded bytes that are not yet passed to the stream. */
+  get unflushedBytes(): number {
+    return this.#partsBytes + (this.#writer?.length ?? 0);
+  }
+
+  /** Response bytes that the kernel has not taken yet. */
+  queuedBytes(): number {
+    return this.unflushedBytes + this.#options.stream.queuedBytes();
+  }
+
+  /** Encodes the response and returns its size. Throws ProtocolError if the request fails and has no error response. */
+  encode(request: InFlightRequest, answer: object): number {
+    const { dispatcher, writers } = this.#options;
+    const writer = (this.#writer ??= writers.take());
+    const before = writer.length;
+    try {
+      dispatcher.encode(writer, request, answer);
+    } catch (error) {
+      this.#truncate(writer, before);
+      return this.#encodeFailure(request, error);
+    }
+    if (request.awaitsSend) this.#awaitingSend.push(request);
+    return writer.length - before;
+  }
+
+  #encodeFailure(request: InFlightRequest, error: unknown): number {
+    const { dispatcher } = this.#options;
+    const answer = dispatcher.fail(request, error);
+    const writer = this.#writer;
+    if (writer === undefined) throw new AssertionError('the writer must exist while a response is encoded');
+    dispatcher.encode(writer, request, answer);
+    if (request.awaitsSend) this.#awaitingSend.push(request);
+    return writer.length;
+  }
+
+  /** Keeps the first `bytes` bytes of `writer` and drops the rest. */
+  #truncate(writer: Writer, bytes: number): void {
+    let left = bytes;
+    for (const part of writer.take()) {
+      if (left === 0) break;
+      const kept = part.length <= left ? part : part.subarray(0, left);
+      this.#parts.push(kept);
+      left -= kept.length;
+    }
+    this.#partsBytes += bytes;
+  }
+
+  flush(): void {
+    const writer = this.#writer;
+    if (writer === undefined) return;
+    const requests = this.#awaitingSend;
+    const parts = this.#parts.length === 0 ? writer.take() : [...this.#parts, ...writer.take()];
+    this.#reset();
+    this.#options.stream.write(parts, () => {
+      this.#options.writers.give(writer);
+      for (const request of requests) request.finish();
+      this.#options.onSent();
+    });
+  }
+
+  /** The stream is closed: responses that were not passed to it are dropped. */
+  close(): void {
+    const writer = this.#writer;
+    const requests = this.#awaitingSend;
+    this.#reset();
+    if (writer !== undefined) {
+      writer.take();
+      this.#options.writers.give(writer);
+    }
+    for (const request of requests) request.finish();
+  }
+
+  #reset(): void {
+    this.#writer = undefined;
+    if (this.#parts.length > 0) this.#parts = [];
+    this.#partsBytes = 0;
+    if (this.#awaitingSend.length > 0) this.#awaitingSend = [];
+  }
+}

@@ -1,0 +1,70 @@
+/** The state of a whole cluster: its quorum, its brokers, and the partitions that need attention or are moved. */
+import type { Cluster } from '../cluster.ts';
+import { type BrokerDescription, describeCluster } from './cluster-description.ts';
+import { listMoves, type Move } from './moves.ts';
+import { describeQuorum, type QuorumDescription } from './quorum-description.ts';
+
+export interface BrokerStatus extends BrokerDescription {
+  /** Number of partitions that the broker leads, of its replicas, and of those in sync. */
+  readonly leaders: number;
+  readonly replicas: number;
+  readonly inSync: number;
+}
+
+export interface WeakPartition {
+  readonly topic: string;
+  readonly partition: number;
+  /** `offline`: the partition has no leader. */
+  readonly state: 'offline' | 'under-replicated';
+  /** -1 without a leader. */
+  readonly leader: number;
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+}
+
+export interface ClusterStatus {
+  readonly clusterId: string;
+  /** Undefined without a leader. Also for a single broker, which needs no quorum. */
+  readonly quorum: QuorumDescription | undefined;
+  readonly brokers: readonly BrokerStatus[];
+  readonly partitions: number;
+  readonly weakPartitions: readonly WeakPartition[];
+  readonly moves: readonly Move[];
+}
+
+/** `earlier` is the previous result, if there is one. It gives the remaining time of moves. */
+export async function clusterStatus(cluster: Cluster, earlier?: ClusterStatus): Promise<ClusterStatus> {
+  const { clusterId, brokers } = await describeCluster(cluster);
+  const moves = await listMoves(cluster, earlier?.moves);
+  const adding = new Map(moves.map((move) => [`${move.topic}-${move.partition}`, move.adding.length]));
+  const { topics } = await cluster.metadata(null);
+  const partitions = topics.flatMap(({ name, partitions: all }) =>
+    all.map(({ partitionIndex, leaderId, replicaNodes, isrNodes }) => ({
+      topic: name ?? '',
+      partition: partitionIndex,
+      leader: leaderId,
+      replicas: replicaNodes,
+      isr: isrNodes,
+    })),
+  );
+  const count = (matches: (partition: (typeof partitions)[number]) => boolean): number =>
+    partitions.filter(matches).length;
+  return {
+    clusterId,
+    quorum: await describeQuorum(cluster),
+    brokers: brokers.map((broker) => ({
+      ...broker,
+      leaders: count(({ leader }) => leader === broker.id),
+      replicas: count(({ replicas }) => replicas.includes(broker.id)),
+      inSync: count(({ isr }) => isr.includes(broker.id)),
+    })),
+    partitions: partitions.length,
+    weakPartitions: partitions.flatMap((partition): WeakPartition[] => {
+      if (partition.leader < 0) return [{ ...partition, state: 'offline' }];
+      const expected =
+        partition.replicas.length - (adding.get(`${partition.topic}-${partition.partition}`) ?? 0);
+      return partition.isr.length < expected ? [{ ...partition, state: 'under-replicated' }] : [];
+    }),
+    moves,
+  };
+}

@@ -1,0 +1,160 @@
+/** Reading and changing the configuration of topics, brokers and groups. */
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import {
+  describeConfigsApi,
+  describeConfigsRequest,
+  describeConfigsRequestResource,
+} from '../../common/protocol/generated/describe-configs.ts';
+import {
+  incrementalAlterConfigsApi,
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsRequestConfig,
+  incrementalAlterConfigsRequestResource,
+} from '../../common/protocol/generated/incremental-alter-configs.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Connection } from '../connection.ts';
+import { ApiError } from '../errors.ts';
+
+/** Numbers of the resource types in the protocol. */
+const resourceTypes = { topic: 2, broker: 4, group: 32 } as const;
+export type ConfigResourceType = keyof typeof resourceTypes;
+
+const operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
+
+/** Sources of a value. The index is the number in the protocol. */
+const sources = [
+  'unknown',
+  'topic',
+  'broker',
+  'default-broker',
+  'static-broker',
+  'default',
+  'broker-logger',
+  'client-metrics',
+  'group',
+] as const;
+export type ConfigSource = (typeof sources)[number];
+
+export interface ConfigEntry {
+  readonly name: string;
+  /** Null for sensitive values, which brokers do not return. */
+  readonly value: string | null;
+  readonly source: ConfigSource;
+  /** These two are only set with `withSynonyms`. */
+  readonly isSensitive?: boolean;
+  readonly synonyms?: readonly ConfigEntry[];
+}
+
+export interface DescribeConfigsOptions {
+  /** By default, a resource with an error is left out. */
+  readonly rejectsErrors?: boolean;
+  readonly withSynonyms?: boolean;
+}
+
+const entryOf = ({ name, value }: Omit<ConfigEntry, 'source'>, source: number): ConfigEntry => ({
+  name,
+  value,
+  source: sources[source] ?? 'unknown',
+});
+
+/** Returns the connection to the broker that a resource names. Undefined for any other resource. */
+const ownerOf = (cluster: Cluster, type: ConfigResourceType, name = ''): Promise<Connection> | undefined =>
+  type === 'broker' && /^\d+$/.test(name) ? cluster.node(Number(name)) : undefined;
+
+/** Returns the configuration of each topic, in the order of the response. */
+export const describeTopicConfigs = (
+  cluster: Cluster,
+  names: readonly string[],
+  options?: DescribeConfigsOptions,
+): Promise<Map<string, readonly ConfigEntry[]>> => describeConfigs(cluster, 'topic', names, options);
+
+/** Like `describeTopicConfigs`, for resources of any type. */
+export async function describeConfigs(
+  cluster: Cluster,
+  type: ConfigResourceType,
+  names: readonly string[],
+  options: DescribeConfigsOptions = {},
+): Promise<Map<string, readonly ConfigEntry[]>> {
+  const connection = await (ownerOf(cluster, type, names[0]) ?? cluster.any());
+  const includeSynonyms = options.withSynonyms ?? false;
+  const resourceType = resourceTypes[type];
+  const resources = names.map((resourceName) =>
+    describeConfigsRequestResource({ resourceType, resourceName, configurationKeys: null }),
+  );
+  const response = await connection.request(
+    describeConfigsApi,
+    describeConfigsRequest({ resources, includeSynonyms }),
+  );
+  const found = new Map<string, readonly ConfigEntry[]>();
+  for (const { resourceName, errorCode: code, errorMessage, configs } of response.results) {
+    if (code !== errorCode.NONE && options.rejectsErrors === true)
+      throw new ApiError(code, resourceName, errorMessage);
+    if (code !== errorCode.NONE) continue;
+    const entries = configs.map(({ name, value, configSource, isSensitive, synonyms }) => ({
+      ...entryOf({ name, value }, configSource),
+      ...(includeSynonyms && { isSensitive, synonyms: synonyms.map((one) => entryOf(one, one.source)) }),
+    }));
+    found.set(resourceName, entries);
+  }
+  return found;
+}
+
+export interface ConfigChange {
+  readonly set: ReadonlyMap<string, string>;
+  /** Keys that are reset to their default. */
+  readonly remove: readonly string[];
+  /** Items that are added to lists, and items that are taken out of them. */
+  readonly append?: ReadonlyMap<string, string>;
+  readonly subtract?: ReadonlyMap<string, string>;
+}
+
+export interface AlterConfigsOptions {
+  readonly validateOnly?: boolean;
+  /** Sends the change of a broker to that broker, which can check its files. By default, the broker need not run. */
+  readonly atBroker?: boolean;
+}
+
+/** Changes only the given keys of a topic. Rejects with ApiError. */
+export const alterTopicConfigs = (
+  cluster: Cluster,
+  topic: string,
+  change: ConfigChange,
+  options?: AlterConfigsOptions,
+): Promise<void> => alterConfigs(cluster, { type: 'topic', name: topic }, change, options);
+
+export interface ConfigResource {
+  readonly type: ConfigResourceType;
+  readonly name: string;
+}
+
+/** Like `alterTopicConfigs`, for a resource of any type. */
+export async function alterConfigs(
+  cluster: Cluster,
+  { type, name: resourceName }: ConfigResource,
+  change: ConfigChange,
+  options: AlterConfigsOptions = {},
+): Promise<void> {
+  const sets = (['set', 'append', 'subtract'] as const).flatMap((kind) =>
+    [...(change[kind] ?? [])].map(([name, value]) =>
+      incrementalAlterConfigsRequestConfig({ name, value, configOperation: operation[kind] }),
+    ),
+  );
+  const removals = change.remove.map((name) =>
+    incrementalAlterConfigsRequestConfig({ name, value: null, configOperation: operation.delete }),
+  );
+  const resource = incrementalAlterConfigsRequestResource({
+    resourceType: resourceTypes[type],
+    resourceName,
+    configs: [...sets, ...removals],
+  });
+  const request = incrementalAlterConfigsRequest({
+    resources: [resource],
+    validateOnly: options.validateOnly ?? false,
+  });
+  const owner = options.atBroker === true ? ownerOf(cluster, type, resourceName) : undefined;
+  const connection = await (owner ?? cluster.admin());
+  const response = await connection.request(incrementalAlterConfigsApi, request);
+  const answer = response.responses.find((one) => one.resourceName === resourceName);
+  const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+  if (code !== errorCode.NONE) throw new ApiError(code, resourceName, answer?.errorMessage);
+}

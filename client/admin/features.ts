@@ -1,0 +1,68 @@
+/** Features of the cluster (KIP-584): their finalized levels, and the levels that a broker supports. */
+import { version as softwareVersion } from '../../common/base/version.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { apiVersionsApi, apiVersionsRequest } from '../../common/protocol/generated/api-versions.ts';
+import {
+  updateFeaturesApi,
+  updateFeaturesRequest,
+  updateFeaturesRequestFeatureUpdate,
+} from '../../common/protocol/generated/update-features.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiError } from '../errors.ts';
+
+export interface FeatureDescription {
+  readonly name: string;
+  /** 0 if the feature is disabled. */
+  readonly level: number;
+  readonly minSupported: number;
+  readonly maxSupported: number;
+}
+
+/** A cluster, or one of its brokers. */
+type FeatureSource = Pick<Cluster, 'any' | 'askAdmin'>;
+
+const upgrade = 1;
+const safeDowngrade = 2;
+
+/** Sorted by name. Any broker knows the levels. */
+export async function describeFeatures(cluster: FeatureSource): Promise<FeatureDescription[]> {
+  const connection = await cluster.any();
+  const request = apiVersionsRequest({
+    clientSoftwareName: 'caudal',
+    clientSoftwareVersion: softwareVersion,
+  });
+  const response = await connection.request(apiVersionsApi, request);
+  if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the cluster');
+  const levels = new Map(
+    response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]),
+  );
+  return response.supportedFeatures
+    .map(({ name, minVersion: minSupported, maxVersion: maxSupported }) => ({
+      name,
+      level: levels.get(name) ?? 0,
+      minSupported,
+      maxSupported,
+    }))
+    .sort((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+/** Rejects with ApiError if a node of the cluster does not support the level. */
+export async function setFeatureLevel(
+  cluster: FeatureSource,
+  {
+    name,
+    level,
+    validateOnly,
+  }: { readonly name: string; readonly level: number; readonly validateOnly: boolean },
+): Promise<void> {
+  const before = (await describeFeatures(cluster)).find((feature) => feature.name === name)?.level ?? 0;
+  const update = updateFeaturesRequestFeatureUpdate({
+    feature: name,
+    maxVersionLevel: level,
+    upgradeType: level < before ? safeDowngrade : upgrade,
+  });
+  const request = updateFeaturesRequest({ featureUpdates: [update], validateOnly });
+  const response = await cluster.askAdmin(updateFeaturesApi, request);
+  if (response.errorCode !== errorCode.NONE)
+    throw new ApiError(response.errorCode, name, response.errorMessage);
+}

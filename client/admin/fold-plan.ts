@@ -1,0 +1,80 @@
+/** Predicts the effects of a fold: when each closed partition is empty, and which groups are affected. It changes nothing. */
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { describeTopicReadersApi } from '../../common/protocol/generated/describe-topic-readers.ts';
+import type { Cluster } from '../cluster.ts';
+import { describeTopicConfigs } from './configs.ts';
+import { ApiError } from '../errors.ts';
+import { newestTimestamps } from '../offsets.ts';
+
+export interface IntendedFold {
+  readonly name: string;
+  readonly from: number;
+  readonly to: number;
+  /** -1: only retention deletes the records. */
+  readonly drainUntilMs: number;
+  /** The partitions are closed already. */
+  readonly isRunning: boolean;
+  /** Configurations that will be set before. */
+  readonly configs?: ReadonlyMap<string, string>;
+}
+
+export interface DrainForecast {
+  /** Times are 0 for "at once", and Infinity for "never". Records that arrive before the fold begins delay them. */
+  readonly closed: readonly { readonly partition: number; readonly emptyAtMs: number }[];
+  /** The closed partitions disappear together. */
+  readonly goneAtMs: number;
+  /** Sentences about the time after the fold has begun. */
+  readonly effects: readonly string[];
+}
+
+export interface AffectedGroup {
+  readonly groupId: string;
+  readonly isStreams: boolean;
+}
+
+export async function forecastDrain(cluster: Cluster, fold: IntendedFold): Promise<DrainForecast> {
+  const { name, from, to, drainUntilMs, isRunning } = fold;
+  const entries = (await describeTopicConfigs(cluster, [name])).get(name) ?? [];
+  const config = (key: string): string =>
+    fold.configs?.get(key) ?? entries.find((entry) => entry.name === key)?.value ?? '';
+  const isCompacted = config('cleanup.policy').includes('compact');
+  const isUnlimited = Number(config('retention.ms')) < 0 || !config('cleanup.policy').includes('delete');
+  const retentionMs = isUnlimited ? Infinity : Number(config('retention.ms'));
+  const partitions = Array.from({ length: from - to }, (_, index) => to + index);
+  const newest = await newestTimestamps(cluster, name, partitions);
+  const closed = partitions.map((partition) => {
+    const timestamp = newest.get(partition) ?? cluster.ports.clock.wall();
+    if (isCompacted || (timestamp < 0 && (isRunning || !isUnlimited))) return { partition, emptyAtMs: 0 };
+    return {
+      partition,
+      emptyAtMs: Math.min(timestamp + retentionMs, drainUntilMs < 0 ? Infinity : drainUntilMs),
+    };
+  });
+  const keptFor = config('caudal.retention.keep.for');
+  const effects = [
+    `Writes to partition p >= ${to} go to partition p mod ${to}.`,
+    isCompacted
+      ? 'The keys of the closed partitions are copied there. This cannot be undone.'
+      : `The closed partitions stay readable until their records expire. Until then, ${from} partitions undo the fold.`,
+    drainUntilMs >= 0 && 'Records that are left at the given date are deleted, read or not.',
+    !isCompacted &&
+      Number(config('retention.bytes')) >= 0 &&
+      'A closed partition shares retention.bytes with its target, so it may be empty earlier.',
+    !isCompacted && keptFor !== '' && `Records that ${keptFor} has not read stay longer.`,
+    config('caudal.ordering') === 'strict'
+      ? 'Consumers get new records when all groups have read the closed partitions.'
+      : 'Consumers may get new records of a key before its old ones.',
+    'Restart producers that use librdkafka when the closed partitions are gone.',
+  ].filter((effect) => effect !== false);
+  return { closed, goneAtMs: closed.reduce((last, one) => Math.max(last, one.emptyAtMs), 0), effects };
+}
+
+/** The groups that have offsets or subscribed members for the topic. Retries while a coordinator is not available. */
+export function affectedGroups(cluster: Cluster, topic: string): Promise<readonly AffectedGroup[]> {
+  return cluster.retry(async () => {
+    const response = await (await cluster.any()).request(describeTopicReadersApi, { topic, shards: [] });
+    if (response.errorCode !== errorCode.NONE)
+      throw new ApiError(response.errorCode, topic, response.errorMessage || null);
+    return response.groups.map(({ groupId, isStreams }) => ({ groupId, isStreams }));
+  });
+}

@@ -1,0 +1,40 @@
+/** Reduces the partitions of topics, and reads the state of such folds. */
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { decodeFold, type Fold } from '../../common/protocol/fold.ts';
+import { describeFoldsApi } from '../../common/protocol/generated/describe-folds.ts';
+import {
+  foldPartitionsApi,
+  foldPartitionsRequest,
+  type FoldPartitionsRequest,
+} from '../../common/protocol/generated/fold-partitions.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiError } from '../errors.ts';
+
+/** The folds that have not ended, by topic. Brokers of Apache Kafka have none. */
+export async function describeFolds(cluster: Cluster, topics: readonly string[]): Promise<Map<string, Fold>> {
+  const connection = await cluster.any();
+  const folds = new Map<string, Fold>();
+  if (!connection.serves(describeFoldsApi)) return folds;
+  const response = await connection.request(describeFoldsApi, { topics: [...topics] });
+  for (const { name, errorCode: code, fold: bytes } of response.topics) {
+    if (code !== errorCode.NONE && code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      throw new ApiError(code, name);
+    const fold = bytes === null ? undefined : decodeFold(bytes);
+    if (fold !== undefined && fold.phase !== 'done') folds.set(name, fold);
+  }
+  return folds;
+}
+
+/** True while clients see the closed partitions. */
+export const isDraining = ({ phase }: Fold): boolean =>
+  phase === 'prepare' || phase === 'fold' || phase === 'drain';
+
+/** Begins a fold, changes its deadline, or undoes it. Rejects with ApiError. */
+export async function foldPartitions(
+  cluster: Cluster,
+  request: Pick<FoldPartitionsRequest, 'name' | 'count'> & Partial<FoldPartitionsRequest>,
+): Promise<void> {
+  const response = await cluster.askAdmin(foldPartitionsApi, foldPartitionsRequest(request));
+  if (response.errorCode !== errorCode.NONE)
+    throw new ApiError(response.errorCode, request.name, response.errorMessage);
+}

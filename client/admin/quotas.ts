@@ -1,0 +1,51 @@
+/** Reading and changing the quotas of users, client ids and addresses (KIP-546). */
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { alterClientQuotasApi } from '../../common/protocol/generated/alter-client-quotas.ts';
+import { describeClientQuotasApi } from '../../common/protocol/generated/describe-client-quotas.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiError } from '../errors.ts';
+
+/** The owner of quotas. The name `null` stands for the default. */
+export type QuotaOwner = Readonly<Partial<Record<'user' | 'client-id' | 'ip', string | null>>>;
+
+/** Returns the quotas of exactly this owner, by key. Rejects with ApiError. */
+export const describeQuotas = async (cluster: Cluster, owner: QuotaOwner): Promise<Map<string, number>> =>
+  (await listQuotas(cluster, owner))[0]?.quotas ?? new Map();
+
+/** Returns the owners that have exactly the types of `query`. The name `undefined` matches all names. Rejects with ApiError. */
+export async function listQuotas(
+  cluster: Cluster,
+  query: Readonly<Record<string, string | null | undefined>>,
+): Promise<{ readonly owner: QuotaOwner; readonly quotas: Map<string, number> }[]> {
+  const components = Object.entries(query).map(([entityType, match]) => ({
+    entityType,
+    matchType: match === undefined ? 2 : match === null ? 1 : 0,
+    match: match ?? null,
+  }));
+  const connection = await cluster.any();
+  const response = await connection.request(describeClientQuotasApi, { components, strict: true });
+  if (response.errorCode !== errorCode.NONE)
+    throw new ApiError(response.errorCode, 'quotas', response.errorMessage);
+  return (response.entries ?? []).map(({ entity, values }) => ({
+    owner: Object.fromEntries(entity.map(({ entityType, entityName }) => [entityType, entityName])),
+    quotas: new Map(values.map(({ key, value }) => [key, value])),
+  }));
+}
+
+/** Changes only the given keys; `undefined` removes a quota. Rejects with ApiError. */
+export async function alterQuotas(
+  cluster: Cluster,
+  owner: QuotaOwner,
+  quotas: Readonly<Record<string, number | undefined>>,
+): Promise<void> {
+  const entity = Object.entries(owner).map(([entityType, entityName]) => ({ entityType, entityName }));
+  const ops = Object.entries(quotas).map(([key, value]) => ({
+    key,
+    value: value ?? 0,
+    remove: value === undefined,
+  }));
+  const request = { entries: [{ entity, ops }], validateOnly: false };
+  const [result] = (await cluster.askAdmin(alterClientQuotasApi, request)).entries;
+  const code = result?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+  if (code !== errorCode.NONE) throw new ApiError(code, 'quotas', result?.errorMessage);
+}

@@ -1,0 +1,76 @@
+/** Sets, deletes and describes the SCRAM credentials of users (KIP-554). The password does not leave this process. */
+import { saltPassword } from '../../common/peer/sasl/scram.ts';
+import type { Cryptography } from '../../common/port/cryptography.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import {
+  alterUserScramCredentialsApi,
+  type AlterUserScramCredentialsRequest,
+  alterUserScramCredentialsRequest,
+} from '../../common/protocol/generated/alter-user-scram-credentials.ts';
+import {
+  describeUserScramCredentialsApi,
+  describeUserScramCredentialsRequest,
+} from '../../common/protocol/generated/describe-user-scram-credentials.ts';
+import {
+  type ScramMechanismName,
+  scramMechanismOf,
+  scramMechanisms,
+} from '../../common/protocol/scram-credential.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiError } from '../errors.ts';
+
+export interface ScramUser {
+  readonly user: string;
+  readonly mechanism: ScramMechanismName;
+}
+
+export interface ScramDescription extends ScramUser {
+  readonly iterations: number;
+}
+
+function alter(cluster: Cluster, change: Partial<AlterUserScramCredentialsRequest>): Promise<void> {
+  return cluster.retry(async () => {
+    const { results } = await cluster.askAdmin(
+      alterUserScramCredentialsApi,
+      alterUserScramCredentialsRequest(change),
+    );
+    for (const { user, errorCode: code, errorMessage } of results)
+      if (code !== errorCode.NONE && code !== errorCode.RESOURCE_NOT_FOUND)
+        throw new ApiError(code, `user ${user}`, errorMessage);
+  });
+}
+
+export async function setScramCredential(
+  cluster: Cluster,
+  cryptography: Cryptography,
+  given: ScramUser & { readonly password: string; readonly iterations?: number },
+): Promise<void> {
+  const mechanism = scramMechanisms[given.mechanism];
+  const salted = await saltPassword(cryptography, mechanism, { ...given, name: given.user });
+  await alter(cluster, { upsertions: [{ ...salted, mechanism: mechanism.code }] });
+}
+
+/** A credential that does not exist is no error. */
+export const deleteScramCredential = (cluster: Cluster, { user, mechanism }: ScramUser): Promise<void> =>
+  alter(cluster, { deletions: [{ name: user, mechanism: scramMechanisms[mechanism].code }] });
+
+/** Returns the credentials of `users`, or of all users. An unknown user has none. */
+export function describeScramCredentials(
+  cluster: Cluster,
+  users?: readonly string[],
+): Promise<ScramDescription[]> {
+  const request = describeUserScramCredentialsRequest({ users: users?.map((name) => ({ name })) ?? null });
+  return cluster.retry(async () => {
+    const response = await cluster.askAdmin(describeUserScramCredentialsApi, request);
+    if (response.errorCode !== errorCode.NONE)
+      throw new ApiError(response.errorCode, 'the cluster', response.errorMessage);
+    return response.results.flatMap(({ user, errorCode: code, errorMessage, credentialInfos }) => {
+      if (code !== errorCode.NONE && code !== errorCode.RESOURCE_NOT_FOUND)
+        throw new ApiError(code, `user ${user}`, errorMessage);
+      return credentialInfos.flatMap(({ mechanism: number, iterations }) => {
+        const mechanism = scramMechanismOf(number)?.name;
+        return mechanism === undefined ? [] : [{ user, mechanism, iterations }];
+      });
+    });
+  });
+}

@@ -1,0 +1,236 @@
+// The certificates that each side of a handshake accepts. The other side is Node's own TLS, without any limits.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import net from 'node:net';
+import { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { after, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import tls from 'node:tls';
+import { Authority, type Certified, type IssueOptions } from '../../../test/support/certificates.ts';
+import { patienceMs } from '../../../test/support/patience.ts';
+import { removeFolder, temporaryFolder } from '../../../test/support/process.ts';
+import { type TlsContext, TlsContexts } from './contexts.ts';
+import { acceptTls, connectTls } from './handshake.ts';
+
+const folder = await temporaryFolder('handshake');
+after(() => removeFolder(folder));
+const usual = Authority.create(folder);
+const own = usual.issue('own');
+const accepted = 'accepted';
+
+interface Meeting {
+  readonly trusted: readonly Certified[];
+  /** The certificate of the other side, and the authorities that it sends. */
+  readonly chain: readonly Certified[];
+  readonly maxVersion?: tls.SecureVersion;
+  /** The name by which we call a server. */
+  readonly host?: string;
+  /** A client sends each TLS record by itself. */
+  readonly isSlow?: boolean;
+}
+
+const pemOf = (all: readonly Certified[]): string => all.map(({ certificate }) => certificate).join('');
+
+function contextOf(side: 'server' | 'client', { trusted }: Meeting): TlsContext {
+  const settings = new Map([
+    ['ssl.keystore.location', own.pemFile],
+    ['ssl.truststore.certificates', pemOf(trusted)],
+    ['ssl.client.auth', 'required'],
+  ]);
+  return new TlsContexts({ side, settings: () => settings }).current();
+}
+
+const otherSide = ({ chain, maxVersion }: Meeting): tls.SecureContext =>
+  tls.createSecureContext({
+    key: chain[0]!.key,
+    cert: pemOf(chain),
+    maxVersion,
+    ciphers: 'DEFAULT@SECLEVEL=0',
+  });
+
+/** Runs `meet` with both ends of a new connection. Returns `accepted`, or the message of its error. */
+async function outcomeOf(
+  meet: (client: net.Socket, server: net.Socket) => Promise<unknown>,
+): Promise<string> {
+  const listener = net.createServer().listen(0, '127.0.0.1');
+  await once(listener, 'listening');
+  const client = net.connect({
+    host: '127.0.0.1',
+    port: (listener.address() as net.AddressInfo).port,
+    noDelay: true,
+  });
+  const [[server]] = await Promise.all([
+    once(listener, 'connection') as Promise<[net.Socket]>,
+    once(client, 'connect'),
+  ]);
+  listener.close();
+  for (const socket of [client, server]) socket.on('error', () => undefined);
+  try {
+    await meet(client, server);
+    return accepted;
+  } catch (error) {
+    return (error as Error).message;
+  } finally {
+    for (const socket of [client, server]) socket.destroy();
+  }
+}
+
+/** Writes a record only when the server has read the one before. */
+function recordByRecord(client: net.Socket, server: net.Socket): Duplex {
+  const send = async (bytes: Buffer): Promise<void> => {
+    for (let at = 0; at < bytes.length; ) {
+      const end = at + 5 + bytes.readUInt16BE(at + 3);
+      client.write(bytes.subarray(at, end));
+      while (server.bytesRead < client.bytesWritten && !server.destroyed) await nextTurn();
+      at = end;
+    }
+  };
+  const stream = new Duplex({
+    read() {},
+    write: (bytes: Buffer, _, done) => void send(bytes).then(() => done()),
+    final: (done) => void client.end(done),
+  });
+  client.on('data', (bytes) => stream.push(bytes));
+  return stream;
+}
+
+/** A connection counts as accepted when bytes have arrived on it after the handshake. */
+const asServer = (meeting: Meeting): Promise<string> =>
+  outcomeOf((client, server) => {
+    const socket = meeting.isSlow === true ? recordByRecord(client, server) : client;
+    const other = tls.connect({ socket, secureContext: otherSide(meeting), rejectUnauthorized: false });
+    other.on('error', () => undefined).once('data', () => other.end('answer'));
+    const onSecure = (secure: tls.TLSSocket): void => void setImmediate(() => secure.write('question'));
+    return text(
+      acceptTls(server, { context: contextOf('server', meeting), timeoutMs: patienceMs, onSecure }),
+    ).then((received) => assert.equal(received, 'answer'));
+  });
+
+const asClient = (meeting: Meeting): Promise<string> =>
+  outcomeOf(async (client, server) => {
+    const other = new tls.TLSSocket(server, { isServer: true, secureContext: otherSide(meeting) });
+    other.on('error', () => undefined).once('data', () => other.end('answer'));
+    const target = { host: meeting.host ?? 'localhost', port: 1, timeoutMs: patienceMs };
+    const socket = await connectTls(client, target, contextOf('client', meeting));
+    socket.write('question');
+    assert.equal(await text(socket), 'answer');
+  });
+
+let made = 0;
+const withoutKeyId = (options: IssueOptions): IssueOptions => ({
+  ...options,
+  extensions: ['authorityKeyIdentifier=none', ...(options.extensions ?? [])],
+});
+const leafOf = (issuer: Authority, options: IssueOptions = {}): Certified =>
+  issuer.issue(`leaf-${made++}`, withoutKeyId(options));
+const authorityOf = (issuer: Authority | undefined, options: IssueOptions = {}): Authority =>
+  Authority.create(folder, `authority-${made++}`, issuer, withoutKeyId(options));
+const namesake = (options: IssueOptions = {}): Authority =>
+  authorityOf(undefined, { subject: '/CN=Acme', ...options });
+const [first, second] = [namesake(), namesake()];
+
+test('each of two authorities with one name is trusted for certificates without a key id', async () => {
+  for (const trusted of [
+    [first, second],
+    [namesake({ isRsa: true }), namesake({ isRsa: true })],
+  ])
+    for (const authority of trusted) {
+      const intermediate = authorityOf(authority);
+      for (const chain of [
+        [leafOf(authority)],
+        [leafOf(authority), authority],
+        [leafOf(intermediate), intermediate],
+      ])
+        for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
+          const meeting = { trusted, chain, maxVersion };
+          const outcomes = [
+            await asServer(meeting),
+            await asServer({ ...meeting, isSlow: true }),
+            await asClient(meeting),
+          ];
+          assert.deepEqual(
+            outcomes,
+            [accepted, accepted, accepted],
+            `${maxVersion}, chain of ${chain.length}`,
+          );
+        }
+    }
+});
+
+test('a certificate that one authority alone does not make valid is also refused beside another with its name', async () => {
+  const below = (issuer: Authority, options: IssueOptions = {}): Certified[] => {
+    const intermediate = authorityOf(issuer, options);
+    return [leafOf(intermediate), intermediate];
+  };
+  const ofSecond = (options: IssueOptions): [Authority, Certified[]] => [second, [leafOf(second, options)]];
+  const ofOwn = (
+    options: IssueOptions,
+    chainOf = (one: Authority) => [leafOf(one)],
+  ): [Authority, Certified[]] => {
+    const authority = namesake(options);
+    return [authority, chainOf(authority)];
+  };
+  const [stranger, intermediate] = [namesake(), authorityOf(second, { subject: '/CN=Between' })];
+  const cases: Readonly<Record<string, readonly [Authority, Certified[]]>> = {
+    'of a third authority with that name': [second, [leafOf(stranger), stranger]],
+    'of a namesake of the intermediate': [
+      second,
+      [leafOf(namesake({ subject: '/CN=Between' })), intermediate],
+    ],
+    expired: ofSecond({ days: -1 }),
+    'with RSA of 1024 bits': ofSecond({ isRsa: true, rsaBits: 1024 }),
+    'signed with SHA-1': ofSecond({ digest: 'sha1' }),
+    'for another purpose': ofSecond({ extensions: ['extendedKeyUsage=codeSigning'] }),
+    'with a key that may not sign': ofSecond({ extensions: ['keyUsage=cRLSign'] }),
+    'with an unknown critical extension': ofSecond({ extensions: ['1.2.3.4=critical,ASN1:NULL'] }),
+    'of an issuer that is no authority': [
+      second,
+      below(second, { extensions: ['basicConstraints=CA:FALSE'] }),
+    ],
+    'of an issuer that may not sign certificates': [
+      second,
+      below(second, { extensions: ['keyUsage=cRLSign'] }),
+    ],
+    'of an expired intermediate': [second, below(second, { days: -1 })],
+    'of an expired authority': ofOwn({ days: -1 }),
+    'of a trusted certificate that is no authority': ofOwn({ extensions: ['basicConstraints=CA:FALSE'] }),
+    'with too long a path': ofOwn({ extensions: ['basicConstraints=CA:TRUE,pathlen:0'] }, below),
+    'outside the name constraints': ofOwn({ extensions: ['nameConstraints=permitted;DNS:example.org'] }),
+  };
+  for (const [what, [authority, chain]] of Object.entries(cases))
+    for (const trusted of [[authority], [first, authority], [authority, first]]) {
+      assert.match(await asServer({ trusted, chain }), /certificate of the client is not trusted/, what);
+      assert.match(await asClient({ trusted, chain }), /cannot connect .* with TLS/, what);
+    }
+});
+
+test('a server of either authority with one name must have the right host name', async () => {
+  for (const authority of [first, second])
+    assert.match(
+      await asClient({ trusted: [first, second], chain: [leafOf(authority)], host: 'other.example' }),
+      /other.example. is not in the cert's altnames/,
+    );
+});
+
+test('a wildcard before a single label matches one label, as in Java', async () => {
+  const inSubject = { subject: '/CN=*.kafka-headless', hosts: ['127.0.0.1'] };
+  const cases: readonly (readonly [IssueOptions, host: string, isAccepted: boolean])[] = [
+    [{ hosts: ['other', '*.kafka-headless'] }, 'kafka-0.kafka-headless', true],
+    [{ hosts: ['*.kafka-headless'] }, 'Kafka-0.KAFKA-headless.', true],
+    [{ hosts: ['kafka-*.kafka-headless'] }, 'kafka-0.kafka-headless', true],
+    [inSubject, 'kafka-0.kafka-headless', true],
+    [{ ...inSubject, hosts: ['other'] }, 'kafka-0.kafka-headless', false],
+    [{ hosts: ['kafka-*.kafka-headless'] }, 'other-0.kafka-headless', false],
+    [{ hosts: ['*.kafka-headless'] }, 'kafka-headless', false],
+    [{ hosts: ['*.kafka-headless'] }, 'a.kafka-0.kafka-headless', false],
+    [{ hosts: ['*.kafka-headless'] }, 'kafka-0.other', false],
+    [{ hosts: ['*'] }, 'kafka-0', false],
+    [{ hosts: ['*.*'] }, 'kafka-0.kafka-headless', false],
+  ];
+  for (const [options, host, isAccepted] of cases) {
+    const outcome = await asClient({ trusted: [usual], chain: [leafOf(usual, options)], host });
+    assert.match(outcome, isAccepted ? /^accepted$/ : /Host: /, `${host} ${JSON.stringify(options)}`);
+  }
+});

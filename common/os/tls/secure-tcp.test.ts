@@ -1,0 +1,63 @@
+// Streams with TLS that are paused or ended before their handshake. The contract tests of the network port cover the time after it.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import net from 'node:net';
+import { after, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import tls from 'node:tls';
+import { Authority, pemSettings } from '../../../test/support/certificates.ts';
+import { patienceMs } from '../../../test/support/patience.ts';
+import { removeFolder, temporaryFolder } from '../../../test/support/process.ts';
+import type { Stream } from '../../port/network.ts';
+import { TcpNetwork } from '../tcp.ts';
+
+const folder = await temporaryFolder('secure-tcp');
+after(() => removeFolder(folder));
+const authority = Authority.create(folder);
+const settings = new Map(Object.entries(pemSettings(authority, authority.issue('server'))));
+const timeout = patienceMs / 2;
+
+async function listen(
+  context: TestContext,
+  onAccept: (stream: Stream) => void,
+  directReads = true,
+): Promise<number> {
+  const network = await new TcpNetwork({ directReads, handshakeMs: patienceMs }).withTls({
+    side: 'server',
+    settings: () => settings,
+  });
+  const listener = await network.listen('127.0.0.1', 0, (stream) => {
+    context.after(() => stream.destroy());
+    onAccept(stream);
+    return { nextBuffer: () => undefined, onBytes() {}, onClose() {}, onDrain() {} };
+  });
+  context.after(() => listener.close());
+  return listener.port;
+}
+
+for (const directReads of [true, false])
+  test(`a stream that is paused before its handshake holds the client back (direct reads: ${directReads})`, {
+    timeout,
+  }, async (context) => {
+    const accepted = Promise.withResolvers<Stream>();
+    const pause = (stream: Stream): void => {
+      stream.pause();
+      accepted.resolve(stream);
+    };
+    const port = await listen(context, pause, directReads);
+    const client = tls
+      .connect({ host: '127.0.0.1', port, ca: authority.certificate })
+      .on('error', () => undefined);
+    context.after(() => client.destroy());
+    const sent = new Promise((resolve) => void client.write(new Uint8Array(32 << 20), resolve));
+    const stream = await accepted.promise;
+    assert.equal(await Promise.race([sent, sleep(1_000, 'held back')]), 'held back');
+    stream.resume();
+    assert.ifError(await sent);
+  });
+
+test('a stream that is ended before its handshake closes at once', { timeout }, async (context) => {
+  const port = await listen(context, (stream) => stream.end());
+  await once(net.connect(port, '127.0.0.1').resume(), 'close');
+});

@@ -1,0 +1,145 @@
+// Generated from common/protocol/schema/own/describe-folds.schema. Do not edit: change the schema, then `make generate`.
+// Returns the last fold of each topic. Kafka does not have this API.
+
+import type { Api } from '../schema.ts';
+import type { Reader, UnknownTag } from '../reader.ts';
+import type { Writer } from '../writer.ts';
+
+export interface DescribeFoldsRequest {
+  topics: string[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeFoldsRequest(fields: Partial<DescribeFoldsRequest> = {}): DescribeFoldsRequest {
+  return { topics: [], ...fields };
+}
+
+export function readDescribeFoldsRequest(reader: Reader, _version: number): DescribeFoldsRequest {
+  let topics: string[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: string[] = [];
+    for (let index = 0; index < count; index++) items.push(reader.compactString());
+    topics = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeFoldsRequest = { topics };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeFoldsRequest(writer: Writer, value: DescribeFoldsRequest, _version: number): void {
+  {
+    const items = value.topics;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writer.compactString(item);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeFoldsResponseTopic {
+  name: string;
+  errorCode: number;
+  /** A TopicFold record; null: the topic has never folded. */
+  fold: Uint8Array | null;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeFoldsResponseTopic(fields: Partial<DescribeFoldsResponseTopic> = {}): DescribeFoldsResponseTopic {
+  return { name: '', errorCode: 0, fold: null, ...fields };
+}
+
+export function readDescribeFoldsResponseTopic(reader: Reader, _version: number): DescribeFoldsResponseTopic {
+  const name: string = reader.compactString();
+  const errorCode: number = reader.int16();
+  const fold: Uint8Array | null = reader.compactBlobOrNull();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeFoldsResponseTopic = { name, errorCode, fold };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeFoldsResponseTopic(writer: Writer, value: DescribeFoldsResponseTopic, _version: number): void {
+  writer.compactString(value.name);
+  writer.int16(value.errorCode);
+  writer.compactBlobOrNull(value.fold);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeFoldsResponse {
+  topics: DescribeFoldsResponseTopic[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeFoldsResponse(fields: Partial<DescribeFoldsResponse> = {}): DescribeFoldsResponse {
+  return { topics: [], ...fields };
+}
+
+export function readDescribeFoldsResponse(reader: Reader, version: number): DescribeFoldsResponse {
+  let topics: DescribeFoldsResponseTopic[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: DescribeFoldsResponseTopic[] = [];
+    for (let index = 0; index < count; index++) items.push(readDescribeFoldsResponseTopic(reader, version));
+    topics = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeFoldsResponse = { topics };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeFoldsResponse(writer: Writer, value: DescribeFoldsResponse, version: number): void {
+  {
+    const items = value.topics;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeDescribeFoldsResponseTopic(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export const describeFoldsApi: Api<DescribeFoldsRequest, DescribeFoldsResponse> = {
+  key: 1021,
+  name: 'DescribeFolds',
+  minVersion: 0,
+  maxVersion: 0,
+  stableVersion: 0,
+  flexibleVersion: 0,
+  readRequest: readDescribeFoldsRequest,
+  writeRequest: writeDescribeFoldsRequest,
+  readResponse: readDescribeFoldsResponse,
+  writeResponse: writeDescribeFoldsResponse,
+};

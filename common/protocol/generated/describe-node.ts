@@ -1,0 +1,149 @@
+// Generated from common/protocol/schema/own/describe-node.schema. Do not edit: change the schema, then `make generate`.
+// Tells which node has an address, whether it belongs to a cluster, and which nodes it has met. Nodes without data ask all peers until
+// a cluster exists. Kafka does not have this API, and its keys stay far below this one.
+
+import type { Uuid } from '../../base/brand.ts';
+import { zeroUuid } from '../../base/uuid.ts';
+import type { Api } from '../schema.ts';
+import type { Reader, UnknownTag } from '../reader.ts';
+import type { Writer } from '../writer.ts';
+
+export interface DescribeNodeRequest {
+  unknownTags?: UnknownTag[];
+}
+
+export function describeNodeRequest(fields: Partial<DescribeNodeRequest> = {}): DescribeNodeRequest {
+  return { ...fields };
+}
+
+export function readDescribeNodeRequest(reader: Reader, _version: number): DescribeNodeRequest {
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeNodeRequest = {  };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeNodeRequest(writer: Writer, value: DescribeNodeRequest, _version: number): void {
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeNodeResponseNode {
+  nodeId: number;
+  directoryId: Uuid;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeNodeResponseNode(fields: Partial<DescribeNodeResponseNode> = {}): DescribeNodeResponseNode {
+  return { nodeId: 0, directoryId: zeroUuid, ...fields };
+}
+
+export function readDescribeNodeResponseNode(reader: Reader, _version: number): DescribeNodeResponseNode {
+  const nodeId: number = reader.int32();
+  const directoryId: Uuid = reader.uuid();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeNodeResponseNode = { nodeId, directoryId };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeNodeResponseNode(writer: Writer, value: DescribeNodeResponseNode, _version: number): void {
+  writer.int32(value.nodeId);
+  writer.uuid(value.directoryId);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeNodeResponse {
+  errorCode: number;
+  nodeId: number;
+  directoryId: Uuid;
+  /** Null: the data folder is empty. */
+  clusterId: string | null;
+  /** Every address of its list has answered. */
+  hasMetAll: boolean;
+  /** Includes the node itself. */
+  met: DescribeNodeResponseNode[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeNodeResponse(fields: Partial<DescribeNodeResponse> = {}): DescribeNodeResponse {
+  return { errorCode: 0, nodeId: 0, directoryId: zeroUuid, clusterId: null, hasMetAll: false, met: [], ...fields };
+}
+
+export function readDescribeNodeResponse(reader: Reader, version: number): DescribeNodeResponse {
+  const errorCode: number = reader.int16();
+  const nodeId: number = reader.int32();
+  const directoryId: Uuid = reader.uuid();
+  const clusterId: string | null = reader.compactStringOrNull();
+  const hasMetAll: boolean = reader.bool();
+  let met: DescribeNodeResponseNode[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: DescribeNodeResponseNode[] = [];
+    for (let index = 0; index < count; index++) items.push(readDescribeNodeResponseNode(reader, version));
+    met = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeNodeResponse = { errorCode, nodeId, directoryId, clusterId, hasMetAll, met };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeResponse, version: number): void {
+  writer.int16(value.errorCode);
+  writer.int32(value.nodeId);
+  writer.uuid(value.directoryId);
+  writer.compactStringOrNull(value.clusterId);
+  writer.bool(value.hasMetAll);
+  {
+    const items = value.met;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeDescribeNodeResponseNode(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export const describeNodeApi: Api<DescribeNodeRequest, DescribeNodeResponse> = {
+  key: 1000,
+  name: 'DescribeNode',
+  minVersion: 0,
+  maxVersion: 0,
+  stableVersion: 0,
+  flexibleVersion: 0,
+  readRequest: readDescribeNodeRequest,
+  writeRequest: writeDescribeNodeRequest,
+  readResponse: readDescribeNodeResponse,
+  writeResponse: writeDescribeNodeResponse,
+};

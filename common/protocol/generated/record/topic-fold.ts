@@ -1,0 +1,197 @@
+// Generated from common/protocol/schema/own-record/topic-fold.schema. Do not edit: change the schema, then `make generate`.
+// The reduction of the partitions of a topic, in a tagged field of its TopicRecord. Kafka does not have this record.
+
+import type { RecordSchema } from '../../schema.ts';
+import type { Reader, UnknownTag } from '../../reader.ts';
+import type { Writer } from '../../writer.ts';
+
+export interface TopicFoldIndexHistory {
+  /** The state of producers from before this offset is invalid; -1: never closed. */
+  resumeOffset: number;
+  /** The end of the partition when it was last gone. */
+  startOffset: number;
+  /** Its leader epoch when a fold last removed partitions, also if the index stayed. */
+  leaderEpoch: number;
+  /** Earlier epochs belong to a removed partition with this index. */
+  firstLeaderEpoch: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function topicFoldIndexHistory(fields: Partial<TopicFoldIndexHistory> = {}): TopicFoldIndexHistory {
+  return { resumeOffset: -1, startOffset: 0, leaderEpoch: -1, firstLeaderEpoch: 0, ...fields };
+}
+
+export function readTopicFoldIndexHistory(reader: Reader, _version: number): TopicFoldIndexHistory {
+  const resumeOffset: number = reader.int64();
+  const startOffset: number = reader.int64();
+  const leaderEpoch: number = reader.int32();
+  let firstLeaderEpoch: number = 0;
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        firstLeaderEpoch = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: TopicFoldIndexHistory = { resumeOffset, startOffset, leaderEpoch, firstLeaderEpoch };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeTopicFoldIndexHistory(writer: Writer, value: TopicFoldIndexHistory, _version: number): void {
+  writer.int64(value.resumeOffset);
+  writer.int64(value.startOffset);
+  writer.int32(value.leaderEpoch);
+  {
+    const has0 = value.firstLeaderEpoch !== 0;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int32(value.firstLeaderEpoch);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
+  }
+}
+
+export interface TopicFold {
+  /** Differs for each fold of a topic; the first lane of its producers. */
+  id: number;
+  /** Rises with each change. */
+  revision: number;
+  phase: string;
+  /** Start of the phase, wall clock. */
+  sinceMs: number;
+  /** Partitions before the fold. */
+  from: number;
+  /** Partitions after the fold, a divisor of `from`. */
+  to: number;
+  /** The topic is compacted, so the keys of closed partitions are copied. */
+  copies: boolean;
+  /** The undo waits for the end of the phase `fold`. */
+  wantsUndo: boolean;
+  /** Targets still need the state that producers have in closed partitions. */
+  inherits: boolean;
+  /** Records of closed partitions expire then, wall clock; -1: only by retention. */
+  drainUntilMs: number;
+  /** For each target: all folded records are at or after this offset. */
+  cuts: number[];
+  /** For each closed partition: all its records are before this offset. */
+  ends: number[];
+  /** Clients that write to closed partitions. */
+  writers: string[];
+  /** By partition; it stays after the fold. */
+  history: TopicFoldIndexHistory[];
+  unknownTags?: UnknownTag[];
+}
+
+export function topicFold(fields: Partial<TopicFold> = {}): TopicFold {
+  return { id: 0, revision: 0, phase: '', sinceMs: 0, from: 0, to: 0, copies: false, wantsUndo: false, inherits: false, drainUntilMs: -1, cuts: [], ends: [], writers: [], history: [], ...fields };
+}
+
+export function readTopicFold(reader: Reader, version: number): TopicFold {
+  const id: number = reader.int64();
+  const revision: number = reader.int64();
+  const phase: string = reader.compactString();
+  const sinceMs: number = reader.int64();
+  const from: number = reader.int32();
+  const to: number = reader.int32();
+  const copies: boolean = reader.bool();
+  const wantsUndo: boolean = reader.bool();
+  const inherits: boolean = reader.bool();
+  const drainUntilMs: number = reader.int64();
+  let cuts: number[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: number[] = [];
+    for (let index = 0; index < count; index++) items.push(reader.int64());
+    cuts = items;
+  }
+  let ends: number[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: number[] = [];
+    for (let index = 0; index < count; index++) items.push(reader.int64());
+    ends = items;
+  }
+  let writers: string[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: string[] = [];
+    for (let index = 0; index < count; index++) items.push(reader.compactString());
+    writers = items;
+  }
+  let history: TopicFoldIndexHistory[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: TopicFoldIndexHistory[] = [];
+    for (let index = 0; index < count; index++) items.push(readTopicFoldIndexHistory(reader, version));
+    history = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: TopicFold = { id, revision, phase, sinceMs, from, to, copies, wantsUndo, inherits, drainUntilMs, cuts, ends, writers, history };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeTopicFold(writer: Writer, value: TopicFold, version: number): void {
+  writer.int64(value.id);
+  writer.int64(value.revision);
+  writer.compactString(value.phase);
+  writer.int64(value.sinceMs);
+  writer.int32(value.from);
+  writer.int32(value.to);
+  writer.bool(value.copies);
+  writer.bool(value.wantsUndo);
+  writer.bool(value.inherits);
+  writer.int64(value.drainUntilMs);
+  {
+    const items = value.cuts;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writer.int64(item);
+  }
+  {
+    const items = value.ends;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writer.int64(item);
+  }
+  {
+    const items = value.writers;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writer.compactString(item);
+  }
+  {
+    const items = value.history;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeTopicFoldIndexHistory(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export const topicFoldSchema: RecordSchema<TopicFold> = {
+  name: 'TopicFold',
+  minVersion: 0,
+  maxVersion: 0,
+  read: readTopicFold,
+  write: writeTopicFold,
+};

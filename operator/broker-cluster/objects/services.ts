@@ -1,0 +1,99 @@
+/**
+ * Builds the Services of a cluster:
+ * - A headless Service gives each pod a DNS name, even before it is ready, since brokers and the operator must reach it then.
+ * - The bootstrap Service is for clients inside the Kubernetes cluster.
+ * - Each external listener has its own Service. Its first port leads to any broker. If there are several brokers, each one has a further
+ *   port, whose target is a named port that only this broker has. So one address serves all brokers.
+ */
+import type { ListenerSpec } from '../../api/v1alpha1/listener.ts';
+import type { BrokerCluster } from '../../runtime/resources.ts';
+import type { Member } from '../facts.ts';
+import * as names from './names.ts';
+import type { Service, ServicePort } from './objects.ts';
+
+const portOf = ({ name, port }: ListenerSpec): ServicePort => ({
+  name,
+  port,
+  targetPort: port,
+  protocol: 'TCP',
+});
+
+const internal = ({ spec }: BrokerCluster): readonly ListenerSpec[] =>
+  spec.listeners.filter(({ type }) => type === 'Internal');
+
+export const externalListeners = ({ spec }: BrokerCluster): readonly ListenerSpec[] =>
+  spec.listeners.filter(({ type }) => type !== 'Internal');
+
+export function headlessService(cluster: BrokerCluster): Service {
+  const { name } = cluster.metadata;
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: names.metadataFor(cluster, names.headlessName(name)),
+    spec: {
+      type: 'ClusterIP',
+      clusterIP: 'None',
+      publishNotReadyAddresses: true,
+      selector: names.selectorLabels(name),
+      ports: [
+        ...internal(cluster).map(portOf),
+        { name: 'admin', port: names.adminPort, targetPort: names.adminPort, protocol: 'TCP' },
+        { name: 'quorum', port: names.controllerPort, targetPort: names.controllerPort, protocol: 'TCP' },
+      ],
+    },
+  };
+}
+
+export function bootstrapService(cluster: BrokerCluster): Service {
+  const { name } = cluster.metadata;
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: names.metadataFor(cluster, names.bootstrapName(name)),
+    spec: {
+      type: 'ClusterIP',
+      selector: names.selectorLabels(name),
+      ports: internal(cluster).map(portOf),
+    },
+  };
+}
+
+/** The port of a broker is the port of the listener plus its id, so it never changes. */
+const brokerPortOf = ({ name, port }: ListenerSpec, { id }: Member): ServicePort => ({
+  name: names.brokerPortName(name, id),
+  port: port + id,
+  targetPort: names.brokerPortName(name, id),
+  protocol: 'TCP',
+});
+
+function listenerService(
+  cluster: BrokerCluster,
+  listener: ListenerSpec,
+  members: readonly Member[],
+): Service {
+  const { name } = cluster.metadata;
+  const { nodePort, annotations, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges } =
+    listener;
+  const metadata = names.metadataFor(cluster, names.listenerServiceName(name, listener.name));
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: annotations === undefined ? metadata : { ...metadata, annotations },
+    spec: {
+      type: listener.type === 'NodePort' ? 'NodePort' : 'LoadBalancer',
+      ...(externalTrafficPolicy === undefined ? {} : { externalTrafficPolicy }),
+      ...(loadBalancerClass === undefined ? {} : { loadBalancerClass }),
+      ...(loadBalancerSourceRanges === undefined ? {} : { loadBalancerSourceRanges }),
+      // A broker that still catches up is not ready, but may already lead partitions.
+      ...(members.length < 2 ? {} : { publishNotReadyAddresses: true }),
+      selector: names.selectorLabels(name),
+      ports: [
+        nodePort === undefined ? portOf(listener) : { ...portOf(listener), nodePort },
+        ...(members.length < 2 ? [] : members.map((member) => brokerPortOf(listener, member))),
+      ],
+    },
+  };
+}
+
+export const listenerServices = (cluster: BrokerCluster, members: readonly Member[]): readonly Service[] =>
+  externalListeners(cluster).map((listener) => listenerService(cluster, listener, members));

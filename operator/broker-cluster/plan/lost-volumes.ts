@@ -1,0 +1,100 @@
+/**
+ * Finds brokers whose volume will never return: it was on a node that no longer exists. Such a broker gets an empty volume after
+ * `spec.replaceLostAfterSeconds`, and copies its data from the other brokers. One broker is replaced at a time, and only while the others
+ * have all records.
+ *
+ * Volumes that several nodes can use are never lost in this way. A single broker has nobody to copy from, so its volume stays.
+ */
+import { parseRfc3339 } from '../../runtime/rfc3339.ts';
+import type { BrokerCluster } from '../../runtime/resources.ts';
+import { type BrokerFacts, type ClusterFacts, failureOf, isTerminating } from '../facts.ts';
+import { hostLabel } from '../objects/names.ts';
+import { nameField, requirementsOf } from '../objects/node-affinity.ts';
+import type { Node, PersistentVolume, Pod, PersistentVolumeClaim } from '../objects/objects.ts';
+
+export interface LostVolume {
+  readonly id: number;
+  readonly pod: Pod;
+  readonly claim: PersistentVolumeClaim;
+  /** The node that it was on. */
+  readonly node: string;
+  /** It is time to replace it. */
+  readonly isDue: boolean;
+}
+
+/**
+ * Keys whose value is one node. Other keys may stand for a zone or a rack, whose volumes return with a new node. The two cannot be told
+ * apart once the node is gone, so this is a list: Kubernetes, TopoLVM, OpenEBS and DirectPV.
+ */
+const nodeKeys: ReadonlySet<string> = new Set([
+  hostLabel,
+  nameField,
+  'topology.topolvm.io/node',
+  'topology.topolvm.cybozu.com/node',
+  'openebs.io/nodename',
+  'openebs.io/nodeid',
+  'directpv.min.io/node',
+]);
+
+interface Host {
+  readonly key: string;
+  readonly name: string;
+}
+
+/** Returns the only nodes on which a volume exists. Empty if it has no such limit. */
+function hostsOf({ spec }: PersistentVolume): readonly Host[] {
+  const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
+  const limits = terms.flatMap(
+    (term) => requirementsOf(term).find(({ key, operator }) => nodeKeys.has(key) && operator === 'In') ?? [],
+  );
+  if (limits.length < terms.length) return [];
+  return limits.flatMap(({ key, values = [] }) => values.map((name) => ({ key, name })));
+}
+
+/** A node that has joined again lacks the label of a CSI driver until the driver has started, so its name counts too. */
+const nodesOf = (hosts: readonly Host[], { nodes }: ClusterFacts): readonly Node[] =>
+  [...nodes.values()].filter(({ metadata }) =>
+    hosts.some(({ key, name }) => (metadata.labels?.[key] ?? metadata.name) === name),
+  );
+
+/** Returns the name of a cordoned node, if the volume of a broker exists only there. */
+export function cordonedNodeOf(id: number, facts: ClusterFacts): string | undefined {
+  const volume = facts.volumes.get(facts.claims.get(id)?.spec.volumeName ?? '');
+  const possible = volume === undefined ? [] : nodesOf(hostsOf(volume), facts);
+  return possible.every(({ spec }) => spec?.unschedulable === true) ? possible[0]?.metadata.name : undefined;
+}
+
+function lostVolumeOf({ id, pod }: BrokerFacts, facts: ClusterFacts): Omit<LostVolume, 'isDue'> | undefined {
+  const claim = facts.claims.get(id);
+  const volume = facts.volumes.get(claim?.spec.volumeName ?? '');
+  if (claim === undefined || volume === undefined || isTerminating(pod)) return undefined;
+  if (failureOf(pod)?.kind !== 'unschedulable') return undefined;
+  const hosts = hostsOf(volume);
+  const [host] = hosts;
+  if (host === undefined || nodesOf(hosts, facts).length > 0) return undefined;
+  return { id, pod, claim, node: host.name };
+}
+
+/** Returns true if the other brokers have all records of this one. */
+function canCopy({ id }: BrokerFacts, { members, overview }: ClusterFacts): boolean {
+  const others = overview?.brokers.filter((broker) => broker.id !== id) ?? [];
+  return (
+    members.length > 1 &&
+    others.length > 0 &&
+    others.every((broker) => broker.state === 'active' && broker.notInSync === 0)
+  );
+}
+
+/** Returns the first broker whose volume is lost. */
+export function lostVolume({ spec }: BrokerCluster, facts: ClusterFacts): LostVolume | undefined {
+  const graceMs = spec.replaceLostAfterSeconds * 1000;
+  for (const broker of facts.brokers) {
+    const lost = lostVolumeOf(broker, facts);
+    if (lost === undefined) continue;
+    // The pod is as old as the loss: Kubernetes deletes the pods of a node with the node.
+    const created = parseRfc3339(broker.pod.metadata.creationTimestamp ?? '');
+    const isOver = created !== undefined && facts.now - created >= graceMs;
+    return { ...lost, isDue: isOver && canCopy(broker, facts) };
+  }
+  return undefined;
+}

@@ -1,0 +1,238 @@
+/**
+ * Compares the volume claims with `spec.storage`. The claims themselves count, not the template in the StatefulSet.
+ *
+ * - Claims that are too small are expanded. Those with another VolumeAttributesClass are changed.
+ * - The class of a volume cannot change, and a volume cannot shrink. With `migrate`, its broker is replaced (members.ts). Otherwise the
+ *   difference is only reported, and does not block other work.
+ * - A claim without a volume has no data to lose, so it is recreated if it differs.
+ */
+import type { StringMap } from '../../api/schema.ts';
+import type { StorageSpec } from '../../api/v1alpha1/broker-cluster.ts';
+import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
+import type { BrokerCluster } from '../../runtime/resources.ts';
+import { hasAnnotation } from '../facts.ts';
+import * as names from '../objects/names.ts';
+import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../objects/objects.ts';
+import { hasLabels } from '../ownership.ts';
+import { withoutFinalPeriod } from '../../runtime/words.ts';
+import { quantityOf } from '../quantity.ts';
+
+/** A change of a claim. Kubernetes changes its volume while the broker runs. */
+export interface VolumeChange {
+  readonly claim: PersistentVolumeClaim;
+  readonly spec: PersistentVolumeClaimSpec;
+  readonly kind: 'Grow' | 'Modify';
+  /** For messages, such as `expand volume data-main-2-0 from 10Gi to 20Gi`. */
+  readonly what: string;
+}
+
+/** A change that Kubernetes has rejected, with its error message. */
+export interface RefusedVolumeChange {
+  readonly change: VolumeChange;
+  /** Undefined if the API server has dropped the field without an error. */
+  readonly message: string | undefined;
+}
+
+const requestOf = ({ spec }: PersistentVolumeClaim): string | number =>
+  spec.resources?.requests?.['storage'] ?? 0;
+const capacityOf = ({ status }: PersistentVolumeClaim): string | number | undefined =>
+  status?.capacity?.['storage'];
+
+/** Returns the size of a volume, or the requested size if there is no volume yet. */
+export const sizeOf = (claim: PersistentVolumeClaim): string => String(capacityOf(claim) ?? requestOf(claim));
+
+const bytes = (quantity: string | number | undefined): number => quantityOf(quantity) ?? 0;
+
+const isTerminating = ({ metadata }: PersistentVolumeClaim): boolean =>
+  metadata.deletionTimestamp !== undefined;
+
+/** Returns true if the claim has no volume yet. */
+export const isUnbound = ({ spec, status }: PersistentVolumeClaim): boolean =>
+  (spec.volumeName ?? '') === '' && status?.phase !== 'Bound' && status?.capacity === undefined;
+
+function isOtherClass({ metadata, spec }: PersistentVolumeClaim, className: string | undefined): boolean {
+  if (className !== undefined) return (spec.storageClassName ?? '') !== className;
+  return metadata.annotations?.[names.storageClassAnnotation] !== undefined;
+}
+
+/**
+ * Returns claims without a volume that the StatefulSet created for an older spec. Claims of users, for example from a snapshot, are
+ * kept.
+ */
+export function mistakenClaims(
+  cluster: BrokerCluster,
+  claims: readonly PersistentVolumeClaim[],
+): PersistentVolumeClaim[] {
+  const { size, className } = cluster.spec.storage;
+  return claims
+    .filter((claim) => isUnbound(claim) && !isTerminating(claim) && hasLabels(claim, cluster))
+    .filter(({ spec }) => spec.dataSource === undefined && spec.dataSourceRef === undefined)
+    .filter((claim) => isOtherClass(claim, className) || bytes(requestOf(claim)) !== bytes(size));
+}
+
+/** Labels and annotations that a claim lacks. */
+export interface ClaimMark {
+  readonly object: PersistentVolumeClaim;
+  readonly labels: StringMap;
+  readonly annotations: StringMap;
+}
+
+const missingIn = (wanted: StringMap = {}, present: StringMap = {}): StringMap =>
+  Object.fromEntries(Object.entries(wanted).filter(([name, value]) => present[name] !== value));
+
+/** Returns the labels and annotations of the spec that the claims lack, and those that protect them from Argo CD. */
+export function claimMarks(cluster: BrokerCluster, claims: readonly PersistentVolumeClaim[]): ClaimMark[] {
+  const { labels, annotations } = cluster.spec.storage;
+  const allLabels = { ...labels, ...names.labelsOf(cluster.metadata.name) };
+  return claims
+    .filter((claim) => !isTerminating(claim) && hasLabels(claim, cluster))
+    .map((object) => {
+      const { metadata } = object;
+      // The user may have annotations of his own for Argo CD.
+      const isProtected = Object.keys(names.keptByArgoCd).some((name) => hasAnnotation(object, name));
+      const wanted = { ...(isProtected ? {} : names.keptByArgoCd), ...annotations };
+      return {
+        object,
+        labels: missingIn(allLabels, metadata.labels),
+        annotations: missingIn(wanted, metadata.annotations),
+      };
+    })
+    .filter((mark) => Object.keys({ ...mark.labels, ...mark.annotations }).length > 0);
+}
+
+const hasOtherClass = ({ spec }: PersistentVolumeClaim, { className }: StorageSpec): boolean =>
+  className !== undefined && (spec.storageClassName ?? '') !== className;
+
+const isLarger = (claim: PersistentVolumeClaim, { size }: StorageSpec): boolean =>
+  bytes(requestOf(claim)) > bytes(size);
+
+/**
+ * Returns true if a new broker should not get this volume. A larger volume is only a mistake if the user says so with `migrate`: another
+ * program may have expanded it.
+ */
+export const isUnwanted = (claim: PersistentVolumeClaim, storage: StorageSpec): boolean =>
+  !isUnbound(claim) && (hasOtherClass(claim, storage) || (storage.migrate && isLarger(claim, storage)));
+
+/** Returns true if the broker of this volume must be replaced. */
+export const mustMigrate = (claim: PersistentVolumeClaim, storage: StorageSpec): boolean =>
+  storage.migrate && isUnwanted(claim, storage);
+
+function growthOf({ size }: StorageSpec, claim: PersistentVolumeClaim): VolumeChange[] {
+  if (bytes(requestOf(claim)) >= bytes(size) || bytes(capacityOf(claim)) >= bytes(size)) return [];
+  const what = `expand volume ${claim.metadata.name} from ${requestOf(claim)} to ${size}`;
+  return [{ claim, spec: { resources: { requests: { storage: size } } }, kind: 'Grow', what }];
+}
+
+const hasOtherAttributes = (
+  { spec }: PersistentVolumeClaim,
+  { volumeAttributesClassName: wanted }: StorageSpec,
+): boolean => wanted !== undefined && spec.volumeAttributesClassName !== wanted;
+
+function modificationOf(storage: StorageSpec, claim: PersistentVolumeClaim): VolumeChange[] {
+  const { volumeAttributesClassName } = storage;
+  if (volumeAttributesClassName === undefined || !hasOtherAttributes(claim, storage)) return [];
+  const what = `change volume ${claim.metadata.name} to VolumeAttributesClass ${volumeAttributesClassName}`;
+  return [{ claim, spec: { volumeAttributesClassName }, kind: 'Modify', what }];
+}
+
+/** Returns the changes that make the volumes match the spec. Those of brokers that are replaced stay as they are. */
+export const volumeChanges = (
+  storage: StorageSpec,
+  claims: readonly PersistentVolumeClaim[],
+): VolumeChange[] =>
+  claims
+    .filter((claim) => !isTerminating(claim) && !isUnbound(claim) && !mustMigrate(claim, storage))
+    .flatMap((claim) => [...growthOf(storage, claim), ...modificationOf(storage, claim)]);
+
+export const classWords = ({ spec: { storageClassName = '' } }: PersistentVolumeClaim): string =>
+  storageClassName === '' ? '' : ` of storage class ${storageClassName}`;
+
+const listed = (claims: readonly PersistentVolumeClaim[]): string =>
+  claims.map((claim) => `${claim.metadata.name} (${sizeOf(claim)})`).join(', ');
+
+/** Returns the progress of a change from the conditions of the claim. `types` selects them. */
+function progressWords({ status }: PersistentVolumeClaim, types: RegExp): string {
+  const found = status?.conditions?.find(({ type, status: value }) => value === 'True' && types.test(type));
+  return found === undefined ? '' : `: ${found.message ?? found.type}`;
+}
+
+/** Returns the volumes whose brokers must still be replaced, as a sentence. Empty if there are none. */
+export function migrationWords(storage: StorageSpec, claims: readonly PersistentVolumeClaim[]): string {
+  const left = claims.filter((claim) => mustMigrate(claim, storage));
+  const what = storage.className === undefined ? '' : ` of storage class ${storage.className}`;
+  return left.length === 0
+    ? ''
+    : `Brokers are replaced one after the other, to get volumes${what} with ${storage.size}. Left to replace: ${listed(left)}.`;
+}
+
+export const deletedClaimWords = ({ metadata: { name } }: PersistentVolumeClaim): string =>
+  `Claim ${name} is being deleted, which Kubernetes completes when no pod uses it. Its broker then gets an empty volume. To keep the data, set the reclaim policy of the volume to Retain before that.`;
+
+/** Returns the condition StorageMatches. `refused` is the change that was rejected in this reconciliation. */
+export function storageCondition(
+  storage: StorageSpec,
+  claims: readonly PersistentVolumeClaim[],
+  refused: RefusedVolumeChange | undefined,
+): NewCondition {
+  const judge = (status: NewCondition['status'], reason: string, message: string): NewCondition => ({
+    type: 'StorageMatches',
+    status,
+    reason,
+    message,
+  });
+  const { size, className, volumeAttributesClassName } = storage;
+  const wantedBytes = bytes(size);
+  if (claims.length === 0) return judge('Unknown', 'NoVolumes', 'There are no volumes yet.');
+  const deleted = claims.find((claim) => isTerminating(claim) && !isUnbound(claim));
+  if (deleted !== undefined) return judge('False', 'ClaimTerminating', deletedClaimWords(deleted));
+  if (refused !== undefined) {
+    const { kind, what } = refused.change;
+    const field = kind === 'Grow' ? 'size' : 'volumeAttributesClassName';
+    const why =
+      refused.message === undefined
+        ? 'the API server drops this field. Before Kubernetes 1.34, turn on the feature gate VolumeAttributesClass'
+        : `${withoutFinalPeriod(refused.message)}. Use a storage class that supports this`;
+    return judge(
+      'False',
+      `Cannot${kind}`,
+      `Kubernetes does not ${what}: ${why}, or reset spec.storage.${field}.`,
+    );
+  }
+  const migration = migrationWords(storage, claims);
+  if (migration !== '') return judge('False', 'Migrating', migration);
+  const unbound = claims.find(isUnbound);
+  if (unbound !== undefined) {
+    const { name } = unbound.metadata;
+    const message = `Claim ${name} has no volume yet${classWords(unbound)}. If this continues, kubectl describe persistentvolumeclaim ${name} shows the reason.`;
+    return judge('Unknown', 'NotBound', message);
+  }
+  const other = claims.filter((claim) => hasOtherClass(claim, storage));
+  if (other.length > 0) {
+    const message = `Volumes with another storage class than ${className}: ${listed(other)}. The class of a volume cannot change. Reset spec.storage.className, or set spec.storage.migrate to replace the brokers.`;
+    return judge('False', 'ClassDiffers', message);
+  }
+  const larger = claims.filter((claim) => isLarger(claim, storage));
+  if (larger.length > 0) {
+    const message = `Volumes larger than ${size}: ${listed(larger)}. Volumes cannot shrink. Set spec.storage.size to their size, or set spec.storage.migrate to replace the brokers.`;
+    return judge('False', 'LargerThanAsked', message);
+  }
+  const growing = claims.find((claim) => bytes(capacityOf(claim) ?? requestOf(claim)) < wantedBytes);
+  if (growing !== undefined) {
+    return judge(
+      'False',
+      'Growing',
+      `${listed([growing])} is growing to ${size}${progressWords(growing, /Resiz/)}`,
+    );
+  }
+  const modified = claims.find(
+    ({ status }) =>
+      volumeAttributesClassName !== undefined &&
+      status?.currentVolumeAttributesClassName !== volumeAttributesClassName,
+  );
+  if (modified !== undefined) {
+    const progress = progressWords(modified, /ModifyVolumeError|ModifyingVolume/);
+    const message = `${listed([modified])} is changing to VolumeAttributesClass ${volumeAttributesClassName}${progress}`;
+    return judge('False', 'Modifying', message);
+  }
+  return judge('True', 'AsAsked', `Every volume has ${size} or more.`);
+}

@@ -1,0 +1,83 @@
+/**
+ * Writes the status of BrokerPools. Their conditions are those of the cluster in short, because the brokers of all pools are changed by one
+ * plan. The status of the BrokerCluster has the details.
+ */
+import type { BrokerClusterStatus } from '../../api/v1alpha1/broker-cluster.ts';
+import type { BrokerPoolStatus } from '../../api/v1alpha1/broker-pool.ts';
+import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
+import { conditionOf, mergeConditions } from '../../runtime/conditions.ts';
+import type { Kubernetes } from '../../runtime/kubernetes.ts';
+import { type BrokerPool, brokerPools } from '../../runtime/resources.ts';
+import { writeStatus } from '../../runtime/status-writing.ts';
+import { poolLabels, selectorLabels } from '../objects/names.ts';
+
+const types = ['Ready', 'Reconciling', 'Stalled'] as const;
+
+type Cause = Pick<NewCondition, 'reason' | 'message'>;
+
+/** The conditions if the cluster does not exist or is being deleted. */
+function conditionsWithoutCluster({ spec: { clusterRef } }: BrokerPool, isDeleting: boolean): NewCondition[] {
+  const cause: Cause = isDeleting
+    ? { reason: 'ClusterDeleting', message: `BrokerCluster ${clusterRef.name} is being deleted.` }
+    : {
+        reason: 'ClusterNotFound',
+        message: `BrokerCluster ${clusterRef.name} does not exist in this namespace. Create it, or create this resource again with another clusterRef.`,
+      };
+  return types.map((type) => ({ type, status: type === 'Stalled' ? 'True' : 'False', ...cause }));
+}
+
+function conditionsOf(
+  { spec: { replicas, clusterRef } }: BrokerPool,
+  cluster: BrokerClusterStatus,
+  ready: number,
+): NewCondition[] {
+  return types.map((type) => {
+    const { status = 'Unknown', reason = 'Pending' } = conditionOf(cluster.conditions, type) ?? {};
+    const count = `${ready} of ${replicas} brokers are ready.`;
+    const isReady = conditionOf(cluster.conditions, 'Ready')?.status === 'True';
+    const message = isReady
+      ? count
+      : `${count} The conditions of BrokerCluster ${clusterRef.name} show more.`;
+    return { type, status, reason, message };
+  });
+}
+
+export interface PoolStatusInput {
+  /** The new status of the cluster, or the reason why there is none. */
+  readonly cluster: BrokerClusterStatus | 'missing' | 'deleting';
+  /** Current time in RFC 3339 format. */
+  readonly now: string;
+}
+
+function statusOf(pool: BrokerPool, { cluster, now }: PoolStatusInput): BrokerPoolStatus {
+  const { metadata, spec, status: before } = pool;
+  const generation = metadata.generation ?? 0;
+  const known = typeof cluster === 'string' ? [] : (cluster.brokers ?? []);
+  const brokers = known.filter((broker) => broker.pool === metadata.name);
+  const ready = brokers.filter((broker) => broker.ready).length;
+  const conditions =
+    typeof cluster === 'string'
+      ? conditionsWithoutCluster(pool, cluster === 'deleting')
+      : conditionsOf(pool, cluster, ready);
+  const selector = Object.entries({
+    ...selectorLabels(spec.clusterRef.name),
+    ...poolLabels(metadata.name),
+  }).map(([name, value]) => `${name}=${value}`);
+  return {
+    observedGeneration: generation,
+    replicas: brokers.length,
+    readyReplicas: ready,
+    selector: selector.join(','),
+    brokers: brokers.map(({ id }) => id),
+    conditions: mergeConditions(before?.conditions, conditions, { generation, now }),
+  };
+}
+
+export async function writePoolStatuses(
+  kubernetes: Kubernetes,
+  pools: readonly BrokerPool[],
+  input: PoolStatusInput,
+): Promise<void> {
+  for (const pool of pools)
+    await writeStatus(kubernetes, brokerPools, { object: pool, status: statusOf(pool, input) });
+}

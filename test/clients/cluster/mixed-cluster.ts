@@ -1,0 +1,152 @@
+/** A cluster of Caudal and Apache Kafka nodes, and the official tools that change it. */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { describeCluster } from '../../../client/admin/cluster-description.ts';
+import { describeTopics, listTopics, type PartitionDescription } from '../../../client/admin/topics.ts';
+import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
+import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { removeFolder, temporaryFolder } from '../../support/process.ts';
+import { Orders, topic } from '../../process/cluster/orders.ts';
+
+/** A topic for transactions. */
+export const payments = 'payments';
+
+interface Assignment {
+  readonly topic: string;
+  readonly partition: number;
+  readonly replicas: readonly number[];
+}
+
+export class MixedCluster {
+  readonly orders: Orders;
+  readonly #addresses: readonly string[];
+  readonly #tools: OfficialTools;
+  readonly #folder: string;
+
+  private constructor(bootstrap: string, tools: OfficialTools, folder: string) {
+    this.#addresses = bootstrap.split(',');
+    this.orders = new Orders(bootstrap);
+    this.#tools = tools;
+    this.#folder = folder;
+  }
+
+  static async of(bootstrap: string): Promise<MixedCluster> {
+    return new MixedCluster(bootstrap, await OfficialTools.start(), await temporaryFolder('mixed-cluster'));
+  }
+
+  /** Runs a tool with the address of the brokers and these words. Returns its output. */
+  run(tool: ToolName, words: string): Promise<string> {
+    return this.#run(tool, `${this.#bootstrap} ${words}`);
+  }
+
+  /** Removes a broker that has stopped. */
+  async unregister(broker: number): Promise<void> {
+    await this.#run('cluster', `unregister ${this.#bootstrap} --id ${broker}`);
+  }
+
+  /** Writes 300 records in several transactions. The transactional id is always the same. */
+  async writeTransactions(): Promise<void> {
+    const transactions = '--transactional-id payer --transaction-duration-ms 50';
+    const records = '--num-records 300 --record-size 10 --throughput 1000';
+    await this.run('producer-perf-test', `--topic ${payments} ${records} ${transactions}`);
+  }
+
+  /** Checks that the committed transactions have this number of records. */
+  async assertCommitted(records: number): Promise<void> {
+    const options = `--from-beginning --isolation-level read_committed --max-messages ${records} --timeout-ms 30000`;
+    const text = await this.run('console-consumer', `--topic ${payments} ${options}`);
+    assert.equal(text.trim().split('\n').length, records);
+  }
+
+  /** Returns the records in a file of the metadata log, as text. */
+  dump(file: string): Promise<string> {
+    return this.#run('dump-log', `--cluster-metadata-decoder --files ${file}`);
+  }
+
+  get #bootstrap(): string {
+    return `--bootstrap-server ${this.#addresses.join()}`;
+  }
+
+  async #run(tool: ToolName, words: string): Promise<string> {
+    const { exit, stdout, stderr } = await this.#tools.run(tool, words.split(' '));
+    assert.equal(exit, 0, `${tool} ${words}: ${stdout}${stderr}`);
+    return stdout;
+  }
+
+  /** Writes a file for a tool, and returns its path. */
+  async #file(content: object): Promise<string> {
+    const path = join(this.#folder, 'partitions.json');
+    await writeFile(path, JSON.stringify(content));
+    return path;
+  }
+
+  /** Resolves when every broker knows the new one. Tools ask any of them. */
+  async untilJoined(guest: number): Promise<void> {
+    const deadline = performance.now() + patienceMs;
+    for (const address of this.#addresses) {
+      const client = ownClient(address);
+      const isKnown = async (): Promise<boolean> =>
+        (await describeCluster(client)).brokers.some(({ id, isFenced }) => id === guest && !isFenced);
+      while (!(await isKnown())) {
+        assert.ok(performance.now() < deadline, `${address} does not know broker ${guest}`);
+        await sleep(50);
+      }
+      client.close();
+    }
+  }
+
+  /** Moves the partition of the orders to these brokers, and lets the first one lead. */
+  async move(...replicas: readonly number[]): Promise<void> {
+    await this.#reassign([{ topic, partition: 0, replicas }]);
+    if ((await this.orders.partition()).leader !== replicas[0]) {
+      const election = await this.#file({ partitions: [{ topic, partition: 0 }] });
+      await this.run('leader-election', `--path-to-json-file ${election} --election-type PREFERRED`);
+    }
+    await this.#untilMoved([topic], ({ leader }) => leader === replicas[0]);
+  }
+
+  /** Moves all partitions of all topics to one broker. */
+  async moveAll(broker: number): Promise<void> {
+    const { client } = this.orders;
+    const names = (await listTopics(client)).map(({ name }) => name);
+    const topics = await describeTopics(client, names);
+    const partitions = topics.flatMap(({ name, topic: one }) =>
+      one!.partitions.map(({ partition }) => ({ topic: name, partition, replicas: [broker] })),
+    );
+    await this.#reassign(partitions);
+  }
+
+  async #reassign(partitions: readonly Assignment[]): Promise<void> {
+    const assignment = await this.#file({ version: 1, partitions });
+    await this.run('reassign-partitions', `--reassignment-json-file ${assignment} --execute`);
+    const idsOf = (ids: readonly number[]): string => [...ids].sort().join();
+    await this.#untilMoved([...new Set(partitions.map((one) => one.topic))], (present, name) => {
+      const wanted = partitions.find((one) => one.topic === name && one.partition === present.partition)!;
+      return [present.replicas, present.isr].every((ids) => idsOf(ids) === idsOf(wanted.replicas));
+    });
+  }
+
+  async #untilMoved(
+    topics: readonly string[],
+    hasMoved: (partition: PartitionDescription, name: string) => boolean,
+  ): Promise<void> {
+    const deadline = performance.now() + patienceMs;
+    for (;;) {
+      const described = await describeTopics(this.orders.client, topics);
+      if (described.every(({ name, topic: one }) => one!.partitions.every((each) => hasMoved(each, name))))
+        return;
+      assert.ok(performance.now() < deadline, `partitions have not moved: ${JSON.stringify(described)}`);
+      await sleep(100);
+    }
+  }
+
+  async close(): Promise<void> {
+    this.orders.close();
+    await this.#tools.close();
+    await removeFolder(this.#folder);
+  }
+}

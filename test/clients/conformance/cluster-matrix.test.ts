@@ -1,0 +1,59 @@
+/**
+ * Runs clients through the group scenarios on a cluster of three brokers, while one broker at a time is killed and started again.
+ * Leaders and coordinators move all the time, and nothing that a scenario promises may change.
+ *
+ * By default, each scenario runs with one client, and each client runs about two scenarios. CAUDAL_CLIENT and CAUDAL_SCENARIO select
+ * others by regular expression; `CAUDAL_SCENARIO=.` runs all scenarios with all clients.
+ */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { CaudalCluster } from '../../support/caudal-cluster.ts';
+import { RollingKills } from '../../support/rolling-kills.ts';
+import { Fixture } from './fixture.ts';
+import { BrokerRequests } from './group/broker-requests.ts';
+import { columns } from './group/columns.ts';
+import { brokerSettings, declareMatrix, isSelected } from './group/matrix.ts';
+import { scenarios } from './group/scenarios.ts';
+
+/** The client of each scenario: another one for each, as far as the clients support them. */
+const clientOf = new Map(
+  scenarios.map(({ title }, at) => {
+    const able = columns.filter(({ cannot }) => cannot[title] === undefined);
+    return [title, able[at % able.length]];
+  }),
+);
+
+let fixture: Fixture<CaudalCluster>;
+let kills: RollingKills;
+before(async () => {
+  const settings = {
+    ...brokerSettings,
+    'default.replication.factor': '3',
+    'min.insync.replicas': '2',
+    // Time to find the new coordinator, also on a busy machine. A session must expire between two rounds of RollingKills.
+    'group.consumer.session.timeout.ms': '20000',
+    // librdkafka ignores a response that takes longer than this interval, and does not ask again for the assignment in it.
+    'group.consumer.heartbeat.interval.ms': '2000',
+  };
+  fixture = new Fixture(await CaudalCluster.start(3, settings));
+  const requests = new BrokerRequests(fixture.peer.bootstrap);
+  await requests.untilGroupsAreServed();
+  requests.close();
+  kills = new RollingKills(fixture.peer);
+});
+after(async () => {
+  await kills?.stop().catch(() => undefined);
+  await fixture?.close();
+});
+
+await declareMatrix({
+  fixture: () => fixture,
+  isEveryday: (column, { title }) => clientOf.get(title) === column,
+  clientsAtOnce: isSelected ? 3 : columns.length,
+});
+
+test('each broker was killed, and everything is replicated again', async (t) => {
+  await kills.stop();
+  t.diagnostic(`${kills.count} kills`);
+  assert.ok(kills.count >= fixture.peer.brokers.size);
+});

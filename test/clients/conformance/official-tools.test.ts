@@ -1,0 +1,308 @@
+/**
+ * Runs the official tools with the same command lines on Apache Kafka and on the broker under test. Exit codes and output must be
+ * equal, except for ids, addresses, directories, sizes and times. broker-api-versions has its own test, since the two brokers serve
+ * different APIs.
+ */
+import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startCaudal } from '../../support/caudal.ts';
+import { OfficialTools, type ToolOutput } from '../../support/programs/official-tools.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { type Peer, startPeer } from '../../support/peer.ts';
+import { removeFolder, temporaryFolder } from '../../support/process.ts';
+import { skipWithoutJava } from './fixture.ts';
+import { type Step, script, scriptFiles } from './tool-script.ts';
+
+const settlePollMs = 150;
+/** Settings whose defaults differ from those of Kafka on purpose. Both brokers get the values of Caudal. */
+const settings = {
+  'log.retention.hours': '336',
+  'offsets.retention.minutes': '40320',
+  'broker.heartbeat.interval.ms': '500',
+  'broker.session.timeout.ms': '4000',
+};
+
+interface Side {
+  readonly peer: Peer;
+  readonly node: string;
+}
+
+const skip = await skipWithoutJava();
+
+describe('official tools', { skip }, () => {
+  let tools: OfficialTools;
+  let folder: string;
+  let reference: Side;
+  let subject: Side;
+
+  before(async () => {
+    tools = await OfficialTools.start();
+    folder = await temporaryFolder('tools');
+    for (const [name, content] of Object.entries(scriptFiles)) {
+      await writeFile(join(folder, name), content);
+    }
+    reference = await side(await startPeer({ settings }, 'kafka'));
+    subject = await side(await startPeer({ settings }));
+  });
+  after(async () => {
+    await tools.close();
+    await reference?.peer.remove();
+    await subject?.peer.remove();
+    await removeFolder(folder);
+  });
+
+  async function side(peer: Peer): Promise<Side> {
+    const output = await tools.run('broker-api-versions', ['--bootstrap-server', peer.bootstrap]);
+    const node = /\(id: (\d+)/.exec(output.stdout)?.[1];
+    assert.ok(node !== undefined, output.stdout + output.stderr);
+    return { peer, node };
+  }
+
+  async function run(step: Step, { peer, node }: Side): Promise<string> {
+    const filled = step.args.map((arg) => arg.replace('{node}', node).replace('{folder}', folder));
+    const output = await tools.run(step.tool, ['--bootstrap-server', peer.bootstrap, ...filled], step.stdin);
+    return withSortedConfigs(normal(output, { peer, node }, step));
+  }
+
+  for (const step of script) {
+    test(`${step.tool}: ${step.what}`, async () => {
+      let expected = await run(step, reference);
+      let actual = await run(step, subject);
+      const deadline = performance.now() + patienceMs;
+      // A consumer that waits for a number of records has no reason to print other ones the next time.
+      const maySettle = step.readOnly === true && !step.args.includes('--max-messages');
+      while (maySettle && actual !== expected && performance.now() < deadline) {
+        await sleep(settlePollMs);
+        expected = await run(step, reference);
+        actual = await run(step, subject);
+      }
+      assert.equal(actual, expected);
+    });
+  }
+
+  test('configs: broker keys that both support have the same value', async () => {
+    const every = ['--describe', '--all', '--entity-type', 'brokers', '--entity-name'];
+    const values: Map<string, string>[] = [];
+    for (const { peer, node } of [reference, subject]) {
+      const output = await tools.run('configs', ['--bootstrap-server', peer.bootstrap, ...every, node]);
+      assert.equal(output.exit, 0, output.stderr);
+      values.push(brokerValues(output.stdout));
+    }
+    const [expected = new Map<string, string>(), actual = new Map<string, string>()] = values;
+    for (const name of keysThatToolsRead) {
+      assert.ok(actual.has(name), `${name} is not described`);
+    }
+    const differing = [...actual].filter(
+      ([name, value]) =>
+        expected.has(name) &&
+        !keysOfOneBroker.has(name) &&
+        !keysWithEffectiveValue.has(name) &&
+        expected.get(name) !== value,
+    );
+    assert.deepEqual(
+      differing.map(([name, value]) => `${name}: ${value}, not ${expected.get(name)}`),
+      [],
+    );
+  });
+
+  test('configs: a new level of the root logger decides which lines the running broker writes', async (context) => {
+    const broker = await startCaudal();
+    context.after(() => broker.remove());
+    const { node } = await side(broker);
+    const configs = async (...args: string[]): Promise<string> => {
+      const output = await tools.run('configs', ['--bootstrap-server', broker.bootstrap, ...args]);
+      assert.equal(output.exit, 0, output.stderr);
+      return output.stdout;
+    };
+    assert.match(await configs('--describe', '--broker-logger', node), /root=INFO/);
+    for (const level of ['ERROR', 'WARN']) {
+      await configs('--alter', '--broker-logger', node, '--add-config', `root=${level}`);
+      assert.match(await configs('--describe', '--broker-logger', node), new RegExp(`root=${level}`));
+      // The broker warns of an unknown key.
+      await configs('--alter', '--broker', node, '--add-config', `set.at.${level}=1`);
+    }
+    await broker.stop();
+    assert.deepEqual((await readFile(broker.logFile, 'utf8')).match(/set\.at\.\w+/g), ['set.at.WARN']);
+  });
+
+  test('reassign-partitions: a plan with the present log folder succeeds, and one with another folder fails', async () => {
+    for (const { peer, node } of [reference, subject]) {
+      const server = ['--bootstrap-server', peer.bootstrap];
+      await tools.run('topics', [...server, '--create', '--topic', 'placed']);
+      const execute = async (logDir: string): Promise<string> => {
+        const file = join(folder, 'plan.json');
+        const partitions = [{ topic: 'placed', partition: 0, replicas: [Number(node)], log_dirs: [logDir] }];
+        await writeFile(file, JSON.stringify({ version: 1, partitions }));
+        const args = [...server, '--execute', '--reassignment-json-file', file];
+        const { stdout, stderr } = await tools.run('reassign-partitions', args);
+        return stdout + stderr;
+      };
+      assert.match(await execute(peer.dataFolder), /Successfully started moving log directory/, peer.name);
+      assert.match(await execute('/other'), /log directory is not found/, peer.name);
+    }
+  });
+
+  test('broker-api-versions: each served API is served up to the latest version', async () => {
+    const [expected, actual] = [await apiVersions(reference), await apiVersions(subject)];
+    for (const name of apisServed) {
+      assert.ok(actual.has(name), `${name} is not served`);
+    }
+    for (const [name, versions] of actual) {
+      assert.equal(versions.max, expected.get(name)?.max, name);
+    }
+  });
+
+  async function apiVersions({ peer }: Side): Promise<Map<string, { min: number; max: number }>> {
+    const output = await tools.run('broker-api-versions', ['--bootstrap-server', peer.bootstrap]);
+    assert.equal(output.exit, 0, output.stderr);
+    const found = output.stdout.matchAll(/^\s*(\w+)\(\d+\): (\d+)(?: to (\d+))? \[usable: \d+/gm);
+    return new Map(
+      [...found].map(([, name = '', min, max]) => [name, { min: Number(min), max: Number(max ?? min) }]),
+    );
+  }
+});
+
+/** APIs that the broker serves to clients. */
+const apisServed = [
+  'Produce',
+  'Fetch',
+  'ListOffsets',
+  'Metadata',
+  'ApiVersions',
+  'CreateTopics',
+  'DeleteTopics',
+  'DeleteRecords',
+  'InitProducerId',
+  'OffsetForLeaderEpoch',
+  'DescribeConfigs',
+  'AlterConfigs',
+  'DescribeLogDirs',
+  'AlterReplicaLogDirs',
+  'CreatePartitions',
+  'IncrementalAlterConfigs',
+  'DescribeCluster',
+  'DescribeProducers',
+  'DescribeTopicPartitions',
+  'ListConfigResources',
+  'FindCoordinator',
+  'JoinGroup',
+  'SyncGroup',
+  'Heartbeat',
+  'LeaveGroup',
+  'OffsetCommit',
+  'OffsetFetch',
+  'OffsetDelete',
+  'DescribeGroups',
+  'ListGroups',
+  'DeleteGroups',
+];
+
+/** Some tools fail to start without these keys. */
+const keysThatToolsRead = [
+  'auto.create.topics.enable',
+  'message.max.bytes',
+  'default.replication.factor',
+  'num.partitions',
+  'log.retention.ms',
+  'log.retention.hours',
+  'log.segment.bytes',
+];
+
+/** Keys that may differ: those that identify a broker or its role, those that the test peer sets, and our own limit. */
+const keysOfOneBroker: ReadonlySet<string> = new Set([
+  'advertised.listeners',
+  'broker.id',
+  'controller.listener.names',
+  'controller.quorum.bootstrap.servers',
+  'controller.quorum.voters',
+  'group.initial.rebalance.delay.ms',
+  'listener.security.protocol.map',
+  'listeners',
+  'log.dir',
+  'log.dirs',
+  'max.decompressed.message.bytes',
+  'metadata.log.dir',
+  'node.id',
+  'offsets.topic.num.partitions',
+  'offsets.topic.replication.factor',
+  'process.roles',
+  'share.coordinator.state.topic.min.isr',
+  'share.coordinator.state.topic.replication.factor',
+  'transaction.state.log.min.isr',
+  'transaction.state.log.num.partitions',
+  'transaction.state.log.replication.factor',
+]);
+
+/** Kafka shows null for these keys unless they are set. Caudal shows the effective value, which comes from a related key. */
+const keysWithEffectiveValue: ReadonlySet<string> = new Set([
+  'log.flush.interval.ms',
+  'log.retention.ms',
+  'log.roll.jitter.ms',
+  'log.roll.ms',
+]);
+
+function brokerValues(output: string): Map<string, string> {
+  const found = output.matchAll(/^\s+([\w.]+)=(.*?) sensitive=/gm);
+  return new Map([...found].map(([, name = '', value = '']) => [name, value]));
+}
+
+/** Replaces ids, addresses, directories, sizes, times and known differences, so that the outputs can be compared. */
+function normal(output: ToolOutput, { peer, node }: Side, { ignore = [], anyOrder = false }: Step): string {
+  let text = `exit ${output.exit}\n${output.stdout}\n--\n${output.stderr}`;
+  for (const pattern of ignore) {
+    text = text.replace(pattern, '');
+  }
+  const lines = text
+    .replaceAll(peer.bootstrap, '<address>')
+    .replaceAll(`--entity-name ${node} `, '--entity-name <node> ')
+    .replaceAll(/TopicId: \S+/g, 'TopicId: <id>')
+    .replaceAll(new RegExp(`\\b(Leader|Replicas|Isr): ${node}\\b`, 'g'), '$1: <node>')
+    .replaceAll(new RegExp(`\\b(broker|brokers|node)( |":|: ?)${node}\\b`, 'gi'), '$1$2<node>')
+    .replaceAll(/"(logDir|size|totalBytes|usableBytes)":("[^"]*"|-?\d+)/g, '"$1":<any>')
+    .replaceAll(/^\[?\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}\]?/gm, '<time>')
+    .split('\n')
+    .filter((line) => !isKnownDifference(line))
+    .map(withoutKnownDifferences);
+  return (anyOrder ? lines.toSorted() : lines).join('\n');
+}
+
+/**
+ * Differences that are expected. Only Caudal has `caudal.*` settings, flush.mode and a limit for decompressed batches. A feature of
+ * Kafka sets min.insync.replicas for all brokers. Lines that start with `at` are stack traces of the tool.
+ */
+function isKnownDifference(line: string): boolean {
+  return /^\s+(caudal\.|(flush\.mode|min\.insync\.replicas|max\.decompressed\.message\.bytes)=|at )/.test(
+    line,
+  );
+}
+
+function withoutKnownDifferences(line: string): string {
+  return (
+    line
+      .replace(/Configs: min\.insync\.replicas=1,?/, 'Configs: ')
+      .replace(/,min\.insync\.replicas=1\b/, '')
+      // The default of Kafka is 168.
+      .replace(
+        /DEFAULT_CONFIG:log\.retention\.hours=(168|336)/,
+        'DEFAULT_CONFIG:log.retention.hours=<default>',
+      )
+      // Kafka does not show the throttle rate unless it is set.
+      .replace(/, DEFAULT_CONFIG:leader\.replication\.throttled\.rate=\d+/, '')
+      // Caudal has no cordoned log directories.
+      .replace(/ or some brokers have all their log directories cordoned/, '')
+      .replace(': The target replication factor', ': the target replication factor')
+  );
+}
+
+/** kafka-topics prints them in the order of a hash table, which depends on the number of settings that the broker has. */
+function withSortedConfigs(text: string): string {
+  return text.replace(/(?<=\tConfigs: ).+/g, (configs) =>
+    configs
+      .split(/,(?=[\w.]+=)/)
+      .toSorted()
+      .join(','),
+  );
+}

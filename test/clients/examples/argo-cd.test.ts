@@ -1,0 +1,61 @@
+// The health checks for Argo CD in examples/kubernetes/argo-cd.yaml, on resources with the status that the real controller writes.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { LuaFactory } from 'wasmoon';
+import { parse } from 'yaml';
+
+import { kinds } from '../../../operator/api/v1alpha1/kinds.ts';
+import type { Topic } from '../../../operator/runtime/resources.ts';
+import { TopicWorld } from '../../sim/operator/topic-world.ts';
+import { root } from '../../rules/tidy/repository.ts';
+
+const { data } = parse(readFileSync(join(root, 'examples/kubernetes/argo-cd.yaml'), 'utf8')) as {
+  readonly data: Readonly<Record<string, string>>;
+};
+const scriptOf = (kind: string): string | undefined =>
+  data[`resource.customizations.health.caudal.dev_${kind}`];
+
+/** Runs the check as Argo CD does: the resource is the global `obj`. */
+async function healthOf(resource: Topic | undefined): Promise<string> {
+  const lua = await new LuaFactory().createEngine();
+  try {
+    lua.global.set('obj', resource);
+    const { status, message } = (await lua.doString(scriptOf('Topic')!)) as {
+      readonly status: string;
+      readonly message: string;
+    };
+    assert.ok(message.length > 0);
+    return status;
+  } finally {
+    lua.global.close();
+  }
+}
+
+test('each kind has a health check', () => {
+  for (const { kind } of kinds) assert.equal(scriptOf(kind), scriptOf('Topic'), kind);
+});
+
+test('Argo CD waits for the operator, and shows what is healthy, paused, or needs the user', async () => {
+  const world = await TopicWorld.withCluster();
+  const before = world.create('orders', { partitions: 3 });
+  assert.equal(await healthOf(before), 'Progressing');
+  await world.settle();
+  assert.equal(await healthOf(world.get('orders')), 'Healthy');
+
+  world.edit('orders', { partitions: 2 });
+  assert.equal(await healthOf(world.get('orders')), 'Progressing');
+  await world.settle();
+  assert.equal(await healthOf(world.get('orders')), 'Degraded');
+
+  world.edit('orders', { partitions: 3, paused: true });
+  await world.settle();
+  assert.equal(await healthOf(world.get('orders')), 'Suspended');
+
+  world.edit('orders', { partitions: 4, paused: false });
+  world.brokers.reachable = false;
+  await world.settle();
+  assert.equal(await healthOf(world.get('orders')), 'Progressing');
+});

@@ -1,0 +1,28 @@
+/** Runs the programs in examples/, except those of examples-short.test.ts, and checks that none is forgotten. */
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { root } from '../../rules/tidy/repository.ts';
+import { commandsOf, examples, testExamples } from './examples.ts';
+
+/** The folders `kubernetes` and `pytest` have test files of their own. */
+const folders = readdirSync(join(root, 'examples'), { withFileTypes: true }).filter(
+  (entry) => entry.isDirectory() && !['kubernetes', 'pytest'].includes(entry.name),
+);
+
+test('every folder of examples/ is tested, with every command of its README', () => {
+  assert.deepEqual(
+    folders.map((entry) => entry.name).toSorted(),
+    examples.map(({ name }) => name).toSorted(),
+  );
+  for (const { name, breaks } of examples) {
+    const options = ['', ...Object.keys(breaks).map((option) => ` ${option}`)];
+    assert.deepEqual(
+      commandsOf(name),
+      options.map((option) => `examples/run ${name}${option}`),
+    );
+  }
+});
+
+testExamples(examples.filter(({ isShort }) => isShort === undefined));

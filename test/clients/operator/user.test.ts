@@ -1,0 +1,459 @@
+// The User controller with real brokers, one with an authorizer and one without, and with Kubernetes in memory. Clients get nothing but
+// the Secret.
+
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, test, type TestContext } from 'node:test';
+
+import { wallMs } from '../../../common/base/brand.ts';
+import { systemClock } from '../../../common/os/clock.ts';
+import { nodeCryptography } from '../../../common/os/cryptography.ts';
+import { aclText } from '../../../common/protocol/acl.ts';
+import { createAcls, describeAcls } from '../../../client/admin/acls.ts';
+import { createTopics } from '../../../client/admin/admin.ts';
+import { describeQuotas } from '../../../client/admin/quotas.ts';
+import { deleteScramCredential, setScramCredential } from '../../../client/admin/scram-credentials.ts';
+import type { StringMap } from '../../../operator/api/schema.ts';
+import { userKind } from '../../../operator/api/v1alpha1/kinds.ts';
+import type { AccessRule } from '../../../operator/api/v1alpha1/user.ts';
+import { certificateFor } from '../../../operator/broker-cluster/security/cert-manager.ts';
+import { BrokerAccess } from '../../../operator/kafka/broker-access.ts';
+import { KafkaUserAdmin } from '../../../operator/kafka/user-admin.ts';
+import { operatorCryptography } from '../../../operator/os/cryptography.ts';
+import { dayMs } from '../../../operator/runtime/authority.ts';
+import { conditionOf } from '../../../operator/runtime/conditions.ts';
+import { KubeError, type ObjectKey } from '../../../operator/runtime/kubernetes.ts';
+import {
+  type BrokerCluster,
+  brokerClusters,
+  secrets,
+  type User,
+  users,
+} from '../../../operator/runtime/resources.ts';
+import { type Secret, secretWith, textsOf } from '../../../operator/runtime/secrets.ts';
+import { createUserController } from '../../../operator/user/controller.ts';
+import { rule } from '../../sim/access/rules.ts';
+import { OfficialTools } from '../../support/programs/official-tools.ts';
+import { skipWithout } from '../../support/toolchain.ts';
+import { eventually } from '../../process/traps/trial.ts';
+import { admit } from '../../sim/operator/admission.ts';
+import { ControllerDriver } from '../../sim/operator/controller-driver.ts';
+import { MemoryEvents } from '../../sim/operator/memory-events.ts';
+import { MemoryKubernetes } from '../../sim/operator/memory-kubernetes.ts';
+import { clusterKey, startUserBroker, type UserBroker } from './user-broker.ts';
+
+let guarded: UserBroker;
+let open: UserBroker;
+
+before(async () => {
+  guarded = await startUserBroker({ hasAuthorizer: true });
+  open = await startUserBroker({ hasAuthorizer: false });
+  const topics = ['orders', 'shop-carts', 'salaries'];
+  await createTopics(
+    guarded.admin,
+    topics.map((name) => ({ name, partitions: 1, replicationFactor: 1, configs: new Map() })),
+  );
+});
+
+after(() => Promise.all([guarded?.remove(), open?.remove()]));
+
+/** `name`, or `namespace/name` outside of the namespace of the cluster. */
+function keyFor(text: string): ObjectKey {
+  const [name = '', namespace = clusterKey.namespace] = text.split('/').toReversed();
+  return { namespace, name };
+}
+
+class World {
+  readonly kubernetes = new MemoryKubernetes();
+  readonly events = new MemoryEvents();
+  readonly driver = new ControllerDriver({ kubernetes: this.kubernetes });
+  /** Added to the time of the operator, which starts at the real time. */
+  laterMs = 0;
+  readonly #broker: UserBroker;
+
+  constructor(context: TestContext, broker = guarded) {
+    const { kubernetes, events } = this;
+    this.#broker = broker;
+    kubernetes.create(brokerClusters, broker.cluster);
+    kubernetes.create(secrets, broker.authorities);
+    const access = new BrokerAccess({ stores: kubernetes });
+    context.after(() => access.close());
+    const clock = { ...systemClock, wall: () => wallMs(systemClock.wall() + this.laterMs) };
+    const admin = new KafkaUserAdmin(access);
+    this.driver.add(
+      createUserController({
+        kubernetes,
+        stores: kubernetes,
+        events,
+        clock,
+        admin,
+        cryptography: operatorCryptography,
+      }),
+    );
+  }
+
+  /** Creates the User, or replaces its spec. */
+  async apply(name: string, spec: object = {}): Promise<void> {
+    const key = keyFor(name);
+    const { object, errors } = admit(userKind, { metadata: key, spec: { clusterRef: clusterKey, ...spec } });
+    assert.deepEqual(errors, []);
+    const wanted = { ...(object as unknown as User), apiVersion: users.apiVersion, kind: users.kind };
+    if (this.user(name) === undefined) this.kubernetes.create(users, wanted);
+    else this.kubernetes.edit<User>(users, key, (user) => ({ ...user, spec: wanted.spec }));
+    await this.driver.settle();
+  }
+
+  async delete(name: string): Promise<void> {
+    this.kubernetes.remove(users, keyFor(name));
+    await this.driver.settle();
+    this.kubernetes.collectGarbage();
+  }
+
+  async editCluster(spec: object): Promise<void> {
+    this.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, (cluster) => ({
+      ...cluster,
+      spec: { ...cluster.spec, ...spec },
+    }));
+    await this.driver.settle();
+  }
+
+  user(name: string): User | undefined {
+    return this.kubernetes.find<User>(users, keyFor(name));
+  }
+
+  ready(name: string): string {
+    const condition = conditionOf(this.user(name)?.status?.conditions, 'Ready');
+    return `${condition?.status} ${condition?.reason}`;
+  }
+
+  secret(name: string): StringMap {
+    return textsOf(this.kubernetes.find<Secret>(secrets, keyFor(name)));
+  }
+
+  /** The topics that a new client with this Secret sees, or `refused`. */
+  async seenWith(texts: StringMap): Promise<string> {
+    const client = await this.#broker.connect(texts);
+    return client.metadata(null).then(
+      ({ topics }) =>
+        topics
+          .map(({ name }) => String(name))
+          .filter((name) => !name.startsWith('__'))
+          .sort()
+          .join(),
+      () => 'refused',
+    );
+  }
+}
+
+const rulesOf = async (principal: string): Promise<string[]> =>
+  (await describeAcls(guarded.admin, { principal }))
+    .map((acl) => aclText(acl).replace(`${principal} `, ''))
+    .sort();
+const quotasOf = async (user: string): Promise<object> =>
+  Object.fromEntries(await describeQuotas(guarded.admin, { user }));
+const reading = (topic: string): Partial<AccessRule> => ({ topic, operations: ['Read'] });
+
+test('a User gets its rules, its quotas and a Secret, and follows changes of its spec', async (context) => {
+  const world = new World(context);
+  await world.apply('ada', {
+    listener: 'scram',
+    secretName: 'ada-kafka',
+    access: [
+      reading('orders'),
+      { topic: 'shop-*', operations: ['Write'] },
+      { group: '*', operations: ['Read'], effect: 'Deny', host: '10.0.0.0/8' },
+      { transactionalId: 'ada', operations: ['All'] },
+      { cluster: true, operations: ['Describe'] },
+    ],
+    quotas: {
+      producerByteRate: 1e6,
+      consumerByteRate: 2e6,
+      requestPercentage: 50,
+      controllerMutationRate: 3,
+    },
+  });
+  assert.equal(world.ready('ada'), 'True Reconciled');
+  assert.deepEqual(await rulesOf('User:ada'), [
+    'allow from * to All TransactionalId literal ada',
+    'allow from * to Describe Cluster literal kafka-cluster',
+    'allow from * to Read Topic literal orders',
+    'allow from * to Write Topic prefixed shop-',
+    'deny from 10.0.0.0/8 to Read Group literal *',
+  ]);
+  assert.deepEqual(await quotasOf('ada'), {
+    producer_byte_rate: 1e6,
+    consumer_byte_rate: 2e6,
+    request_percentage: 50,
+    controller_mutation_rate: 3,
+  });
+  const secret = world.secret('ada-kafka');
+  assert.equal(
+    Object.keys(secret).sort().join(' '),
+    'bootstrap.servers ca.crt client.properties password sasl.jaas.config sasl.mechanism security.protocol username',
+  );
+  assert.equal(await world.seenWith(secret), 'orders,shop-carts');
+
+  await world.apply('ada', { secretName: 'ada-kafka', access: [reading('salaries')] });
+  assert.equal(await world.seenWith(secret), 'salaries');
+  assert.deepEqual(await quotasOf('ada'), {});
+  assert.ok(!JSON.stringify([world.user('ada'), world.events.recorded]).includes(secret['password']!));
+  await world.delete('ada');
+  assert.deepEqual(
+    [world.user('ada'), await rulesOf('User:ada'), world.secret('ada-kafka')],
+    [undefined, [], {}],
+  );
+});
+
+test('a password stays the same, and changes in the brokers are undone without a write to Kubernetes', async (context) => {
+  const world = new World(context);
+  await world.apply('bob', { access: [reading('orders')] });
+  const secret = world.secret('bob');
+  const writes = world.kubernetes.writes.length;
+  const [rule] = await describeAcls(guarded.admin, { principal: 'User:bob' });
+  await createAcls(guarded.admin, [{ ...rule!, resourceName: 'salaries' }]);
+  await deleteScramCredential(guarded.admin, { user: 'bob', mechanism: 'SCRAM-SHA-512' });
+  world.laterMs = 900 * dayMs;
+  await world.driver.elapse(180_000);
+  assert.equal(await world.seenWith(secret), 'orders');
+  assert.equal(world.kubernetes.writes.length, writes);
+
+  world.kubernetes.remove(secrets, keyFor('bob'));
+  await world.driver.elapse(60_000);
+  assert.deepEqual(
+    [await world.seenWith(secret), await world.seenWith(world.secret('bob'))],
+    ['refused', 'orders'],
+  );
+});
+
+test('a new ca.crt reaches the Secret, and the brokers keep the salt of the password', async (context) => {
+  const world = new World(context);
+  await world.apply('ida', { access: [reading('orders')] });
+  const setPassword = context.mock.method(KafkaUserAdmin.prototype, 'setPassword');
+  world.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, ({ status, ...cluster }) => {
+    const security = {
+      ...status!.security!,
+      trustedCertificates: `${status!.security!.trustedCertificates}\n`,
+    };
+    return { ...cluster, status: { ...status, security } };
+  });
+  const old = world.secret('ida');
+  await world.driver.elapse(180_000);
+  assert.notEqual(world.secret('ida')['ca.crt'], old['ca.crt']);
+  assert.equal(setPassword.mock.callCount(), 0);
+});
+
+test('a failure before or after any request to Kubernetes leads to one password, and to a complete revocation', async (context) => {
+  for (let failing = 1, calls = Infinity; failing <= calls; failing++) {
+    const world = new World(context);
+    calls = 0;
+    const passwords = new Set<string | undefined>([undefined]);
+    world.kubernetes.onChange(() => passwords.add(world.secret('flaky')['password']));
+    world.kubernetes.intercept = () => {
+      if (++calls === failing) throw new KubeError(500, '', 'injected');
+    };
+    await world.apply('flaky', { access: [reading('orders')] });
+    await world.driver.elapse(1_000);
+    const secret = world.secret('flaky');
+    assert.deepEqual([passwords.size, await world.seenWith(secret)], [2, 'orders'], `call ${failing}`);
+    await world.delete('flaky');
+    await world.driver.elapse(1_000);
+    assert.deepEqual([world.user('flaky'), await rulesOf('User:flaky')], [undefined, []], `call ${failing}`);
+  }
+});
+
+for (const type of ['scram-sha-512', 'tls']) {
+  test(`${type}: a deletion closes open connections without an authorizer, and a new User does not revive the credential`, async (context) => {
+    const world = new World(context, open);
+    for (const name of ['eve', 'other'])
+      await world.apply(name, { authentication: { type }, access: [reading('a')] });
+    assert.equal(world.ready('eve'), 'True AccessNotEnforced');
+    const secret = world.secret('eve');
+    const connection = await (await open.connect(secret)).any();
+    const others = await (await open.connect(world.secret('other'))).any();
+    await world.delete('eve');
+    await eventually(
+      async () => connection.isOpen,
+      (isOpen) => !isOpen,
+    );
+    assert.ok(others.isOpen);
+    assert.equal(await world.seenWith(secret), 'refused');
+    await world.apply('eve', { authentication: { type } });
+    assert.deepEqual(
+      [await world.seenWith(secret), await world.seenWith(world.secret('eve'))],
+      ['refused', ''],
+    );
+  });
+}
+
+test('a certificate is renewed after two thirds of its life, and the old one stays valid', async (context) => {
+  const world = new World(context);
+  world.laterMs = -300 * dayMs;
+  await world.apply('carl', { authentication: { type: 'tls' }, access: [reading('orders')] });
+  const first = world.secret('carl');
+  await world.driver.elapse(60_000);
+  assert.deepEqual(world.secret('carl'), first);
+  world.laterMs = 0;
+  await world.driver.elapse(60_000);
+  assert.notEqual(world.secret('carl')['tls.crt'], first['tls.crt']);
+  assert.deepEqual(
+    [await world.seenWith(first), await world.seenWith(world.secret('carl'))],
+    ['orders', 'orders'],
+  );
+});
+
+test('the Java client works with the client.properties of both types, also with an odd password', {
+  skip: await skipWithout('java'),
+}, async (context) => {
+  const world = new World(context);
+  const tools = await OfficialTools.start();
+  context.after(() => tools.close());
+  const access = [{ topic: 'orders', operations: ['Write'] }];
+  await world.apply('dora', { access, authentication: { passwordSecretRef: { name: 'own' } } });
+  await world.apply('emil', { access, authentication: { type: 'tls' } });
+  assert.equal(world.ready('dora'), 'False PasswordMissing');
+  world.kubernetes.create(secrets, secretWith(keyFor('own'), { password: ' "a\\b"; ñ€=#\n' }));
+  await world.driver.elapse(15_000);
+  for (const name of ['dora', 'emil']) {
+    const { 'client.properties': text = '', 'bootstrap.servers': address = '' } = world.secret(name);
+    const file = join(guarded.folder, `${name}.properties`);
+    await writeFile(file, text);
+    const { stdout, stderr } = await tools.run('topics', [
+      '--bootstrap-server',
+      address,
+      '--command-config',
+      file,
+      '--list',
+    ]);
+    assert.equal(stdout.trim(), 'orders', stderr);
+  }
+});
+
+test('another namespace gets only the names, rules and quotas that the cluster allows, and loses them with the permission', async (context) => {
+  const world = new World(context);
+  const access = [
+    reading('shop-*'),
+    reading('*'),
+    { cluster: true, operations: ['Alter'] },
+    reading('orders'),
+    reading('orders*'),
+  ];
+  await world.apply('shop/shop-a', {
+    access,
+    quotas: { producerByteRate: 5e6, consumerByteRate: 1e6, requestPercentage: 90 },
+  });
+  for (const name of ['shop/admin', 'shop/shop-root', 'stranger/shop-b']) await world.apply(name);
+  await world.editCluster({ allowedNamespaces: ['*'] });
+  assert.deepEqual([world.ready('shop/shop-a'), world.secret('shop/shop-a')], ['False ClusterNotFound', {}]);
+
+  const limits = {
+    namespace: 'shop',
+    userNames: ['shop-*'],
+    quotas: { producerByteRate: 2e6, consumerByteRate: 2e6 },
+  };
+  const userNamespaces = [{ ...limits, resourceNames: ['shop-*', 'orders'] }];
+  await world.editCluster({ userNamespaces, security: { superUsers: ['shop-root'] } });
+  for (const name of ['shop/admin', 'shop/shop-root'])
+    assert.deepEqual([world.ready(name), world.secret(name)], ['False NotAllowed', {}]);
+  assert.equal(world.ready('stranger/shop-b'), 'False ClusterNotFound');
+  assert.match(
+    conditionOf(world.user('shop/shop-a')?.status?.conditions, 'Stalled')?.message ?? '',
+    /allow access\[1\], access\[2\], access\[4\], quotas.producerByteRate, quotas.requestPercentage in/,
+  );
+  const secret = world.secret('shop/shop-a');
+  assert.equal(await world.seenWith(secret), 'orders,shop-carts');
+  assert.deepEqual(await quotasOf('shop-a'), { producer_byte_rate: 2e6, consumer_byte_rate: 1e6 });
+
+  await world.apply('shop/shop-a', { access: [...access, { ...reading('shop-x'), host: '1.2' }] });
+  await world.editCluster({ userNamespaces: [limits] });
+  assert.equal(await world.seenWith(secret), 'shop-carts', 'an invalid rule keeps no withdrawn one');
+  await world.editCluster({ userNamespaces: [] });
+  assert.deepEqual(
+    [await world.seenWith(secret), await rulesOf('User:shop-a'), await quotasOf('shop-a')],
+    ['refused', [], {}],
+  );
+});
+
+test('a User takes neither the principal of another User, nor an unmanaged password, nor a Secret of others', async (context) => {
+  const world = new World(context);
+  await world.editCluster({ userNamespaces: [{ namespace: 'shop', userNames: ['*'] }] });
+  await world.apply('twin', { access: [reading('orders')] });
+  await world.apply('shop/twin', { access: [reading('salaries')] });
+  assert.deepEqual([world.ready('shop/twin'), world.secret('shop/twin')], ['False Conflict', {}]);
+  await world.delete('shop/twin');
+  assert.equal(await world.seenWith(world.secret('twin')), 'orders');
+
+  await setScramCredential(guarded.admin, nodeCryptography, {
+    user: 'manual',
+    mechanism: 'SCRAM-SHA-512',
+    password: 'p',
+  });
+  const authentication = { passwordSecretRef: { name: 'own' } };
+  for (const name of ['own', 'shop/own'])
+    world.kubernetes.create(secrets, secretWith(keyFor(name), { password: 'q' }));
+  await world.apply('shop/manual', { authentication });
+  await world.apply('manual');
+  assert.deepEqual([world.ready('shop/manual'), world.ready('manual')], ['False Conflict', 'False Conflict']);
+  await world.apply('manual', { authentication });
+  assert.equal(world.ready('manual'), 'True Reconciled');
+
+  await world.apply('own');
+  assert.deepEqual([world.ready('own'), world.secret('own')], ['False Conflict', { password: 'q' }]);
+  await world.apply('thief', {
+    authentication: { passwordSecretRef: { name: 'main-authorities', key: 'current-clients.key' } },
+  });
+  assert.equal(world.ready('thief'), 'False PasswordMissing');
+
+  const { secretName, secretTemplate } = certificateFor(
+    guarded.cluster,
+    { name: 'company', kind: 'Issuer', group: 'cert-manager.io' },
+    [],
+  ).spec as { secretName: string; secretTemplate?: object };
+  world.kubernetes.create(
+    secrets,
+    secretWith({ ...keyFor(secretName), ...secretTemplate }, { 'tls.key': 'key' }),
+  );
+  await world.apply('thief', { authentication: { passwordSecretRef: { name: secretName, key: 'tls.key' } } });
+  assert.equal(world.ready('thief'), 'False PasswordMissing');
+});
+
+test('a forged status does not remove the rules of another principal', async (context) => {
+  const world = new World(context);
+  await createAcls(guarded.admin, [rule('Topic', { principal: 'User:victim' })]);
+  await world.apply('stranger/forger');
+  world.kubernetes.edit<User>(users, keyFor('stranger/forger'), (user) => ({
+    ...user,
+    status: { principal: 'User:victim' },
+  }));
+  await world.editCluster({ userNamespaces: [] });
+  assert.ok(world.events.reasons.includes('Revoked'));
+  assert.equal((await rulesOf('User:victim')).length, 1);
+});
+
+test('a User whose finalizer is removed by hand is still revoked', async (context) => {
+  const world = new World(context);
+  await world.apply('hal', { access: [reading('orders')] });
+  const secret = world.secret('hal');
+  world.kubernetes.edit<User>(users, keyFor('hal'), (user) => ({
+    ...user,
+    metadata: { ...user.metadata, finalizers: [] },
+  }));
+  await world.delete('hal');
+  assert.deepEqual([await world.seenWith(secret), await rulesOf('User:hal')], ['refused', []]);
+});
+
+test('a deletion waits for a cluster that is off, however long, but not for one that is deleted', async (context) => {
+  const world = new World(context);
+  for (const name of ['fay', 'gus']) await world.apply(name);
+  const secret = world.secret('fay');
+  await world.editCluster({ replicas: 0 });
+  await world.delete('fay');
+  world.laterMs = dayMs;
+  await world.driver.elapse(10_000);
+  assert.equal(world.ready('fay'), 'False ClusterNotReady');
+  await world.editCluster({ replicas: 1 });
+  assert.deepEqual([world.user('fay'), await world.seenWith(secret)], [undefined, 'refused']);
+  world.kubernetes.remove(brokerClusters, clusterKey);
+  await world.delete('gus');
+  assert.deepEqual([world.user('gus'), world.events.reasons.at(-1)], [undefined, 'NotRevoked']);
+});

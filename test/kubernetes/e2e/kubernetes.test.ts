@@ -1,0 +1,150 @@
+/**
+ * Caudal on a real Kubernetes, from `helm install` until nothing is left, with the commands of docs/kubernetes.md. In between, the stories
+ * run at the same time, since each of them mostly waits. They share the cluster and the operator, which cost more than any story.
+ */
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+import { skipWithout } from '../../support/toolchain.ts';
+import { examplesFolder, fileOf, testedFiles } from './example-files.ts';
+import { exampleImageArchive } from './example-image.ts';
+import { imageValues, type Kube } from './kube.ts';
+import { assertNotInstalled, inventory, removeAll } from './leftovers.ts';
+import { OutsideClient } from './outside-client.ts';
+import { sectionsOf } from './page.ts';
+import { skipOnOtherClusters, skipWithoutExampleImage, skipWithoutPlatform } from './platform.ts';
+import { bootstrapOf } from './resources.ts';
+import { operatorNamespace, StoryPlatform } from './story-platform.ts';
+import { blockOf, commandOf, UserShell } from './shell.ts';
+import { describeExamples, page, readme, shopNamespace } from './stories/examples.ts';
+import { describeFirstSteps, testWithoutOperator } from './stories/first-steps.ts';
+import { describeMistakes } from './stories/mistakes.ts';
+import { describeSecurity } from './stories/security.ts';
+import { describeThreeBrokers } from './stories/three-brokers.ts';
+
+const skip = await skipWithoutPlatform();
+const skipElsewhere = await skipOnOtherClusters();
+const skipWithoutImage = await skipWithoutExampleImage();
+const skipWithoutClients = await skipWithout('java', 'go', 'python');
+/** The definitions stay after an uninstall, with their API services, so the resources stay too. */
+const keptKinds = /^(CustomResourceDefinition|APIService|Namespace) /;
+
+describe('from installation to removal', { skip }, () => {
+  const shared = new StoryPlatform();
+  let shop: Kube;
+  let shell: UserShell;
+  let untouched: string[];
+
+  before(async () => {
+    const archive = skipElsewhere === false ? await exampleImageArchive() : undefined;
+    await shared.start();
+    if (archive !== undefined) await shared.environment.cluster?.loadImage(archive);
+    shop = shared.kube(shopNamespace);
+    untouched = await inventory(shop, [...shared.namespaces]);
+    assertNotInstalled(untouched, [...shared.namespaces]);
+    await shop.kubectl(['create', 'namespace', shopNamespace]);
+    shell = await UserShell.open(shared.optionsOf(shopNamespace));
+  });
+  after(async () => {
+    await shell?.close();
+    await shared.stop();
+  });
+
+  test('helm installs the operator', async () => {
+    // The stories must not wait for each other's restarts.
+    const values = `${imageValues(shared.environment.image)},rollout.clustersAtOnce=10`;
+    await shell.run(`${blockOf(page, 'Install').trim()} --set ${values}`);
+    await shop.operatorReady();
+  });
+
+  describe('at the same time, in separate namespaces', { concurrency: true }, () => {
+    describeThreeBrokers(shared);
+    describeExamples(shared);
+    describeFirstSteps(shared);
+    describeMistakes(shared);
+    describeSecurity(shared);
+  });
+
+  test('every file of the examples has a test', { skip: skipWithoutClients }, () => {
+    const files = readdirSync(examplesFolder).filter((name) => name.endsWith('.yaml'));
+    assert.deepEqual([...testedFiles].toSorted(), files.toSorted());
+  });
+
+  test('every block of commands of the page has been run', () => {
+    const withBlocks = sectionsOf(page).flatMap(({ heading, blocks }) => blocks.map(() => heading));
+    assert.deepEqual(withBlocks, ['Install', 'The first topic', 'The first topic', 'Upgrade', 'Remove']);
+    const first = blockOf(page, 'Install') + blockOf(page, 'The first topic');
+    assert.ok(first.startsWith(blockOf(readme, '')), `${readme} starts with the same commands as the page`);
+  });
+
+  test('an upgrade keeps the values and the brokers', async () => {
+    const uid = ['get', 'pod', 'main-1-0', '-o', 'jsonpath={.metadata.uid}'];
+    const broker = await shop.kubectl(uid);
+    assert.match(await shell.run(blockOf(page, 'Upgrade')), /REVISION: 2/);
+    await shop.operatorReady();
+    await shop.wait('condition=Ready', 'brokercluster/main', 'topic/orders');
+    assert.equal(await shop.kubectl(uid), broker);
+  });
+
+  test('an uninstall leaves only the definitions', async () => {
+    await shop.uninstall();
+    await shop.operator(['wait', 'pod', '--all', '--for=delete', '--timeout=60s']);
+    const left = await inventory(shop, [operatorNamespace]);
+    assert.deepEqual(
+      left.filter((line) => !keptKinds.test(line) && !untouched.includes(line)),
+      [],
+    );
+  });
+
+  testWithoutOperator(shared);
+
+  test('the commands for removal remove and keep what the page says', async () => {
+    await shop.install();
+    const outside = new OutsideClient(await bootstrapOf(shop, 'outside'));
+    const remove = (command: string, NAME = ''): Promise<string> =>
+      shell.run(commandOf(page, 'Remove', command, { NAME }));
+    const [withPods = '', rest = ''] = blockOf(readme, '', 2).split('\n');
+    if (skipWithoutImage === false) await shell.run(withPods);
+    await shop.kubectl(['apply', '-f', fileOf('consumer-group.yaml')]);
+    await remove('kubectl delete topic NAME', 'audit');
+    await remove('kubectl delete consumergroup NAME', 'billing');
+    assert.ok((await outside.topics()).includes('audit'), 'its records stay');
+    const policy = JSON.stringify({ spec: { deletionPolicy: 'Delete' } });
+    await shop.kubectl(['patch', 'topic', 'ledger', '--type=merge', '--patch', policy]);
+    await shop.wait('jsonpath={.metadata.finalizers[0]}=caudal.dev/protection', 'topic/ledger');
+    const [withoutHooks = ''] =
+      /--no-hooks/.exec(commandOf(page, 'Remove', 'helm uninstall --no-hooks')) ?? [];
+    const uninstall = commandOf(page, 'Remove', 'helm uninstall caudal --namespace caudal');
+    await shell.run(`${uninstall} ${withoutHooks} --wait`);
+    assert.ok((await outside.topics()).includes('orders'), 'brokers keep running');
+    await shop.kubectl(['delete', 'topic', 'ledger', '--wait=false']);
+    await shop.kubectl(['get', 'topic', 'ledger']);
+    await shell.run(blockOf(page, 'Remove').replace('NAME', 'ledger'));
+    await shop.wait('delete', 'topic/ledger');
+    await removeFinalizers(shop);
+    await shell.run(
+      `${commandOf(page, 'Remove', 'kubectl delete brokercluster NAME', { NAME: 'main' })} --dry-run=server`,
+    );
+    await shell.run(rest);
+    await shop.wait('delete', 'pod/main-1-0');
+    assert.match(await shop.kubectl(['get', 'pvc', '-o', 'name']), /data-main-1-0/, 'its volume stays');
+    await remove('kubectl delete -f crds/');
+    assert.doesNotMatch(await shop.kubectl(['get', 'crd', '-o', 'name']), /caudal/);
+  });
+
+  test('without the namespaces, the cluster is as it was', async () => {
+    await removeAll(shop, [...shared.namespaces]);
+    assert.deepEqual(await inventory(shop, [...shared.namespaces]), untouched);
+  });
+});
+
+/** Removes the finalizers of all remaining topics and groups, so that they can be deleted without an operator. */
+async function removeFinalizers(kube: Kube): Promise<void> {
+  const columns = 'custom-columns=S:.metadata.namespace,K:.kind,N:.metadata.name';
+  const list = ['get', 'topics,consumergroups', '--all-namespaces', '--no-headers', '-o', columns];
+  const patch = JSON.stringify({ metadata: { finalizers: null } });
+  for (const line of (await kube.kubectl(list)).trim().split('\n')) {
+    const [namespace = '', kind = '', name = ''] = line.split(/\s+/);
+    await kube.kubectl(['patch', '--namespace', namespace, kind, name, '--type=merge', '--patch', patch]);
+  }
+}

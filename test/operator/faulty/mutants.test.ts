@@ -1,6 +1,0 @@
-// The faulty API server finds every bug that is planted in the operator.
-
-import { findsEachBug } from '../../env/mutants.contract.ts';
-import { mutants } from './mutants.ts';
-
-findsEachBug(import.meta.url, mutants, 200);

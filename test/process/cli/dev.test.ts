@@ -1,0 +1,108 @@
+/** `caudal dev` with one broker: its text and JSON, its data folder, its requests, and how it ends. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { test, type TestContext } from 'node:test';
+
+import { brokerEnvironment, caudalCommand } from '../../support/caudal.ts';
+import { CommandProcess } from '../../support/command-process.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
+import { reservePort } from '../../support/reserved-port.ts';
+import { untilGone } from '../testing/library.ts';
+import { root } from '../../rules/tidy/repository.ts';
+
+interface Printed {
+  readonly bootstrapServers: string;
+  readonly dataDir: string;
+  readonly brokers: readonly [{ readonly pid: number }];
+}
+
+function dev(context: TestContext, ...args: string[]): CommandProcess {
+  const child = spawn(caudalCommand, ['dev', ...args], { cwd: root, env: brokerEnvironment() });
+  context.after(() => child.kill('SIGKILL'));
+  return new CommandProcess(child, 'caudal dev', patienceMs);
+}
+
+async function printed(command: CommandProcess): Promise<Printed> {
+  await command.until(() => command.out.length > 0);
+  return JSON.parse(command.out[0]!) as Printed;
+}
+
+test('the printed commands work, Ctrl-C stops the broker cleanly, and the next start has the data', async (context) => {
+  const folder = await temporaryFolder('dev');
+  context.after(() => removeFolder(folder));
+  for (const expected of [['hello'], ['hello', 'hello']]) {
+    const command = dev(context, '--port', '0', '--data-dir', folder, '--topic', 'greetings=1');
+    await command.until(() => command.out.some((line) => line.includes('curl')));
+    assert.match(command.out[0]!, /^caudal ready kafka=127\.0\.0\.1:\d+ admin=\S+ data=/);
+    const pasted = command.out.filter((line) => line.startsWith('  ')).join('\n');
+    const { stdout } = await mustRun('bash', ['-e', '-o', 'pipefail', '-c', pasted], { cwd: root });
+    assert.deepEqual(stdout.toString().match(/^hello$/gm), expected);
+    command.child.kill('SIGINT');
+    assert.equal(await command.ended, 0);
+    assert.match(command.err.join('\n'), /broker stops/);
+  }
+});
+
+test('--output json prints one line; the broker runs without stdin, and SIGTERM removes its folder', async (context) => {
+  const command = dev(context, '--port', '0', '--output', 'json', '--topic', 'orders=2');
+  command.child.stdin!.end();
+  const { bootstrapServers, dataDir, brokers } = await printed(command);
+  const list = ['topic', 'list', '--output', 'name', '--bootstrap-server', bootstrapServers];
+  assert.equal((await mustRun(caudalCommand, list)).stdout.toString(), 'orders\n');
+  command.child.kill('SIGTERM');
+  assert.deepEqual([await command.ended, command.out.length], [0, 1]);
+  await untilGone([brokers[0].pid], dataDir);
+});
+
+test('the failure of a single broker ends the command with exit code 1', async (context) => {
+  const command = dev(context, '--port', '0', '--output', 'json');
+  process.kill((await printed(command)).brokers[0].pid, 'SIGKILL');
+  assert.equal(await command.ended, 1);
+  assert.equal(command.err.at(-1), 'caudal: broker 1 has ended (SIGKILL)');
+});
+
+test('a port that is in use ends the command with the reason', async (context) => {
+  const port = await reservePort();
+  const server = createServer().listen(port, '127.0.0.1');
+  context.after(() => server.close());
+  await once(server, 'listening');
+  const command = dev(context, '--port', String(port));
+  assert.equal(await command.ended, 1);
+  assert.match(command.err.at(-1)!, /^caudal: .*EADDRINUSE/);
+});
+
+test('--control answers an invalid request with an error, and ends when stdin is closed', async (context) => {
+  const command = dev(context, '--port', '0', '--output', 'json', '--control');
+  const requests = [
+    'kill 1',
+    '{"id":"a","action":"kill","broker":2}',
+    '{"id":"b","action":"kill","broker":1}',
+  ];
+  command.child.stdin!.write(`${requests.join('\n')}\n`);
+  await command.until(() => command.out.length === 4);
+  assert.deepEqual(
+    command.out.slice(1).map((line): unknown => JSON.parse(line)),
+    [
+      { error: 'a request is a JSON object whose action is one of kill, pause, resume, restart' },
+      { id: 'a', error: 'broker must be a number, 1 to 1' },
+      { id: 'b' },
+    ],
+  );
+  command.child.stdin!.end();
+  assert.equal(await command.ended, 0);
+});
+
+test('wrong usage ends with exit code 2', async (context) => {
+  for (const [args, message] of [
+    [['--brokers', '2'], /1, 3 or 5/],
+    [['--control'], /needs --output json/],
+    [['--port', '0', '--topic-config', 'orders:retention.ms=1'], /a NAME of --topic/],
+  ] as const) {
+    const command = dev(context, ...args);
+    assert.equal(await command.ended, 2);
+    assert.match(command.err.join(), message);
+  }
+});

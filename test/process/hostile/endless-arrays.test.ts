@@ -1,0 +1,106 @@
+/**
+ * Sends the largest arrays that a frame can contain, for every API: as many elements as the codec allows, each as small as
+ * possible. They must neither block the event loop nor use too much memory.
+ */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { apiKey } from '../../../common/protocol/api-keys.ts';
+import { arrayElementsMax } from '../../../common/protocol/reader.ts';
+import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
+import { type Field, primitives } from '../../../scripts/protocol-grammar.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { type CatalogEntry, type Fields, isIn } from '../../clients/golden/catalog.ts';
+import { ConnectionClosed, WireConnection } from '../../support/wire/connection.ts';
+import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
+import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
+import { ownClientSoftware, type RequestKind, servedKinds } from './served-kinds.ts';
+import { Witness } from './witness.ts';
+
+const mib = 1_048_576;
+const rssBytesMax = 512 * mib;
+/** The largest arrays take up to 50 units. A handler that compares all elements with each other would take thousands. */
+const workUnitsMax = 250;
+
+let broker: ProbedBroker;
+
+before(async () => {
+  broker = await startProbed();
+});
+after(async () => {
+  await broker.remove();
+});
+
+/** Paths of all arrays in the message, outer ones first. */
+function arraysIn(fields: readonly Field[], version: number, above: readonly Field[] = []): Field[][] {
+  return fields
+    .filter((field) => isIn(field, version))
+    .flatMap((field) => {
+      const path = [...above, field];
+      const inner = primitives.has(field.type) ? [] : arraysIn(field.fields, version, path);
+      return field.array ? [path, ...inner] : inner;
+    });
+}
+
+/** A message of default values. The array at the end of `path` has `count` elements, arrays above it have one. */
+function messageWith(entry: CatalogEntry, path: readonly Field[], count: number): Fields {
+  const root = entry.defaults();
+  let place = root;
+  for (const [index, field] of path.entries()) {
+    const make = (): unknown =>
+      primitives.has(field.type) ? smallest(field.type, index) : entry.defaults(field.type);
+    const last = index === path.length - 1;
+    if (field.array) {
+      const items = Array.from({ length: last ? count : 1 }, make);
+      place[field.name] = items;
+      place = items[0] as Fields;
+    } else {
+      place[field.name] ??= make();
+      place = place[field.name] as Fields;
+    }
+  }
+  return root;
+}
+
+function smallest(type: string, index: number): unknown {
+  if (type === 'string') return '';
+  if (type === 'bytes' || type === 'records') return new Uint8Array(0);
+  if (type === 'uuid') return 'AAAAAAAAAAAAAAAAAAAAAA';
+  return type === 'bool' ? false : index;
+}
+
+/** Each served API, in its oldest and latest version. */
+async function servedVersions(): Promise<RequestKind[]> {
+  const connection = await WireConnection.connect(broker.bootstrap);
+  const answer = await connection.request(apiVersionsApi, 3, apiVersionsRequest(ownClientSoftware));
+  await connection.close();
+  const kinds = await servedKinds(answer.apiKeys);
+  return kinds.filter(({ api }, at) => kinds[at - 1]?.api !== api || kinds[at + 1]?.api !== api);
+}
+
+/** Sends one frame on a separate connection and waits until the broker has processed it. */
+async function send(frame: Uint8Array, expectsAnswer: boolean): Promise<void> {
+  const connection = await WireConnection.connect(broker.bootstrap);
+  connection.send(frame);
+  await connection.nextFrame(expectsAnswer ? patienceMs : 500).catch((error: unknown) => {
+    if (expectsAnswer && !(error instanceof ConnectionClosed)) throw error;
+  });
+  connection.destroy();
+}
+
+test('the largest arrays of each request neither block the event loop nor exhaust the memory', async () => {
+  let frames = 0;
+  const witness = await Witness.start(broker.bootstrap, 0x77);
+  for (const { api, entry, version } of await servedVersions()) {
+    for (const path of arraysIn(entry.message.fields, version)) {
+      const what = `${api.name} ${version}, ${path.map((field) => field.name).join('.')}`;
+      const message = messageWith(entry, path, arrayElementsMax - path.length);
+      const frame = requestFrame(api, version, requestBody(api, version, message));
+      const expectsAnswer = api.key !== apiKey.Produce;
+      await assertHarmless(broker, { what, rssBytesMax, workUnitsMax }, () => send(frame, expectsAnswer));
+      frames++;
+    }
+  }
+  const { worstMs } = await witness.stop();
+  console.log(`# ${frames} frames; witness waited at most ${worstMs.toFixed(0)} ms`);
+  assert.ok(frames > 0);
+});

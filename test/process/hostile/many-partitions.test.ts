@@ -1,0 +1,80 @@
+/** Valid requests that create or delete thousands of logs, or their folders. They must not block the event loop. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { partitionsPerRequestMax } from '../../../broker/core/controller/topics/topic-creation.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import {
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
+} from '../../../common/protocol/generated/create-topics.ts';
+import {
+  produceApi,
+  produceRequest,
+  produceRequestTopicData,
+} from '../../../common/protocol/generated/produce.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
+import { produceVersion, WireClient } from '../../support/wire/client.ts';
+import { assertHarmless, type ProbedBroker, startProbed } from './probed-broker.ts';
+
+const rssBytesMax = 512 * 1_048_576;
+const name = 'wide';
+
+let broker: ProbedBroker;
+let client: WireClient;
+
+before(async () => {
+  broker = await startProbed();
+  client = await WireClient.connect(broker.bootstrap);
+});
+after(async () => {
+  await client.close();
+  await broker.remove();
+});
+
+/** The last partition must take a write right after the response. */
+async function writeAndDelete(): Promise<void> {
+  assert.equal(await client.append(name, batchOf([record('one')]), partitionsPerRequestMax - 1), 0);
+  assert.equal(await client.deleteTopic(name), errorCode.NONE);
+}
+
+test('the creation and deletion of the largest topic do not block the event loop', async () => {
+  const topic = createTopicsRequestTopic({
+    name,
+    numPartitions: partitionsPerRequestMax,
+    replicationFactor: 1,
+  });
+  await assertHarmless(broker, { what: 'CreateTopics', rssBytesMax }, async () => {
+    await client.connection.request(createTopicsApi, 7, createTopicsRequest({ topics: [topic] }));
+    await writeAndDelete();
+  });
+});
+
+test('the largest growth of a topic does not block the event loop', async () => {
+  await assertHarmless(broker, { what: 'CreatePartitions', rssBytesMax }, async () => {
+    await client.createTopic(name);
+    assert.equal(await client.createPartitions(name, partitionsPerRequestMax), errorCode.NONE);
+    await writeAndDelete();
+  });
+});
+
+test('the first write to hundreds of partitions does not block the event loop', async () => {
+  const partitions = 500;
+  const partitionData = Array.from({ length: partitions }, (_, index) => ({
+    index,
+    records: batchOf([record('one')]),
+  }));
+  const request = produceRequest({
+    acks: -1,
+    timeoutMs: patienceMs,
+    topicData: [produceRequestTopicData({ name, partitionData })],
+  });
+  await assertHarmless(broker, { what: 'Produce', rssBytesMax }, async () => {
+    await client.createTopic(name, { partitions });
+    const { responses } = await client.connection.request(produceApi, produceVersion, request);
+    const stored = responses[0]!.partitionResponses.filter((one) => one.errorCode === errorCode.NONE);
+    assert.equal(stored.length, partitions);
+    assert.equal(await client.deleteTopic(name), errorCode.NONE);
+  });
+});

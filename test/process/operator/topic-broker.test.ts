@@ -1,0 +1,332 @@
+// The Topic controller with a real broker, over the Kafka protocol and the change feed, and with Kubernetes in memory. Topics get
+// the state of their spec, changes by other programs are noticed without polling, and restarts of the broker do no harm. Many
+// unchanged topics cause no writes.
+
+import assert from 'node:assert/strict';
+import { truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import { alterConfigs, alterTopicConfigs, describeTopicConfigs } from '../../../client/admin/configs.ts';
+import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
+import type { Cluster } from '../../../client/cluster.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
+import { Producer } from '../../../client/producer.ts';
+import { logSizes } from '../../../client/admin/log-sizes.ts';
+import { describeTopics } from '../../../client/admin/topics.ts';
+import { approveAnnotation } from '../../../operator/api/v1alpha1/group.ts';
+import { conditionOf } from '../../../operator/runtime/conditions.ts';
+import { type Topic, topics } from '../../../operator/runtime/resources.ts';
+import { caudalFor, succeeds } from '../cli/caudal-command.ts';
+import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
+import { ownClient } from '../../support/own-client.ts';
+import { TopicOperator } from './topic-operator.ts';
+import { namespace } from '../../sim/operator/topic-world.ts';
+
+let broker: CaudalPeer;
+let client: Cluster;
+
+before(async () => {
+  broker = await startCaudal({ settings: { 'log.retention.check.interval.ms': '500' } });
+  client = ownClient(broker.bootstrap);
+});
+
+after(async () => {
+  client.close();
+  await broker.remove();
+});
+
+function operator(t: { after(work: () => void): void }, seed?: number): TopicOperator {
+  const started = new TopicOperator([broker], seed);
+  t.after(() => started.stop());
+  return started;
+}
+
+async function overrides(name: string): Promise<Record<string, string | null>> {
+  const entries = (await describeTopicConfigs(client, [name])).get(name) ?? [];
+  return Object.fromEntries(
+    entries.filter(({ source }) => source === 'topic').map(({ name: key, value }) => [key, value]),
+  );
+}
+
+async function partitionsOf(name: string): Promise<number> {
+  const [described] = await describeTopics(client, [name]);
+  return described?.topic?.partitions.length ?? 0;
+}
+
+async function produce(
+  topic: string,
+  { records, bytes }: { readonly records: number; readonly bytes: number },
+): Promise<void> {
+  const producer = await Producer.open(client, topic, {
+    acks: 1,
+    codec: 'none',
+    codecs: { crc32c, compression: undefined },
+    deliveryTimeoutMs: 10_000,
+  });
+  const record = { key: null, value: new Uint8Array(bytes), headers: [], timestamp: Date.now() };
+  for (let sent = 0; sent < records; sent++) await producer.send(0, record);
+  await producer.flush();
+}
+
+async function sizeOf(topic: string): Promise<number> {
+  return (await logSizes(client, await client.route(topic), [0])).get(0) ?? -1;
+}
+
+test('a Topic creates its topic, changes and removes settings, and adds partitions', async (t) => {
+  const world = operator(t);
+  world.create('orders', {
+    partitions: 2,
+    config: { 'retention.ms': '+3600000', 'cleanup.policy': 'compact , delete' },
+  });
+  await world.untilReady('orders');
+  const uid = world.get('orders')?.metadata.uid;
+  const owner = `Topic/${namespace}/orders/${uid}`;
+  assert.deepEqual(await overrides('orders'), {
+    'retention.ms': '3600000',
+    'cleanup.policy': 'compact,delete',
+    'caudal.owner': owner,
+  });
+  assert.equal(await partitionsOf('orders'), 2);
+  const { status } = world.get('orders') ?? {};
+  assert.deepEqual(
+    [status?.partitions, status?.replicas, status?.partitionStates?.[1]?.endOffset],
+    [2, 1, 0],
+  );
+
+  world.edit('orders', { partitions: 5, config: { 'retention.ms': 7_200_000 } });
+  await world.until('the topic has 5 partitions', async () => (await partitionsOf('orders')) === 5);
+  await world.untilReady('orders');
+  assert.deepEqual(await overrides('orders'), { 'retention.ms': '7200000', 'caudal.owner': owner });
+
+  world.edit('orders', { partitions: 2 });
+  await world.untilReady('orders', 'False PartitionsCannotShrink');
+  world.edit('orders', { partitions: 5, config: { 'retention.ms': 'soon' } });
+  await world.untilReady('orders', 'False InvalidConfig');
+  assert.match(conditionOf(world.get('orders')?.status?.conditions, 'Ready')?.message ?? '', /retention\.ms/);
+});
+
+test('performance and retention of a Topic become configurations, which leave with their fields', async (t) => {
+  const world = operator(t);
+  world.create('tuned', {
+    performance: 'balanced',
+    retention: { keepFor: ['a', 'b'], limitMs: 5, limitBytes: 6 },
+  });
+  await world.untilReady('tuned');
+  const values = async (): Promise<string> => {
+    const all = await overrides('tuned');
+    return ['performance', 'retention.keep.for', 'retention.keep.ms', 'retention.keep.bytes']
+      .map((name) => all[`caudal.${name}`] ?? '-')
+      .join(' ');
+  };
+  assert.equal(await values(), 'balanced a,b 5 6');
+  world.edit('tuned', { performance: 80, retention: { keepFor: ['a'] } });
+  await world.until('the topic has changed', async () => (await values()) === '80 a - -');
+});
+
+test('the change feed reports changes by other programs: a setting is corrected, a deleted topic is recreated', async (t) => {
+  const world = operator(t);
+  world.create('watched', { config: { 'retention.ms': 1_000 } });
+  await world.untilReady('watched');
+  await alterTopicConfigs(client, 'watched', { set: new Map([['retention.ms', '5']]), remove: [] });
+  await world.until(
+    'the setting is corrected',
+    async () => (await overrides('watched'))['retention.ms'] === '1000',
+  );
+  assert.ok(world.events.reasons.includes('ConfigDriftCorrected'));
+
+  const former = world.get('watched')?.status?.topicId;
+  await deleteTopics(client, ['watched']);
+  await world.until('the topic is recreated', () => {
+    const { topicId } = world.get('watched')?.status ?? {};
+    return topicId !== former && world.ready('watched') === 'True Reconciled';
+  });
+  assert.ok(world.events.reasons.includes('TopicRecreated'));
+});
+
+test('the first Topic owns the topic; a second Topic, a foreign topic and a colliding name are conflicts', async (t) => {
+  const world = operator(t, 7);
+  await createTopics(client, [{ name: 'foreign', partitions: 1, replicationFactor: 1, configs: new Map() }]);
+  world.create('first', { topicName: 'shared', deletionPolicy: 'Delete' });
+  world.create('second', { topicName: 'shared', deletionPolicy: 'Delete' });
+  world.create('foreign', { deletionPolicy: 'Delete' });
+  world.create('a-b', { topicName: 'a.b' });
+  await world.until('all Topics have a status', () =>
+    ['first', 'second', 'foreign', 'a-b'].every((name) => world.ready(name) !== 'none'),
+  );
+  const states = ['first', 'second'].map((name) => world.ready(name)).toSorted();
+  assert.deepEqual(states, ['False Conflict', 'True Reconciled']);
+  assert.equal(world.ready('foreign'), 'False Conflict');
+  world.create('collides', { topicName: 'a_b' });
+  await world.untilReady('collides', 'False InvalidName');
+
+  const loser = world.ready('first') === 'False Conflict' ? 'first' : 'second';
+  for (const name of [loser, 'foreign']) world.remove(name);
+  await world.until('both Topics are deleted', () =>
+    [loser, 'foreign'].every((name) => world.get(name) === undefined),
+  );
+  assert.deepEqual([await partitionsOf('shared'), await partitionsOf('foreign')], [1, 1]);
+  const winner = loser === 'first' ? 'second' : 'first';
+  world.remove(winner);
+  await world.until('the topic is deleted', async () => (await partitionsOf('shared')) === 0);
+});
+
+test('an adopted topic is kept when its Topic is deleted, and belongs to the next Topic of that name', async (t) => {
+  const world = operator(t);
+  await createTopics(client, [
+    { name: 'legacy', partitions: 2, replicationFactor: 1, configs: new Map([['flush.ms', '9']]) },
+  ]);
+  world.create('legacy', { adoption: 'Adopt', partitions: 2 });
+  await world.untilReady('legacy');
+  assert.equal((await overrides('legacy'))['flush.ms'], '9');
+  world.remove('legacy');
+  await world.until('the Topic is deleted', () => world.get('legacy') === undefined);
+  assert.equal((await overrides('legacy'))['flush.ms'], '9');
+  assert.equal(await partitionsOf('legacy'), 2);
+  world.create('legacy', { partitions: 2 });
+  await world.untilReady('legacy');
+});
+
+test('deleteIfEmpty and deleteIfUnused block a deletion while the topic has records or consumer groups', async (t) => {
+  const world = operator(t);
+  world.create('filled', { deletionPolicy: 'Delete', deleteIfEmpty: true });
+  world.create('used', { deletionPolicy: 'Delete', deleteIfUnused: true });
+  world.create('neither', { deletionPolicy: 'Delete', deleteIfEmpty: true, deleteIfUnused: true });
+  for (const name of ['filled', 'used', 'neither']) await world.untilReady(name);
+  await produce('filled', { records: 1, bytes: 3 });
+  await commitOffsets(client, 'billing', [{ topic: 'used', partition: 0, offset: 0 }]);
+  for (const name of ['filled', 'used', 'neither']) world.remove(name);
+  await world.untilReady('filled', 'False DeletionBlocked');
+  await world.untilReady('used', 'False DeletionBlocked');
+  await world.until('the third Topic is deleted', () => world.get('neither') === undefined);
+  const message = (name: string): string =>
+    conditionOf(world.get(name)?.status?.conditions, 'Ready')?.message ?? '';
+  assert.match(message('filled'), /records in 1 of 1/);
+  assert.match(message('used'), /billing/);
+  assert.deepEqual(
+    [await partitionsOf('filled'), await partitionsOf('used'), await partitionsOf('neither')],
+    [1, 1, 0],
+  );
+});
+
+test('a plan estimates the deleted bytes within a tenth, and nothing is deleted before its approval', async (t) => {
+  const world = operator(t);
+  world.create('sized', { approval: 'Manual', config: { 'segment.bytes': 1_048_576 } });
+  const approve = async (): Promise<void> => {
+    await world.untilReady('sized', 'False WaitingForApproval');
+    const id = world.get('sized')?.status?.plan?.id ?? '';
+    world.kubernetes.edit<Topic>(topics, { namespace, name: 'sized' }, (topic) => ({
+      ...topic,
+      metadata: { ...topic.metadata, annotations: { [approveAnnotation]: id } },
+    }));
+    await world.untilReady('sized');
+  };
+  await approve();
+  await produce('sized', { records: 240, bytes: 100_000 });
+  const before = await sizeOf('sized');
+  const config = { 'segment.bytes': 1_048_576, 'retention.bytes': 4_000_000 };
+  world.edit('sized', { config });
+  await world.untilReady('sized', 'False WaitingForApproval');
+  const planned = world.get('sized')?.status?.plan?.bytes ?? 0;
+  assert.ok(planned > 15_000_000, `${planned} planned`);
+  await sleep(1_200);
+  assert.equal(await sizeOf('sized'), before, 'nothing is deleted before the approval');
+  await approve();
+  await world.until('retention has deleted the planned bytes', async () => {
+    const removed = before - (await sizeOf('sized'));
+    return removed > 0 && Math.abs(removed - planned) <= planned / 10;
+  });
+});
+
+test('topics that are created together are not rejected for their total number of partitions', async (t) => {
+  const world = operator(t);
+  // One request may create only one of these two topics.
+  const names = ['wide-0', 'wide-1'];
+  for (const name of names) world.create(name, { partitions: 6_000, deletionPolicy: 'Delete' });
+  for (const name of names) await world.untilReady(name);
+  assert.ok(!world.events.reasons.includes('Refused'), world.events.reasons.join());
+  for (const name of names) world.remove(name);
+  await world.until('both Topics are deleted', () => names.every((name) => world.get(name) === undefined));
+});
+
+test('a topic with more partitions than the broker allows is reported, and created once there is room', async (t) => {
+  const world = operator(t);
+  const bound = (max: number | undefined): Promise<void> =>
+    alterConfigs(
+      client,
+      { type: 'broker', name: '1' },
+      max === undefined
+        ? { set: new Map(), remove: ['max.broker.partitions'] }
+        : { set: new Map([['max.broker.partitions', String(max)]]), remove: [] },
+    );
+  t.after(() => bound(undefined));
+  await bound(100);
+  world.create('modest', { partitions: 2 });
+  world.create('greedy', { partitions: 10_000 });
+  await world.untilReady('modest');
+  await world.untilReady('greedy', 'False TooManyPartitions');
+  const message = (name: string): string =>
+    conditionOf(world.get(name)?.status?.conditions, 'Ready')?.message ?? '';
+  assert.match(
+    message('greedy'),
+    /would hold \d+ partitions, 10000 of them new: max\.broker\.partitions is 100\./,
+  );
+  assert.equal(await partitionsOf('greedy'), 0);
+
+  world.edit('modest', { partitions: 200, config: { 'retention.ms': 5_000 } });
+  await world.untilReady('modest', 'False TooManyPartitions');
+  assert.equal(await partitionsOf('modest'), 2);
+  assert.equal((await overrides('modest'))['retention.ms'], '5000', 'other changes are applied');
+
+  world.edit('greedy', { partitions: 3 });
+  await world.untilReady('greedy');
+  await bound(1_000);
+  world.edit('modest', { partitions: 201 });
+  await world.untilReady('modest');
+  assert.equal(await partitionsOf('modest'), 201);
+});
+
+test('changes that are made during an outage of the broker are applied after its restart', async (t) => {
+  const world = operator(t);
+  world.create('before');
+  await world.untilReady('before');
+  await broker.kill();
+  world.create('meanwhile');
+  world.edit('before', { partitions: 2 });
+  await world.untilReady('meanwhile', 'Unknown BrokerUnavailable');
+  await broker.start();
+  await world.untilReady('meanwhile');
+  await world.until('the topic has 2 partitions', async () => (await partitionsOf('before')) === 2);
+  await world.untilReady('before');
+});
+
+test('a hundred Topics get ready, and then cause no writes', async (t) => {
+  const world = operator(t);
+  const names = Array.from({ length: 100 }, (_, index) => `many-${index}`);
+  for (const name of names) world.create(name, { partitions: 1, config: { 'retention.ms': 1_000_000 } });
+  await world.until('all Topics are ready', () =>
+    names.every((name) => world.ready(name) === 'True Reconciled'),
+  );
+  // The change feed still reports their creation.
+  await sleep(500);
+  await world.driver.settle(10_000);
+  world.kubernetes.calls.length = 0;
+  const passes = world.driver.passes.length;
+  await sleep(2_000);
+  await world.driver.settle();
+  assert.deepEqual(world.kubernetes.calls, []);
+  assert.equal(world.driver.passes.length, passes);
+});
+
+test('a Topic is not Ready while its partition is damaged', async (t) => {
+  const o = operator(t);
+  o.create('damaged', { partitions: 1 });
+  await o.untilReady('damaged');
+  await succeeds(caudalFor(broker.bootstrap), ['produce', 'damaged'], { input: 'a\nb\n' });
+  await broker.stop();
+  truncateSync(join(broker.dataFolder, 'damaged-0/00000000000000000000.log'), 30);
+  await broker.start();
+  await o.untilReady('damaged', 'False StorageError');
+});

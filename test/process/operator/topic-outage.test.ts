@@ -1,0 +1,105 @@
+// A Topic is not Ready while its partitions refuse writes, and `caudal topic elect-leader` ends the outage after a lost disk. The brokers
+// are real processes.
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+
+import type { Cluster } from '../../../client/cluster.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
+import { conditionOf } from '../../../operator/runtime/conditions.ts';
+import { type Caudal, caudalFor, failsWith, succeeds } from '../cli/caudal-command.ts';
+import { CaudalCluster } from '../../support/caudal-cluster.ts';
+import { ownClient } from '../../support/own-client.ts';
+import { TopicOperator } from './topic-operator.ts';
+
+let cluster: CaudalCluster;
+let operator: TopicOperator;
+let client: Cluster;
+let caudal: Caudal;
+
+before(async () => {
+  // The operator gives this default to three or more brokers.
+  cluster = await CaudalCluster.start(3, { 'min.insync.replicas': '2' });
+  operator = new TopicOperator([...cluster.brokers.values()]);
+  client = ownClient(cluster.bootstrap);
+  caudal = caudalFor(cluster.bootstrap);
+});
+
+after(async () => {
+  operator?.stop();
+  client?.close();
+  await cluster?.remove();
+});
+
+/** Creates a topic of one partition. Returns its first replica. */
+async function created(name: string, replicas: number): Promise<number> {
+  operator.create(name, { partitions: 1, replicas });
+  await operator.untilReady(name);
+  return operator.get(name)!.status!.partitionStates![0]!.replicas[0]!;
+}
+
+const stalledOf = (name: string): string | undefined =>
+  conditionOf(operator.get(name)?.status?.conditions, 'Stalled')?.status;
+
+test('a topic with two replicas gets one warning, and is not Ready while one of its brokers is down', async () => {
+  await created('triple', 3);
+  const id = await created('pair', 2);
+  const warnings = (): readonly string[] =>
+    operator.events.recorded.flatMap(({ type, object, reason }) =>
+      type === 'Warning' ? `${object} ${reason}` : [],
+    );
+  assert.deepEqual(warnings(), ['Topic shop/pair NoSpareReplica']);
+  assert.match(
+    operator.message('pair'),
+    /With 2 replicas and min\.insync\.replicas=2, writes with acks=all fail/,
+  );
+
+  await cluster.broker(id).stop();
+  await operator.untilReady('pair', 'False NotEnoughReplicas');
+  assert.match(operator.message('pair'), new RegExp(`partition 0 waits for broker ${id}\\.`));
+  assert.equal(stalledOf('pair'), 'False');
+  await operator.until('a replica is missing', () => /under-replicated/.test(operator.message('triple')));
+  assert.equal(operator.ready('triple'), 'True Reconciled');
+
+  await cluster.broker(id).start();
+  await operator.untilReady('pair');
+  assert.equal(warnings().length, 1);
+  await cluster.untilReplicated();
+});
+
+test('a topic whose only replica is lost is Stalled, until the command of its message has elected a leader', async () => {
+  const id = await created('single', 1);
+  await succeeds(caudal, ['produce', 'single'], { input: 'a\nb\nc\n' });
+  assert.deepEqual(
+    await commitOffsets(client, 'billing', [{ topic: 'single', partition: 0, offset: 3 }]),
+    [],
+  );
+  await cluster.untilReplicated();
+  await cluster.broker(id).stop();
+  await operator.untilReady('single', 'False PartitionsOffline');
+  assert.equal(stalledOf('single'), 'False');
+  const early = ['topic', 'elect-leader', 'single', '--accept-loss'];
+  await failsWith(caudal, { code: 1, message: new RegExp(`single-0: .* start broker ${id}`) }, early);
+
+  await cluster.erase(id);
+  await cluster.broker(id).start();
+  await operator.untilReady('single', 'False DataLost');
+  assert.equal(stalledOf('single'), 'True');
+  const [, words = '', flag = ''] =
+    /caudal (.+) shows it, and with (\S+) elects/.exec(operator.message('single')) ?? [];
+  const plan = await caudal(words.split(' '));
+  assert.deepEqual(
+    [plan.code, plan.stdout],
+    [
+      0,
+      `single-0: broker ${id} would lead, with an empty log. All records of the partition would be lost.\n`,
+    ],
+  );
+  const lines = (await succeeds(caudal, [...words.split(' '), flag])).split('\n');
+  assert.equal(lines[0], `single-0: broker ${id} leads. All former records from offset 0 on are lost.`);
+  assert.match(lines[1] ?? '', /Group billing has committed offset 3\./);
+
+  await operator.untilReady('single');
+  await succeeds(caudal, ['produce', 'single'], { input: 'd\n' });
+  assert.equal(await succeeds(caudal, ['consume', 'single', '--from', 'start', '--exit']), 'd\n');
+});

@@ -1,0 +1,53 @@
+// `make installs`: `npm install -g` from git, and real Nodes at the limits of what the package accepts.
+import assert from 'node:assert/strict';
+import { existsSync, lstatSync } from 'node:fs';
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+import { cached } from '../../support/cache.ts';
+import { mustRun } from '../../support/process.ts';
+import { root } from '../../rules/tidy/repository.ts';
+import { installFromGit } from './git-install.ts';
+import { npm } from './installed.ts';
+import { assertWorks, folderFor, runCaudal } from './user.ts';
+
+const entry = join(root, 'bin/caudal.js');
+const skip = process.platform !== 'linux' && 'needs Linux';
+
+async function nodeOf(version: string): Promise<string> {
+  const name = `node-linux-${process.arch}@${version}`;
+  const folder = await cached(`node-${version}`, name, async (cwd) => {
+    const tarball = (await npm(cwd, ['pack', '--silent', name])).trim();
+    await mustRun('tar', ['-xzf', tarball, 'package/bin/node'], { cwd, timeoutMs: 600_000 });
+    await rm(join(cwd, tarball));
+  });
+  return join(folder, 'package/bin/node');
+}
+
+test('Node 24.12 carries a record', { skip }, async (context) => {
+  const node = await nodeOf('24.12.0');
+  await assertWorks(context, {
+    words: [node, entry],
+    cwd: await folderFor(context),
+    env: { CAUDAL_NODE: node },
+  });
+});
+
+test('Node 12 prints one line that says what to install', { skip }, async () => {
+  const { code, stderr } = await runCaudal({ words: [await nodeOf('12.22.12'), entry], cwd: root }, [
+    'broker',
+  ]);
+  assert.equal(code, 1);
+  assert.match(stderr, /^caudal: Node 12\.22\.12 is too old\. Install Node 24\.12 or newer[^\n]*\n$/);
+});
+
+test('`npm install -g GIT_URL` gives a working `caudal`, and no link to the removed clone', async (context) => {
+  const cwd = await folderFor(context);
+  const prefix = join(cwd, 'prefix');
+  await mkdir(prefix);
+  const env = await installFromGit(cwd, ['--global', '--prefix', prefix]);
+  assert.ok(lstatSync(join(prefix, 'lib/node_modules/caudal')).isDirectory());
+  assert.ok(!existsSync(join(prefix, 'lib/node_modules/caudal/node_modules/rolldown')));
+  await assertWorks(context, { words: [join(prefix, 'bin/caudal')], cwd, env });
+});

@@ -1,0 +1,143 @@
+// The tarball of `npm pack`: its content, and its installs with the system's Node.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
+import { createRequire, isBuiltin } from 'node:module';
+import { type AddressInfo, createServer } from 'node:net';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+
+import { mustRun } from '../../support/process.ts';
+import { root, trackedFiles } from '../../rules/tidy/repository.ts';
+import { installedPackage, npm, userEnv } from './installed.ts';
+import { assertWorks, folderFor, runCaudal, started } from './user.ts';
+
+const installed = await installedPackage();
+const timeoutMs = 600_000;
+
+const filesOf = async (tarball: string): Promise<string[]> =>
+  (await mustRun('tar', ['-tzf', tarball])).stdout.toString().trim().split('\n').sort();
+
+/** The time of the last change of each file and folder. */
+const changeTimes = (folder: string): string[] =>
+  ['.', ...globSync('**', { cwd: folder })]
+    .sort()
+    .map((path) => `${path} ${statSync(join(folder, path)).ctimeMs}`);
+
+test('the tarball holds only what runs, and is smaller than 10 MB', async () => {
+  const runs = /^package\/(?:LICENSE|README\.md|package\.json|bin\/[\w-]+\.(?:c?js|json)|dist\/.*)$/;
+  const files = await filesOf(installed.tarball);
+  assert.deepEqual(
+    files.filter((path) => !runs.test(path) || /\.test\.|modules\.json/.test(path)),
+    [],
+  );
+  const sizes = files.map(
+    (path) => statSync(join(installed.packageFolder, path.replace('package/', ''))).size,
+  );
+  assert.ok(sizes.reduce((sum, size) => sum + size) < 10_000_000);
+});
+
+test('`npm pack` builds first, and packs the same files', async (context) => {
+  const clone = await folderFor(context);
+  for (const { path, text } of trackedFiles().filter((file) => !/^(?:test|bench)\//.test(file.path))) {
+    await mkdir(dirname(join(clone, path)), { recursive: true });
+    await writeFile(join(clone, path), text);
+  }
+  await symlink(join(root, 'node_modules'), join(clone, 'node_modules'));
+  await mkdir(join(clone, 'dist'));
+  await writeFile(join(clone, 'dist/caudal.js'), 'an old build');
+  const name = (await npm(clone, ['pack', '--silent'])).trim();
+  const withoutHashes = async (tarball: string): Promise<string[]> =>
+    (await filesOf(tarball)).map((path) => path.replace(/-[\w-]{8}\.js$/, '')).sort();
+  assert.deepEqual(await withoutHashes(join(clone, name)), await withoutHashes(installed.tarball));
+});
+
+test('each package that the bundle loads is installed with it', () => {
+  const chunks = globSync(join(installed.packageFolder, 'dist/chunks/*.js'));
+  const names = chunks.flatMap((file) =>
+    [...readFileSync(file, 'utf8').matchAll(/\brequire(?:\$\d+)?\(["`]([@\w][^"`$]*)["`]\)/g)].map(
+      ([, name]) => name!,
+    ),
+  );
+  assert.ok(names.includes('fastify'));
+  const require = createRequire(chunks[0]!);
+  // The package `debug` tries this one, and goes on without it.
+  for (const name of new Set(names).difference(new Set(['supports-color'])))
+    assert.ok(isBuiltin(name) || require.resolve(name).startsWith(installed.folder), name);
+});
+
+test("the install leaves the user's scripts on the user's Node", () => {
+  assert.ok(existsSync(installed.command));
+  assert.ok(!existsSync(join(installed.folder, 'node_modules/.bin/node')));
+});
+
+test('`npx caudal` carries a record, and writes nothing into the package', async (context) => {
+  const before = changeTimes(installed.packageFolder);
+  const cwd = await folderFor(context);
+  const env = { XDG_CACHE_HOME: cwd };
+  const npx = { words: ['npx', '--no', '--', 'caudal'], cwd: installed.folder, env } as const;
+  await assertWorks(context, { words: [installed.command], cwd, env }, npx);
+  assert.deepEqual(changeTimes(installed.packageFolder), before);
+  assert.notDeepEqual(globSync('caudal/runtime/code-cache/*/broker.*.code', { cwd }), []);
+});
+
+test('a user without a home runs a package that it cannot write to', {
+  skip: process.getuid?.() !== 0 && 'needs root',
+}, async (context) => {
+  const cwd = await folderFor(context);
+  await cp(join(installed.folder, 'node_modules'), join(cwd, 'node_modules'), {
+    recursive: true,
+    verbatimSymlinks: true,
+  });
+  await mustRun('chmod', ['1777', cwd]);
+  const nobody = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] as const;
+  const env = { HOME: '/nonexistent', XDG_CACHE_HOME: '', TMPDIR: cwd };
+  await assertWorks(context, { words: [...nobody, join(cwd, 'node_modules/.bin/caudal')], cwd, env });
+  assert.notDeepEqual(globSync('caudal-runtime-65534/code-cache/*/broker.*.code', { cwd }), []);
+});
+
+test('the operator starts, and connects to the server of its kubeconfig', async (context) => {
+  const cwd = await folderFor(context);
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  context.after(() => server.close());
+  await once(server, 'listening');
+  const connected = once(server, 'connection');
+  const address = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const kubeconfig = {
+    clusters: [{ name: 'test', cluster: { server: address } }],
+    users: [{ name: 'test', user: { token: 'test' } }],
+    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
+    'current-context': 'test',
+  };
+  await writeFile(join(cwd, 'kubeconfig'), JSON.stringify(kubeconfig));
+  const args = ['operator', '--kubeconfig=kubeconfig', '--admin=127.0.0.1:0'];
+  const operator = await started(context, { words: [installed.command], cwd }, args);
+  await connected;
+  assert.match(await (await fetch(`http://${operator.address('admin')}/metrics`)).text(), /^process_/m);
+  operator.child.kill('SIGTERM');
+  assert.equal(await operator.ended, 0);
+});
+
+test("`import 'caudal'` and `require('caudal')` find the test library", async () => {
+  const script =
+    "import('caudal').then((found) => console.log(typeof found.startBroker, typeof require('caudal').startBroker))";
+  const { stdout } = await mustRun('node', ['--eval', script], {
+    cwd: installed.folder,
+    env: userEnv,
+    timeoutMs,
+  });
+  assert.equal(stdout.toString(), 'function function\n');
+});
+
+test('`npm install -g --ignore-scripts` gives a working `caudal`, which needs npm only at its first start', async (context) => {
+  const cwd = await folderFor(context);
+  await npm(cwd, ['install', '--global', '--ignore-scripts', '--prefix', cwd, installed.tarball]);
+  const words = [join(cwd, 'bin/caudal')] as const;
+  const first = await runCaudal({ words, cwd, env: { XDG_CACHE_HOME: cwd } }, ['--version']);
+  assert.equal(first.code, 0, first.stderr);
+  assert.match(first.stdout.toString(), /^[\d.]+\n$/);
+  const offline = { XDG_CACHE_HOME: cwd, npm_config_offline: 'true', npm_config_cache: join(cwd, 'empty') };
+  await assertWorks(context, { words, cwd, env: offline });
+  assert.ok(!existsSync(join(cwd, 'lib/node_modules/caudal/runtime')));
+});

@@ -1,0 +1,58 @@
+/** Collects everything that a build offers. The same code reads a release and today's source, so their lists can be compared. */
+import { caudalPeer } from '../../../support/caudal.ts';
+import { reservePort } from '../../../support/reserved-port.ts';
+import type { Build } from '../releases.ts';
+import { commandOffers } from './commands.ts';
+import { chartOffers, metricOffers, resourceOffers } from './files.ts';
+import { compact, type NamedOffer, type Offers } from './offer.ts';
+import { jsonOffers } from './outputs.ts';
+import { adminOffers, apiOffers } from './routes.ts';
+import { settingOffers } from './settings.ts';
+
+async function offersOfBroker({ program }: Build, known: Offers): Promise<readonly NamedOffer[]> {
+  const controller = known.has('flag caudal broker --controller')
+    ? `127.0.0.1:${await reservePort()}`
+    : undefined;
+  const wanted = {
+    'group.initial.rebalance.delay.ms': '0',
+    'offsets.topic.num.partitions': '1',
+    'transaction.state.log.num.partitions': '1',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  };
+  const broker = await caudalPeer({
+    program,
+    args: [
+      '--node-id',
+      '1',
+      ...(controller === undefined ? [] : ['--controller', controller, '--peers', controller]),
+    ],
+    settings: Object.fromEntries(
+      Object.entries(wanted).filter(([name]) => known.has(`setting broker ${name}`)),
+    ),
+  });
+  try {
+    await broker.start();
+    return [
+      ...(await adminOffers(broker.admin)),
+      ...(await apiOffers('broker', broker.bootstrap)),
+      ...(controller === undefined ? [] : await apiOffers('controller', controller)),
+      ...(await jsonOffers(broker, known)),
+    ];
+  } finally {
+    await broker.remove();
+  }
+}
+
+export async function offersOf(build: Build): Promise<Offers> {
+  const { root } = build;
+  const defined = [
+    ...(await commandOffers(root)),
+    ...(await settingOffers(root)),
+    ...metricOffers(root),
+    ...resourceOffers(root),
+    ...chartOffers(root),
+  ];
+  const all = [...defined, ...(await offersOfBroker(build, new Map(defined)))];
+  return new Map(all.map(([name, offer]) => [name, compact(offer)]));
+}

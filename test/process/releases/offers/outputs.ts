@@ -1,0 +1,106 @@
+/**
+ * The fields that commands print with `--output json`. They have no schema, so each command runs once on a broker with a topic, a group
+ * with a member, and an open transaction. Fields that only other states have are not found.
+ */
+import { join } from 'node:path';
+import type { CaudalPeer } from '../../../support/caudal.ts';
+import { patienceMs } from '../../../support/patience.ts';
+import { mustRun } from '../../../support/process.ts';
+import { foreignClient } from '../foreign-client.ts';
+import type { NamedOffer, Offers } from './offer.ts';
+import { outputOffers, schemaOfSample } from './schemas.ts';
+
+/** Commands with `--output` that do not run here, with the reason. */
+export const notSampled: Readonly<Record<string, string>> = {
+  'cluster watch': 'it does not end, and prints what `cluster status` prints',
+  'broker drain': 'it needs a second broker',
+  dev: 'it does not end; test/process/cli/dev.test.ts checks the fields of its line',
+  'topic elect-leader': 'it needs a partition that has lost its in-sync replicas',
+};
+
+class Samples {
+  readonly found: NamedOffer[] = [];
+  readonly #broker: CaudalPeer;
+  readonly #commands: Offers;
+
+  constructor(broker: CaudalPeer, commands: Offers) {
+    this.#broker = broker;
+    this.#commands = commands;
+  }
+
+  has(command: string): boolean {
+    return this.#commands.has(`command caudal ${command}`);
+  }
+
+  async run(command: string, rest: string): Promise<string> {
+    const { program, bootstrap, dataFolder } = this.#broker;
+    const env = { CAUDAL_BOOTSTRAP_SERVERS: bootstrap, XDG_CONFIG_HOME: join(dataFolder, '../profiles') };
+    const args = [...program.slice(1), ...`${command} ${rest}`.split(/ +/)];
+    return (
+      await mustRun(program[0]!, args, { env, input: 'k:v\n', timeoutMs: patienceMs })
+    ).stdout.toString();
+  }
+
+  /** Does nothing if the build lacks the command. */
+  async take(command: string, rest = ''): Promise<void> {
+    if (!this.has(command)) return;
+    const printed: unknown = JSON.parse(await this.run(command, `${rest} --output json`));
+    this.found.push(...outputOffers(`json caudal ${command}: `, schemaOfSample(printed)));
+  }
+}
+
+async function sampleGroups(samples: Samples, bootstrap: string): Promise<void> {
+  const member = foreignClient(bootstrap).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+  try {
+    await member.subscribe({ topic: 'orders', fromBeginning: true });
+    const committed = new Promise((resolve) => member.on(member.events.COMMIT_OFFSETS, resolve));
+    await member.run({ eachMessage: () => Promise.resolve() });
+    await committed;
+    await samples.take('group list');
+    await samples.take('group describe', 'billing');
+  } finally {
+    await member.disconnect();
+  }
+  await samples.take('group reset', 'billing --to earliest --execute');
+  await samples.take('group delete', 'billing --yes');
+}
+
+async function sampleTransactions(samples: Samples, bootstrap: string): Promise<void> {
+  const producer = foreignClient(bootstrap).producer({
+    transactionalId: 'payments',
+    transactionTimeout: 900_000,
+  });
+  try {
+    await producer.connect();
+    await (await producer.transaction()).send({ topic: 'orders', messages: [{ value: 'open' }] });
+    await samples.take('transaction list');
+    await samples.take('transaction describe', 'payments');
+    await samples.take('transaction abort', 'payments --yes');
+  } finally {
+    await producer.disconnect();
+  }
+}
+
+/** `commands` are the offers of the command line of the build. */
+export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<readonly NamedOffer[]> {
+  const samples = new Samples(broker, commands);
+  await samples.take('topic create', 'orders --partitions 1 --config retention.ms=-1');
+  await samples.take('produce', 'orders --key-delimiter : --header h=v');
+  await samples.take('consume', 'orders --from start --max 1');
+  await sampleGroups(samples, broker.bootstrap);
+  if (samples.has('transaction')) await sampleTransactions(samples, broker.bootstrap);
+  await samples.take('topic alter', 'orders --partitions 2 --config segment.ms=60000');
+  for (const command of ['topic list', 'topic describe', 'cluster info', 'cluster status', 'feature list'])
+    await samples.take(command);
+  await samples.take('feature set', 'group.version 1');
+  await samples.take('broker undrain', '1');
+  await samples.take('acl allow', 'ada --topic orders --operation read');
+  await samples.take('acl deny', 'ada --topic orders --operation write');
+  await samples.take('acl list');
+  await samples.take('acl delete', 'ada --yes');
+  if (samples.has('profile'))
+    await samples.run('profile create', `local --bootstrap-server ${broker.bootstrap}`);
+  await samples.take('profile list');
+  await samples.take('topic delete', 'orders --yes');
+  return samples.found;
+}

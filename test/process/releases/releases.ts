@@ -1,0 +1,82 @@
+/**
+ * The releases that today's code must be compatible with. Each has a committed list of its offers in lists/. Its program comes from
+ * the git history, with the packages of its own lock file. Today's bundler builds it, which saves the installation of its own tools.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { cached, stampOf } from '../../support/cache.ts';
+import { caudalCommand } from '../../support/caudal.ts';
+import { mustRun, run } from '../../support/process.ts';
+import { root } from '../../rules/tidy/repository.ts';
+import type { Offer, Offers } from './offers/offer.ts';
+
+export interface Release {
+  /** The first eight digits of the commit. */
+  readonly name: string;
+  readonly commit: string;
+  readonly offers: Offers;
+}
+
+export interface Build {
+  /** The folder of the source. */
+  readonly root: string;
+  /** The `caudal` command. */
+  readonly program: readonly string[];
+}
+
+export const today: Build = { root, program: [caudalCommand] };
+export const listsFolder: string = join(import.meta.dirname, 'lists');
+
+/** The first line of a list is the commit. Each other line is one offer. */
+export const listText = ({ commit, offers }: Omit<Release, 'name'>): string =>
+  [commit, ...[...offers].sort(([a], [b]) => (a < b ? -1 : 1))]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join('');
+
+/** Oldest first. */
+export function releases(): readonly Release[] {
+  return readdirSync(listsFolder)
+    .sort()
+    .map((file) => {
+      const lines = readFileSync(join(listsFolder, file), 'utf8').trimEnd().split('\n');
+      const [commit, ...offers] = lines.map((line): unknown => JSON.parse(line)) as [
+        string,
+        ...[string, Offer][],
+      ];
+      return { name: commit.slice(0, 8), commit, offers: new Map(offers) };
+    });
+}
+
+/** The reason to skip tests that run the release, or false. */
+export async function skipWithoutCommit({ name, commit }: Release): Promise<string | false> {
+  const found = await run('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).catch(
+    () => undefined,
+  );
+  return found?.code !== 0 && `this clone lacks the commit ${name}; run git fetch --unshallow`;
+}
+
+export async function buildOf(commit: string): Promise<Build> {
+  const folder = await cached(
+    `release-${commit.slice(0, 8)}`,
+    await stampOf([import.meta.filename], commit),
+    async (target) => {
+      const archive = join(target, 'source.tar');
+      await mustRun('git', ['archive', '--output', archive, commit, '.', ':!test', ':!bench'], { cwd: root });
+      await mustRun('tar', ['-xf', archive, '-C', target]);
+      await rm(archive);
+      const install = ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error'];
+      await mustRun('npm', install, { cwd: target, timeoutMs: 600_000 });
+      const { build } = await import('rolldown');
+      await build({
+        cwd: target,
+        input: join(target, 'cli/main.ts'),
+        platform: 'node',
+        external: /^[^./]/,
+        output: { dir: join(target, 'dist'), format: 'esm' },
+      });
+    },
+  );
+  const node = [process.execPath, '--disable-warning=ExperimentalWarning'];
+  return { root: folder, program: ['env', 'UV_THREADPOOL_SIZE=12', ...node, join(folder, 'dist/main.js')] };
+}

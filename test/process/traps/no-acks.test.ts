@@ -1,0 +1,64 @@
+/**
+ * Produce with acks=0. A valid batch is stored without a response. An invalid one closes the connection, because nothing else can
+ * tell the producer about the error. Responses to earlier requests are still sent.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
+import {
+  produceApi,
+  produceRequest,
+  produceRequestTopicData,
+} from '../../../common/protocol/generated/produce.ts';
+import { batchOf, record, withFlippedBit } from '../../support/wire/batch.ts';
+import { readAnswer, WireConnection } from '../../support/wire/connection.ts';
+import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
+import { brokerOfFile, eventually } from './trial.ts';
+
+const broker = brokerOfFile();
+const good = batchOf([record('one')]);
+const version = 9;
+
+function unanswered(topic: string, records: Uint8Array): Uint8Array {
+  const partitionData = [{ index: 0, records }];
+  const request = produceRequest({
+    acks: 0,
+    timeoutMs: 10_000,
+    topicData: [produceRequestTopicData({ name: topic, partitionData })],
+  });
+  return requestFrame(produceApi, version, requestBody(produceApi, version, request), { correlationId: 1 });
+}
+
+test('stores a valid batch without a response and keeps the connection open', async (context) => {
+  const topic = await broker().topic();
+  const connection = await WireConnection.connect(broker().peer.bootstrap);
+  context.after(() => connection.close());
+  connection.send(unanswered(topic, good));
+  // The first response on the connection belongs to the second request.
+  const metadata = await connection.request(metadataApi, 9, metadataRequest({ topics: [] }));
+  assert.equal(metadata.brokers.length, 1);
+  await eventually(
+    () => broker().client.highWatermark(topic),
+    (end) => end === 1,
+  );
+  assert.equal((await broker().client.readAll(topic)).length, 1);
+});
+
+const refused: readonly (readonly [string, (topic: string) => Uint8Array])[] = [
+  ['a damaged batch', (topic) => unanswered(topic, withFlippedBit(good, good.length - 1))],
+  ['an unknown topic', () => unanswered('nobody-made-this', good)],
+];
+
+for (const [what, frame] of refused)
+  test(`${what} closes the connection after the pending responses are sent`, async (context) => {
+    const topic = await broker().topic();
+    const connection = await WireConnection.connect(broker().peer.bootstrap);
+    context.after(() => connection.destroy());
+    const body = requestBody(metadataApi, 9, metadataRequest({ topics: [] }));
+    connection.send(Buffer.concat([requestFrame(metadataApi, 9, body, { correlationId: 7 }), frame(topic)]));
+    const answer = readAnswer(metadataApi, 9, { frame: await connection.nextFrame(), correlationId: 7 });
+    assert.equal(answer.brokers.length, 1);
+    await connection.closed;
+    assert.ok(connection.isClosed);
+    assert.equal(await broker().client.highWatermark(topic), 0);
+  });

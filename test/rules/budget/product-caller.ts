@@ -1,0 +1,19 @@
+/** Finds the code of the broker that caused a cost. */
+import { getCallSites } from 'node:util';
+
+const root = new URL('../../../', import.meta.url).href;
+const here = new URL('./', import.meta.url).href;
+/** Enough for the frames of this folder and of node:test. */
+const framesMax = 12;
+
+/**
+ * Returns the nearest caller outside this folder and Node, as `path:line`. Returns undefined if that is not the broker but, for
+ * example, the simulated disk.
+ */
+export function productCaller(): string | undefined {
+  const caller = getCallSites(framesMax).find(
+    ({ scriptName }) => !scriptName.startsWith('node:') && !scriptName.startsWith(here),
+  );
+  const place = `${caller?.scriptName.replace(root, '')}:${caller?.lineNumber}`;
+  return /^(?:broker|common)\//.test(place) ? place : undefined;
+}

@@ -1,0 +1,118 @@
+/**
+ * Limits the JavaScript that a broker process loads before it is ready. The time of a start and the memory of an idle broker depend
+ * on it. So parts that are seldom used are loaded later: the admin server, codecs, telemetry, the parser of the settings file.
+ */
+import assert from 'node:assert/strict';
+import { existsSync, globSync, readFileSync, realpathSync, statSync, truncateSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { caudalCommand } from '../../support/caudal.ts';
+import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
+import { BrokerCommand } from '../../process/broker/broker-command.ts';
+import { type Budget, Costs } from './costs.ts';
+
+/** The limits leave a tenth of room. Bytes are counted before white space is removed. */
+const limits: Budget = {
+  bytes: 2_200_000,
+  // Each file costs the module loader time and memory, however small it is.
+  files: 6,
+};
+
+/** These folders and files must be loaded after the start. */
+const lateCode: readonly string[] = [
+  'broker/admin/routes.ts',
+  'broker/core/txn/txn-machine.ts',
+  'broker/kafka-import/',
+  'broker/offline/',
+  'common/os/compression.ts',
+  'common/os/tls/',
+  'broker/server/access/',
+  'operator/',
+];
+
+/** A start loads no other packages than these: the parser of the command line, and the logger with its dependencies. */
+const startPackages: ReadonlySet<string> = new Set([
+  'commander',
+  'pino',
+  'pino-std-serializers',
+  '@pinojs/redact',
+  'atomic-sleep',
+  'on-exit-leak-free',
+  'quick-format-unescaped',
+  'safe-stable-stringify',
+]);
+
+const dist = join(dirname(dirname(realpathSync(caudalCommand))), 'dist');
+const launcher = join(dist, 'caudal.js');
+
+/** Starts a broker and returns the size of each file that it loads before its ready line. */
+async function filesOfStart(context: TestContext): Promise<ReadonlyMap<string, number>> {
+  const dataDir = await temporaryFolder('start');
+  const hook = new URL('loaded-files.ts', import.meta.url).href;
+  const broker = new BrokerCommand({ dataDir, env: { NODE_OPTIONS: `--import=${hook}` } });
+  context.after(async () => {
+    await broker.end('SIGKILL');
+    await removeFolder(dataDir);
+  });
+  const readyAt = (): number => broker.out.findIndex((line) => line.startsWith('caudal ready '));
+  await broker.until(() => readyAt() >= 0);
+  const lines = broker.out.slice(0, readyAt()).map((line) => line.split(' ') as [string, string]);
+  return new Map(lines.map(([url, bytes]) => [fileURLToPath(url), Number(bytes)]));
+}
+
+function mustLoadLater(module: string): boolean {
+  const packageName = /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(module)?.[1];
+  if (packageName !== undefined) return !startPackages.has(packageName);
+  return lateCode.some((path) => module.startsWith(path));
+}
+
+test('a start loads only what it needs', async (context) => {
+  const modulesOf = JSON.parse(readFileSync(join(dist, 'modules.json'), 'utf8')) as Readonly<
+    Record<string, Readonly<Record<string, number>>>
+  >;
+  for (const path of lateCode) assert.ok(existsSync(join(dist, '..', path)), `${path} does not exist`);
+  const costs = new Costs();
+  for (const [file, fileBytes] of await filesOfStart(context)) {
+    costs.add('files', 1, relative(dist, file));
+    const modules = modulesOf[relative(dist, file)] ?? {
+      [file === launcher ? 'cli/launch.ts' : file]: fileBytes,
+    };
+    for (const [module, bytes] of Object.entries(modules)) {
+      costs.add('bytes', bytes, dirname(module));
+      if (mustLoadLater(module)) costs.add('modules that must be loaded later', 1, module);
+    }
+  }
+  costs.assertWithin(limits);
+});
+
+test("the flags of the command keep the compiled code of Node's own modules valid", async () => {
+  const { stderr } = await mustRun(caudalCommand, ['broker', '--help'], {
+    env: { NODE_DEBUG_NATIVE: 'CODE_CACHE' },
+  });
+  assert.match(stderr, /is accepted/);
+  assert.doesNotMatch(stderr, /is rejected/);
+});
+
+test('a start uses the code that the one before it has stored, and replaces code that does not fit', async (context) => {
+  const cache = await temporaryFolder('code');
+  context.after(() => removeFolder(cache));
+  const accepted = async (): Promise<number> => {
+    const env = { NODE_DEBUG: 'caudal', NODE_COMPILE_CACHE: cache };
+    const { stderr } = await mustRun(caudalCommand, ['--version'], { env });
+    return stderr.match(/is accepted/g)?.length ?? 0;
+  };
+  assert.equal(await accepted(), 0);
+  const stored = globSync(`${cache}/*/*.code`);
+  assert.ok(stored.length > 0);
+  const inodesAfterStart = async (): Promise<number[]> => {
+    assert.equal(await accepted(), stored.length);
+    return stored.map((path) => statSync(path).ino);
+  };
+  const [second, third] = [await inodesAfterStart(), await inodesAfterStart()];
+  assert.notDeepEqual(third, second, 'the first three starts store the code');
+  assert.deepEqual(await inodesAfterStart(), third);
+  truncateSync(stored[0]!, 100);
+  assert.equal(await accepted(), stored.length - 1);
+  assert.equal(await accepted(), stored.length);
+});

@@ -1,0 +1,71 @@
+/**
+ * Documentation pages only mention existing files, the import table in ARCHITECTURE.md equals the one that the tests enforce, and
+ * `make test` covers the claims of the README.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import test from 'node:test';
+
+import { testFiles } from '../../../scripts/tests/suites.ts';
+import { layers } from '../tidy/layers.ts';
+import { root } from '../tidy/repository.ts';
+
+/** Short names in ARCHITECTURE.md that stand for several rows of the import table. */
+const groups: Readonly<Record<string, readonly string[]>> = {
+  ground: ['common/base', 'common/port', 'common/protocol'],
+  core: layers.map(({ path }) => path).filter((path) => path.startsWith('broker/core/')),
+};
+
+/** Rows of the import table. Their folders may not exist yet. */
+const mayBeMissing: ReadonlySet<string> = new Set(layers.map(({ path }) => path));
+
+/** Returns all paths in backticks that start with a top-level folder of the repository. */
+function namedPaths(text: string): string[] {
+  const spans = [...text.replace(/```[\s\S]*?```/g, '').matchAll(/`([^`\n]+)`/g)].map((match) => match[1]!);
+  return spans.filter((span) =>
+    /^(?:common|broker|client|operator|cli|crds|helm|scripts|test|bench|docs|bin|examples)\/[\w./-]*$/.test(
+      span,
+    ),
+  );
+}
+
+test('all files and folders that pages mention exist', async () => {
+  const pages = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' });
+  assert.deepEqual(namedPaths('`broker/x.ts` `broker/*.ts` `a/b` bin/caudal'), ['broker/x.ts']);
+  for (const page of pages.split('\0').filter((path) => path !== '' && existsSync(join(root, path)))) {
+    const named = namedPaths(await readFile(join(root, page), 'utf8'));
+    const missing = named.filter((path) => !existsSync(join(root, path)) && !mayBeMissing.has(path));
+    assert.deepEqual(missing, [], page);
+  }
+});
+
+test('ARCHITECTURE.md has the import table of test/rules/tidy/layers.ts', async () => {
+  const architecture = await readFile(join(root, 'ARCHITECTURE.md'), 'utf8');
+  for (const { path, colour, mayImport } of layers) {
+    const row = architecture.split('\n').find((line) => line.startsWith(`| \`${path}\` | ${colour} |`));
+    assert.ok(row !== undefined, `no row for ${path}, ${colour}`);
+    const listed = [...row.split('|')[3]!.matchAll(/`([^`]+)`/g)].flatMap(
+      ([, name]) => groups[name!] ?? [name!],
+    );
+    assert.deepEqual(listed.toSorted(), [...mayImport].toSorted(), path);
+  }
+});
+
+test('make test runs a test for each claim of the README that needs no Kubernetes', async () => {
+  const readme = await readFile(join(root, 'README.md'), 'utf8');
+  const table = readme.split('\n\n').find((block) => block.startsWith('| Claim |'));
+  assert.ok(table !== undefined, 'the README has no table of claims');
+  const quick = testFiles().filter(({ isQuick }) => isQuick);
+  for (const row of table.split('\n').slice(2)) {
+    const [claim, , where] = row.split('|').slice(1);
+    const places = namedPaths(where!);
+    if (places.join() === 'test/kubernetes/e2e') continue;
+    assert.ok(
+      quick.some(({ path }) => places.some((place) => path === place || path.startsWith(`${place}/`))),
+      `no quick test for:${claim}`,
+    );
+  }
+});

@@ -1,0 +1,267 @@
+/**
+ * The rules of CONTRIBUTING.md as tests: imports, access to the outside world, sizes, names, headers, links. Each check must find a
+ * planted violation and accept valid code. Then it must find nothing in the repository.
+ */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'node:test';
+import { acceptsAnyError, withoutFixedSeed } from './tidy/assertions.ts';
+import { importCycles, layers, layerViolations } from './tidy/layers.ts';
+import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from './tidy/repository.ts';
+import * as shape from './tidy/shape.ts';
+import { blanked, importsOf } from './tidy/source-text.ts';
+import { bannedWords, unfinishedWork } from './tidy/words.ts';
+
+const files = trackedFiles();
+const typescript = files.filter(({ path }) => isTypeScript(path));
+const layered = typescript.filter(({ path }) => !isOutsideLayers(path));
+
+const assertClean = (check: (file: SourceFile) => string[], over: readonly SourceFile[] = files): void =>
+  assert.deepEqual(
+    over.flatMap((file) => check(file)),
+    [],
+  );
+
+/** Shows that `check` finds something in the first text and nothing in the second. */
+function assertFinds(check: (file: SourceFile) => string[], path: string, bad: string, good: string): void {
+  assert.notDeepEqual(check({ path, text: bad }), [], `missed in ${path}: ${bad}`);
+  assert.deepEqual(check({ path, text: good }), [], `wrongly found in ${path}: ${good}`);
+}
+
+test('`blanked` hides comments and strings, and `importsOf` finds every kind of import', () => {
+  const source = "a('x // y'); // b\n/* c */ `d ${e('f')} g`; h = /[/'\"]i/; j";
+  assert.equal(
+    blanked(source, 'comments and texts').replace(/ +/g, ' '),
+    "a(' '); \n ` ${e(' ')} `; h = / /; j",
+  );
+  assert.equal(blanked(source, 'comments and texts').length, source.length);
+  assert.deepEqual(
+    importsOf(
+      "import a from './a.ts';\n// import './no.ts'\nimport type { B } from \"./b.ts\";\nexport * from './c.ts';\n" +
+        "import './d.ts'; const e = await import('./e.ts'); const f = \"import './no.ts'\";",
+    ),
+    ['./a.ts', './b.ts', './c.ts', './d.ts', './e.ts'],
+  );
+});
+
+test('each folder imports only what the import table allows', () => {
+  const check = layerViolations;
+  assertFinds(check, 'common/base/x.ts', "import './../port/clock.ts';", "import './assert.ts';");
+  assertFinds(
+    check,
+    'common/protocol/x.ts',
+    "import '../../broker/limits.ts';",
+    "import '../base/assert.ts';",
+  );
+  assertFinds(
+    check,
+    'broker/core/raft/x.ts',
+    "import '../group/x.ts';",
+    "import '../../../common/base/assert.ts';",
+  );
+  assertFinds(check, 'broker/core/group/x.ts', "import '../txn/x.ts';", "import '../metadata/image.ts';");
+  assertFinds(
+    check,
+    'broker/log/x.ts',
+    "import type { X } from 'node:fs';",
+    "import '../../common/port/disk.ts';",
+  );
+  assertFinds(
+    check,
+    'broker/log/x.ts',
+    "import '../core/metadata/image.ts';",
+    "import '../core/partition/isr.ts';",
+  );
+  assertFinds(
+    check,
+    'broker/log/wal/x.ts',
+    "import '../segment.ts';",
+    "import '../../../common/port/disk.ts';",
+  );
+  assertFinds(check, 'broker/log/x.ts', "import '../host/x.ts';", "import './wal/x.ts';");
+  assertFinds(check, 'broker/server/x.ts', "await import('fastify');", "import '../host/x.ts';");
+  assertFinds(check, 'broker/os/x.ts', "import '../host/x.ts';", "import 'node:fs';");
+  assertFinds(check, 'common/base/x.ts', "import './assert';", '');
+  assertFinds(
+    check,
+    'broker/broker.ts',
+    "import './main.ts';",
+    "import './config.ts'; import './limits.ts';",
+  );
+  assertFinds(check, 'broker/host/x.ts', "import '../broker.ts';", "import '../limits.ts';");
+  assert.notDeepEqual(check({ path: 'elsewhere/x.ts', text: '' }), []);
+  assertClean(check, layered);
+});
+
+test('the import table has one row per folder, and names only folders with a row', () => {
+  const names = layers.map((layer) => layer.path);
+  assert.equal(new Set(names).size, names.length);
+  for (const layer of layers)
+    for (const name of layer.mayImport)
+      assert.ok(
+        ['common', 'broker', 'operator'].includes(name) || names.includes(name),
+        `${layer.path}: ${name}`,
+      );
+});
+
+test('there are no import cycles', () => {
+  const a = { path: 'x/a.ts', text: "import './b.ts';" };
+  const b = { path: 'x/b.ts', text: "import '../y/c.ts';" };
+  const c = { path: 'y/c.ts', text: "import type { A } from '../x/a.ts';" };
+  assert.deepEqual(importCycles([a, b, c]), ['x/a.ts -> x/b.ts -> y/c.ts -> x/a.ts']);
+  assert.deepEqual(importCycles([a, b, { ...c, text: '' }]), []);
+  assert.deepEqual(importCycles(typescript), []);
+});
+
+test('pure and portable code reaches the outside world only through ports, and uses the terms of Kafka', () => {
+  const check = bannedWords;
+  assertFinds(
+    check,
+    'broker/core/raft/x.ts',
+    'const now = Date.now();',
+    '// Date.now()\nconst date = x.Date;',
+  );
+  assertFinds(check, 'broker/core/raft/x.ts', 'async function f() {}', "const text = 'async';");
+  assertFinds(check, 'broker/host/x.ts', 'setTimeout(f, 1);', 'timers.setTimeout(f, 1);');
+  assertFinds(check, 'broker/log/x.ts', 'Buffer.alloc(1);', 'new Uint8Array(1); await disk.open();');
+  assertFinds(check, 'broker/log/x.ts', 'const hwm = 1;', 'const highWatermark = 1;');
+  assertFinds(check, 'common/base/x.ts', 'const x = 12n;', 'const x = 12;');
+  assertFinds(check, 'common/base/x.ts', 'x = `${Math.random()}`;', 'x = `Math.random()`;');
+  assertFinds(check, 'broker/os/x.ts', 'enum A { B }', 'Date.now(); const enumeration = {};');
+  assertFinds(check, 'test/x.test.ts', 'test.only(f);', 'test(f);');
+  assertClean(check);
+});
+
+test('no file has a mark of unfinished work', () => {
+  assertFinds(unfinishedWork, 'a.ts', `// ${'TO'}DO: later`, '// todos are a word');
+  assertClean(unfinishedWork);
+});
+
+test('files have at most 500 lines, a header comment, and a name in kebab-case', () => {
+  assertFinds(shape.tooLong, 'a.ts', 'x\n'.repeat(501), 'x\n'.repeat(500));
+  assertFinds(shape.tooLong, 'a.test.ts', 'x\n'.repeat(501), 'x\n'.repeat(500));
+  assertFinds(shape.withoutHeader, 'a.ts', "import 'x';", '#!/usr/bin/env node\n// What it is.\nimport x;');
+  assert.notDeepEqual(shape.badName({ path: 'broker/logStore.ts', text: '' }), []);
+  assert.notDeepEqual(shape.badName({ path: 'broker/Log/store.ts', text: '' }), []);
+  assert.deepEqual(shape.badName({ path: 'broker/log-store.test.ts', text: '' }), []);
+  assertClean(shape.tooLong);
+  assertClean(shape.withoutHeader);
+  assertClean(shape.badName);
+});
+
+test('there are no barrel files', () => {
+  assertFinds(
+    shape.barrel,
+    'a.ts',
+    "// x\nexport * from './b.ts';\nexport { c } from './c.ts';",
+    'export const a = 1;',
+  );
+  assert.notDeepEqual(shape.barrel({ path: 'a/index.ts', text: 'const a = 1;' }), []);
+  assertClean(shape.barrel);
+});
+
+test('no two types of a program have the same name', () => {
+  const check = (...texts: readonly string[]): string[] =>
+    shape.typesOfOneName(texts.map((text, index) => ({ path: `broker/${index}.ts`, text })));
+  assert.equal(check('export interface A {}', 'export class A {}').length, 1);
+  assert.deepEqual(check('export interface A {}', 'interface A {}', 'export class B {}'), []);
+  assert.deepEqual(shape.typesOfOneName(layered), []);
+});
+
+test('every test file has assertions, and every skip has a reason', () => {
+  const check = shape.withoutAssertions;
+  assertFinds(
+    check,
+    'a.test.ts',
+    "test('x', () => { run(); });",
+    "test('x', () => { assert.equal(1, 1); });",
+  );
+  assertFinds(check, 'a.test.ts', 'assert.ok(true);', "test('x', () => assert(true));");
+  assertFinds(
+    check,
+    'a.test.ts',
+    "test.skip('x', () => assert(true));",
+    "test('x', { skip: reason }, () => assert(true));",
+  );
+  assertClean(check);
+});
+
+test('`rejects` and `throws` name their error', () => {
+  const finds = (bad: string, good: string): void => assertFinds(acceptsAnyError, 'a.ts', bad, good);
+  finds('assert.throws(() => f(a, b));', 'assert.throws(() => f(a, b), RangeError);');
+  finds("await assert.rejects(f(')'),\n);", "await assert.rejects(f(')'), { code: 'ENOENT' });");
+  finds("assert.throws(f, 'a message');", "assert.throws(f, /too long/, 'a message');");
+  finds('assert.throws(f, Error);', 'assert.throws(f, KafkaError);');
+  finds('assert.throws(f, () => true);', 'assert.throws(f, (error) => error === mine);');
+  assertClean(acceptsAnyError);
+});
+
+test('property tests have a fixed seed', () => {
+  const imports = "import fc from 'fast-check';";
+  assertFinds(withoutFixedSeed, 'a.ts', `${imports} fc.assert(p);`, `${imports} assertProperty(p);`);
+  assertClean(withoutFixedSeed);
+});
+
+test('no test waits for a single output event, which may have passed already', () => {
+  assertFinds(
+    shape.waitsForAnEvent,
+    'a.test.ts',
+    "await once(child.stdout ?? child, 'd@');".replace('@', 'ata'),
+    "await once(child, 'exit');",
+  );
+  assertClean(shape.waitsForAnEvent);
+});
+
+test('no file refers to a path outside the repository, and the targets of all relative links exist', () => {
+  assertFinds(shape.outsideReferences, 'a.md', `see ${'/wo'}rk/x`, 'see docs/x, a network/ and ./work/x');
+  const links = (file: SourceFile): string[] => shape.deadLinks(file, (path) => path === 'docs/there.md');
+  assertFinds(
+    links,
+    'docs/a.md',
+    '[x](gone.md)',
+    '[x](there.md#part) [y](https://example.org/z) `[z](gone.md)`',
+  );
+  assertFinds(links, 'README.md', '[x](../docs/there.md)', '[x](docs/there.md)');
+  assertClean(shape.outsideReferences);
+  assertClean(shape.deadLinks);
+});
+
+/** Sizes of functions and counts of parameters, as the linter sees them: rule names by path. */
+function lintSizes(paths: readonly string[]): string[] {
+  const rules = ['max-lines-per-function', 'max-params'];
+  const run = spawnSync(
+    join(root, 'node_modules/.bin/oxlint'),
+    ['-c', join(root, '.oxlintrc.json'), '--format', 'json', ...paths],
+    { cwd: root, encoding: 'utf8', maxBuffer: 1 << 26 },
+  );
+  const { diagnostics } = JSON.parse(run.stdout) as {
+    diagnostics: Array<{ code: string; filename: string; message: string }>;
+  };
+  return diagnostics
+    .filter(({ code }) => rules.some((rule) => code.includes(`(${rule})`)))
+    .map(({ filename, message }) => `${filename}: ${message}`);
+}
+
+test('functions have at most 70 lines and four parameters', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'caudal-tidy-'));
+  try {
+    const lines = 'use(1);\n'.repeat(71);
+    writeFileSync(join(folder, 'long.ts'), `export function long(): void {\n${lines}}\n`);
+    writeFileSync(
+      join(folder, 'wide.ts'),
+      'export const wide = (a: 1, b: 2, c: 3, d: 4, e: 5): void => use(a);\n',
+    );
+    writeFileSync(join(folder, 'fine.ts'), 'export const fine = (a: 1): void => use(a);\n');
+    const found = lintSizes([folder]);
+    assert.equal(found.length, 2, found.join('\n'));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+  assert.deepEqual(
+    lintSizes(['common', 'broker', 'client', 'operator', 'cli', 'scripts', 'test', 'bench', 'examples']),
+    [],
+  );
+});

@@ -1,0 +1,172 @@
+/**
+ * The folders that each folder may import: the table of ARCHITECTURE.md as code. A change here is a change of the design. A folder
+ * may always import itself. Only folders with the colour `real` may import `node:` modules and npm packages.
+ */
+import { posix } from 'node:path';
+import type { SourceFile } from './repository.ts';
+import { importsOf } from './source-text.ts';
+
+export type Colour = 'pure' | 'portable' | 'real';
+
+export interface Layer {
+  readonly path: string;
+  readonly colour: Colour;
+  readonly mayImport: readonly string[];
+}
+
+/** Short names for several rows. ARCHITECTURE.md uses them too. */
+export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> = {
+  ground: ['common/base', 'common/port', 'common/protocol', 'common/peer', 'common/admin-api'],
+  core: ['metadata', 'config', 'raft', 'controller', 'balance', 'partition', 'group', 'txn'].map(
+    (name) => `broker/core/${name}`,
+  ),
+};
+const { ground, core } = shortNames;
+const brokerGround = [...ground, 'broker/limits.ts', 'broker/ports.ts'];
+const metadata = ['broker/core/metadata', 'broker/core/config'];
+
+const rows = (colour: Colour, mayImport: readonly string[], ...paths: readonly string[]): Layer[] =>
+  paths.map((path) => ({ path, colour, mayImport }));
+
+const common: readonly Layer[] = [
+  ...rows('pure', [], 'common/base'),
+  ...rows('pure', ['common/base'], 'common/port', 'common/admin-api'),
+  // Record batches and the port for compression use the same codec numbers.
+  ...rows('pure', ['common/base', 'common/port'], 'common/protocol'),
+  ...rows('portable', ['common/base', 'common/port', 'common/protocol'], 'common/peer'),
+  ...rows('real', ['common/base', 'common/port'], 'common/os', 'common/telemetry'),
+];
+
+const broker: readonly Layer[] = [
+  ...rows('pure', ['common/base', 'common/port'], 'broker/limits.ts', 'broker/ports.ts'),
+  ...rows('pure', ['common/base'], 'broker/core/raft'),
+  ...rows('pure', ['common/base', 'common/protocol'], 'broker/core/metadata'),
+  // The state machines do not import each other.
+  ...rows(
+    'pure',
+    ['common/base', 'common/protocol', ...metadata],
+    ...core.filter((path) => !/(?:raft|metadata)$/.test(path)),
+  ),
+  // The write-ahead log only knows batches and partition ids, not logs and segments.
+  ...rows('portable', brokerGround, 'broker/log/wal'),
+  ...rows('portable', [...brokerGround, 'broker/core/partition'], 'broker/log'),
+  ...rows('portable', [...brokerGround, ...core], 'broker/config.ts'),
+  ...rows('portable', [...brokerGround, ...core, 'broker/log'], 'broker/host'),
+  ...rows('portable', [...brokerGround, ...metadata, 'broker/log', 'broker/host'], 'broker/server'),
+  ...rows(
+    'portable',
+    [...brokerGround, ...core, 'broker/log', 'broker/host', 'broker/server', 'broker/config.ts'],
+    'broker/cluster',
+    'broker/kafka-import',
+  ),
+  ...rows(
+    'portable',
+    [...brokerGround, ...core, 'broker/log', 'broker/host', 'broker/server', 'common/telemetry'],
+    'broker/observe',
+  ),
+  ...rows(
+    'portable',
+    [
+      ...brokerGround,
+      ...core,
+      'broker/log',
+      'broker/host',
+      'broker/server',
+      'broker/config.ts',
+      'broker/cluster',
+    ],
+    'broker/broker.ts',
+  ),
+  ...rows('real', ['common'], 'broker/os', 'broker/telemetry'),
+  ...rows('real', ['common', 'broker/limits.ts', ...metadata, 'broker/host'], 'broker/admin'),
+  ...rows('real', ['common', 'broker'], 'broker/offline', 'broker/process', 'broker/main.ts'),
+];
+
+const operatorGround = [...ground, 'operator/api', 'operator/runtime'];
+/** Controllers do not import each other. If one needs data of another, it reads the other's resource. */
+const controllers = ['broker-cluster', 'broker-backup', 'topic', 'consumer-group', 'user'].map(
+  (name) => `operator/${name}`,
+);
+
+const operator: readonly Layer[] = [
+  ...rows('pure', [], 'operator/api'),
+  ...rows('portable', operatorGround, 'operator/runtime', 'operator/kube', ...controllers),
+  ...rows('real', ['common', 'operator/runtime', 'operator/kube'], 'operator/os'),
+  ...rows('real', ['common', 'client', 'operator/api', 'operator/runtime', ...controllers], 'operator/kafka'),
+  ...rows('real', ['common', 'client', 'operator'], 'operator/process', 'operator/main.ts'),
+];
+
+export const layers: readonly Layer[] = [
+  ...common,
+  ...broker,
+  ...rows('portable', ground, 'client'),
+  ...operator,
+  // `caudal dev` issues the certificates of its brokers.
+  ...rows('real', ['common', 'client', 'cli', 'operator/os'], 'cli/dev'),
+  // `caudal/testing` runs in the test process of a user, and users copy the examples. So both load no other code of Caudal.
+  ...rows('real', [], 'cli/testing', 'examples'),
+  ...rows('real', ['common', 'client', 'broker/main.ts', 'broker/offline', 'operator/main.ts'], 'cli'),
+];
+
+function isBelow(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(`${folder}/`);
+}
+
+export function layerOf(path: string): Layer | undefined {
+  return layers.find((layer) => isBelow(path, layer.path));
+}
+
+/** Resolves a relative import to a path from the root. */
+export function resolveImport(from: string, name: string): string {
+  return posix.normalize(posix.join(posix.dirname(from), name));
+}
+
+/** Imports of a file that the table does not allow, one line each. */
+export function layerViolations({ path, text }: SourceFile): string[] {
+  const layer = layerOf(path);
+  if (layer === undefined) return [`${path}: no row of the import table covers it`];
+  const violations: string[] = [];
+  for (const name of importsOf(text)) {
+    if (!name.startsWith('.')) {
+      if (layer.colour !== 'real')
+        violations.push(`${path}: a ${layer.colour} folder may not import ${name}`);
+      continue;
+    }
+    const target = resolveImport(path, name);
+    if (!name.endsWith('.ts') && !name.endsWith('.json'))
+      violations.push(`${path}: ${name} has no file extension`);
+    const allowed = [layer.path, ...layer.mayImport];
+    if (!allowed.some((folder) => isBelow(target, folder)))
+      violations.push(`${path}: ${layer.path} may not import ${target}`);
+  }
+  return violations;
+}
+
+/** Returns each import cycle once, as the list of its files. Imports of types count as well. */
+export function importCycles(files: readonly SourceFile[]): string[] {
+  const graph = new Map(
+    files.map(({ path, text }) => [
+      path,
+      importsOf(text)
+        .filter((name) => name.startsWith('.'))
+        .map((name) => resolveImport(path, name)),
+    ]),
+  );
+  const done = new Set<string>();
+  const cycles: string[] = [];
+  const trail: string[] = [];
+  const visit = (path: string): void => {
+    if (done.has(path)) return;
+    const start = trail.indexOf(path);
+    if (start >= 0) {
+      cycles.push([...trail.slice(start), path].join(' -> '));
+      return;
+    }
+    trail.push(path);
+    for (const next of graph.get(path) ?? []) visit(next);
+    trail.pop();
+    done.add(path);
+  };
+  for (const path of graph.keys()) visit(path);
+  return cycles;
+}

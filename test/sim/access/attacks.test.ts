@@ -1,0 +1,313 @@
+/** Requests that try to get around the access rules, and the audit log. The administrator and the attacker differ by their addresses. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Broker } from '../../../broker/broker.ts';
+import type { TopicId } from '../../../common/base/brand.ts';
+import { PeerConnection, PeerError } from '../../../common/peer/peer-connection.ts';
+import type { LogFields } from '../../../common/port/logger.ts';
+import type { Acl } from '../../../common/protocol/acl.ts';
+import {
+  consumerGroupHeartbeatApi,
+  consumerGroupHeartbeatRequest,
+} from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
+import {
+  fetchApi,
+  fetchRequest,
+  type FetchRequest,
+  fetchRequestPartition,
+  fetchRequestTopic,
+} from '../../../common/protocol/generated/fetch.ts';
+import {
+  findCoordinatorApi,
+  findCoordinatorRequest,
+} from '../../../common/protocol/generated/find-coordinator.ts';
+import {
+  foldPartitionsApi,
+  foldPartitionsRequest,
+} from '../../../common/protocol/generated/fold-partitions.ts';
+import {
+  initProducerIdApi,
+  initProducerIdRequest,
+} from '../../../common/protocol/generated/init-producer-id.ts';
+import {
+  offsetCommitApi,
+  offsetCommitRequest,
+  offsetCommitRequestPartition,
+  offsetCommitRequestTopic,
+} from '../../../common/protocol/generated/offset-commit.ts';
+import {
+  produceApi,
+  produceRequest,
+  type ProduceRequest,
+} from '../../../common/protocol/generated/produce.ts';
+import type { Api } from '../../../common/protocol/schema.ts';
+import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts';
+import { createPartitions } from '../../../client/admin/admin.ts';
+import { alterTopicConfigs } from '../../../client/admin/configs.ts';
+import { commitOffsets } from '../../../client/groups/group-offsets.ts';
+import { brokerPort, startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
+import { askBroker, askOn } from '../world/sim-request.ts';
+import { SimWorld } from '../world/sim-world.ts';
+import { recordRequest } from '../../process/transactions/requests.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
+import { withLog } from './logged-machine.ts';
+import { errorsIn, flagsOf, resourceTypes, rule, withAuthorizer } from './rules.ts';
+
+const [address, adminAddress, eveAddress] = ['10.0.0.1', '10.0.0.9', '10.6.6.6'];
+const settings = flagsOf({
+  ...withAuthorizer,
+  'allow.everyone.if.no.acl.found': 'true',
+  'offsets.topic.num.partitions': '1',
+  'transaction.state.log.num.partitions': '1',
+  'group.consumer.assignment.interval.ms': '0',
+});
+
+const forEve = (type: Acl['resourceType'], resourceName: string, operation: Acl['operation']): Acl =>
+  rule(type, { resourceName, operation, host: '10.6.0.0/16' });
+
+class Scene {
+  readonly world = new SimWorld(1);
+  readonly machine = this.world.machine(address);
+  readonly adminMachine = this.world.machine(adminAddress);
+  readonly eveMachine = this.world.machine(eveAddress);
+  readonly admin = new SimClient(this.adminMachine, this.machine);
+  readonly lines: LogFields[] = [];
+  broker!: Broker;
+  #eve!: PeerConnection;
+
+  async start(): Promise<void> {
+    this.broker = await startBroker(withLog(this.machine, this.lines), { settings });
+    this.#eve = await PeerConnection.open(
+      this.eveMachine.ports,
+      { host: address, port: brokerPort, timeoutMs: 1_000 },
+      'eve',
+    );
+  }
+
+  /** Sends a request of the attacker, always on the same connection. */
+  eve<Request, Response>(api: Api<Request, Response>, version: number, request: Request): Promise<Response> {
+    return askOn(this.#eve, { api, version, request });
+  }
+
+  idOf(topic: string): TopicId {
+    return this.broker.metadata.image().topics.byName.get(topic)!.id;
+  }
+
+  produceRequest(topic: string, acks = -1): ProduceRequest {
+    const partitionData = [{ index: 0, records: batchOf([record('forged', { timestamp: -1 })]) }];
+    return produceRequest({
+      acks,
+      timeoutMs: 1_000,
+      topicData: [{ name: topic, topicId: this.idOf(topic), partitionData }],
+    });
+  }
+
+  fetchRequest(topic: string, fetchOffset: number, fields: Partial<FetchRequest>): FetchRequest {
+    const partitions = [fetchRequestPartition({ fetchOffset, partitionMaxBytes: 1 << 20 })];
+    return fetchRequest({
+      topics: [fetchRequestTopic({ topicId: this.idOf(topic), partitions })],
+      ...fields,
+    });
+  }
+}
+
+/** Runs a story on a broker with the topics `orders` and `salaries`, each with one record. */
+function play(rules: readonly Acl[], story: (scene: Scene) => Promise<void>): Promise<void> {
+  const scene = new Scene();
+  return scene.world.run(async () => {
+    await scene.start();
+    for (const topic of ['orders', 'salaries']) await scene.admin.produce(topic, ['first']);
+    await createAcls(scene.admin.cluster, [
+      ...resourceTypes.map((type) => rule(type, { host: adminAddress })),
+      ...rules,
+    ]);
+    await story(scene);
+  });
+}
+
+/** Kafka Streams commits such a text with its offsets. */
+const streamsMetadata = 'AgAAAZRk0AAA';
+const denied = ['TOPIC_AUTHORIZATION_FAILED'];
+
+test('a topic id does not get around the rules for its name, and a denied request with acks=0 closes the connection', () =>
+  play([forEve('Topic', 'orders', 'All')], async (scene) => {
+    assert.deepEqual(errorsIn(await scene.eve(produceApi, 13, scene.produceRequest('orders'))), []);
+    assert.deepEqual(errorsIn(await scene.eve(produceApi, 13, scene.produceRequest('salaries'))), denied);
+    assert.deepEqual(errorsIn(await scene.eve(fetchApi, 17, scene.fetchRequest('salaries', 0, {}))), denied);
+    const before = scene.world.timers.nowMs;
+    await assert.rejects(scene.eve(produceApi, 13, scene.produceRequest('salaries', 0)), PeerError);
+    assert.ok(scene.world.timers.nowMs - before < 1_000, 'the request has only timed out');
+    assert.deepEqual(await scene.admin.read('salaries'), ['first']);
+  }));
+
+test('a refused fold names only those Streams applications that the client may describe', () =>
+  play([forEve('Topic', 'orders', 'Alter'), forEve('Group', 'known', 'Describe')], async (scene) => {
+    const { cluster } = scene.admin;
+    await createPartitions(cluster, new Map([['orders', 2]]));
+    const partitions = [offsetCommitRequestPartition({ committedMetadata: streamsMetadata })];
+    const topics = [offsetCommitRequestTopic({ name: 'orders', partitions })];
+    for (const groupId of ['known', 'secret']) {
+      // The first commit waits for the coordinator.
+      await commitOffsets(cluster, groupId, [{ topic: 'orders', partition: 0, offset: 0 }]);
+      const request = offsetCommitRequest({ groupId, topics });
+      await askBroker(scene.adminMachine.ports, address, { api: offsetCommitApi, version: 8, request });
+    }
+    const { errorMessage } = await scene.eve(
+      foldPartitionsApi,
+      0,
+      foldPartitionsRequest({ name: 'orders', count: 1 }),
+    );
+    assert.match(errorMessage ?? '', /groups: known, groups that you may not describe\.$/);
+  }));
+
+test('a forged replica id gets no records and no session, even with all rights on the topic', () =>
+  play([forEve('Topic', 'orders', 'All')], async (scene) => {
+    const { id: replicaId, epoch: replicaEpoch } = [...scene.broker.metadata.image().brokers.values()][0]!;
+    const sessions = scene.broker.sessions.size;
+    const request = scene.fetchRequest('orders', 0, {
+      replicaState: { replicaId, replicaEpoch },
+      sessionEpoch: 0,
+    });
+    assert.deepEqual(errorsIn(await scene.eve(fetchApi, 17, request)), denied);
+    assert.equal(scene.broker.sessions.size, sessions);
+  }));
+
+test('a hand-made transactional batch needs the right on a transactional id, also in an open transaction', () =>
+  play([forEve('Topic', 'orders', 'Write')], async (scene) => {
+    const ask = <Request, Response>(
+      api: Api<Request, Response>,
+      version: number,
+      request: Request,
+    ): Promise<Response> => askBroker(scene.adminMachine.ports, address, { api, version, request });
+    await ask(findCoordinatorApi, 3, findCoordinatorRequest({ key: 'payments', keyType: 1 }));
+    await scene.world.sleep(1_000);
+    const producer = await ask(
+      initProducerIdApi,
+      5,
+      initProducerIdRequest({ transactionalId: 'payments', transactionTimeoutMs: 60_000 }),
+    );
+    assert.deepEqual(
+      errorsIn(
+        await ask(produceApi, 12, recordRequest('payments', producer, { topic: 'orders', value: 'own' })),
+      ),
+      [],
+    );
+    const forged = recordRequest('payments', producer, { topic: 'orders', value: 'forged', baseSequence: 1 });
+    for (const transactionalId of ['payments', '', null])
+      assert.deepEqual(errorsIn(await scene.eve(produceApi, 12, { ...forged, transactionalId })), [
+        'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+      ]);
+    assert.deepEqual(await scene.admin.read('orders'), ['first', 'own']);
+  }));
+
+test('an idle partition of a fetch session delivers nothing after its rule is deleted', () =>
+  play([forEve('Topic', 'orders', 'Read')], async (scene) => {
+    const { sessionId } = await scene.eve(fetchApi, 17, scene.fetchRequest('orders', 1, { sessionEpoch: 0 }));
+    const next = (sessionEpoch: number): FetchRequest =>
+      fetchRequest({ sessionId, sessionEpoch, maxWaitMs: 2_000, minBytes: 1 });
+    assert.deepEqual((await scene.eve(fetchApi, 17, next(1))).responses, []);
+    await deleteAcls(scene.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
+    const response = scene.eve(fetchApi, 17, next(2));
+    await scene.world.sleep(100);
+    await scene.admin.produce('orders', ['second']);
+    assert.deepEqual(errorsIn(await response), denied);
+  }));
+
+test('a subscription by pattern gets only topics that the client may describe, and follows the rules', () =>
+  play([forEve('Group', 'spies', 'Read'), forEve('Topic', 'orders', 'Read')], async (scene) => {
+    await scene.eve(findCoordinatorApi, 3, findCoordinatorRequest({ key: 'spies' }));
+    await scene.world.sleep(1_000);
+    const request = consumerGroupHeartbeatRequest({
+      groupId: 'spies',
+      memberId: 'eve',
+      rebalanceTimeoutMs: 60_000,
+      subscribedTopicRegex: '.*',
+      topicPartitions: [],
+    });
+    const assigned = async (): Promise<Set<string>> => {
+      const response = await scene.eve(consumerGroupHeartbeatApi, 1, request);
+      assert.deepEqual(errorsIn(response), []);
+      request.memberEpoch = response.memberEpoch;
+      return new Set(response.assignment?.topicPartitions.map(({ topicId }) => topicId));
+    };
+    assert.deepEqual(await assigned(), new Set([scene.idOf('orders')]));
+    await createAcls(scene.admin.cluster, [forEve('Topic', 'salaries', 'Describe')]);
+    assert.deepEqual(await assigned(), new Set([scene.idOf('orders'), scene.idOf('salaries')]));
+  }));
+
+test('a forged order barrier with a billion partitions neither ends the broker nor withholds records', () =>
+  play([], async (scene) => {
+    const set = new Map([
+      ['caudal.ordering', 'strict'],
+      ['caudal.ordering.barrier', '999999999999999:999999999:1'],
+    ]);
+    await alterTopicConfigs(scene.admin.cluster, 'orders', { set, remove: [] });
+    await scene.admin.produce('orders', ['second']);
+    await createAcls(scene.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
+    const { responses } = await scene.eve(fetchApi, 13, scene.fetchRequest('orders', 1, {}));
+    assert.ok([responses[0]?.partitions[0]?.records ?? []].flat().some(({ length }) => length > 0));
+  }));
+
+test('the first request after a restart meets the rules, although a broker without rules would be open', () =>
+  play([], async (scene) => {
+    const rules = await describeAcls(scene.admin.cluster);
+    const request = scene.produceRequest('salaries');
+    scene.machine.kill();
+    const first = (async (): Promise<unknown> => {
+      for (;;) {
+        const response = await askBroker(scene.eveMachine.ports, address, {
+          api: produceApi,
+          version: 13,
+          request,
+        }).catch(() => undefined);
+        if (response !== undefined) return response;
+      }
+    })();
+    await scene.start();
+    assert.deepEqual(errorsIn(await first), denied);
+    assert.deepEqual(await describeAcls(scene.admin.cluster), rules);
+  }));
+
+test('the audit log names the author of each denial and change, and no value of a configuration', () =>
+  play([], async (scene) => {
+    scene.lines.length = 0;
+    await scene.eve(produceApi, 13, scene.produceRequest('salaries'));
+    await alterTopicConfigs(scene.admin.cluster, 'orders', {
+      set: new Map([['retention.ms', '123456']]),
+      remove: [],
+    });
+    await createAcls(scene.admin.cluster, [forEve('Topic', 'orders', 'Read')]);
+    const client = { principal: 'User:ANONYMOUS', listener: 'PLAINTEXT' };
+    const change = {
+      ...client,
+      level: 'info',
+      message: 'administrative change',
+      audit: 'changed',
+      remoteAddress: adminAddress,
+      clientId: adminAddress,
+      resource: 'Topic:orders',
+    };
+    assert.deepEqual(
+      scene.lines.filter(({ audit }) => audit !== undefined),
+      [
+        {
+          ...client,
+          level: 'warn',
+          message: 'access denied',
+          audit: 'denied',
+          remoteAddress: eveAddress,
+          clientId: 'eve',
+          request: 'Produce',
+          operation: 'Write',
+          resource: 'Topic:salaries',
+        },
+        { ...change, request: 'IncrementalAlterConfigs', reason: 'retention.ms' },
+        {
+          ...change,
+          request: 'CreateAcls',
+          reason: 'allow User:* from 10.6.0.0/16 to Read Topic literal orders',
+        },
+      ],
+    );
+  }));

@@ -1,0 +1,87 @@
+/** What `caudal cluster status` shows of three simulated brokers, while one is missing and afterwards; and the text of moves. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { durationText, statusText } from '../../../cli/cluster/status-text.ts';
+import { clusterStatus, type ClusterStatus } from '../../../client/admin/cluster-status.ts';
+import { type Move, remainingMs } from '../../../client/admin/moves.ts';
+import { seedOfRun } from '../../support/seed.ts';
+import { ClusterOfThree } from '../world/cluster-of-three.ts';
+
+test('shows the quorum, the brokers and the partitions that lack a replica', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(1));
+  await cluster.world.run(async () => {
+    await cluster.startAll();
+    await cluster.create('orders', 6);
+    const status = (): Promise<ClusterStatus> => clusterStatus(cluster.client.cluster);
+    const healthy = await status();
+    assert.equal(healthy.partitions, 6);
+    assert.deepEqual(healthy.weakPartitions, []);
+    assert.deepEqual(
+      healthy.brokers.map(({ id, rack, isFenced, replicas, inSync }) => [
+        id,
+        rack,
+        isFenced,
+        replicas,
+        inSync,
+      ]),
+      [1, 2, 3].map((id) => [id, `zone-${id}`, false, 6, 6]),
+    );
+    assert.equal(
+      healthy.brokers.reduce((sum, { leaders }) => sum + leaders, 0),
+      6,
+    );
+    const { leaderId, nodes } = healthy.quorum!;
+    assert.deepEqual([nodes[0]!.id, nodes[0]!.role, nodes.length], [leaderId, 'leader', 3]);
+    assert.match(statusText(healthy), /\nAll 6 partitions are replicated\.\n$/);
+
+    const dead = nodes[1]!.id;
+    cluster.kill(dead);
+    let weak = await status();
+    while (!weak.brokers[dead - 1]!.isFenced) weak = await status();
+    assert.deepEqual(
+      weak.weakPartitions.map(({ partition, state }) => [partition, state]),
+      [0, 1, 2, 3, 4, 5].map((partition) => [partition, 'under-replicated']),
+    );
+    assert.deepEqual(
+      weak.brokers.filter(({ isFenced }) => isFenced).map(({ id, leaders, inSync }) => [id, leaders, inSync]),
+      [[dead, 0, 0]],
+    );
+    assert.match(statusText(weak), /\nPartitions that need attention: 6 of 6\nTOPIC /);
+  });
+});
+
+const move: Move = {
+  topic: 'orders',
+  partition: 4,
+  adding: [3],
+  removing: [1],
+  copiedBytes: 500,
+  totalBytes: 2_000,
+  remainingMs: 200_000,
+  first: { atMs: 0, copiedBytes: 0 },
+};
+
+test('shows moves with their progress and the remaining time, at most 20 of them', () => {
+  const moves = Array.from({ length: 22 }, () => move);
+  const status = {
+    clusterId: 'a',
+    quorum: undefined,
+    brokers: [],
+    partitions: 30,
+    weakPartitions: [],
+    moves,
+  };
+  const lines = statusText(status).split('\n');
+  assert.ok(lines.includes('Partitions that are moved to other brokers: 22'));
+  assert.equal(lines.filter((line) => /^orders +4 +1 +3 +25% +3m 20s$/.test(line)).length, 20);
+  assert.ok(lines.includes('and 2 more'));
+});
+
+test('the remaining time follows from the speed of the copies, and is unknown while they stand still', () => {
+  const first = { atMs: 1_000, copiedBytes: 100 };
+  assert.equal(remainingMs(first, { atMs: 3_000, copiedBytes: 300 }, 1_300), 10_000);
+  assert.equal(remainingMs(first, { atMs: 3_000, copiedBytes: 100 }, 1_300), undefined);
+  assert.equal(remainingMs(first, first, 1_300), undefined);
+  assert.deepEqual([900, 61_000, 7_260_000].map(durationText), ['1s', '1m 1s', '2h 1m']);
+});

@@ -1,0 +1,17 @@
+// Looks for a planted bug with power cuts of the log store. A seed is one cut, so that a control run is short: seeds 1 to 60 cut the
+// workload 1, seeds 61 to 120 the workload 2, and so on.
+
+import type { Simulation } from '../../support/hunt/simulation-process.ts';
+import { type CutRun, cutRunsOf } from './cut-runs.ts';
+import './omitted-call.ts';
+
+const cutsPerWorkload = 60;
+const runsByWorkload = new Map<number, readonly CutRun[]>();
+
+export const run: Simulation = async (seed) => {
+  const workload = Math.ceil(seed / cutsPerWorkload);
+  const runs = runsByWorkload.get(workload) ?? (await cutRunsOf(workload, cutsPerWorkload));
+  runsByWorkload.set(workload, runs);
+  // A short workload has fewer cuts.
+  await runs[(seed - 1) % cutsPerWorkload]?.({ cuts: 0, recoveries: 0 });
+};

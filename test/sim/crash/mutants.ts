@@ -1,0 +1,297 @@
+/**
+ * Bugs that are planted to verify that the power-cut tests find them. A bug that omits a call of the disk is planted in the
+ * simulated disk (omitted-call.ts), so it applies to any code above it. All others change a piece of a product file when it is
+ * loaded (planted-bug.ts).
+ */
+import type { HuntedBug, PlantedBug } from '../../support/hunt/planted-bug.ts';
+
+/** Calls of the disk that do nothing for matching paths. */
+export interface OmittedCall extends HuntedBug {
+  readonly omits: 'sync' | 'syncDirectory' | 'remove';
+  readonly path: RegExp;
+}
+
+const lostAcknowledged = /but batches up to \d+ were acknowledged|the acknowledged batch at \d+ is missing/;
+const staleRecord = /has a value that was never written/;
+const lostKey = /is missing; offsets below \d+ may have been cleaned/;
+const raisedStart = /but no operation has set more than/;
+// With these four, the start itself notices the loss and refuses the partition.
+const lostCheckpointed =
+  /the segment before it ends early|it ends at \d+, but records up to offset \d+ were durable/;
+const lostFirstSegment = /is the first segment, but the log starts at/;
+const lostFolder = /its folder is missing, but records up to offset \d+ were durable/;
+const gapBeforeWal = /it ends at \d+, the write-ahead log goes on at/;
+
+const anyOf = (...checks: readonly RegExp[]): RegExp =>
+  new RegExp(checks.map(({ source }) => source).join('|'));
+
+export const mutants: readonly (PlantedBug | OmittedCall)[] = [
+  {
+    name: 'segments are not synced at a checkpoint',
+    omits: 'sync',
+    path: /\/\d{20}\.log$/,
+    expects: lostCheckpointed,
+  },
+  {
+    name: 'acknowledged before the write-ahead log has it',
+    file: 'broker/log/stored-partition.ts',
+    find: "this.acksAfter === 'write' ? this.log.writtenOffset : this.durableOffset",
+    replace: 'this.log.writtenOffset',
+    expects: lostAcknowledged,
+    seed: 3,
+  },
+  {
+    name: 'copied records are acknowledged before a checkpoint has synced them',
+    file: 'broker/log/stored-partition.ts',
+    find: "this.acksAfter === 'write' ? this.log",
+    replace: "this.acksAfter !== 'wal' ? this.log",
+    expects: lostAcknowledged,
+    seed: 2,
+  },
+  {
+    name: 'copied records are acknowledged before the checkpoint that has synced them is complete',
+    file: 'broker/log/checkpointer.ts',
+    find: 'log.recoveryPoint = offset;',
+    replace:
+      "log.recoveryPoint = offset;\n    if (stored.acksAfter !== 'wal') stored.advanceDurable(offset);",
+    expects: lostAcknowledged,
+    seed: 191,
+  },
+  {
+    name: 'a copied log returns to the write-ahead log with a gap after its checkpoint',
+    file: 'broker/log/checkpointer.ts',
+    find: 'if (read === undefined && log.recoveryPoint < log.writtenOffset) return false;',
+    replace: '',
+    expects: gapBeforeWal,
+    seed: 300133,
+  },
+  {
+    name: 'a batch after a gap is in the write-ahead log',
+    file: 'broker/log/log-store.ts',
+    find: 'stored.skipOffsets();',
+    replace: '',
+    expects: gapBeforeWal,
+    seed: 5,
+  },
+  {
+    name: 'the former records of a restarted log return',
+    file: 'broker/log/log-truncator.ts',
+    find: 'store.wal.truncate(stored.walClient!, 0 as Offset);',
+    replace: '',
+    expects: anyOf(staleRecord, gapBeforeWal),
+    seed: 15,
+  },
+  {
+    name: 'the start of a restarted log is not in the write-ahead log',
+    file: 'broker/log/log-truncator.ts',
+    find: '0 as Offset);\n        store.wal.startOffset(stored.walClient!, offset, onDurable);',
+    replace: '0 as Offset, onDurable);',
+    expects: /the log start offset decreased/,
+    seed: 17,
+  },
+  {
+    name: 'old segments return among those of a restarted log',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'truncatedTo > 0 && (!isLogged',
+    replace: '(!isLogged',
+    expects: staleRecord,
+    seed: 14,
+  },
+  {
+    name: 'the tail is cut too far',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'segment.truncate(position, nextOffset);',
+    replace:
+      'segment.truncate(start.position, start.offset);\n    recovery.options.context.files.use(segment.logPath);\n    recovery.scanned.truncate(1e15);',
+    expects: lostCheckpointed,
+    seed: 14,
+  },
+  {
+    name: 'the tail is scanned without checksums',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'crc32c, minOffset: start.offset',
+    replace: 'minOffset: start.offset',
+    expects: staleRecord,
+    seed: 14,
+  },
+  {
+    name: 'the write-ahead log is released before the checkpoint is durable',
+    file: 'broker/log/checkpointer.ts',
+    find: 'await this.sync(due, syncsInFlight);',
+    replace:
+      'store.wal.release((topicId, partition) => this.#byId(topicId, partition)?.log.writtenOffset, walMark); await this.sync(due, syncsInFlight);',
+    expects: anyOf(lostAcknowledged, gapBeforeWal),
+    seed: 100,
+  },
+  {
+    name: 'new names in the data folder are not synced',
+    omits: 'syncDirectory',
+    path: /^\/data$/,
+    expects: lostFolder,
+  },
+  {
+    name: 'a checkpoint is renamed before its content is durable',
+    omits: 'sync',
+    path: /^\/data\/[^/]+\.tmp$/,
+    expects: anyOf(lostAcknowledged, gapBeforeWal),
+    seed: 6,
+  },
+  {
+    name: 'directory entries of a partition folder are not synced',
+    omits: 'syncDirectory',
+    path: /^\/data\/[^/]+-\d+$/,
+    expects: anyOf(lostCheckpointed, lostFirstSegment),
+  },
+  {
+    name: 'replay keeps batches of the log that differ from the write-ahead log',
+    file: 'broker/log/recovery/store-replay.ts',
+    find: 'if (there?.baseOffset === baseOffset && there.crc === batchCrc(bytes, at))',
+    replace: '',
+    expects: lostAcknowledged,
+    seed: 16,
+  },
+  {
+    name: 'the marker of a clean shutdown is not removed at the next start',
+    omits: 'remove',
+    path: /\/\.kafka_cleanshutdown$/,
+    expects: anyOf(lostAcknowledged, lostFirstSegment, gapBeforeWal),
+    seed: 90,
+  },
+  {
+    name: 'the producer state is not rebuilt from the tail',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'if (baseOffset < recovery.producersFrom) return;',
+    replace: 'if (baseOffset >= 0) return;',
+    expects: /sequence of producer \d+/,
+  },
+  {
+    name: 'the checkpoint of a deleted topic is used for a new topic with the same name',
+    file: 'broker/log/recovery/store-open.ts',
+    find: 'named?.topicId === identity.topicId',
+    replace: 'true',
+    expects: lostCheckpointed,
+    seed: 20,
+  },
+  {
+    name: 'segments are deleted before the new log start offset is durable',
+    file: 'broker/log/housekeeping.ts',
+    find: 'await this.#store.deleteRecordsBefore(stored, start);',
+    replace: '',
+    expects: lostFirstSegment,
+    seed: 22,
+  },
+  {
+    name: 'a truncation is not in the write-ahead log',
+    file: 'broker/log/log-truncator.ts',
+    find: 'store.wal.truncate(stored.walClient!, end, onDurable)',
+    replace: 'onDurable()',
+    expects: staleRecord,
+    seed: 2,
+  },
+  {
+    name: 'replay appends records that were truncated later',
+    file: 'broker/log/recovery/store-replay.ts',
+    find: 'if (baseOffset >= limit) return;',
+    replace: '',
+    expects: anyOf(staleRecord, gapBeforeWal),
+  },
+  {
+    name: 'the records of a partition that has left the broker return with it',
+    file: 'broker/log/recovery/logged-truncations.ts',
+    find: "entry.kind === 'truncate' ? entry.offset : 0",
+    replace: "entry.kind === 'truncate' ? entry.offset : Infinity",
+    expects: anyOf(staleRecord, gapBeforeWal),
+  },
+  {
+    name: 'write-ahead entries of the previous run are dropped before a checkpoint covers them',
+    file: 'broker/log/recovery/store-open.ts',
+    find: 'wal.resume()',
+    replace: 'wal.reset()',
+    expects: anyOf(lostAcknowledged, lostFirstSegment, gapBeforeWal),
+    seed: 2,
+  },
+  {
+    name: 'records that exist only in the page cache are served after a crash',
+    file: 'broker/log/recovery/store-open.ts',
+    find: 'await checkpointer.sync(unsynced, syncsInFlight);',
+    replace: '',
+    expects: anyOf(lostAcknowledged, gapBeforeWal),
+    seed: 257,
+  },
+  {
+    name: 'a compacted segment replaces others before its content is durable',
+    omits: 'sync',
+    path: /\.log\.cleaned$/,
+    expects: lostKey,
+  },
+  {
+    name: 'old segments are renamed before the name of the compacted one is durable',
+    file: 'broker/log/segment/segment-swap.ts',
+    find: "output.enter('.swap');\n  await disk.syncDirectory(log.directory);",
+    replace: "output.enter('.swap');\n  await Promise.resolve();",
+    expects: anyOf(lostKey, raisedStart, lostCheckpointed),
+    seed: 1924,
+  },
+  {
+    name: 'the old segments and the compacted one are renamed without a sync between',
+    file: 'broker/log/segment/segment-swap.ts',
+    find: "  await disk.syncDirectory(log.directory);\n  if (log.closed || output.removed) return old;\n  output.enter('');\n  await disk.syncDirectory(log.directory);",
+    replace: "  output.enter('');\n  await Promise.resolve();",
+    expects: anyOf(lostKey, raisedStart, lostCheckpointed),
+    seed: 17990,
+  },
+  {
+    name: 'an interrupted swap is not finished',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'await finishSwaps(context, names)',
+    replace: '(() => undefined as string | undefined)()',
+    expects: anyOf(lostKey, raisedStart, lostCheckpointed),
+    seed: 136,
+  },
+  {
+    name: 'compaction cleans segments that a recovery scans',
+    file: 'broker/log/cleaner/cleaning-plan.ts',
+    find: 'Math.min(facts.stableOffset, facts.recoverySegment)',
+    replace: 'facts.stableOffset',
+    expects: /ends within a batch/,
+    seed: 17981,
+  },
+  {
+    name: 'retention deletes a segment that is within the size limit',
+    file: 'broker/log/retention.ts',
+    find: 'total - segment.bytes >=',
+    replace: 'total >=',
+    expects: /retention leaves only/,
+  },
+  {
+    name: 'a tombstone is removed before its deletion time',
+    file: 'broker/log/cleaner/batch-retention.ts',
+    find: 'now < deletesAt',
+    replace: 'now < 0',
+    expects: lostKey,
+    seed: 1363,
+  },
+  {
+    name: 'the last batch of a producer is removed with its records',
+    file: 'broker/log/cleaner/segment-copy.ts',
+    find: '|| this.#isLastOfProducer(batch)',
+    replace: '',
+    expects: /sequence of producer \d+/,
+    seed: 18350,
+  },
+  {
+    name: 'compaction removes the newest record of a key and keeps the others',
+    file: 'broker/log/cleaner/batch-retention.ts',
+    find: '!newest.has(cursor, offset)',
+    replace: 'newest.has(cursor, offset)',
+    expects: lostKey,
+  },
+  {
+    name: 'records outside the dirty range count as outdated',
+    file: 'broker/log/cleaner/newest-offsets.ts',
+    find: 'if (first < this.#start || last >= this.#end) return false;',
+    replace: 'if (first >= this.#start && last >= this.#end) return false;',
+    expects: lostKey,
+    seed: 125,
+  },
+];

@@ -1,0 +1,66 @@
+/** Bugs that the random transactional logs must find. */
+import type { PlantedBug } from '../../../support/hunt/planted-bug.ts';
+
+const index = 'broker/log/segment/transaction-index.ts';
+
+export const mutants: readonly PlantedBug[] = [
+  {
+    name: 'the list of aborted transactions ends at a segment boundary',
+    file: 'broker/log/read/log-reader.ts',
+    find: 'index < log.segments.length; index++',
+    replace: 'index === log.segmentIndexFor(from); index++',
+    expects: /consumers read offset .* whose outcome is abort/,
+  },
+  {
+    name: 'aborted transactions of truncated records stay',
+    file: index,
+    find: 'this.#entries.length = count;',
+    replace: '',
+    expects: /consumers skip offset .* whose outcome is commit/,
+    seed: 5,
+  },
+  {
+    name: 'a start trusts aborted transactions behind its recovery point',
+    file: 'broker/log/recovery/aborted-transactions.ts',
+    find: 'segment.transactions.truncate(end);',
+    replace: ';',
+    expects: /consumers skip offset .* whose outcome is commit/,
+    seed: 161,
+  },
+  {
+    name: 'a start does not check the lists of aborted transactions',
+    file: 'broker/log/recovery/aborted-transactions.ts',
+    find: 'if (!isRight) await rebuild',
+    replace: 'if (isRight === undefined) await rebuild',
+    expects: /consumers read offset .* whose outcome is abort/,
+  },
+  {
+    name: 'a start forgets aborted transactions behind its recovery point',
+    file: 'broker/log/recovery/partition-recovery.ts',
+    find: 'segment.transactions.add(aborted)',
+    replace: 'void aborted',
+    expects: /consumers read offset .* whose outcome is abort/,
+  },
+  {
+    name: 'compaction drops aborted transactions whose records stay',
+    file: 'broker/log/cleaner/segment-copy.ts',
+    find: 'isEmpty ? undefined : this.#aborted.get(lastOffset)',
+    replace: 'undefined',
+    expects: /consumers read offset .* whose outcome is abort/,
+    seed: 72,
+  },
+  {
+    name: 'a restart forgets open transactions',
+    file: 'broker/core/partition/producer-state.ts',
+    find: 'open.map(({ producerId, currentTxnFirstOffset }) => [producerId, currentTxnFirstOffset])',
+    replace: '[]',
+    expects: /consumers read the open transaction/,
+  },
+  {
+    name: 'a truncation does not open transactions again',
+    file: 'broker/log/truncation.ts',
+    find: 'if (batchBaseOffset(bytes, start) >= from) applyToProducers(producers, bytes, start);',
+    replace: ';',
+    expects: /consumers read the open transaction/,
+  },
+];

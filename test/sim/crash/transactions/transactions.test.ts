@@ -1,0 +1,15 @@
+// Random transactions in one log, with truncation, compaction, deletion of records, kills and power cuts. CAUDAL_SEED replays a failure.
+
+import { strict as assert } from 'node:assert';
+import { test } from 'node:test';
+import { countOfRun, seedOfRun } from '../../../support/seed.ts';
+import { runTransactions } from './transactional-log.ts';
+
+const runs = countOfRun('CAUDAL_TRANSACTIONS', 60);
+const first = seedOfRun(1);
+
+test(`read_committed skips exactly the aborted records in ${runs} random logs`, async () => {
+  let compared = 0;
+  for (let seed = first; seed < first + runs; seed++) compared += await runTransactions(seed, 120);
+  assert.ok(compared > runs, 'some transactions were compared');
+});

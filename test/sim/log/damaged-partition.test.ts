@@ -1,0 +1,63 @@
+// A partition whose durable records are missing is out of service, also after later restarts. A start must never take what is left for
+// the whole log: new records would get the offsets of the lost ones.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { closeLogStore } from '../../../broker/log/recovery/store-open.ts';
+import { boot } from '../crash/store-world.ts';
+import type { SimDisk } from '../world/sim-disk.ts';
+import { Follower } from './follower.ts';
+
+const folder = '/data/t-0';
+const logFiles = (disk: SimDisk): string[] =>
+  disk.list(folder).flatMap(({ name }) => (name.endsWith('.log') ? [`${folder}/${name}`] : []));
+
+async function stop({ life }: Follower): Promise<void> {
+  await closeLogStore(life.opened.store, life.opened.checkpointer, 1);
+}
+
+async function start(follower: Follower): Promise<void> {
+  follower.life = await boot(follower.disk, follower.topics, follower.prng);
+}
+
+const restarts: Readonly<Record<string, (follower: Follower) => Promise<unknown>>> = {
+  'a clean stop': async (follower) => {
+    await stop(follower);
+    await start(follower);
+  },
+  'a kill': (follower) => follower.kill(),
+  'a checkpoint and a power cut': async (follower) => {
+    await follower.checkpoint();
+    await follower.cutPower();
+  },
+};
+
+const damages: Readonly<Record<string, (disk: SimDisk) => void | Promise<void>>> = {
+  'the last segment is too short': async (disk) => {
+    const file = disk.open(logFiles(disk).at(-1)!, 'write');
+    file.truncate(file.size() >> 1);
+    await file.sync();
+    file.close();
+  },
+  'a segment is missing': (disk) => disk.remove(logFiles(disk)[0]!),
+  'the folder is missing': (disk) => disk.removeDirectory(folder),
+};
+
+for (const [damage, apply] of Object.entries(damages))
+  for (const [name, restart] of Object.entries(restarts))
+    test(`${damage}: the partition stays out of service after ${name}`, async () => {
+      const follower = await Follower.start({ segmentBytes: 2500 });
+      for (let offset = 0; offset < 10; offset++) await follower.copy(offset, 1);
+      await stop(follower);
+      // The write-ahead log has moved on: it cannot repair the partition.
+      follower.disk.removeDirectory('/data/wal');
+      await apply(follower.disk);
+      for (const path of ['/data', folder])
+        if (follower.disk.exists(path)) await follower.disk.syncDirectory(path);
+      await start(follower);
+      for (let round = 0; round < 3; round++) {
+        assert.deepEqual([...follower.life.opened.damaged.keys()], ['t-0'], `after ${round} restarts`);
+        await restart(follower);
+      }
+    });

@@ -1,0 +1,38 @@
+// DeleteRecords and then a power cut, before a checkpoint has covered the deleted records.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Offset } from '../../../common/base/brand.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
+import { Follower } from './follower.ts';
+
+/** A batch of producer 7. */
+const produced = (baseSequence: number): Uint8Array =>
+  batchOf([record('x')], { producerId: 7, producerEpoch: 0, baseSequence });
+
+for (const end of ['loseUnsynced', 'kill'] as const)
+  for (const segmentBytes of [100, 1 << 20])
+    test(`a producer continues its sequence although its last records were deleted (${end}, segments of ${segmentBytes} bytes)`, async () => {
+      const follower = await Follower.start({ segmentBytes });
+      await follower.copy(0, 1, produced(0));
+      await follower.checkpoint();
+      await follower.copy(1, 1, produced(1));
+      await follower.copy(2, 1, produced(2));
+      await follower.copy(3, 1);
+      await follower.life.opened.store.deleteRecordsBefore(follower.stored, 3 as Offset);
+      await follower[end]();
+      const { log } = follower.stored;
+      assert.deepEqual([log.logStartOffset, log.logEndOffset], [3, 4]);
+      assert.equal(log.producers.get(7)?.batches.at(-1)?.lastSequence, 2);
+    });
+
+test('a repeated deletion resolves only when the log start offset is durable', async () => {
+  const follower = await Follower.start();
+  await follower.copy(0, 1);
+  await follower.copy(1, 1);
+  const { store } = follower.life.opened;
+  void store.deleteRecordsBefore(follower.stored, 2 as Offset);
+  await store.deleteRecordsBefore(follower.stored, 1 as Offset);
+  await follower.loseUnsynced();
+  assert.equal(follower.stored.log.logStartOffset, 2);
+});

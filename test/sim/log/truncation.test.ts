@@ -1,0 +1,298 @@
+// A follower copies the batches of its leader, truncates its log where the leader has other records, and leaves the broker and
+// returns. Some tests cut the power at a certain step; test/sim/crash cuts it at every step of random workloads.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
+import { attribute } from '../../../common/protocol/record-batch.ts';
+import { batchOf, batchOfBytes, record } from '../../support/wire/batch.ts';
+import { Follower } from './follower.ts';
+
+test('a copied log has the offsets and leader epochs of the leader, also with gaps that compaction has left', async () => {
+  const follower = await Follower.start({ segmentBytes: 2500 });
+  for (const [offset, epoch] of [
+    [0, 1],
+    [4, 1],
+    [9, 3],
+    [20, 3],
+    [2 ** 33, 4],
+  ] as const)
+    await follower.copy(offset, epoch);
+  await follower.checkpoint();
+  await follower.cutPower();
+  const { log } = follower.stored;
+  assert.equal(log.logEndOffset, 2 ** 33 + 1);
+  const starts = log.epochs.starts.map(({ epoch, startOffset }) => [epoch, startOffset]);
+  assert.deepEqual(starts.slice(0, 3), [
+    [1, 0],
+    [3, 9],
+    [4, 2 ** 33],
+  ]);
+  // A segment begins where the one before it ends, but never too far from its records for the indexes.
+  assert.deepEqual(
+    log.segments.map(({ baseOffset }) => baseOffset),
+    [0, 5, 2 ** 33 - 2 ** 31 + 1],
+  );
+});
+
+test('a copied batch that ends a transaction changes the state of its producer', async () => {
+  const follower = await Follower.start();
+  const producer = { producerId: 7, producerEpoch: 2 };
+  const data = batchOf([record('a')], { ...producer, baseSequence: 0, attributes: attribute.transactional });
+  await follower.copy(0, 1, data);
+  assert.equal(follower.stored.log.producers.transactions.firstOpen, 0);
+  const commit = record(Uint8Array.of(0, 0, 0, 0, 0, 5), { key: Uint8Array.of(0, 0, 0, 1) });
+  const attributes = attribute.transactional | attribute.control;
+  await follower.copy(1, 1, batchOf([commit], { ...producer, attributes }));
+  const { producers } = follower.stored.log;
+  assert.deepEqual([producers.transactions.firstOpen, producers.get(7)?.coordinatorEpoch], [undefined, 5]);
+});
+
+test('truncation removes the batch with the offset and all later ones, and restores epochs and producers', async () => {
+  const follower = await Follower.start({ segmentBytes: 2500 });
+  const of = (baseSequence: number) =>
+    batchOf([record('x'), record('y')], { producerId: 7, producerEpoch: 0, baseSequence });
+  for (let count = 0; count < 10; count++) {
+    await follower.copy(count * 2, count < 5 ? 1 : 2, of(count * 2));
+    if (count === 3) await follower.checkpoint();
+  }
+  await follower.checkpoint();
+  const { stored } = follower;
+  await follower.truncate(11);
+  const { log } = stored;
+  assert.deepEqual([log.logEndOffset, stored.acknowledgeableOffset, log.epochs.latest()?.epoch], [10, 10, 1]);
+  assert.equal(log.producers.get(7)?.batches.at(-1)?.lastSequence, 9);
+  await follower.copy(10, 4, of(10));
+  await follower.cutPower();
+  const after = follower.stored.log;
+  assert.deepEqual([after.logEndOffset, after.epochs.epochFor(10 as Offset)], [12, 4]);
+  assert.equal(after.producers.get(7)?.batches.at(-1)?.lastSequence, 11);
+});
+
+test('a start after a truncation reads one segment at most, and nothing after the next checkpoint', async () => {
+  const segmentBytes = 20_000;
+  const follower = await Follower.start({ segmentBytes });
+  for (let offset = 0; offset < 200; offset++) {
+    await follower.copy(offset, 1);
+    if (offset % 40 === 39) await follower.checkpoint();
+  }
+  await follower.truncate(195);
+  const bytes = await follower.cutPower();
+  assert.equal(follower.stored.log.logEndOffset, 195);
+  assert.ok(bytes > 0 && bytes <= segmentBytes, `${bytes} bytes were read`);
+  await follower.checkpoint();
+  assert.equal(await follower.cutPower(), 0);
+  assert.equal(follower.stored.log.logEndOffset, 195);
+});
+
+test('a partition that has left the broker returns without its old records, also after a power cut', async () => {
+  const follower = await Follower.start();
+  for (const offset of [0, 1, 2]) await follower.copy(offset, 1);
+  await follower.checkpoint();
+  await new Promise<void>((resolve) => follower.life.opened.store.drop(follower.stored, resolve));
+  assert.equal(follower.stored.log.logEndOffset, 0);
+  await follower.copy(0, 2);
+  await follower.cutPower();
+  assert.deepEqual(
+    [follower.stored.log.logEndOffset, follower.stored.log.epochs.epochFor(0 as Offset)],
+    [1, 2 as LeaderEpoch],
+  );
+  assert.deepEqual([...follower.life.opened.damaged], []);
+});
+
+for (const [where, next] of [
+  ['in a gap', 9],
+  ['between two segments with a long gap', 2 ** 33],
+] as const)
+  test(`a log that is truncated ${where} ends with the last batch before it, also after a power cut`, async () => {
+    const follower = await Follower.start({ cleanupPolicy: ['compact'] });
+    await follower.copy(0, 1);
+    await follower.copy(next, 1);
+    await follower.checkpoint();
+    await follower.truncate(next);
+    assert.equal(follower.stored.log.logEndOffset, 1);
+    await follower.loseUnsynced();
+    await follower.copy(1, 2);
+    await follower.loseUnsynced();
+    assert.deepEqual(follower.batches, [
+      [0, 1],
+      [1, 2],
+    ]);
+  });
+
+test('a log without records after its start continues there after a truncation', async () => {
+  const follower = await Follower.start();
+  await follower.copy(0, 1);
+  await follower.copy(9, 1);
+  await follower.checkpoint();
+  await follower.life.opened.store.deleteRecordsBefore(follower.stored, 5 as Offset);
+  await follower.truncate(7);
+  await follower.copy(5, 2);
+  await follower.loseUnsynced();
+  assert.deepEqual([follower.stored.log.logStartOffset, follower.batches], [5, [[5, 2]]]);
+});
+
+test('a log that becomes durable while it is truncated does not get its old records back', async () => {
+  for (let steps = 0; steps < 60; steps++) {
+    const follower = await Follower.start({ flushMode: 'replicated' });
+    for (const offset of [0, 1, 2, 3]) await follower.copy(offset, 1);
+    const { stored, life } = follower;
+    Object.assign(follower.topics.get('t')!.config, { flushMode: 'durable' });
+    life.opened.store.configure(stored, { ...stored.log.config, flushMode: 'durable' });
+    // The truncation waits for the write-ahead log while the checkpoint ends.
+    life.disk.faults.slowWrite = 1;
+    const checkpoint = follower.checkpoint();
+    for (let step = 0; step < steps; step++) await Promise.resolve();
+    void follower.copy(4, 1);
+    await Promise.all([checkpoint, follower.truncate(2)]);
+    await follower.cutPower();
+    assert.equal(follower.stored.log.logEndOffset, 2, `after ${steps} steps of the checkpoint`);
+  }
+});
+
+test('a checkpoint keeps the write-ahead entry of a truncation that has not reached the log', async () => {
+  const follower = await Follower.start();
+  for (const offset of [0, 1, 2, 3]) await follower.copy(offset, 1);
+  await follower.checkpoint();
+  const completeTruncation = await follower.beginTruncation(2);
+  await follower.fillWriteAheadFile();
+  await follower.checkpoint();
+  await completeTruncation();
+  await follower.copy(2, 2);
+  await follower.loseUnsynced();
+  assert.deepEqual(follower.batches, [
+    [0, 1],
+    [1, 1],
+    [2, 2],
+  ]);
+});
+
+for (const when of ['before', 'during'])
+  test(`records between two truncations survive a power cut after a checkpoint ${when} the first one`, async () => {
+    const follower = await Follower.start();
+    for (const offset of [0, 1, 2, 3]) await follower.copy(offset, 1);
+    const goOn = follower.hold((kind) => kind === 'sync' && when === 'during');
+    const checkpoint = follower.checkpoint();
+    if (when === 'before') await checkpoint;
+    await follower.truncate(2);
+    goOn();
+    await checkpoint;
+    for (const offset of [2, 3]) await follower.copy(offset, 2);
+    await follower.fillWriteAheadFile();
+    // The checkpoint skips the log because of the second truncation, so the new record 2 is only in the write-ahead log.
+    const completeTruncation = await follower.beginTruncation(3);
+    await follower.checkpoint();
+    await completeTruncation();
+    await follower.copy(3, 3);
+    await follower.loseUnsynced();
+    assert.deepEqual(follower.batches, [
+      [0, 1],
+      [1, 1],
+      [2, 2],
+      [3, 3],
+    ]);
+  });
+
+test('truncated records do not return if the next record has started a segment at their offset', async () => {
+  const follower = await Follower.start({ segmentBytes: 4500 });
+  for (const offset of [0, 1, 2, 3]) await follower.copy(offset, 1);
+  await follower.checkpoint();
+  await follower.truncate(2);
+  await follower.copy(2, 2, batchOfBytes(3000));
+  const { log } = follower.stored;
+  assert.deepEqual(
+    log.segments.map(({ baseOffset }) => baseOffset),
+    [0, 2],
+  );
+  // The system may write the name of the new segment before the truncation of the old one.
+  await follower.disk.syncDirectory(log.directory);
+  await follower.loseUnsynced();
+  assert.deepEqual(follower.batches, [
+    [0, 1],
+    [1, 1],
+    [2, 2],
+  ]);
+});
+
+for (const end of ['kill', 'loseUnsynced'] as const)
+  test(`a log without a checkpoint keeps its start offset when a checkpoint runs during its truncation (${end})`, async () => {
+    // The write-ahead log has the start offset, but no records that would keep its file.
+    const follower = await Follower.start({ flushMode: 'replicated' });
+    for (const offset of [0, 1, 2, 3]) await follower.copy(offset, 1);
+    await follower.life.opened.store.deleteRecordsBefore(follower.stored, 2 as Offset);
+    await follower.fillWriteAheadFile();
+    const completeTruncation = await follower.beginTruncation(3);
+    await follower.checkpoint();
+    await completeTruncation();
+    // A released file is read at the next start unless a later write marks it as dead.
+    await follower.fillWriteAheadFile();
+    await follower[end]();
+    assert.equal(follower.stored.log.logStartOffset, 2);
+  });
+
+test('a partition that left just before a power cut returns without its old records', async () => {
+  const follower = await Follower.start();
+  const first = batchOfBytes(1000);
+  await follower.copy(0, 1, first);
+  // Half of the write-ahead file is full, so the next one exists. Only then the start after the power cut keeps the entries.
+  await follower.copy(1, 1, batchOfBytes(35_000));
+  await follower.copy(2, 1);
+  follower.topics.get('t')!.isAway = true;
+  follower.life.opened.store.drop(follower.stored);
+  await follower.loseUnsynced();
+  // The leader still has record 0, but not the others.
+  await follower.copy(0, 1, first);
+  await follower.kill();
+  assert.deepEqual(follower.batches, [[0, 1]]);
+});
+
+test('a truncation reads only the end of its segment, and the indexes stay right', async () => {
+  const follower = await Follower.start({ indexIntervalBytes: 2_000 });
+  const times: number[] = [];
+  const grow = async (count: number, epoch: number): Promise<void> => {
+    for (let done = 0; done < count; done++) {
+      const [offset, timestamp] = [times.length, 1_000 + times.length + follower.prng.between(0, 30)];
+      const producer = { producerId: 7, producerEpoch: 0, baseSequence: offset };
+      times.push(timestamp);
+      await follower.copy(offset, epoch, batchOf([record('x'.repeat(500), { timestamp })], producer));
+    }
+  };
+  for (let round = 0; round < 15; round++) {
+    await grow(20, 1);
+    await follower.checkpoint();
+  }
+  let readBytes = 0;
+  follower.disk.wait = async (kind, bytes) => void (readBytes += kind === 'read' ? bytes : 0);
+  for (let epoch = 2; epoch < 30; epoch++) {
+    await follower.checkpoint();
+    await grow(10, epoch);
+    times.length -= follower.prng.between(1, 9);
+    readBytes = 0;
+    await follower.truncate(times.length);
+    const { active, config } = follower.stored.log;
+    assert.ok(readBytes > 0 && readBytes < 30_000, `${readBytes} of ${active.size} bytes were read`);
+    const newest = Math.max(...times);
+    const { maxTimestamp } = await active.timedIndexes(config.indexIntervalBytes);
+    assert.deepEqual(maxTimestamp, { timestamp: newest, offset: times.indexOf(newest) });
+    assert.ok(active.positionNear(Infinity)! < active.size);
+    assert.equal(active.timestampUpTo(times.length), undefined);
+  }
+});
+
+test('indexes that are rebuilt during a truncation have no removed batches', async () => {
+  const follower = await Follower.start({ indexIntervalBytes: 500 });
+  for (let offset = 0; offset < 20; offset++) await follower.copy(offset, 1);
+  await follower.checkpoint();
+  await follower.kill();
+  const { log } = follower.stored;
+  const file = log.context.files.use(log.active.logPath);
+  const read = file.read.bind(file);
+  file.read = async (into, position) => {
+    const count = await read(into, position);
+    if (log.logEndOffset > 5) log.truncateAt(0, 5 * batchOfBytes(1000).length, 5 as Offset);
+    return count;
+  };
+  const { offsets } = await log.active.rebuildIndexes(500);
+  assert.equal(log.logEndOffset, 5);
+  assert.ok(offsets.lookup(Infinity) < log.active.size);
+});

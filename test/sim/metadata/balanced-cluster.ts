@@ -1,0 +1,174 @@
+/**
+ * A cluster of brokers that copy at once, with a real controller and a real planner at simulated time. It shows where the plans lead.
+ */
+import assert from 'node:assert/strict';
+
+import { type BrokerId, monotonicMs, offset } from '../../../common/base/brand.ts';
+import { Prng } from '../../../common/base/prng.ts';
+import {
+  type BalanceConfig,
+  type BalancePlan,
+  BalancePlanner,
+} from '../../../broker/core/balance/balance-planner.ts';
+import { moveRequest, preferredElectionRequest } from '../../../broker/core/balance/balance-requests.ts';
+import { DiskUses } from '../../../broker/core/balance/disk-uses.ts';
+import {
+  Controller,
+  type ControllerCommandName,
+  type ControllerCommands,
+} from '../../../broker/core/controller/controller.ts';
+import { ConfigCache } from '../../../broker/core/config/config-cache.ts';
+import { type ConfigResource, configResourceType } from '../../../broker/core/metadata/configs.ts';
+import { emptyImage, type MetadataImage } from '../../../broker/core/metadata/image.ts';
+import { noLeader, type PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import {
+  alterPartitionRequest,
+  alterPartitionRequestPartition,
+} from '../../../common/protocol/generated/alter-partition.ts';
+import { brokerOne, now as wallNow, uuid } from './images.ts';
+
+const owner = { brokerId: brokerOne, staticConfigs: new Map<string, string>() };
+export const idOf = (id: number): BrokerId => id as BrokerId;
+
+export class BalancedCluster {
+  readonly prng: Prng;
+  readonly #controller = new Controller(owner, emptyImage);
+  readonly #configs = new ConfigCache(owner);
+  #planner = new BalancePlanner();
+  #nextOffset = 0;
+  nowMs = 0;
+  disks: DiskUses = new DiskUses();
+  image: MetadataImage = emptyImage;
+
+  readonly #onPlan: (plan: BalancePlan) => void;
+
+  /** `onPlan` is called before a plan is executed. */
+  constructor(seed = 1, onPlan: (plan: BalancePlan) => void = () => {}) {
+    this.prng = new Prng(seed);
+    this.#onPlan = onPlan;
+  }
+
+  do<Name extends ControllerCommandName>(
+    name: Name,
+    command: ControllerCommands[Name]['command'],
+  ): ControllerCommands[Name]['response'] {
+    const { records, response } = this.#controller.decide(name, command, wallNow, offset(this.#nextOffset));
+    for (const record of records) this.#controller.apply(record, offset(this.#nextOffset++));
+    this.image = this.#controller.cut().image;
+    return response;
+  }
+
+  /** Starts a broker, which is active at once. */
+  start(id: number, rack: string | null = null): void {
+    const { errorCode: error } = this.do('registerBroker', {
+      brokerId: idOf(id),
+      incarnationId: uuid(this.prng),
+      endpoints: [],
+      features: [],
+      rack,
+      logDirs: [uuid(this.prng)],
+      cleanShutdown: true,
+    });
+    assert.equal(error, errorCode.NONE);
+  }
+
+  kill(id: number): void {
+    const { epoch } = this.image.brokers.get(idOf(id))!;
+    this.do('fenceBrokers', { brokers: [{ brokerId: idOf(id), brokerEpoch: epoch }] });
+  }
+
+  /** Sets or deletes a dynamic configuration of a broker, or of all with an empty id. */
+  configure(id: number | '', name: string, value: string | null): void {
+    this.#alter({ type: configResourceType.broker, name: String(id) }, name, value);
+  }
+
+  configureTopic(topic: string, name: string, value: string | null): void {
+    this.#alter({ type: configResourceType.topic, name: topic }, name, value);
+  }
+
+  #alter(resource: ConfigResource, name: string, value: string | null): void {
+    const change = { name, operation: value === null ? ('delete' as const) : ('set' as const), value };
+    const resources = [{ resource, changes: [change] }];
+    const [result] = this.do('alterConfigs', { resources, replace: false, validateOnly: false });
+    assert.equal(result!.errorCode, errorCode.NONE);
+  }
+
+  create(name: string, numPartitions: number, replicationFactor: number): void {
+    const topic = { name, topicId: uuid(this.prng), numPartitions, replicationFactor };
+    const topics = [{ ...topic, assignments: [], configs: [] }];
+    const [result] = this.do('createTopics', { topics, validateOnly: false });
+    assert.equal(result!.errorCode, errorCode.NONE);
+  }
+
+  partitions(topic?: string): PartitionImage[] {
+    return [...this.image.topics.byName.values()]
+      .filter(({ name }) => topic === undefined || name === topic)
+      .flatMap(({ partitions }) => partitions);
+  }
+
+  /** Number of replicas of each registered broker. */
+  replicaCounts(): Record<number, number> {
+    const replicas = this.partitions().flatMap((partition) => partition.replicas);
+    const ids = [...this.image.brokers.keys()];
+    return Object.fromEntries(ids.map((id) => [id, replicas.filter((one) => one === id).length]));
+  }
+
+  leaders(): number[] {
+    return this.partitions().map(({ leader }) => leader);
+  }
+
+  /** Every active replica catches up, of all topics or one. */
+  copy(only?: string): void {
+    const { brokers, topics } = this.image;
+    for (const { id: topicId, name, partitions } of topics.byName.values()) {
+      if (only !== undefined && only !== name) continue;
+      for (const [partitionIndex, { replicas, isr, leader, ...epochs }] of partitions.entries()) {
+        const complete = replicas.filter((id) => brokers.get(id)?.fenced === false);
+        if (leader === noLeader || complete.length === isr.length) continue;
+        const members = complete.map((id) => ({ brokerId: id, brokerEpoch: brokers.get(id)!.epoch }));
+        const { leaderEpoch, partitionEpoch } = epochs;
+        const change = { partitionIndex, leaderEpoch, partitionEpoch, newIsrWithEpochs: members };
+        const partition = alterPartitionRequestPartition(change);
+        const sender = { brokerId: leader, brokerEpoch: brokers.get(leader)!.epoch };
+        this.do(
+          'alterPartition',
+          alterPartitionRequest({ ...sender, topics: [{ topicId, partitions: [partition] }] }),
+        );
+      }
+    }
+  }
+
+  /** Plans once, and executes the plan. */
+  balance(): BalancePlan {
+    const config: BalanceConfig = this.#configs.brokerConfig(this.image);
+    const plan = this.#planner.plan(this.image, config, monotonicMs(this.nowMs), this.disks);
+    this.#onPlan(plan);
+    if (plan.elections.length > 0) this.do('electLeaders', preferredElectionRequest(plan.elections));
+    if (plan.moves.length > 0) {
+      const { responses } = this.do('alterReassignments', moveRequest(plan.moves));
+      const codes = responses.flatMap(({ partitions }) => partitions.map((one) => one.errorCode));
+      assert.ok(codes.every((code) => code === errorCode.NONE));
+    }
+    for (const [id, absence] of plan.absences) this.configure(id, 'broker.absence', absence);
+    return plan;
+  }
+
+  /** Another node becomes the active controller. */
+  changeController(): void {
+    this.#planner = new BalancePlanner();
+  }
+
+  /** Lets `ms` pass, with one plan a second. */
+  pass(ms: number): void {
+    const end = this.nowMs + ms;
+    while (this.nowMs <= end) {
+      const before = this.image;
+      const { nextAt } = this.balance();
+      this.copy();
+      const next = this.image === before ? nextAt : this.nowMs + 1_000;
+      this.nowMs = Math.max(this.nowMs + 1, Math.min(next, end + 1));
+    }
+    this.nowMs = end;
+  }
+}

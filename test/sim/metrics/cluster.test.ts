@@ -1,0 +1,76 @@
+// Metrics of replication and of the metadata quorum: three simulated brokers, of which one dies and returns.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { MetricRegistry } from '../../../common/base/metrics.ts';
+import { observeCluster } from '../../../broker/observe/cluster-gauges.ts';
+import { observePartitions } from '../../../broker/observe/partition-gauges.ts';
+import { clusterMetrics } from '../../../broker/observe/tables/cluster-metrics.ts';
+import { prometheusText } from '../../../common/telemetry/prometheus.ts';
+import { seedOfRun } from '../../support/seed.ts';
+import { ClusterOfThree } from '../world/cluster-of-three.ts';
+
+const partitions = 6;
+
+class Scraper {
+  readonly #registry = new MetricRegistry(1000);
+
+  constructor(cluster: ClusterOfThree, id: number) {
+    const broker = cluster.broker(id);
+    const { clock } = cluster.machines[id - 1]!;
+    observePartitions(broker, this.#registry);
+    observeCluster(broker, broker.quorum!, { registry: this.#registry, clock });
+  }
+
+  get text(): string {
+    return [...prometheusText(this.#registry)].join('');
+  }
+
+  /** Returns the value of a series without its prefix `kafka_`; undefined if it is missing. */
+  value(series: string): number | undefined {
+    const line = this.text.split('\n').find((one) => one.startsWith(`kafka_${series} `));
+    return line === undefined ? undefined : Number(line.slice(line.lastIndexOf(' ') + 1));
+  }
+}
+
+test('metrics tell which broker is missing, who leads the quorum, and that all is replicated again', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(1));
+  await cluster.world.run(async () => {
+    await cluster.startAll();
+    await cluster.create('orders', partitions, { 'min.insync.replicas': '2' });
+    const scrapers = [1, 2, 3].map((id) => new Scraper(cluster, id));
+    const sum = (series: string, of = scrapers): number =>
+      of.reduce((total, scraper) => total + (scraper.value(series) ?? 0), 0);
+    const [any] = scrapers as [Scraper];
+    for (const { name } of clusterMetrics) assert.match(any.text, new RegExp(`^# HELP ${name} `, 'm'));
+    assert.equal(sum('server_raftmetrics_number_of_voters'), 9);
+    assert.equal(sum('controller_kafkacontroller_activecontrollercount'), 1);
+    assert.equal(sum('server_raftmetrics_current_state{current_state="leader"}'), 1);
+    assert.equal(sum('server_raftmetrics_current_state{current_state="follower"}'), 2);
+    assert.equal(sum('server_replicamanager_leadercount'), partitions);
+    assert.equal(sum('server_replicamanager_underreplicatedpartitions'), 0);
+    assert.equal(sum('server_replicamanager_atminisrpartitioncount'), 0);
+
+    const dead = any.value('server_raftmetrics_current_leader')!;
+    const others = scrapers.filter((_, index) => index + 1 !== dead);
+    const led = scrapers[dead - 1]!.value('server_replicamanager_leadercount')!;
+    const shrinksBefore = sum('server_replicamanager_isrshrinks_total', others);
+    cluster.kill(dead);
+    await cluster.until(() => sum('server_replicamanager_underreplicatedpartitions', others) === partitions);
+    assert.equal(sum('server_replicamanager_atminisrpartitioncount', others), partitions);
+    assert.equal(sum('server_replicamanager_underminisrpartitioncount', others), 0);
+    assert.equal(sum('server_replicamanager_isrshrinks_total', others) - shrinksBefore, partitions);
+    assert.equal(sum('controller_controllerstats_uncleanleaderelections_total', others), 0);
+    for (const scraper of others) {
+      assert.equal(scraper.value('controller_kafkacontroller_activebrokercount'), 2);
+      assert.equal(scraper.value('controller_kafkacontroller_fencedbrokercount'), 1);
+      assert.equal(scraper.value('controller_kafkacontroller_preferredreplicaimbalancecount'), led);
+      assert.notEqual(scraper.value('server_raftmetrics_current_leader'), dead);
+    }
+
+    await cluster.start([dead]);
+    await cluster.until(() => sum('server_replicamanager_underreplicatedpartitions', others) === 0);
+    assert.ok(sum('server_replicamanager_isrexpands_total', others) >= partitions);
+  });
+});

@@ -1,0 +1,142 @@
+// BrokerBackups and their restore, with Kubernetes in memory. The test is the storage system.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createBrokerBackupController } from '../../../operator/broker-backup/controller.ts';
+import type { VolumeSnapshot } from '../../../operator/broker-backup/snapshots.ts';
+import type { PersistentVolumeClaim } from '../../../operator/broker-cluster/objects/objects.ts';
+import { conditionOf } from '../../../operator/runtime/conditions.ts';
+import { keyOf, KubeError } from '../../../operator/runtime/kubernetes.ts';
+import {
+  type BrokerBackup,
+  brokerBackups,
+  brokerClusters,
+  statefulSets,
+  volumeClaims,
+  volumeSnapshots,
+} from '../../../operator/runtime/resources.ts';
+import { ClusterWorld, key } from './cluster-world.ts';
+
+const backupKey = { ...key, name: 'monday' };
+
+/** Brokers 1, 3 and 4, and a backup that was applied together with them. */
+class BackupWorld extends ClusterWorld {
+  constructor() {
+    super();
+    const { kubernetes, driver } = this;
+    driver.add(createBrokerBackupController({ kubernetes, stores: kubernetes, clock: driver.clock }));
+    this.create({ replicas: 3, remove: [2] });
+    const { apiVersion, kind } = brokerBackups;
+    const spec = { clusterRef: { name: key.name }, volumeSnapshotClassName: 'fast', withinSeconds: 10 };
+    kubernetes.create<BrokerBackup>(brokerBackups, { apiVersion, kind, metadata: backupKey, spec });
+  }
+
+  get backup(): BrokerBackup['status'] {
+    return this.kubernetes.find<BrokerBackup>(brokerBackups, backupKey)?.status;
+  }
+
+  get state(): string {
+    const { status, reason, message } = conditionOf(this.backup?.conditions, 'Ready')!;
+    return `${status} ${reason}: ${message}`;
+  }
+
+  get snapshots(): readonly VolumeSnapshot[] {
+    return this.kubernetes.all<VolumeSnapshot>(volumeSnapshots);
+  }
+
+  /** Gives the first snapshots these statuses. */
+  async report(...statuses: NonNullable<VolumeSnapshot['status']>[]): Promise<void> {
+    await this.settle();
+    for (const [at, status] of statuses.entries())
+      this.kubernetes.edit<VolumeSnapshot>(volumeSnapshots, keyOf(this.snapshots[at]!), (snapshot) => ({
+        ...snapshot,
+        status,
+      }));
+    await this.driver.elapse(60_000);
+  }
+
+  takeAt(...seconds: readonly number[]): Promise<void> {
+    return this.report(
+      ...seconds.map((second) => ({ readyToUse: true, creationTime: `2026-01-01T00:00:${second}Z` })),
+    );
+  }
+
+  async createAgain(restoreFrom: string): Promise<void> {
+    this.kubernetes.remove(brokerClusters, key);
+    await this.settle();
+    this.create({ replicas: 3, restoreFrom });
+    await this.settle();
+  }
+}
+
+test('a backup waits for the cluster, is ready with its last snapshot, and deletes them with itself', async () => {
+  const world = new BackupWorld();
+  await world.driver.elapse(10_000);
+  assert.match(world.state, /^False ClusterNotReady/);
+  assert.equal(world.snapshots.length, 0);
+  await world.takeAt(20, 10);
+  assert.match(world.state, /^False TakingSnapshots/);
+  assert.deepEqual(
+    world.snapshots.map(
+      ({ spec }) => `${spec.source.persistentVolumeClaimName} ${spec.volumeSnapshotClassName}`,
+    ),
+    [1, 3, 4].map((id) => `data-orders-${id}-0 fast`),
+  );
+  await world.takeAt(20, 10, 15);
+  assert.match(world.state, /^True Taken/);
+  assert.equal(world.backup?.takenAt, '2026-01-01T00:00:10Z');
+  world.kubernetes.remove(brokerBackups, backupKey);
+  assert.deepEqual(world.snapshots, []);
+});
+
+test('snapshots that fail, are too far apart or were deleted make no backup, and are not restored', async () => {
+  const world = new BackupWorld();
+  await world.report({ error: { message: 'quota exceeded' } });
+  assert.match(world.state, /^False SnapshotFailed.*quota exceeded/);
+  await world.takeAt(10, 21, 15);
+  assert.match(world.state, /^False TooFarApart.*11 seconds/);
+  world.kubernetes.remove(volumeSnapshots, keyOf(world.snapshots[0]!));
+  await world.report();
+  assert.match(world.state, /^False SnapshotMissing/);
+  await world.createAgain('monday');
+  assert.match(world.message('Stalled'), /monday cannot be restored: it is not ready/);
+  await world.createAgain('tuesday');
+  assert.match(world.message('Stalled'), /tuesday cannot be restored: it does not exist/);
+});
+
+test('a backup says so if Kubernetes has no VolumeSnapshots', async () => {
+  const world = new BackupWorld();
+  world.kubernetes.intercept = ({ type }) => {
+    if (type === volumeSnapshots) throw new KubeError(404, '', '404 page not found');
+  };
+  await world.settle();
+  assert.match(world.state, /^False SnapshotFailed.*not installed/);
+});
+
+test('a restore waits until the old claims are deleted, and then starts the same brokers on the snapshots', async () => {
+  const world = new BackupWorld();
+  const claims = (): readonly PersistentVolumeClaim[] =>
+    world.kubernetes.all<PersistentVolumeClaim>(volumeClaims);
+  await world.takeAt(10, 10, 10);
+  await world.createAgain('monday');
+  for (const claim of claims()) {
+    assert.equal(world.condition('Stalled'), 'True CannotRestore');
+    assert.deepEqual(world.kubernetes.all(statefulSets), []);
+    world.kubernetes.remove(volumeClaims, keyOf(claim));
+    await world.settle();
+  }
+  assert.deepEqual(
+    claims().map(({ spec }) => spec.dataSource?.name),
+    world.snapshots.map(({ metadata }) => metadata.name),
+  );
+  assert.deepEqual(
+    world.cluster.status?.brokers?.map(({ id }) => id),
+    [1, 3, 4],
+  );
+  // The cluster no longer needs the backup.
+  world.kubernetes.remove(brokerBackups, backupKey);
+  await world.settle();
+  assert.equal(world.condition('Ready'), 'True Serving');
+  await world.assertSteady();
+});

@@ -1,0 +1,54 @@
+// Ten thousand faults of the API server, of networks and of processes, drawn from seeds. The operators behave correctly during the
+// faults, and all objects are correct ten seconds after the last one. CAUDAL_SEED replays a seed, CAUDAL_FAULTS sets the number of
+// faults.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { countOfRun, seedOfRun } from '../../../support/seed.ts';
+import { LeaseWorld } from './lease-world.ts';
+import { OperatorWorld } from './operator-world.ts';
+
+const faultsMax = countOfRun('CAUDAL_FAULTS', 10_000);
+const firstSeed = seedOfRun(1);
+
+test(`operators behave correctly during ${faultsMax} faults and recover within ten seconds`, {
+  timeout: 3_600_000,
+}, async (t) => {
+  let faults = 0;
+  let requests = 0;
+  let terms = 0;
+  for (let seed = firstSeed; faults < faultsMax; seed++) {
+    try {
+      const statistics = await new OperatorWorld(seed).run(2);
+      faults += statistics.faults;
+      requests += statistics.requests;
+      terms += statistics.terms;
+    } catch (error) {
+      assert.fail(`seed ${seed}: ${(error as Error).message}`);
+    }
+  }
+  t.diagnostic(`${faults} faults in ${requests} requests, ${terms} leader changes`);
+  assert.ok(terms > faults / 1000, 'too few leader changes');
+});
+
+test('at most one candidate holds the lease at any moment', { timeout: 3_600_000 }, async (t) => {
+  const runs = Math.ceil(faultsMax / 100);
+  let faults = 0;
+  let terms = 0;
+  for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+    try {
+      const statistics = await new LeaseWorld(seed).run();
+      faults += statistics.faults;
+      terms += statistics.terms;
+    } catch (error) {
+      assert.fail(`seed ${seed}: ${(error as Error).message}`);
+    }
+  }
+  t.diagnostic(`${terms} terms in ${runs} runs, ${faults} faults`);
+  assert.ok(terms > 2 * runs, 'too few leader changes');
+});
+
+test('the same seed gives the same run', async () => {
+  const [first, second] = [await new OperatorWorld(7).run(1), await new OperatorWorld(7).run(1)];
+  assert.deepEqual(first, second);
+});

@@ -1,0 +1,232 @@
+// Every field of a spec has an effect: a controller reads each of them while it reconciles an object that has all fields.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import type { Kind } from '../../../operator/api/kind.ts';
+import type { JsonSchema } from '../../../operator/api/schema.ts';
+import type { BrokerClusterSpec } from '../../../operator/api/v1alpha1/broker-cluster.ts';
+import type { ConsumerGroupSpec } from '../../../operator/api/v1alpha1/consumer-group.ts';
+import {
+  brokerClusterKind,
+  brokerPoolKind,
+  consumerGroupKind,
+  topicKind,
+} from '../../../operator/api/v1alpha1/kinds.ts';
+import { type BrokerPool, brokerClusters, brokerPools, topics } from '../../../operator/runtime/resources.ts';
+import { admit } from './admission.ts';
+import { ClusterWorld, key } from './cluster-world.ts';
+import { clusterKey, GroupWorld } from './consumer-group-world.ts';
+import { MemoryKubernetes } from './memory-kubernetes.ts';
+import { namespace, TopicWorld } from './topic-world.ts';
+
+/** The paths of all leaf fields of a schema. A map counts as one leaf. */
+function leaves(schema: JsonSchema, path: string): string[] {
+  if (schema.items !== undefined) return leaves(schema.items, `${path}[]`);
+  if (schema.properties === undefined) return path.endsWith('[]') ? [path.slice(0, -2)] : [path];
+  return Object.entries(schema.properties).flatMap(([name, field]) => leaves(field, `${path}.${name}`));
+}
+
+/** Returns the fields of the kind's spec that no controller has read during `work`. */
+async function unread(
+  kind: Kind,
+  kubernetes: MemoryKubernetes,
+  work: () => Promise<void>,
+): Promise<string[]> {
+  const seen = new Set<string>();
+  kubernetes.onRead = (object, path) => {
+    if (object.kind === kind.kind) seen.add(path);
+  };
+  await work();
+  return leaves(kind.spec.schema, 'spec').filter((path) => !seen.has(path));
+}
+
+const full: BrokerClusterSpec = {
+  replicas: 1,
+  remove: [3],
+  voters: 3,
+  updateWindows: ['Daily 00:00/24h'],
+  updateByZone: true,
+  updateMaxUnavailable: 2,
+  updateApproval: 'Automatic',
+  allowedNamespaces: ['billing'],
+  featureLevels: { 'transaction.version': 2 },
+  image: 'caudal:2',
+  imagePullPolicy: 'Always',
+  storage: {
+    size: '20Gi',
+    className: 'fast',
+    volumeAttributesClassName: 'gold',
+    labels: { team: 'x' },
+    annotations: { owner: 'y' },
+    migrate: true,
+    deletionPolicy: 'Delete',
+  },
+  zones: ['zone-0', 'zone-1'],
+  clusterDomain: 'cluster.local',
+  replaceLostAfterSeconds: 60,
+  resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
+  config: { 'num.partitions': 2 },
+  listeners: [
+    { name: 'internal', type: 'Internal', port: 9092, networkPolicyPeers: [{ podSelector: {} }] },
+    {
+      name: 'nodes',
+      tls: true,
+      authentication: 'tls',
+      type: 'NodePort',
+      port: 9095,
+      nodePort: 30_095,
+      advertisedHost: 'kafka.example.org',
+      advertisedPort: 443,
+      annotations: { team: 'x' },
+    },
+    {
+      name: 'public',
+      type: 'NodePort',
+      port: 9096,
+      nodePort: 30_096,
+      nodeAddressType: 'ExternalIP',
+      externalTrafficPolicy: 'Local',
+    },
+    {
+      name: 'cloud',
+      type: 'LoadBalancer',
+      port: 9097,
+      loadBalancerClass: 'a.b/c',
+      loadBalancerSourceRanges: ['10.0.0.0/8'],
+    },
+  ],
+  security: {
+    authorization: true,
+    superUsers: ['ada'],
+    issuerRef: { name: 'company', kind: 'Issuer', group: 'cert-manager.io' },
+    authorityOverlapSeconds: 60,
+  },
+  template: {
+    metadata: { labels: { a: 'b' }, annotations: { c: 'd' } },
+    spec: { nodeSelector: { disk: 'ssd' } },
+  },
+  terminationGracePeriodSeconds: 90,
+  paused: false,
+};
+
+test('without a controller, every field counts as unread', async () => {
+  const left = await unread(brokerClusterKind, new MemoryKubernetes(), async () => undefined);
+  assert.deepEqual(left, leaves(brokerClusterKind.spec.schema, 'spec'));
+  assert.ok(left.includes('spec.listeners[].advertisedHost') && left.includes('spec.zones'));
+});
+
+test('every field of the BrokerCluster spec is used by a controller', async () => {
+  assert.deepEqual(admit(brokerClusterKind, { metadata: { name: 'x' }, spec: full }).errors, []);
+  const world = new ClusterWorld();
+  const left = await unread(brokerClusterKind, world.kubernetes, async () => {
+    world.create(full);
+    await world.settle();
+    const annotations = { 'caudal.dev/replace-authority': 'now' };
+    world.kubernetes.edit(brokerClusters, key, (old) => ({
+      ...old,
+      metadata: { ...old.metadata, annotations },
+    }));
+    world.edit(() => ({ restoreFrom: 'monday' }));
+    await world.settle();
+    world.kubernetes.remove(brokerClusters, key);
+  });
+  assert.equal(world.brokers.starts, 1);
+  // Other controllers read them: other-namespaces.test.ts and user.test.ts.
+  assert.deepEqual(
+    left.filter((path) => !path.startsWith('spec.userNamespaces')),
+    ['spec.allowedNamespaces'],
+  );
+});
+
+test('every field of the BrokerPool spec is used by a controller', async () => {
+  const world = new ClusterWorld();
+  const { apiVersion, kind } = brokerPools;
+  const spec: BrokerPool['spec'] = {
+    clusterRef: { name: key.name },
+    replicas: 2,
+    storage: { size: '20Gi', className: 'fast' },
+    zones: ['zone-0', 'zone-1'],
+    resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
+    template: { metadata: { labels: { a: 'b' }, annotations: { c: 'd' } }, spec: { hostNetwork: false } },
+  };
+  const left = await unread(brokerPoolKind, world.kubernetes, async () => {
+    const metadata = { namespace: key.namespace, name: 'large' };
+    world.kubernetes.create<BrokerPool>(brokerPools, { apiVersion, kind, metadata, spec });
+    world.create({ replicas: 1 });
+    await world.settle();
+  });
+  assert.equal(world.brokers.starts, 3);
+  assert.deepEqual(left, []);
+});
+
+test('every field of the Topic spec is used by a controller', async () => {
+  const world = await TopicWorld.withCluster();
+  const left = await unread(topicKind, world.kubernetes, async () => {
+    await world.brokers.create(
+      { namespace, name: 'main' },
+      { name: 'orders.v1', partitions: 1, replicas: 1, config: new Map(), owner: '' },
+    );
+    world.create('orders', {
+      clusterRef: { namespace, name: 'main' },
+      topicName: 'orders.v1',
+      partitions: 3,
+      replicas: 1,
+      performance: 'balanced',
+      ordering: 'strict',
+      barrierTimeout: '5m',
+      fold: { drainUntil: '2099-01-01T00:00:00Z', approvedGroups: ['counts'] },
+      retention: { keepFor: ['readers'], limitMs: 10, limitBytes: 10 },
+      config: { 'retention.ms': 5 },
+      deletionPolicy: 'Delete',
+      deleteIfEmpty: true,
+      deleteIfUnused: true,
+      adoption: 'Adopt',
+      approval: 'Automatic',
+    });
+    await world.settle();
+    world.edit('orders', { partitions: 1 });
+    await world.settle();
+    assert.equal(world.ready('orders'), 'True Reconciled');
+    world.kubernetes.remove(topics, { namespace, name: 'orders' });
+    await world.settle();
+  });
+  assert.deepEqual(left, []);
+});
+
+test('every field of the ConsumerGroup spec is used by a controller', async () => {
+  const world = new GroupWorld();
+  world.createCluster();
+  world.brokers.add('readers', [[5, 1000]]);
+  const spec: Partial<ConsumerGroupSpec> = {
+    clusterRef: clusterKey,
+    groupId: 'readers',
+    sessionTimeoutMs: 45_000,
+    heartbeatIntervalMs: 5_000,
+    rebalanceRequest: 'noon',
+    deletionPolicy: 'Delete',
+    maxLag: 10,
+    retentionWarningSeconds: 60,
+    scale: {
+      targetRef: { kind: 'Deployment', name: 'readers' },
+      minReplicas: 1,
+      maxReplicas: 4,
+      lagPerReplica: 100,
+      scaleUpAfterSeconds: 60,
+      scaleDownAfterSeconds: 60,
+    },
+  };
+  const left = await unread(consumerGroupKind, world.kubernetes, async () => {
+    world.createDeployment('readers', 0);
+    const reset = { id: 'a', to: 'Time', time: '2026-01-01T00:00:00Z', topics: ['t'], dryRun: true } as const;
+    world.createGroup('g', { ...spec, reset });
+    await world.driver.elapse(60_000);
+    const offsets = [{ topic: 't', partition: 0, offset: 3 }];
+    world.edit('g', { reset: { id: 'b', to: 'Offsets', offsets, dryRun: false } });
+    world.setReplicas('readers', 4);
+    for (const group of world.brokers.groups.values())
+      group.offsets = [{ committed: 9, end: 9, known: true }];
+    await world.driver.elapse(180_000);
+  });
+  assert.deepEqual(left, []);
+});

@@ -1,0 +1,67 @@
+/** Damaged data of one replica is copied again from the others, without an administrator. Meanwhile, another broker leads. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { CorruptLogError } from '../../../broker/log/corrupt-log.ts';
+import type { PartitionLog } from '../../../broker/log/partition-log.ts';
+import { ClusterOfThree } from '../world/cluster-of-three.ts';
+
+const topic = 'orders';
+
+/** Damages the data of the leader, and checks that the replica is whole and in sync again. */
+async function afterDamage(damage: (three: ClusterOfThree, leader: number) => Promise<void>): Promise<void> {
+  const three = new ClusterOfThree(1);
+  const { world, client } = three;
+  await world.run(async () => {
+    await three.startAll();
+    await three.create(topic, 1, { 'min.insync.replicas': '2' });
+    await client.produce(topic, ['a', 'b']);
+    const { leader } = three.partition(topic);
+    await damage(three, leader);
+    const other = leader === 1 ? 2 : 1;
+    await three.until(() => three.partition(topic, other).leader !== leader);
+    await client.produce(topic, ['c']);
+    await three.until(() => three.isInSync(topic));
+    const { storage, replicas } = three.broker(leader);
+    const { log } = replicas.topicByName(topic)!.replicas[0]!.stored;
+    assert.deepEqual([log.logStartOffset, log.logEndOffset, log.quarantined.size], [0, 3, 0]);
+    assert.equal(storage.damaged.size, 0);
+  });
+}
+
+test('a broker starts without the records of a partition that it led', () =>
+  afterDamage(async (three, leader) => {
+    const { disk } = three.machines[leader - 1]!;
+    await three.broker(leader).stop();
+    for (const lost of [`/data/${topic}-0`, '/data/wal']) disk.removeDirectory(lost);
+    await three.start([leader]);
+  }));
+
+test('a leader finds damaged bytes', () =>
+  afterDamage(async (three, leader) => {
+    const { log } = three.broker(leader).replicas.topicByName(topic)!.replicas[0]!.stored;
+    log.quarantine(new CorruptLogError(log.active.logPath, 0, 'the checksum is wrong'));
+  }));
+
+test('a damaged follower leaves the ISR until it has all records again, although it learns of that late', async () => {
+  const three = new ClusterOfThree(1);
+  const { world, client, machines } = three;
+  await world.run(async () => {
+    await three.startAll();
+    const controller = three.broker(1).quorum!.leaderId!;
+    const [leader, follower] = [1, 2, 3].filter((id) => id !== controller) as [number, number];
+    await three.create(topic, [leader, follower], { 'min.insync.replicas': '1' });
+    await client.produce(topic, ['a', 'b']);
+    const logOf = (id: number): PartitionLog =>
+      three.broker(id).replicas.topicByName(topic)!.replicas[0]!.stored.log;
+    const damaged = logOf(follower);
+    damaged.quarantine(new CorruptLogError(damaged.active.logPath, 0, 'the checksum is wrong'));
+    world.network.delay(machines[controller - 1]!.address, machines[follower - 1]!.address, 300);
+    const isInSync = (): boolean => three.partition(topic, leader).isr.includes(follower as BrokerId);
+    await three.until(() => !isInSync());
+    await three.until(isInSync);
+    assert.notEqual(logOf(follower), damaged);
+    assert.equal(logOf(follower).logEndOffset, 2);
+  });
+});

@@ -1,0 +1,79 @@
+/** Records that were deleted with DeleteRecords do not return when another broker becomes the leader. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import {
+  deleteRecordsApi,
+  deleteRecordsRequest,
+  type DeleteRecordsResponsePartition,
+} from '../../../common/protocol/generated/delete-records.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { ClusterOfThree } from '../world/cluster-of-three.ts';
+import { askBroker } from '../world/sim-request.ts';
+
+const version = 2;
+const topic = 'orders';
+
+async function deleteBefore(
+  three: ClusterOfThree,
+  offset: number,
+  timeoutMs = 30_000,
+): Promise<DeleteRecordsResponsePartition> {
+  const { ports } = three.world.machine('10.0.0.8');
+  const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }];
+  const request = deleteRecordsRequest({ topics, timeoutMs });
+  const asked = { api: deleteRecordsApi, version, request };
+  const answer = await askBroker(ports, `10.0.0.${three.partition(topic).leader}`, asked);
+  return answer.topics[0]!.partitions[0]!;
+}
+
+const startAt = (three: ClusterOfThree, id: number): number =>
+  three.broker(id).replicas.topicByName(topic)!.replicas[0]!.stored.log.logStartOffset;
+
+test('DeleteRecords responds when the log start offset is durable on all in-sync replicas', async () => {
+  const three = new ClusterOfThree(1);
+  const { world, client } = three;
+  await world.run(async () => {
+    await three.startAll();
+    await three.create(topic, 1);
+    await client.produce(topic, ['a', 'b', 'c', 'd']);
+    for (const offset of [1, 3]) {
+      const began = world.machine('10.0.0.9').clock.monotonic();
+      const { errorCode, lowWatermark } = await deleteBefore(three, offset);
+      assert.deepEqual([errorName(errorCode), lowWatermark], ['NONE', offset]);
+      assert.deepEqual(
+        [1, 2, 3].map((id) => startAt(three, id)),
+        [offset, offset, offset],
+      );
+      // It does not wait for the long poll of the followers, which takes 500 ms.
+      assert.ok(world.machine('10.0.0.9').clock.monotonic() - began < 100);
+    }
+  });
+});
+
+test('DeleteRecords responds with REQUEST_TIMED_OUT after its timeout, and a retry waits for the same deletion', async () => {
+  const three = new ClusterOfThree(2);
+  await three.world.run(async () => {
+    await three.startAll();
+    await three.create(topic, 1);
+    await three.client.produce(topic, ['a', 'b']);
+    assert.equal(errorName((await deleteBefore(three, 1, 0)).errorCode), 'REQUEST_TIMED_OUT');
+    assert.equal(errorName((await deleteBefore(three, 1)).errorCode), 'NONE');
+    assert.deepEqual(
+      [1, 2, 3].map((id) => startAt(three, id)),
+      [1, 1, 1],
+    );
+  });
+});
+
+test('DeleteRecords does not wait for a replica that was removed from the ISR', async () => {
+  const three = new ClusterOfThree(3);
+  await three.world.run(async () => {
+    await three.startAll();
+    await three.create(topic, 1);
+    await three.client.produce(topic, ['a', 'b']);
+    const { leader } = three.partition(topic);
+    three.kill((leader % 3) + 1);
+    assert.equal(errorName((await deleteBefore(three, 1)).errorCode), 'NONE');
+  });
+});

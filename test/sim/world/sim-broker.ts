@@ -1,0 +1,48 @@
+/** Runs whole brokers on simulated machines. */
+import { Broker, type BrokerOptions } from '../../../broker/broker.ts';
+import { loadConfig } from '../../../broker/config.ts';
+import type { BrokerPorts } from '../../../broker/ports.ts';
+import { noTraffic } from '../../../broker/server/traffic.ts';
+
+/** Port on which simulated brokers listen. */
+export const brokerPort = 9092;
+
+/** A simulated machine, or its address with other ports. */
+interface BrokerMachine {
+  readonly address: string;
+  readonly ports: BrokerPorts;
+}
+
+interface SimBrokerOptions extends Pick<BrokerOptions, 'onWait'> {
+  /** Each as `name=value`. */
+  readonly settings?: readonly string[];
+  /** Called on a fatal error of the broker. Without it, the test fails. */
+  readonly onFatal?: (error: Error) => void;
+}
+
+function throwIt(error: Error): void {
+  queueMicrotask(() => {
+    throw error;
+  });
+}
+
+/** Starts a broker as the process of the machine. Resolves when the broker is ready. */
+export function startBroker(
+  machine: BrokerMachine,
+  { settings = [], onFatal = throwIt, ...rest }: SimBrokerOptions = {},
+): Promise<Broker> {
+  const flags = [
+    'log.dirs=/data',
+    `listeners=PLAINTEXT://${machine.address}:${brokerPort}`,
+    'admin.listener=',
+    ...settings,
+  ];
+  return Broker.start({
+    ports: machine.ports,
+    loaded: loadConfig({ flags, environment: {}, file: undefined }),
+    clusterId: undefined,
+    traffic: noTraffic,
+    onFatal,
+    ...rest,
+  });
+}

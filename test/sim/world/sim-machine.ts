@@ -1,0 +1,159 @@
+/**
+ * One simulated machine: an address, a disk, clocks, and the process that runs on it. The process has the ports of a broker and of
+ * a client. After a kill or a power cut, its timers, disk and connections never call it again.
+ *
+ *   pause -> resume     SIGSTOP: events are delivered when the process resumes
+ *   kill                SIGKILL: the kernel resets connections and keeps the page cache
+ *   cutPower -> powerOn the disk keeps synced data and any part of the rest; peers get no reset until they send
+ *
+ * `kill` and `powerOn` create the ports of a new process. Call these methods between two events, not from the process itself.
+ */
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import { silentLogger } from '../../../common/port/logger.ts';
+import type { BrokerPorts } from '../../../broker/ports.ts';
+import { nodeCryptography } from '../../../common/os/cryptography.ts';
+import { noCompression } from './no-compression.ts';
+import { SimClock } from './sim-clock.ts';
+import { SimDisk } from './sim-disk.ts';
+import type { LossModel } from './sim-inode.ts';
+import type { SimNetwork } from './sim-network.ts';
+import { SimProcess } from './sim-process.ts';
+import { SimRandom } from './sim-random.ts';
+import type { SimHost } from './sim-stream.ts';
+import type { SimTimers } from './sim-timers.ts';
+
+export interface MachineSurroundings {
+  readonly timers: SimTimers;
+  readonly network: SimNetwork;
+  readonly prng: Prng;
+}
+
+const diskLatencyMs = {
+  read: 0.1,
+  sync: 1,
+  'sync-directory': 1,
+  'write-back': 0,
+  'write-durable': 0.3,
+} as const;
+/** Sometimes the device is slower, by up to this factor. */
+const slownessMax = 50;
+
+interface Life {
+  readonly process: SimProcess;
+  readonly disk: SimDisk;
+  readonly ports: BrokerPorts & { readonly network: SimHost };
+}
+
+export class SimMachine {
+  readonly address: string;
+  readonly clock: SimClock;
+  /** All latencies of the disk are multiplied by this factor. */
+  diskSlowness = 1;
+  readonly #world: MachineSurroundings;
+  readonly #prng: Prng;
+  #life: Life;
+  #onWrite: (() => void) | undefined;
+
+  constructor(address: string, world: MachineSurroundings) {
+    this.address = address;
+    this.clock = new SimClock(world.timers);
+    this.#world = world;
+    this.#prng = world.prng.fork();
+    this.#life = this.#begin((process) => this.#emptyDisk(process));
+  }
+
+  /** Ports of the current process. */
+  get ports(): Life['ports'] {
+    return this.#life.ports;
+  }
+
+  get disk(): SimDisk {
+    return this.#life.disk;
+  }
+
+  get pendingTimers(): number {
+    return this.#life.process.pendingTimers;
+  }
+
+  pause(): void {
+    this.#life.process.stop();
+  }
+
+  resume(): void {
+    this.#life.process.goOn();
+  }
+
+  kill(): void {
+    const { disk, ports } = this.#end();
+    this.#world.network.onKill(ports.network);
+    this.#life = this.#begin((process) => disk.afterKill(this.#prng, { timers: process }));
+  }
+
+  cutPower(): void {
+    this.#world.network.onPowerCut(this.#end().ports.network);
+  }
+
+  /** `kept`: the unsynced data that has survived; by default, the seed decides. `disk`: the machine's own, or a snapshot of it. */
+  powerOn(kept?: LossModel, disk: SimDisk = this.disk): void {
+    this.#life = this.#begin((process) => disk.survivor(this.#prng, { timers: process }, kept));
+    this.#world.network.onPowerBack(this.address);
+  }
+
+  /** Gives a machine whose process was killed an empty disk. */
+  replaceDisk(): void {
+    this.#end();
+    this.#life = this.#begin((process) => this.#emptyDisk(process));
+  }
+
+  /** Calls back once during the next durable write, between two events. The write is made slow for this. */
+  duringWrite(callback: () => void): void {
+    this.#onWrite = callback;
+  }
+
+  #emptyDisk(process: SimProcess): SimDisk {
+    const prng = this.#prng.fork();
+    const isSlow = (): boolean => this.diskSlowness > 1;
+    return new SimDisk({
+      prng,
+      timers: process,
+      isSlow,
+      wallMs: () => this.clock.wall(),
+      latencyMs: (kind) => this.#latencyMs(kind, prng),
+    });
+  }
+
+  #latencyMs(kind: keyof typeof diskLatencyMs, prng: Prng): number {
+    const onWrite = kind === 'write-durable' ? this.#onWrite : undefined;
+    const isSlow = onWrite !== undefined || prng.chance(0.1);
+    const slowness = isSlow ? prng.between(2, slownessMax) : 1;
+    const latencyMs = diskLatencyMs[kind] * slowness * this.diskSlowness;
+    if (onWrite === undefined) return latencyMs;
+    this.#onWrite = undefined;
+    this.#world.timers.after(latencyMs * prng.unit(), onWrite);
+    return latencyMs;
+  }
+
+  #begin(diskFor: (process: SimProcess) => SimDisk): Life {
+    const process = new SimProcess(this.address, this.#world.timers);
+    const disk = diskFor(process);
+    const ports = {
+      clock: this.clock,
+      timers: process,
+      random: new SimRandom(this.#prng.fork()),
+      disk,
+      network: this.#world.network.host(this.address, process),
+      crc32c,
+      compression: noCompression,
+      cryptography: nodeCryptography,
+      logger: silentLogger,
+    };
+    return { process, disk, ports };
+  }
+
+  #end(): Life {
+    this.#life.process.dead = true;
+    this.#life.disk.cut();
+    return this.#life;
+  }
+}

@@ -1,0 +1,202 @@
+// A network in memory, driven by simulated time and a seed. It is hostile on purpose:
+// - data arrives late and in pieces of any size
+// - the shared buffer of idle streams is overwritten after each use
+// - a peer may be slow, reset the connection, or vanish without a FIN (half-open)
+// - each direction holds at most one window of bytes, like two kernels; further writes stay queued
+//
+// A link is one direction between two addresses. While it is cut, nothing passes and neither end gets an error. As with TCP, lost
+// data is sent again when the link is restored, and a connect retries until its timeout.
+
+import type { Prng } from '../../../common/base/prng.ts';
+import {
+  addressOf,
+  ConnectError,
+  type ConnectTarget,
+  isConnectable,
+  ListenError,
+  type Listener,
+  type Network,
+  type Stream,
+  type StreamHandler,
+} from '../../../common/port/network.ts';
+import type { Timers } from '../../../common/port/timers.ts';
+import { type SimHost, SimStream, type SimWire } from './sim-stream.ts';
+import type { SimTimers } from './sim-timers.ts';
+
+export interface SimNetworkOptions {
+  readonly timers: SimTimers;
+  readonly prng: Prng;
+  readonly delayMsMin?: number;
+  readonly delayMsMax?: number;
+  /** Maximum bytes per direction that the kernels hold between the two ends. */
+  readonly windowBytes?: number;
+  /** Maximum bytes per read. */
+  readonly readBytesMax?: number;
+}
+
+type Accept = (stream: Stream) => StreamHandler | undefined;
+
+interface ListeningSocket {
+  readonly host: SimHost;
+  readonly accept: Accept;
+}
+
+const connectRetryMs = 100;
+const linkName = (from: string, to: string): string => `${from} > ${to}`;
+
+export class SimNetwork {
+  readonly #wire: SimWire;
+  readonly #listening = new Map<string, ListeningSocket>();
+  readonly #streams = new Map<SimStream, SimHost>();
+  readonly #cut = new Set<string>();
+  readonly #delaysMs = new Map<string, number>();
+  readonly #withoutPower = new Set<string>();
+  #nextPort = 40_000;
+
+  constructor(options: SimNetworkOptions) {
+    const { timers, prng, delayMsMin = 0.05, delayMsMax = 2 } = options;
+    const readBytesMax = options.readBytesMax ?? 65_536;
+    this.#wire = {
+      timers,
+      prng,
+      windowBytes: options.windowBytes ?? 131_072,
+      readBytesMax,
+      shared: new Uint8Array(readBytesMax),
+      delayMs: (from, to) =>
+        delayMsMin +
+        (delayMsMax - delayMsMin) * (prng.uint32() / 2 ** 32) +
+        (this.#delaysMs.size === 0 ? 0 : (this.#delaysMs.get(linkName(from, to)) ?? 0)),
+      isOpen: (from, to) =>
+        !this.#withoutPower.has(to) && (this.#cut.size === 0 || !this.#cut.has(linkName(from, to))),
+    };
+  }
+
+  /** Returns the network as a process at this address sees it. */
+  host(address: string, timers: Timers = this.#wire.timers): Network & SimHost {
+    const host: SimHost = { address, timers };
+    return {
+      ...host,
+      listen: (name, port, accept) => this.#listen(name, port, { host, accept }),
+      connect: (target, open) => this.#connect(host, target, open),
+    };
+  }
+
+  async #listen(name: string, wantedPort: number, listening: ListeningSocket): Promise<Listener> {
+    const { address } = listening.host;
+    if (name !== address && name !== '0.0.0.0')
+      throw new ListenError('address-not-available', `${name} is not an address of ${address}`);
+    const port = wantedPort === 0 ? this.#nextPort++ : wantedPort;
+    const key = addressOf({ host: address, port });
+    if (this.#listening.has(key)) throw new ListenError('address-in-use', `${key} is taken`);
+    this.#listening.set(key, listening);
+    const close = async (): Promise<void> => {
+      if (this.#listening.get(key) === listening) this.#listening.delete(key);
+    };
+    return { host: name, port, close };
+  }
+
+  #connect<Handler extends StreamHandler>(
+    host: SimHost,
+    target: ConnectTarget,
+    open: (stream: SimStream) => Handler,
+  ): Promise<Handler> {
+    const { promise, resolve, reject } = Promise.withResolvers<Handler>();
+    const to = addressOf(target);
+    const wire = this.#wire;
+    let isLate = false;
+    const deadline = host.timers.after(target.timeoutMs, () => {
+      isLate = true;
+      reject(new ConnectError('timed-out', `cannot connect to ${to}: no answer in time`));
+    });
+    const settle = (result: () => void): void => {
+      host.timers.after(0, () => {
+        deadline.cancel();
+        if (!isLate) result();
+      });
+    };
+    const attempt = (): void => {
+      if (isLate) return;
+      if (!wire.isOpen(host.address, target.host) || !wire.isOpen(target.host, host.address))
+        return void wire.timers.after(connectRetryMs, attempt);
+      const listening = this.#listening.get(to);
+      if (listening === undefined)
+        return settle(() => reject(new ConnectError('refused', `cannot connect to ${to}: refused`)));
+      const { near, far } = this.#pair(host, listening.host, target.port);
+      settle(() => {
+        const handler = open(near);
+        near.start(handler);
+        resolve(handler);
+      });
+      listening.host.timers.after(0, () => {
+        const accepted = listening.accept(far);
+        if (accepted === undefined) far.destroy();
+        else far.start(accepted);
+      });
+    };
+    if (isConnectable(target)) wire.timers.after(wire.delayMs(host.address, target.host), attempt);
+    else settle(() => reject(new ConnectError('other', `${to} is not an address to connect to`)));
+    return promise;
+  }
+
+  #pair(from: SimHost, to: SimHost, port: number): { readonly near: SimStream; readonly far: SimStream } {
+    const localPort = this.#nextPort++;
+    const near = new SimStream(this.#wire, from, { address: to.address, port, localPort });
+    const far = new SimStream(this.#wire, to, { address: from.address, port: localPort, localPort: port });
+    near.join(far);
+    far.join(near);
+    this.#streams.set(near, from).set(far, to);
+    return { near, far };
+  }
+
+  /** Stops all traffic from one address to another. The other direction is unaffected. */
+  cut(from: string, to: string): void {
+    this.#cut.add(linkName(from, to));
+  }
+
+  /** Adds a delay to everything that is sent from one address to the other. */
+  delay(from: string, to: string, delayMs: number): void {
+    this.#delaysMs.set(linkName(from, to), delayMs);
+  }
+
+  /** Undoes `cut` and `delay` for this link. */
+  restore(from: string, to: string): void {
+    this.#cut.delete(linkName(from, to));
+    this.#delaysMs.delete(linkName(from, to));
+    this.#sendAgain();
+  }
+
+  /** Undoes all `cut` and `delay` calls. */
+  heal(): void {
+    this.#cut.clear();
+    this.#delaysMs.clear();
+    this.#sendAgain();
+  }
+
+  /** After a kill of the process: closes its listeners and resets its connections, like the kernel. */
+  onKill({ timers }: SimHost): void {
+    for (const stream of this.#forget(timers)) stream.destroy();
+  }
+
+  /** After a power cut: drops the connections of the machine. Peers get no reset. */
+  onPowerCut({ address, timers }: SimHost): void {
+    this.#withoutPower.add(address);
+    for (const stream of this.#forget(timers)) stream.vanish();
+  }
+
+  onPowerBack(address: string): void {
+    this.#withoutPower.delete(address);
+    this.#sendAgain();
+  }
+
+  /** Closes the listeners of a process and returns its streams. */
+  #forget(timers: Timers): SimStream[] {
+    for (const [key, { host }] of this.#listening) if (host.timers === timers) this.#listening.delete(key);
+    const streams = [...this.#streams].filter(([, host]) => host.timers === timers).map(([stream]) => stream);
+    for (const stream of streams) this.#streams.delete(stream);
+    return streams;
+  }
+
+  #sendAgain(): void {
+    for (const stream of this.#streams.keys()) stream.sendAgain();
+  }
+}

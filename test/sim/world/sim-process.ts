@@ -1,0 +1,71 @@
+/**
+ * A simulated process. While it is stopped (by SIGSTOP, or on a machine that swaps), its timers and network events are delayed.
+ * Once it is dead, they are never delivered.
+ */
+import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
+
+export class SimProcess implements Timers {
+  readonly name: string;
+  readonly #timers: Timers;
+  #delayed: (() => void)[] | undefined;
+  dead = false;
+  /** Timers that have neither fired nor been cancelled. In Node, each one keeps the process alive. */
+  pendingTimers = 0;
+
+  constructor(name: string, timers: Timers) {
+    this.name = name;
+    this.#timers = timers;
+  }
+
+  after(delayMs: number, callback: () => void): TimerHandle {
+    let isPending = true;
+    this.pendingTimers++;
+    const end = (): void => {
+      if (isPending) this.pendingTimers--;
+      isPending = false;
+    };
+    const timer = this.#timers.after(delayMs, () =>
+      this.deliver(() => {
+        if (!isPending) return;
+        end();
+        callback();
+      }),
+    );
+    return {
+      cancel: () => {
+        end();
+        timer.cancel();
+      },
+    };
+  }
+
+  atEndOfTurn(callback: () => void): void {
+    this.after(0, callback);
+  }
+
+  afterMicrotasks(callback: () => void): void {
+    this.after(0, callback);
+  }
+
+  /** Runs the callback now, after the process resumes, or never if it is dead. */
+  deliver(callback: () => void): void {
+    if (this.dead) return;
+    if (this.#delayed === undefined) callback();
+    else this.#delayed.push(callback);
+  }
+
+  stop(): void {
+    this.#delayed ??= [];
+  }
+
+  /** Delivers the delayed callbacks in order, each in its own turn of the event loop. */
+  goOn(): void {
+    const next = this.#delayed?.shift();
+    if (next === undefined) {
+      this.#delayed = undefined;
+      return;
+    }
+    if (!this.dead) next();
+    this.#timers.after(0, () => this.goOn());
+  }
+}

@@ -1,0 +1,291 @@
+// One end of a simulated connection, with the direction in which it sends.
+//
+//   write -> queue -> (window) -> in transit -> arrived at the peer -> passed to its handler
+//
+// The kernels do all steps between the two handlers, so data arrives even while the process is paused.
+//
+// Invariants:
+// - data stays in order
+// - `done` of each write is called once, when its last byte is in the window or the stream is closed
+// - `onClose` of a handler is called once, after the last byte that arrives
+
+import { crc32c } from '../../../common/base/hash/crc32c.ts';
+import type { Prng } from '../../../common/base/prng.ts';
+import type { Stream, StreamHandler } from '../../../common/port/network.ts';
+import type { Timers } from '../../../common/port/timers.ts';
+import type { SimTimers } from './sim-timers.ts';
+
+/** State that all streams of one network share. */
+export interface SimWire {
+  readonly timers: SimTimers;
+  readonly prng: Prng;
+  readonly windowBytes: number;
+  readonly readBytesMax: number;
+  readonly shared: Uint8Array;
+  delayMs(from: string, to: string): number;
+  isOpen(from: string, to: string): boolean;
+}
+
+/** A process on the network. Its timers deliver all events of its streams, so a dead process gets none. */
+export interface SimHost {
+  readonly address: string;
+  readonly timers: Timers;
+}
+
+interface QueuedWrite {
+  readonly bytes: Uint8Array;
+  taken: number;
+  readonly done: () => void;
+}
+
+interface Packet {
+  readonly atMs: number;
+  readonly arrive: () => void;
+}
+
+export interface SimAddress {
+  readonly address: string;
+  readonly port: number;
+  readonly localPort: number;
+}
+
+export class SimStream implements Stream {
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localPort: number;
+  readonly #wire: SimWire;
+  readonly #host: SimHost;
+  #peer: SimStream | undefined;
+  #handler: StreamHandler | undefined;
+  #queue: QueuedWrite[] = [];
+  #queuedBytes = 0;
+  /** Bytes that were taken from the queue, but are not acknowledged by the peer yet. */
+  #windowUsed = 0;
+  /** Packets in transit, in the order of sending. While the link is cut, the first one waits, and all others behind it. */
+  readonly #inTransit: Packet[] = [];
+  #lastArrivalMs = 0;
+  #isBlocked = false;
+  /** Bytes that were read here while the link back to the sender was cut. */
+  #unacknowledged = 0;
+  #arrived: Uint8Array[] = [];
+  #paused = false;
+  #reading = false;
+  /** No more writes are accepted. */
+  #ending = false;
+  /** Closes once everything is sent. A client that only ends its own side continues to read. */
+  #closesAtEnd = false;
+  #finSent = false;
+  #finArrived = false;
+  #destroyed = false;
+  #isCloseReported = false;
+
+  constructor(wire: SimWire, host: SimHost, address: SimAddress) {
+    this.#wire = wire;
+    this.#host = host;
+    this.remoteAddress = address.address;
+    this.remotePort = address.port;
+    this.localPort = address.localPort;
+  }
+
+  join(peer: SimStream): void {
+    this.#peer = peer;
+  }
+
+  start(handler: StreamHandler): void {
+    this.#handler = handler;
+    this.#scheduleRead();
+  }
+
+  /** Power cut at this end: only some of the packets in transit still arrive. A peer that sends data later gets a reset. */
+  vanish(): void {
+    this.#destroyed = true;
+    this.#inTransit.length = this.#wire.prng.below(this.#inTransit.length + 1);
+    this.#arrived = [];
+  }
+
+  /** Called when the link may be open again. */
+  sendAgain(): void {
+    if (this.#isBlocked) this.#deliverNext();
+    this.#acknowledge(0);
+  }
+
+  write(buffers: readonly Uint8Array[], done: () => void): void {
+    const bytes = Buffer.concat(buffers);
+    if (bytes.length === 0 || this.#destroyed || this.#ending) {
+      this.#host.timers.after(0, done);
+      return;
+    }
+    this.#queue.push({ bytes, taken: 0, done });
+    this.#queuedBytes += bytes.length;
+    this.#pump();
+  }
+
+  queuedBytes(): number {
+    return this.#queuedBytes;
+  }
+
+  pause(): void {
+    this.#paused = true;
+  }
+
+  resume(): void {
+    this.#paused = false;
+    this.#scheduleRead();
+  }
+
+  end(): void {
+    this.#closesAtEnd = true;
+    this.endWriting();
+  }
+
+  /** For clients: ends the sending side only, and continues to read. */
+  endWriting(): void {
+    this.#ending = true;
+    this.#pump();
+  }
+
+  destroy(): void {
+    if (this.#destroyed) return;
+    this.#close(undefined);
+    this.#send(() => this.#peer?.onReset());
+  }
+
+  /** Moves queued bytes into the window and sends them. */
+  #pump(): void {
+    const { windowBytes, prng } = this.#wire;
+    // Like a kernel, does not fill small gaps in the window, since all pieces would become tiny.
+    const roomBytes = windowBytes - this.#windowUsed;
+    if (roomBytes < Math.min(windowBytes / 4, this.#queuedBytes)) return;
+    while (!this.#destroyed && this.#windowUsed < windowBytes) {
+      const [write] = this.#queue;
+      if (write === undefined) break;
+      const most = Math.min(windowBytes - this.#windowUsed, write.bytes.length - write.taken);
+      const count = prng.below(4) === 0 ? prng.between(1, most) : most;
+      const piece = write.bytes.slice(write.taken, write.taken + count);
+      write.taken += count;
+      this.#windowUsed += count;
+      this.#queuedBytes -= count;
+      this.#send(() => this.#peer?.onArrived(piece));
+      if (write.taken < write.bytes.length) continue;
+      this.#queue.shift();
+      this.#host.timers.after(0, () => this.#finish(write));
+    }
+    if (this.#ending && this.#queue.length === 0 && !this.#finSent && !this.#destroyed) {
+      this.#finSent = true;
+      this.#send(() => this.#peer?.onFin());
+    }
+    if (this.#finSent && this.#closesAtEnd) this.#host.timers.after(0, () => this.#close(undefined));
+  }
+
+  #finish(write: QueuedWrite): void {
+    write.done();
+    if (!this.#isCloseReported) this.#handler?.onDrain();
+  }
+
+  /** Sends a packet with a delay. Packets stay in order. */
+  #send(arrive: () => void): void {
+    const { timers } = this.#wire;
+    const delayMs = this.#wire.delayMs(this.#host.address, this.remoteAddress);
+    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, timers.nowMs + delayMs);
+    this.#inTransit.push({ atMs: this.#lastArrivalMs, arrive });
+    if (this.#inTransit.length === 1) this.#deliverNext();
+  }
+
+  /** Delivers the first packet at its time, if the link is open. */
+  #deliverNext(): void {
+    this.#isBlocked = false;
+    const { timers } = this.#wire;
+    const [packet] = this.#inTransit;
+    if (packet === undefined) return;
+    timers.after(packet.atMs - timers.nowMs, () => {
+      if (this.#inTransit[0] !== packet) return;
+      this.#isBlocked = !this.#wire.isOpen(this.#host.address, this.remoteAddress);
+      if (this.#isBlocked) return;
+      this.#inTransit.shift();
+      packet.arrive();
+      this.#deliverNext();
+    });
+  }
+
+  /** Tells the sender that `count` more bytes were read here, so that its window opens. */
+  #acknowledge(count: number): void {
+    this.#unacknowledged += count;
+    if (this.#unacknowledged === 0 || !this.#wire.isOpen(this.#host.address, this.remoteAddress)) return;
+    const read = this.#unacknowledged;
+    this.#unacknowledged = 0;
+    this.#peer?.onRead(read);
+  }
+
+  onArrived(bytes: Uint8Array): void {
+    if (this.#destroyed) return this.#send(() => this.#peer?.onReset());
+    this.#wire.timers.note(crc32c(bytes, 0, bytes.length));
+    this.#arrived.push(bytes);
+    this.#scheduleRead();
+  }
+
+  onFin(): void {
+    this.#finArrived = true;
+    this.#scheduleRead();
+  }
+
+  onReset(): void {
+    if (!this.#destroyed) this.#close(this.#finArrived ? undefined : new Error('connection reset'));
+  }
+
+  #scheduleRead(): void {
+    if (this.#reading || this.#handler === undefined) return;
+    if (this.#arrived.length === 0 && !this.#finArrived) return;
+    this.#reading = true;
+    this.#host.timers.after(0, () => {
+      this.#reading = false;
+      this.#read();
+    });
+  }
+
+  /** Does one read: a random number of bytes, into the buffer that the handler provides. */
+  #read(): void {
+    const handler = this.#handler;
+    if (handler === undefined || this.#paused || this.#destroyed || this.#isCloseReported) return;
+    const [first] = this.#arrived;
+    if (first === undefined) {
+      if (this.#finArrived) this.#reportClose(undefined);
+      return;
+    }
+    const { prng, shared, readBytesMax } = this.#wire;
+    const target = handler.nextBuffer() ?? shared;
+    const most = Math.min(first.length, target.length, readBytesMax);
+    const count = prng.below(3) === 0 ? prng.between(1, most) : most;
+    target.set(first.subarray(0, count));
+    if (count === first.length) this.#arrived.shift();
+    else this.#arrived[0] = first.subarray(count);
+    handler.onBytes(target.subarray(0, count));
+    if (target === shared) shared.fill(0xee, 0, count);
+    this.#acknowledge(count);
+    this.#scheduleRead();
+  }
+
+  /** The peer has read `count` bytes, so the window opens. */
+  onRead(count: number): void {
+    this.#windowUsed -= count;
+    this.#pump();
+  }
+
+  #reportClose(error: Error | undefined): void {
+    if (this.#isCloseReported) return;
+    this.#isCloseReported = true;
+    this.#handler?.onClose(error);
+  }
+
+  #close(error: Error | undefined): void {
+    if (this.#destroyed) return;
+    this.#destroyed = true;
+    const queue = this.#queue;
+    this.#queue = [];
+    this.#queuedBytes = 0;
+    this.#arrived = [];
+    this.#host.timers.after(0, () => {
+      for (const write of queue) write.done();
+      this.#reportClose(error);
+    });
+  }
+}

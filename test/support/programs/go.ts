@@ -1,0 +1,47 @@
+/** Programs and tests in Go, built once and cached. The go.mod and go.sum of each module pin the clients. */
+import { readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { cached, stampOf } from '../cache.ts';
+import { mustRun } from '../process.ts';
+
+const here = dirname(fileURLToPath(import.meta.url));
+const moduleFolder = join(here, '../../clients/conformance/drivers/go');
+
+/** The path of one driver's binary, from conformance/drivers/go. All drivers of the module are built together. */
+export async function goDriver(
+  name: 'franz-go' | 'sarama' | 'franz-endurance' | 'lag-monitors',
+): Promise<string> {
+  return join(await buildGo('go-drivers', moduleFolder), name);
+}
+
+/** Builds all programs of a Go module. Returns the folder with the binaries, which is cached under `name`. */
+export function buildGo(name: string, module: string): Promise<string> {
+  return goOutput(name, module, (target) => ['build', '-o', `${target}/`, './...']);
+}
+
+/** Builds the tests of a package that the Go module requires, as a program. Returns its path. */
+export async function buildGoTests(name: string, module: string, testedPackage: string): Promise<string> {
+  const program = 'package.test';
+  const folder = await goOutput(name, module, (target) => [
+    'test',
+    '-c',
+    '-o',
+    join(target, program),
+    testedPackage,
+  ]);
+  return join(folder, program);
+}
+
+async function goOutput(
+  name: string,
+  module: string,
+  args: (target: string) => readonly string[],
+): Promise<string> {
+  const entries = await readdir(module, { recursive: true });
+  const sources = entries.filter((file) => /\.go$|go\.(mod|sum)$/.test(file)).toSorted();
+  const stamp = await stampOf(sources.map((file) => join(module, file)));
+  return cached(name, stamp, async (target) => {
+    await mustRun('go', args(target), { cwd: module, timeoutMs: 600_000 });
+  });
+}
