@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { acceptsAnyError, withoutFixedSeed } from './tidy/assertions.ts';
+import { crowdedFolders, misplacedTests } from './tidy/folders.ts';
 import { importCycles, layers, layerViolations } from './tidy/layers.ts';
 import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from './tidy/repository.ts';
 import * as shape from './tidy/shape.ts';
@@ -140,16 +141,41 @@ test('no file has a mark of unfinished work', () => {
   assertClean(unfinishedWork);
 });
 
-test('files have at most 500 lines, a header comment, and a name in kebab-case', () => {
+test('files have at most 500 lines or a named exception, a header comment, and a name in kebab-case', () => {
   assertFinds(shape.tooLong, 'a.ts', 'x\n'.repeat(501), 'x\n'.repeat(500));
   assertFinds(shape.tooLong, 'a.test.ts', 'x\n'.repeat(501), 'x\n'.repeat(500));
   assertFinds(shape.withoutHeader, 'a.ts', "import 'x';", '#!/usr/bin/env node\n// What it is.\nimport x;');
   assert.notDeepEqual(shape.badName({ path: 'broker/logStore.ts', text: '' }), []);
   assert.notDeepEqual(shape.badName({ path: 'broker/Log/store.ts', text: '' }), []);
   assert.deepEqual(shape.badName({ path: 'broker/log-store.test.ts', text: '' }), []);
+  for (const path of Object.keys(shape.longFiles)) {
+    assert.ok(
+      typescript.some((file) => file.path === path),
+      `${path} does not exist`,
+    );
+    assert.deepEqual(shape.tooLong({ path, text: 'x\n'.repeat(501) }), []);
+  }
   assertClean(shape.tooLong);
   assertClean(shape.withoutHeader);
   assertClean(shape.badName);
+});
+
+test('a folder has at most 25 source files', () => {
+  const many = (count: number): string[] => Array.from({ length: count }, (_, at) => `broker/x/${at}.ts`);
+  assert.equal(crowdedFolders(many(26)).length, 1);
+  assert.deepEqual(crowdedFolders([...many(25), 'broker/x/0.test.ts', 'broker/x/y/0.ts']), []);
+  assert.deepEqual(crowdedFolders(typescript.map(({ path }) => path)), []);
+});
+
+test('the top folder of a test tells what it needs', () => {
+  const helper = { path: 'test/support/helper.ts', text: "import { java } from './programs/java.ts';" };
+  const check = (path: string): string[] =>
+    misplacedTests([helper, { path, text: "import { help } from '../support/helper.ts';" }]);
+  assert.equal(check('test/sim/a.test.ts').length, 1);
+  assert.equal(check('test/process/a.test.ts').length, 1);
+  assert.equal(check('test/other/a.test.ts').length, 1);
+  assert.deepEqual(check('test/clients/a.test.ts'), []);
+  assert.deepEqual(misplacedTests(typescript), []);
 });
 
 test('there are no barrel files', () => {

@@ -26,7 +26,7 @@ import { mustHold } from '../../support/violation.ts';
 import { clientWith } from '../tls/stage.ts';
 import { eventually } from '../traps/trial.ts';
 import { type Contents, contentsOf } from './contents.ts';
-import { foreignClient } from './foreign-client.ts';
+import { foreignClient } from '../../clients/releases/foreign-client.ts';
 import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
 import { quickSettings, SampleData } from './sample-data.ts';
 

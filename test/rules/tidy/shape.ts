@@ -8,8 +8,14 @@ import { blanked } from './source-text.ts';
 
 export const fileLinesMax = 500;
 
+/** Files that may be longer, each with its one job. A split would spread one state over several files. */
+export const longFiles: Readonly<Record<string, string>> = {
+  'broker/core/raft/raft-node.ts': 'the state machine of Raft',
+  'broker/log/wal/write-ahead-log.ts': 'the life of a write group',
+};
+
 export function tooLong({ path, text }: SourceFile): string[] {
-  if (!isTypeScript(path) || isGenerated(path)) return [];
+  if (!isTypeScript(path) || isGenerated(path) || path in longFiles) return [];
   const lines = text.trimEnd().split('\n').length;
   return lines > fileLinesMax ? [`${path}: ${lines} lines, ${fileLinesMax} are the limit`] : [];
 }
@@ -100,7 +106,8 @@ export function typesOfOneName(files: readonly SourceFile[]): string[] {
   const places = new Map<string, string[]>();
   for (const { path, text } of files) {
     if (isTest(path) || isGenerated(path)) continue;
-    const program = path.split('/', 1)[0] ?? '';
+    // The broker uses all of common/.
+    const program = path.split('/', 1)[0]!.replace('common', 'broker');
     const types = blanked(text, 'comments and texts').matchAll(
       /^export (?:abstract )?(?:class|interface|type) (\w+)/gm,
     );

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { CaudalPeer } from '../../../support/caudal.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import { mustRun } from '../../../support/process.ts';
-import { foreignClient } from '../foreign-client.ts';
+import { foreignClient } from '../../../clients/releases/foreign-client.ts';
 import type { NamedOffer, Offers } from './offer.ts';
 import { outputOffers, schemaOfSample } from './schemas.ts';
 

@@ -10,9 +10,9 @@ import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { thisMachine } from '../../support/caudal.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { mustHold } from '../../support/violation.ts';
-import { Ledger } from './ledger.ts';
-import { buildOf, releases, skipWithoutCommit, today } from './releases.ts';
-import { quickSettings } from './sample-data.ts';
+import { Ledger } from '../../process/releases/ledger.ts';
+import { buildOf, releases, skipWithoutCommit, today } from '../../process/releases/releases.ts';
+import { quickSettings } from '../../process/releases/sample-data.ts';
 
 const release = releases().at(-1)!;
 const skip = (await skipWithoutCommit(release)) || (await skipWithout('python'));

@@ -9,7 +9,7 @@ import { after, test } from 'node:test';
 
 import { patienceMs } from '../../support/patience.ts';
 import { mustRun, removeFolder } from '../../support/process.ts';
-import { userEnv } from '../package/installed.ts';
+import { userEnv } from '../../process/package/installed.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import { skipWithoutConfluent, systemNode, userProject } from './user-project.ts';
 

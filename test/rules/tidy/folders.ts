@@ -1,0 +1,52 @@
+/** Rules for folders: the number of their files, and what the tests in them may need. */
+import { posix } from 'node:path';
+
+import { resolveImport } from './layers.ts';
+import { isGenerated, isOutsideLayers, isTest, type SourceFile } from './repository.ts';
+import { blanked } from './source-text.ts';
+
+export const folderFilesMax = 25;
+
+/** Folders of the product that need subfolders. Tests do not count. */
+export function crowdedFolders(paths: readonly string[]): string[] {
+  const sources = paths.filter((path) => !isOutsideLayers(path) && !isGenerated(path));
+  return [...Map.groupBy(sources, (path) => posix.dirname(path))]
+    .filter(([, files]) => files.length > folderFilesMax)
+    .map(([folder, files]) => `${folder}: ${files.length} source files, ${folderFilesMax} are the limit`);
+}
+
+const brokerProcess = /^test\/support\/(?:caudal|peer)\.ts$/;
+const foreignProgram = /^test\/support\/programs\//;
+const kubernetes = /^test\/support\/kubernetes\/(?:api-server|cluster|tools)\.ts$/;
+
+/** The top folders of test/, each with the support files that its tests must not load. */
+const mustNotLoad: Readonly<Record<string, readonly RegExp[]>> = {
+  sim: [brokerProcess, foreignProgram, kubernetes],
+  process: [foreignProgram, kubernetes],
+  clients: [kubernetes],
+  kubernetes: [],
+  rules: [],
+  support: [],
+};
+
+/** These files use Apache Kafka only with `CAUDAL_PEER=kafka`, or only a part of the files that they import. */
+const optional: ReadonlySet<string> = new Set(['test/support/peer.ts', 'test/support/broker-network.ts']);
+
+function loadedBy({ path, text }: SourceFile): string[] {
+  const imports = blanked(text, 'comments').matchAll(/^import (?!type)[^;]*?'(\.[^']+)';/gm);
+  return Array.from(imports, ([, name]) => resolveImport(path, name!)).filter((to) => to.startsWith('test/'));
+}
+
+/** Tests that need more than the name of their top folder says. */
+export function misplacedTests(files: readonly SourceFile[]): string[] {
+  const tests = files.filter(({ path }) => path.startsWith('test/'));
+  const graph = new Map(tests.map((file) => [file.path, optional.has(file.path) ? [] : loadedBy(file)]));
+  return [...graph.keys()].filter(isTest).flatMap((path) => {
+    const banned = mustNotLoad[path.split('/')[1]!];
+    if (banned === undefined) return [`${path}: it is in none of ${Object.keys(mustNotLoad).join(', ')}`];
+    const reached = new Set([path]);
+    for (const from of reached) for (const to of graph.get(from) ?? []) reached.add(to);
+    const found = [...reached].find((to) => banned.some((pattern) => pattern.test(to)));
+    return found === undefined ? [] : [`${path}: a test in this folder must not load ${found}`];
+  });
+}
