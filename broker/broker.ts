@@ -31,7 +31,7 @@ import type { QuorumMetadata } from './host/metadata/quorum-metadata.ts';
 import type { BrokerMembership } from './host/membership/broker-membership.ts';
 import { openOwnMetadata } from './host/metadata/node-metadata.ts';
 import { ProducerIdAllocator } from './host/controller/producer-id-allocator.ts';
-import { Readers } from './host/readers/readers.ts';
+import { GroupProtection } from './host/protection/group-protection.ts';
 import { LeaderOffsets } from './host/replication/read/leader-offsets.ts';
 import type { Replication } from './host/replication/replication.ts';
 import { RequestDeadlines } from './host/replication/request-deadlines.ts';
@@ -87,7 +87,7 @@ export class Broker {
   readonly sessions: FetchSessionCache;
   readonly quotas: ClientQuotas;
   readonly groups: CoordinatorHost;
-  readonly readers: Readers;
+  readonly protection: GroupProtection;
   readonly folds: Folds;
   readonly markers: TransactionMarkers;
   readonly partitionVerifier: PartitionVerifier;
@@ -154,9 +154,15 @@ export class Broker {
       coldReadsMax: storageLimits.coordinatorLoadsMax,
     });
     this.groups = this.#groupCoordinator(readPath, parts.authorizer);
-    this.readers = this.#newReaders();
+    this.protection = this.#newProtection();
     this.folds = this.#newFolds();
-    this.#backgroundWork = new BackgroundWork({ ports, storage, replicas, readers: this.readers, config });
+    this.#backgroundWork = new BackgroundWork({
+      ports,
+      storage,
+      replicas,
+      protection: this.protection,
+      config,
+    });
     this.markers = new TransactionMarkers({ ...ports, replicas, groups: this.groups });
     this.transactions = this.#transactionCoordinator(readPath);
     this.leaderOffsets = new LeaderOffsets({
@@ -219,7 +225,7 @@ export class Broker {
       markers,
       partitionVerifier,
       transactions,
-      readers: this.readers,
+      protection: this.protection,
       folds: this.folds,
       producerIds: this.#producerIds,
       housekeeping: this.#backgroundWork.housekeeping,
@@ -253,12 +259,14 @@ export class Broker {
     });
   }
 
-  #newReaders(): Readers {
+  #newProtection(): GroupProtection {
     const { ports } = this.#options;
     const { storage, metadata, groups, replicas } = this;
     const readPath = new ReadPath({ ...ports, pool: storage.pool, coldReadsMax: storageLimits.lagReadsMax });
     const options = { ...ports, brokerId: storage.identity.nodeId, metadata, groups, replicas, readPath };
-    return new Readers({ ...options, controller: this.#controller }, (id) => storage.metadata.peers?.(id));
+    return new GroupProtection({ ...options, controller: this.#controller }, (id) =>
+      storage.metadata.peers?.(id),
+    );
   }
 
   #newFolds(): Folds {
@@ -270,7 +278,7 @@ export class Broker {
       controller: this.#controller,
       isActiveController: () => this.quorum?.isHere ?? true,
       replicas,
-      readPath: this.readers.dependencies.readPath,
+      readPath: this.protection.dependencies.readPath,
       peersFor: (purpose) => storage.metadata.peers?.(purpose),
     });
   }
@@ -421,7 +429,7 @@ export class Broker {
   async #serve(): Promise<void> {
     const { loaded, ports } = this.#options;
     this.replicas.load(this.metadata.image());
-    this.readers.barriers.refresh(this.#topicNames(), false);
+    this.protection.barriers.refresh(this.#topicNames(), false);
     this.replicas.onLateLeader = ({ name }) => {
       this.groups.onLateLeader(name);
       this.transactions.onLateLeader(name);
@@ -458,7 +466,7 @@ export class Broker {
     }
     const names = changed.filter((one) => one.type === configResourceType.topic).map((one) => one.name);
     this.replicas.refreshConfigs(all ? this.#topicNames() : names);
-    this.readers.barriers.refresh(names, true);
+    this.protection.barriers.refresh(names, true);
   }
 
   /** Stops the parts in order. Writes the marker of a clean shutdown once everything is durable. Never rejects. */
@@ -475,7 +483,7 @@ export class Broker {
     this.#replication?.close();
     this.partitionVerifier.close();
     this.leaderOffsets.close();
-    this.readers.close();
+    this.protection.close();
     this.folds.close();
     this.changes.close();
     this.groups.stop();

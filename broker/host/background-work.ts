@@ -10,7 +10,7 @@ import { type CleanerSettings, LogCleaner } from '../log/cleaner/log-cleaner.ts'
 import { Housekeeping } from '../log/housekeeping.ts';
 import type { TimerHandle } from '../../common/port/timers.ts';
 import type { BrokerPorts } from '../ports.ts';
-import type { Readers } from './readers/readers.ts';
+import type { GroupProtection } from './protection/group-protection.ts';
 import type { Storage } from './storage.ts';
 
 export interface UpkeepOptions {
@@ -18,7 +18,7 @@ export interface UpkeepOptions {
   readonly storage: Storage;
   readonly replicas: ReplicaManager;
   /** Without it, no records expire, and compaction does not wait for other replicas. */
-  readonly readers?: Pick<Readers, 'decisions' | 'watch' | 'dependencies'>;
+  readonly protection?: Pick<GroupProtection, 'decisions' | 'watch' | 'dependencies'>;
   readonly config: () => BrokerConfig;
 }
 
@@ -45,7 +45,7 @@ export class BackgroundWork {
   #running: Promise<void>[] = [];
 
   constructor(options: UpkeepOptions) {
-    const { ports, storage, replicas, readers, config } = options;
+    const { ports, storage, replicas, protection, config } = options;
     const { timers } = ports;
     this.#options = options;
     this.housekeeping = new Housekeeping(storage.store, storage.checkpointer, {
@@ -55,7 +55,7 @@ export class BackgroundWork {
       producerIdExpirationMs: () => config().producerIdExpirationMs,
     });
     const progress =
-      readers && new CompactionProgress(storage.identity.nodeId, replicas, readers.dependencies.calls);
+      protection && new CompactionProgress(storage.identity.nodeId, replicas, protection.dependencies.calls);
     this.cleaner = new LogCleaner({
       store: storage.store,
       compression: ports.compression,
@@ -69,7 +69,7 @@ export class BackgroundWork {
   }
 
   start(): void {
-    const { config, storage, replicas, readers } = this.#options;
+    const { config, storage, replicas, protection } = this.#options;
     const intervalMs = (): number => (this.#isIdle ? idleCheckMs : checkpointCheckMs);
     const checks: readonly Pass[] = [
       { name: 'checkpoint', intervalMs, run: (waitedMs) => this.#checkpoint(waitedMs) },
@@ -89,7 +89,7 @@ export class BackgroundWork {
     this.#schedule({
       name: 'backlogs of groups',
       intervalMs: () => config().logRetentionCheckIntervalMs,
-      run: async () => readers?.watch.refreshAll(),
+      run: async () => protection?.watch.refreshAll(),
     });
     this.#schedule({
       name: 'release of memory',
@@ -151,7 +151,7 @@ export class BackgroundWork {
   }
 
   async #retain(): Promise<void> {
-    const starts = await this.#options.readers?.decisions.decide(this.housekeeping);
+    const starts = await this.#options.protection?.decisions.decide(this.housekeeping);
     await this.housekeeping.retain(
       (stored) => Math.max(starts?.get(stored) ?? 0, stored.log.logStartOffset) as Offset,
     );

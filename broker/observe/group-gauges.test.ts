@@ -35,7 +35,7 @@ class World {
     };
     const broker = {
       groups: { shards: () => [{ machine }].values() },
-      readers: {
+      protection: {
         watch: { retentionOf: () => ({ lostRecords: 0, losses: [] }) },
         decisions: { warnings: () => [] },
       },

@@ -13,7 +13,7 @@ import {
   memberStates,
 } from '../core/group/group-overview.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
-import type { Readers } from '../host/readers/readers.ts';
+import type { GroupProtection } from '../host/protection/group-protection.ts';
 import type { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
 import type { ReplicaManager } from '../host/replication/replica-manager.ts';
 import { groupPartitionsShownMax, groupsShownMax } from '../limits.ts';
@@ -30,7 +30,7 @@ export interface GroupSources {
   readonly groups: Pick<CoordinatorHost, 'shards'>;
   readonly replicas: Pick<ReplicaManager, 'topicByName'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
-  readonly readers: Pick<Readers, 'watch' | 'decisions'>;
+  readonly protection: Pick<GroupProtection, 'watch' | 'decisions'>;
 }
 
 interface ShownGroup {
@@ -74,7 +74,7 @@ export class GroupGauges {
   }
 
   #observeRetention(registry: MetricRegistry): void {
-    const { readers } = this.#sources;
+    const { protection } = this.#sources;
     const values: [MetricDefinition, (retention: GroupRetention) => number | undefined][] = [
       [
         metrics.expirySeconds,
@@ -86,12 +86,12 @@ export class GroupGauges {
     for (const [definition, value] of values)
       registry.observe(definition, () =>
         this.#perPartition(({ topic }, partition, groupId) =>
-          value(readers.watch.retentionOf(groupId, topic, partition)),
+          value(protection.watch.retentionOf(groupId, topic, partition)),
         ),
       );
     registry.observe(metrics.holdWarnings, () =>
       Array.from(
-        readers.decisions.warnings(),
+        protection.decisions.warnings(),
         ({ group, topic, reason }): MetricSample => [[group, topic, reason], 1],
       ),
     );

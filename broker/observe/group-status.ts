@@ -10,7 +10,7 @@ import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
 import type { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
-import type { RetentionWatch } from '../host/readers/retention-watch.ts';
+import type { RetentionWatch } from '../host/protection/retention-watch.ts';
 import type { LeaderOffsets, PartitionEnds } from '../host/replication/read/leader-offsets.ts';
 import type { HostedTopic, ReplicaManager } from '../host/replication/replica-manager.ts';
 import type {

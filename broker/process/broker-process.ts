@@ -233,7 +233,7 @@ export function groupStatuses(
     groups,
     replicas,
     leaderOffsets,
-    watch: broker.readers.watch,
+    watch: broker.protection.watch,
     rebalances,
     clock,
     logEndReader: new LogEndReader(reader),

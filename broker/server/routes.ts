@@ -12,7 +12,7 @@ import type { Folds } from '../host/fold/folds.ts';
 import type { ControllerGate } from '../host/controller/controller-gate.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { NodeMetadata } from '../host/metadata/node-metadata.ts';
-import type { Readers } from '../host/readers/readers.ts';
+import type { GroupProtection } from '../host/protection/group-protection.ts';
 import { AppendPath } from '../host/replication/append/append-path.ts';
 import type { RequestDeadlines } from '../host/replication/request-deadlines.ts';
 import type { BrokerMembership } from '../host/membership/broker-membership.ts';
@@ -36,15 +36,15 @@ import type { AdminDependencies } from './api/admin-dependencies.ts';
 import { addOffsetsToTxnRoute } from './api/transactions/add-offsets-to-txn.ts';
 import { addPartitionsToTxnRoute } from './api/transactions/add-partitions-to-txn.ts';
 import { alterReplicaLogDirsRoute } from './api/logs/alter-replica-log-dirs.ts';
-import { announceChangesRoute } from './api/readers/announce-changes.ts';
+import { announceChangesRoute } from './api/protection/announce-changes.ts';
 import { withLoggerChanges } from './api/configs/broker-loggers.ts';
 import { afterGroupsKnow } from './api/topics/create-partitions.ts';
-import { describeBacklogsRoute } from './api/readers/describe-backlogs.ts';
+import { describeBacklogsRoute } from './api/protection/describe-backlogs.ts';
 import { describeCompactionRoute } from './api/logs/describe-compaction.ts';
 import { describeFoldsRoute } from './api/folds/describe-folds.ts';
-import { describeGroupRetentionRoute } from './api/readers/describe-group-retention.ts';
-import { describeTopicReadersRoute } from './api/readers/describe-topic-readers.ts';
-import { findUnreadRecordsRoute } from './api/readers/find-unread-records.ts';
+import { describeGroupRetentionRoute } from './api/protection/describe-group-retention.ts';
+import { describeTopicReadersRoute } from './api/protection/describe-topic-readers.ts';
+import { findUnreadRecordsRoute } from './api/protection/find-unread-records.ts';
 import { apiVersionsRoute, featuresOf } from './api/cluster/api-versions.ts';
 import { describeAclsRoute } from './api/security/describe-acls.ts';
 import { describeClientQuotasRoute } from './api/security/describe-client-quotas.ts';
@@ -108,7 +108,7 @@ export interface RouteOptions {
   readonly lookUps: TimestampLookups;
   readonly sessions: FetchSessionCache;
   readonly groups: CoordinatorHost;
-  readonly readers: Readers;
+  readonly protection: GroupProtection;
   readonly folds: Folds;
   readonly markers: TransactionMarkers;
   readonly partitionVerifier: PartitionVerifier;
@@ -212,11 +212,11 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
       .map((command) => withTlsChangeCheck(command, tls))
       .map((command) =>
         command.api === createPartitionsApi
-          ? afterGroupsKnow(command, options.readers, options.ports.timers)
+          ? afterGroupsKnow(command, options.protection, options.ports.timers)
           : command,
       )
       .map((command) =>
-        command.api === foldPartitionsApi ? afterApproval(command, options.readers) : command,
+        command.api === foldPartitionsApi ? afterApproval(command, options.protection) : command,
       )
       .map((command) => afterLogsChanged(command, options.replicas))
       .map((command) => withLoggerChanges(command, dependencies)),
@@ -236,14 +236,14 @@ function adminRoutes(options: RouteOptions, stranded: StrandedProducers): AnyRou
   ];
 }
 
-function groupRoutes({ groups, metadata, readers, catchUp }: RouteOptions): AnyRoute[] {
+function groupRoutes({ groups, metadata, protection, catchUp }: RouteOptions): AnyRoute[] {
   const dependencies: GroupDependencies = { groups, image: () => metadata.image() };
   return [
-    announceChangesRoute(readers),
-    describeBacklogsRoute(readers),
-    describeGroupRetentionRoute(readers),
-    describeTopicReadersRoute(readers),
-    findUnreadRecordsRoute(readers),
+    announceChangesRoute(protection),
+    describeBacklogsRoute(protection),
+    describeGroupRetentionRoute(protection),
+    describeTopicReadersRoute(protection),
+    findUnreadRecordsRoute(protection),
     consumerGroupDescribeRoute(dependencies),
     consumerGroupHeartbeatRoute(dependencies),
     deleteGroupsRoute(dependencies),

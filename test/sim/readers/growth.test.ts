@@ -82,7 +82,7 @@ scenario('an announcement of impossible partitions commits nothing', async (acto
 scenario('offsets of partitions that were announced but not added are not shown', async (actors) => {
   const group = await ReadingGroup.start(actors);
   assert.equal(
-    await actors.cluster.broker(1).readers.prepareGrowth([{ name: orders, count: 4 }], 5_000),
+    await actors.cluster.broker(1).protection.prepareGrowth([{ name: orders, count: 4 }], 5_000),
     undefined,
   );
   assert.equal(storedOffsets(actors, 3), 4);

@@ -15,7 +15,7 @@ const kept = { ...aMinute, 'caudal.retention.keep.for': readers };
 
 const starts = ({ cluster }: Actors): readonly number[] => [1, 2].map((id) => cluster.log(id).logStartOffset);
 const warnings = ({ cluster }: Actors): readonly string[] =>
-  Array.from(cluster.broker(1).readers.decisions.warnings(), ({ group, reason }) => `${group} ${reason}`);
+  Array.from(cluster.broker(1).protection.decisions.warnings(), ({ group, reason }) => `${group} ${reason}`);
 
 scenario('a group at half the speed of the producer is told when it will lose records', async (actors) => {
   const group = await ReadingGroup.start(actors, aMinute);

@@ -2,8 +2,8 @@
 // CreatePartitions never does this: programs send it with an old count and rely on its error.
 // The fold of a topic that Kafka Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
 
-import { approvalProblem } from '../../../host/readers/fold-approval.ts';
-import type { Readers } from '../../../host/readers/readers.ts';
+import { approvalProblem } from '../../../host/protection/fold-approval.ts';
+import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import {
   foldPartitionsApi,
   type FoldPartitionsResponse,
@@ -28,11 +28,11 @@ export const foldPartitionsRoute = ({
   });
 
 /** The controller knows no groups. So the broker that receives a request checks its approvals, and then passes it to `command`. */
-export const afterApproval = (command: AnyRoute, readers: Readers): AnyRoute =>
+export const afterApproval = (command: AnyRoute, protection: GroupProtection): AnyRoute =>
   route(foldPartitionsApi, {
     handle: async (request, context) =>
       (await approvalProblem(
-        readers.dependencies,
+        protection.dependencies,
         request,
         (id) => context.access?.allows('Describe', 'Group', id) ?? true,
       )) ?? ((await command.handle(request, context)) as FoldPartitionsResponse),

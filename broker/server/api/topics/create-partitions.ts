@@ -3,7 +3,7 @@
 //
 // Changes by version: v2 flexible · v3 THROTTLING_QUOTA_EXCEEDED
 
-import type { Readers } from '../../../host/readers/readers.ts';
+import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode as codes } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -37,7 +37,7 @@ const waitMsOf = ({ timeoutMs }: CreatePartitionsRequest): number =>
 /** Passes a request to `command` when the groups of its topics have offsets for the new partitions. */
 export function afterGroupsKnow(
   command: AnyRoute,
-  readers: Pick<Readers, 'prepareGrowth'>,
+  protection: Pick<GroupProtection, 'prepareGrowth'>,
   timers: Timers,
 ): AnyRoute {
   return route(createPartitionsApi, {
@@ -50,7 +50,7 @@ export function afterGroupsKnow(
       if (request.validateOnly || topics.length === 0) return checked;
       // The check and the execution each place all new partitions. Other requests are served between them.
       await afterNextTurn(timers);
-      const reason = await readers.prepareGrowth(topics, waitMsOf(request));
+      const reason = await protection.prepareGrowth(topics, waitMsOf(request));
       const message = `No partitions were added, because consumer groups could miss their records: ${reason}. Try again.`;
       const { results, throttleTimeMs } =
         reason === undefined

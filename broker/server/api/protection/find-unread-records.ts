@@ -1,7 +1,7 @@
 // FindUnreadRecords (key 1011), version 0. Brokers with an order barrier ask the leaders of the partitions that had the keys before.
 
-import type { Readers } from '../../../host/readers/readers.ts';
-import { findUnreadRecords } from '../../../host/readers/unread-records.ts';
+import type { Readers } from '../../../host/protection/group-protection.ts';
+import { findUnreadRecords } from '../../../host/protection/unread-records.ts';
 import {
   findUnreadRecordsApi,
   findUnreadRecordsResponseRange,

@@ -1,7 +1,7 @@
 // AnnounceChanges (key 1001), version 0. Brokers send it to the group coordinators, before partitions are added or records expire.
 
-import { receiveAnnouncement } from '../../../host/readers/announcements.ts';
-import type { Readers } from '../../../host/readers/readers.ts';
+import { receiveAnnouncement } from '../../../host/protection/announcements.ts';
+import type { Readers } from '../../../host/protection/group-protection.ts';
 import { announceChangesApi } from '../../../../common/protocol/generated/announce-changes.ts';
 import { type AnyRoute, route } from '../../route.ts';
 

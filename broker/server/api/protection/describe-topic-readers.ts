@@ -1,8 +1,8 @@
 // DescribeTopicReaders (key 1010), version 0. The groups that read a topic, with their offsets. Tools ask any broker, which asks all
 // coordinators. If one is not available, the error is COORDINATOR_NOT_AVAILABLE.
 
-import { describeTopicReaders } from '../../../host/readers/reader-lookup.ts';
-import type { Readers } from '../../../host/readers/readers.ts';
+import { describeTopicReaders } from '../../../host/protection/reader-lookup.ts';
+import type { Readers } from '../../../host/protection/group-protection.ts';
 import {
   describeTopicReadersApi,
   describeTopicReadersResponse,

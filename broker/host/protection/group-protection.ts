@@ -12,7 +12,7 @@ import { RetentionWatch } from './retention-watch.ts';
 
 const retryMs = 200;
 
-export class Readers {
+export class GroupProtection {
   readonly dependencies: ReaderDependencies;
   readonly watch: RetentionWatch;
   readonly decisions: RetentionDecisions;

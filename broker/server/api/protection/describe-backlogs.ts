@@ -1,7 +1,7 @@
 // DescribeBacklogs (key 1002), version 0. Group coordinators ask the leaders of partitions about the records that their groups have not read.
 
-import { describeBacklogs } from '../../../host/readers/backlogs.ts';
-import type { Readers } from '../../../host/readers/readers.ts';
+import { describeBacklogs } from '../../../host/protection/backlogs.ts';
+import type { Readers } from '../../../host/protection/group-protection.ts';
 import {
   describeBacklogsApi,
   describeBacklogsResponseBacklog,

@@ -1,7 +1,7 @@
 // DescribeGroupRetention (key 1003), version 0. For each partition with a committed offset: the time until unread records expire, and the
 // records that have expired unread.
 
-import type { Readers } from '../../../host/readers/readers.ts';
+import type { Readers } from '../../../host/protection/group-protection.ts';
 import {
   describeGroupRetentionApi,
   describeGroupRetentionResponse,
