@@ -1,12 +1,12 @@
 // AnnounceChanges (key 1001), version 0. Brokers send it to the group coordinators, before partitions are added or records expire.
 
 import { receiveAnnouncement } from '../../../host/protection/announcements.ts';
-import type { Readers } from '../../../host/protection/group-protection.ts';
+import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import { announceChangesApi } from '../../../../common/protocol/generated/announce-changes.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export const announceChangesRoute = (readers: Readers): AnyRoute =>
+export const announceChangesRoute = (protection: GroupProtection): AnyRoute =>
   route(announceChangesApi, {
-    handle: (request) => receiveAnnouncement(readers.dependencies, request),
+    handle: (request) => receiveAnnouncement(protection.dependencies, request),
     failure: (_, errorCode) => ({ errorCode }),
   });

@@ -1,16 +1,16 @@
 // DescribeBacklogs (key 1002), version 0. Group coordinators ask the leaders of partitions about the records that their groups have not read.
 
 import { describeBacklogs } from '../../../host/protection/backlogs.ts';
-import type { Readers } from '../../../host/protection/group-protection.ts';
+import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import {
   describeBacklogsApi,
   describeBacklogsResponseBacklog,
 } from '../../../../common/protocol/generated/describe-backlogs.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export const describeBacklogsRoute = (readers: Readers): AnyRoute =>
+export const describeBacklogsRoute = (protection: GroupProtection): AnyRoute =>
   route(describeBacklogsApi, {
-    handle: (request) => describeBacklogs(readers.dependencies, request),
+    handle: (request) => describeBacklogs(protection.dependencies, request),
     failure: ({ positions }, errorCode) => ({
       backlogs: positions.map(() => describeBacklogsResponseBacklog({ errorCode })),
     }),

@@ -1,17 +1,17 @@
 // DescribeGroupRetention (key 1003), version 0. For each partition with a committed offset: the time until unread records expire, and the
 // records that have expired unread.
 
-import type { Readers } from '../../../host/protection/group-protection.ts';
+import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import {
   describeGroupRetentionApi,
   describeGroupRetentionResponse,
 } from '../../../../common/protocol/generated/describe-group-retention.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export const describeGroupRetentionRoute = (readers: Readers): AnyRoute =>
+export const describeGroupRetentionRoute = (protection: GroupProtection): AnyRoute =>
   route(describeGroupRetentionApi, {
     async handle({ groupId }) {
-      const { watch, dependencies } = readers;
+      const { watch, dependencies } = protection;
       if (watch.positionsOf(groupId).length > 0) await watch.refresh([groupId]);
       const refusal = dependencies.groups.refusalOf(groupId);
       if (refusal !== undefined) return describeGroupRetentionResponse({ errorCode: refusal.errorCode });

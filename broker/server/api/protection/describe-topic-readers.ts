@@ -2,15 +2,15 @@
 // coordinators. If one is not available, the error is COORDINATOR_NOT_AVAILABLE.
 
 import { describeTopicReaders } from '../../../host/protection/reader-lookup.ts';
-import type { Readers } from '../../../host/protection/group-protection.ts';
+import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import {
   describeTopicReadersApi,
   describeTopicReadersResponse,
 } from '../../../../common/protocol/generated/describe-topic-readers.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export const describeTopicReadersRoute = (readers: Readers): AnyRoute =>
+export const describeTopicReadersRoute = (protection: GroupProtection): AnyRoute =>
   route(describeTopicReadersApi, {
-    handle: (request) => describeTopicReaders(readers.dependencies, request),
+    handle: (request) => describeTopicReaders(protection.dependencies, request),
     failure: (_, errorCode) => describeTopicReadersResponse({ errorCode }),
   });

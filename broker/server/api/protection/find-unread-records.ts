@@ -1,6 +1,6 @@
 // FindUnreadRecords (key 1011), version 0. Brokers with an order barrier ask the leaders of the partitions that had the keys before.
 
-import type { Readers } from '../../../host/protection/group-protection.ts';
+import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import { findUnreadRecords } from '../../../host/protection/unread-records.ts';
 import {
   findUnreadRecordsApi,
@@ -8,9 +8,9 @@ import {
 } from '../../../../common/protocol/generated/find-unread-records.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export const findUnreadRecordsRoute = (readers: Readers): AnyRoute =>
+export const findUnreadRecordsRoute = (protection: GroupProtection): AnyRoute =>
   route(findUnreadRecordsApi, {
-    handle: (request) => findUnreadRecords(readers.dependencies, request),
+    handle: (request) => findUnreadRecords(protection.dependencies, request),
     failure: ({ positions }, errorCode) => ({
       ranges: positions.map(() => findUnreadRecordsResponseRange({ errorCode })),
     }),
