@@ -77,7 +77,7 @@ lint: $(INSTALLED)
 format: $(INSTALLED)
 	biome format --write
 
-## generate: generates the protocol codecs, crds/, the schemas in the chart, and the reference parts of docs/
+## generate: generates the protocol codecs, crds/, the schemas in the chart, and docs/reference/
 generate: $(INSTALLED)
 	node scripts/generate-protocol.ts
 	node scripts/generate-crds.ts
@@ -98,7 +98,7 @@ add-release: $(INSTALLED)
 helm-golden: $(INSTALLED)
 	node test/kubernetes/helm/write-golden.ts
 
-## conformance: runs all group scenarios with all clients, and writes the table in docs/protocol-matrix.md
+## conformance: runs all group scenarios with all clients, and writes the table in docs/clients.md
 conformance: build
 	CAUDAL_WRITE_TABLE=1 node --test test/clients/conformance/matrix.test.ts
 

@@ -1,4 +1,4 @@
-/** docs/cli.md: the help of every command, as the command line prints it. */
+/** docs/reference/cli.md: the help of every command, as the command line prints it. */
 import { allCommands, buildProgram } from '../cli/program.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
@@ -21,4 +21,4 @@ function body(): string {
     .join('\n');
 }
 
-export const cliPage: GeneratedPage = { file: 'cli.md', body };
+export const cliPage: GeneratedPage = { file: 'reference/cli.md', body };

@@ -1,4 +1,4 @@
-/** docs/configuration.md: every configuration of brokers, topics and groups, from their definitions. */
+/** docs/reference/settings.md: every configuration of brokers, topics and groups, from their definitions. */
 import {
   type BrokerConfigDefinition,
   type ConfigDefinition,
@@ -78,4 +78,4 @@ function body(): string {
   ].join('\n');
 }
 
-export const configPage: GeneratedPage = { file: 'configuration.md', body };
+export const configPage: GeneratedPage = { file: 'reference/settings.md', body };

@@ -1,5 +1,5 @@
 /**
- * Pages of docs/ whose lower part is generated. The text above the marker is written by hand and kept; the text below it comes from
+ * The pages of docs/reference/. The introduction above the marker is written by hand and kept; the text below it comes from
  * the code. scripts/reference-docs.ts writes the pages, and `make lint` checks that they are not stale.
  */
 import { dirname, join } from 'node:path';

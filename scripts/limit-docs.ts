@@ -1,5 +1,5 @@
 /**
- * The tables of limits in docs/limits-and-differences.md, from the two `limits.ts`: the current values, with the comments of their
+ * The tables of limits in docs/reference/limits.md, from the two `limits.ts`: the current values, with the comments of their
  * declarations.
  */
 import { readFileSync } from 'node:fs';
@@ -58,4 +58,4 @@ function body(): string {
   ].join('\n');
 }
 
-export const limitPage: GeneratedPage = { file: 'limits-and-differences.md', body };
+export const limitPage: GeneratedPage = { file: 'reference/limits.md', body };

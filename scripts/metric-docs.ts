@@ -1,4 +1,4 @@
-/** docs/metrics.md: every metric of a broker and of the operator, from the tables of their definitions. */
+/** docs/reference/metrics.md: every metric of a broker and of the operator, from the tables of their definitions. */
 import type { MetricDefinition } from '../common/base/metrics.ts';
 import {
   cleanerMetrics,
@@ -58,4 +58,4 @@ function body(): string {
     .join('\n');
 }
 
-export const metricPage: GeneratedPage = { file: 'metrics.md', body };
+export const metricPage: GeneratedPage = { file: 'reference/metrics.md', body };

@@ -1,5 +1,5 @@
 /**
- * docs/protocol-matrix.md: the APIs and versions that a broker serves, from the dispatch table of a broker on simulated ports. All
+ * docs/reference/apis.md: the APIs and versions that a broker serves, from the dispatch table of a broker on simulated ports. All
  * other APIs with a codec are listed as not served.
  */
 import { Broker } from '../broker/broker.ts';
@@ -60,4 +60,4 @@ async function body(): Promise<string> {
   ].join('\n');
 }
 
-export const protocolPage: GeneratedPage = { file: 'protocol-matrix.md', body };
+export const protocolPage: GeneratedPage = { file: 'reference/apis.md', body };

@@ -1,4 +1,4 @@
-/** docs/kubernetes-resources.md: every field of the resources, their columns and validation rules, from the schemas. */
+/** docs/reference/resources.md: every field of the resources, their columns and validation rules, from the schemas. */
 import type { Column, Kind } from '../operator/api/kind.ts';
 import type { CelRule, JsonSchema } from '../operator/api/schema.ts';
 import { kinds } from '../operator/api/v1alpha1/kinds.ts';
@@ -94,4 +94,4 @@ function section(kind: Kind): string {
 
 const body = (): string => kinds.map(section).join('\n');
 
-export const resourcePage: GeneratedPage = { file: 'kubernetes-resources.md', body };
+export const resourcePage: GeneratedPage = { file: 'reference/resources.md', body };

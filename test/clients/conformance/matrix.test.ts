@@ -31,7 +31,7 @@ test('each unsupported scenario in columns.ts exists', () => {
     for (const title of Object.keys(cannot)) assert.ok(titles.has(title), title);
 });
 
-test('docs/protocol-matrix.md contains the resulting table', {
+test('docs/clients.md contains the resulting table', {
   skip: isPartial && 'not every client was run',
 }, async () => {
   const text = await tableText(columns, outcomes);

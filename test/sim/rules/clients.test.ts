@@ -1,4 +1,4 @@
-/** Rules 17 and 46 to 52 of docs/cluster-rules.md: producers, consumers, groups and transactions over a failover. */
+/** Rules 17 and 46 to 52 of docs/internals/cluster-rules.md: producers, consumers, groups and transactions over a failover. */
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { endTxnApi } from '../../../common/protocol/generated/end-txn.ts';

@@ -1,4 +1,4 @@
-/** Rules 1 to 16 of docs/cluster-rules.md: brokers die, stop and return. All times are simulated. */
+/** Rules 1 to 16 of docs/internals/cluster-rules.md: brokers die, stop and return. All times are simulated. */
 import assert from 'node:assert/strict';
 import { ConnectError } from '../../../common/port/network.ts';
 import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';

@@ -1,4 +1,4 @@
-/** Rules 40 to 45 of docs/cluster-rules.md, and other moves of replicas that the active controller begins by itself. */
+/** Rules 40 to 45 of docs/internals/cluster-rules.md, and other moves of replicas that the active controller begins by itself. */
 import assert from 'node:assert/strict';
 import { setDraining, untilDrained } from '../../../client/admin/broker-drain.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';

@@ -1,4 +1,4 @@
-/** Rules 18 to 29 of docs/cluster-rules.md: the metadata quorum. */
+/** Rules 18 to 29 of docs/internals/cluster-rules.md: the metadata quorum. */
 import assert from 'node:assert/strict';
 import { metadataTopicId } from '../../../common/base/uuid.ts';
 import { quorumCheck } from '../../../broker/observe/quorum-check.ts';

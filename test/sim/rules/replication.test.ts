@@ -1,4 +1,4 @@
-/** Rules 30 to 39 of docs/cluster-rules.md, and others about replicas that follow and catch up. */
+/** Rules 30 to 39 of docs/internals/cluster-rules.md, and others about replicas that follow and catch up. */
 import assert from 'node:assert/strict';
 import { brokerId } from '../../../common/base/brand.ts';
 import { supportedFeatures } from '../../../broker/core/metadata/features.ts';

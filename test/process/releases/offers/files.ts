@@ -6,7 +6,10 @@ import type { NamedOffer } from './offer.ts';
 import { inputOffers, outputOffers, type Schema } from './schemas.ts';
 
 export function metricOffers(root: string): readonly NamedOffer[] {
-  const page = readFileSync(join(root, 'docs/metrics.md'), 'utf8');
+  // The first two releases have the page directly in docs/.
+  const [path] = globSync('docs/{reference/,}metrics.md', { cwd: root });
+  if (path === undefined) throw new Error(`${root} has no page of metrics`);
+  const page = readFileSync(join(root, path), 'utf8');
   return [...page.matchAll(/^\| `(\w+)` \| ([a-z]+) \|([^|]*)\|/gm)].map(([, name, type, labels]) => [
     `metric ${name}`,
     { returns: [type!], has: (labels!.match(/\w+/g) ?? []).map((label) => `the label ${label}`) },
