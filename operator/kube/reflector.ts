@@ -105,12 +105,14 @@ export class Reflector {
   }
 
   /** Time since the last data from the server. */
-  get silenceMs(): number {
+  get sinceDataMs(): number {
     return this.#deps.clock.monotonic() - this.#lastDataAt;
   }
 
-  /** Time since the last activity of the reflector, including attempts that got no response. */
-  get stillMs(): number {
+  /**
+   * Time since the last data or the last attempt to get some. It stays low while the API server is down, so it suits the liveness probe.
+   */
+  get stalledMs(): number {
     return this.#deps.clock.monotonic() - this.#lastActivityAt;
   }
 

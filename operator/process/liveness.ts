@@ -23,7 +23,7 @@ export const endLimitMs = 60_000;
 export interface Watched {
   /** Reconciliations that have been running for so long. */
   stuckPasses(limitMs: number): readonly string[];
-  /** Lanes of the queue from which no worker has taken a key for so long. */
+  /** Subqueues from which no worker has taken a key for so long. */
   stuckQueues(limitMs: number): readonly string[];
   /** Kinds whose reflector has been inactive for so long. */
   stuckReflectors(limitMs: number): readonly string[];

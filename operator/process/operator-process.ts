@@ -172,8 +172,10 @@ export class OperatorProcess {
       stuckQueues: (limitMs) => this.#runners.flatMap((runner) => runner.stuckQueues(limitMs)),
       stuckReflectors: (limitMs) =>
         this.#reflectors
-          .filter(({ reflector }) => reflector.stillMs > limitMs)
-          .map(({ kind, reflector }) => `${kind}: no activity for ${Math.round(reflector.stillMs / 1000)} s`),
+          .filter(({ reflector }) => reflector.stalledMs > limitMs)
+          .map(
+            ({ kind, reflector }) => `${kind}: no activity for ${Math.round(reflector.stalledMs / 1000)} s`,
+          ),
       endingMs: () => {
         const since = this.#stoppingSince;
         const stoppingMs = since === undefined ? 0 : this.#ports.clock.monotonic() - since;
@@ -203,7 +205,7 @@ export class OperatorProcess {
     this.metrics.observe(reflectorMetrics.listedItems, () => [[labels, store.size]]);
     this.metrics.observe(reflectorMetrics.synced, () => [[labels, store.synced ? 1 : 0]]);
     this.metrics.observe(reflectorMetrics.lastEventAge, () => [
-      [labels, Math.max(...reflectors.map(({ silenceMs }) => silenceMs)) / 1000],
+      [labels, Math.max(...reflectors.map(({ sinceDataMs }) => sinceDataMs)) / 1000],
     ]);
     for (const reflector of reflectors) {
       this.#reflectors.push({ kind: type.plural, reflector });

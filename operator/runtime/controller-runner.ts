@@ -15,7 +15,7 @@ import { isConflict, KubeError, keyOf, keyText, type KubeObject, type ObjectKey 
 import { type ObjectStore, type StoreSet } from './object-store.ts';
 import { queueMetrics, reconcileMetrics } from './runtime-metrics.ts';
 import { aborted } from './waiting.ts';
-import { type Lane, type NextPass, WorkQueue } from './work-queue.ts';
+import { type Subqueue, type NextPass, WorkQueue } from './work-queue.ts';
 
 export interface RunnerDeps {
   readonly stores: StoreSet;
@@ -123,16 +123,16 @@ export class ControllerRunner {
   }
 
   /**
-   * Lanes of the queue from which no worker has taken a key for more than `limitMs`. Empty before the workers start: keys then wait
+   * Subqueues from which no worker has taken a key for more than `limitMs`. Empty before the workers start: keys then wait
    * for the first lists or for the lease.
    */
   stuckQueues(limitMs: number): readonly string[] {
     if (!this.#working) return [];
     return (['changes', 'deletions'] as const)
-      .map((lane) => ({ lane, ms: this.#queue.stillMs(lane) }))
+      .map((subqueue) => ({ subqueue, ms: this.#queue.stalledMs(subqueue) }))
       .filter(({ ms }) => ms > limitMs)
-      .map(({ lane, ms }) => {
-        return `${this.#controller.name}: no worker has taken one of the ${lane} for ${Math.round(ms / 1000)} s`;
+      .map(({ subqueue, ms }) => {
+        return `${this.#controller.name}: no worker has taken one of the ${subqueue} for ${Math.round(ms / 1000)} s`;
       });
   }
 
@@ -166,9 +166,9 @@ export class ControllerRunner {
     }
   }
 
-  async #work(lane: Lane, signal: AbortSignal): Promise<void> {
+  async #work(subqueue: Subqueue, signal: AbortSignal): Promise<void> {
     for (;;) {
-      const key = await this.#queue.next(lane);
+      const key = await this.#queue.next(subqueue);
       if (key === undefined) return;
       this.#active++;
       const next = await this.#pass(key, signal);

@@ -1,4 +1,4 @@
-// The work queue: unique keys, no parallel work on one key, a back-off per key, and a separate lane for deletions.
+// The work queue: unique keys, no parallel work on one key, a back-off per key, and a separate subqueue for deletions.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -7,7 +7,7 @@ import { SimClock } from '../../test/sim/world/sim-clock.ts';
 import { SimRandom } from '../../test/sim/world/sim-random.ts';
 import { SimTimers } from '../../test/sim/world/sim-timers.ts';
 import type { ObjectKey } from './kubernetes.ts';
-import { type Lane, WorkQueue } from './work-queue.ts';
+import { type Subqueue, WorkQueue } from './work-queue.ts';
 
 const key = (name: string): ObjectKey => ({ namespace: 'red', name });
 
@@ -26,9 +26,9 @@ class Fixture {
   readonly handed: Handed[] = [];
 
   /** A worker that records the keys that it gets. The test itself calls `finish`. */
-  async work(lane: Lane = 'changes'): Promise<void> {
+  async work(subqueue: Subqueue = 'changes'): Promise<void> {
     for (;;) {
-      const next = await this.queue.next(lane);
+      const next = await this.queue.next(subqueue);
       if (next === undefined) return;
       this.handed.push({ name: next.name, atMs: this.timers.nowMs });
     }

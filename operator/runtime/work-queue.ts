@@ -2,8 +2,8 @@
  * The work queue of a controller. It holds the keys of objects to reconcile.
  * - A key is queued once, however often it is added. If it is added while a worker has it, it is queued again afterwards (it is
  *   dirty). Two workers never have the same key.
- * - There are two lanes. Deletions have their own workers, so objects that keep failing never block the deletion of others. A key
- *   that changes its lane starts there without its back-off.
+ * - There are two subqueues. Deletions have their own workers, so objects that keep failing never block the deletion of others. A key
+ *   that changes its subqueue starts there without its back-off.
  * - `finish` replaces an earlier schedule of the key, because the latest reconciliation saw the latest state.
  * - A failing key is reconciled at most once a second, even if it is added again. Otherwise a reconciliation that writes a status
  *   and then fails would trigger itself.
@@ -17,7 +17,7 @@ import { type BackoffBounds, backoffMs } from './backoff.ts';
 import { keyText, type ObjectKey } from './kubernetes.ts';
 
 /** `deletions`: objects with a deletion timestamp. */
-export type Lane = 'changes' | 'deletions';
+export type Subqueue = 'changes' | 'deletions';
 
 /** When a key is reconciled again. */
 export type NextPass =
@@ -55,7 +55,7 @@ const retryIntervalMs = 50;
 interface Item {
   readonly key: ObjectKey;
   readonly text: string;
-  lane: Lane;
+  subqueue: Subqueue;
   state: 'idle' | 'waiting' | 'working';
   /** Added while a worker has it. */
   dirty: boolean;
@@ -76,11 +76,11 @@ export class WorkQueue {
   readonly #backoff: BackoffBounds;
   readonly #observer: QueueObserver;
   readonly #items = new Map<string, Item>();
-  readonly #lanes: Record<Lane, Set<Item>> = { changes: new Set(), deletions: new Set() };
+  readonly #subqueues: Record<Subqueue, Set<Item>> = { changes: new Set(), deletions: new Set() };
   /** Idle workers, as callbacks that take a key. */
-  readonly #idle: Record<Lane, ((key: ObjectKey | undefined) => void)[]> = { changes: [], deletions: [] };
-  /** When a worker last took a key from the lane, or when the first key entered the empty lane. */
-  readonly #movedAt: Record<Lane, MonotonicMs>;
+  readonly #idle: Record<Subqueue, ((key: ObjectKey | undefined) => void)[]> = { changes: [], deletions: [] };
+  /** When a worker last took a key from the subqueue, or when the first key entered the empty subqueue. */
+  readonly #movedAt: Record<Subqueue, MonotonicMs>;
   #closed = false;
   #retriesTakenUntil: MonotonicMs;
 
@@ -94,7 +94,7 @@ export class WorkQueue {
 
   /** Number of keys that are queued for a worker. */
   get depth(): number {
-    return this.#lanes.changes.size + this.#lanes.deletions.size;
+    return this.#subqueues.changes.size + this.#subqueues.deletions.size;
   }
 
   /** Number of all keys: queued, scheduled or held by a worker. */
@@ -110,16 +110,16 @@ export class WorkQueue {
       .map(({ key, since }) => ({ key, ms: now - since }));
   }
 
-  /** Time since a worker took a key from a lane that is not empty; 0 for an empty lane. */
-  stillMs(lane: Lane): number {
-    if (this.#lanes[lane].size === 0) return 0;
-    return this.#options.clock.monotonic() - this.#movedAt[lane];
+  /** Time since a worker took a key from a subqueue that is not empty; 0 for an empty subqueue. */
+  stalledMs(subqueue: Subqueue): number {
+    if (this.#subqueues[subqueue].size === 0) return 0;
+    return this.#options.clock.monotonic() - this.#movedAt[subqueue];
   }
 
-  add(key: ObjectKey, lane: Lane = 'changes'): void {
+  add(key: ObjectKey, subqueue: Subqueue = 'changes'): void {
     if (this.#closed) return;
-    const item = this.#itemOf(key, lane);
-    if (item.lane !== lane) this.#changeLane(item, lane);
+    const item = this.#itemOf(key, subqueue);
+    if (item.subqueue !== subqueue) this.#changeSubqueue(item, subqueue);
     if (item.state === 'working') {
       item.dirty = true;
       return;
@@ -127,12 +127,12 @@ export class WorkQueue {
     this.#enqueueRested(item);
   }
 
-  /** Resolves with the next key of a lane, or undefined when the queue is closed. The worker must call `finish`. */
-  next(lane: Lane): Promise<ObjectKey | undefined> {
+  /** Resolves with the next key of a subqueue, or undefined when the queue is closed. The worker must call `finish`. */
+  next(subqueue: Subqueue): Promise<ObjectKey | undefined> {
     if (this.#closed) return Promise.resolve(undefined);
-    const [item] = this.#lanes[lane];
+    const [item] = this.#subqueues[subqueue];
     if (item !== undefined) return Promise.resolve(this.#start(item));
-    return new Promise((resolve) => this.#idle[lane].push(resolve));
+    return new Promise((resolve) => this.#idle[subqueue].push(resolve));
   }
 
   /** Ends the work on `key` and schedules the next one. */
@@ -155,13 +155,13 @@ export class WorkQueue {
   close(): void {
     this.#closed = true;
     for (const item of this.#items.values()) item.timer?.cancel();
-    for (const lane of ['changes', 'deletions'] as const) {
-      this.#lanes[lane].clear();
-      for (const resolve of this.#idle[lane].splice(0)) resolve(undefined);
+    for (const subqueue of ['changes', 'deletions'] as const) {
+      this.#subqueues[subqueue].clear();
+      for (const resolve of this.#idle[subqueue].splice(0)) resolve(undefined);
     }
   }
 
-  #itemOf(key: ObjectKey, lane: Lane): Item {
+  #itemOf(key: ObjectKey, subqueue: Subqueue): Item {
     const text = keyText(key);
     let item = this.#items.get(text);
     if (item === undefined) {
@@ -169,7 +169,7 @@ export class WorkQueue {
       item = {
         key,
         text,
-        lane,
+        subqueue,
         state: 'idle',
         dirty: false,
         failures: 0,
@@ -182,9 +182,9 @@ export class WorkQueue {
     return item;
   }
 
-  #changeLane(item: Item, lane: Lane): void {
-    if (this.#lanes[item.lane].delete(item)) item.state = 'idle';
-    item.lane = lane;
+  #changeSubqueue(item: Item, subqueue: Subqueue): void {
+    if (this.#subqueues[item.subqueue].delete(item)) item.state = 'idle';
+    item.subqueue = subqueue;
     item.failures = 0;
     item.restsUntil = item.since;
   }
@@ -229,17 +229,17 @@ export class WorkQueue {
     item.state = 'waiting';
     item.since = this.#options.clock.monotonic();
     this.#observer.onAdd();
-    if (this.#lanes[item.lane].size === 0) this.#movedAt[item.lane] = item.since;
-    this.#lanes[item.lane].add(item);
-    const worker = this.#idle[item.lane].shift();
+    if (this.#subqueues[item.subqueue].size === 0) this.#movedAt[item.subqueue] = item.since;
+    this.#subqueues[item.subqueue].add(item);
+    const worker = this.#idle[item.subqueue].shift();
     if (worker !== undefined) worker(this.#start(item));
   }
 
   #start(item: Item): ObjectKey {
-    this.#lanes[item.lane].delete(item);
+    this.#subqueues[item.subqueue].delete(item);
     const now = this.#options.clock.monotonic();
     this.#observer.onStart(now - item.since);
-    this.#movedAt[item.lane] = now;
+    this.#movedAt[item.subqueue] = now;
     item.state = 'working';
     item.since = now;
     return item.key;

@@ -239,7 +239,7 @@ for (const [title, { before, wanted = {}, fenced = [], stopping = [], config, af
           features: [],
           rack: null,
           fenced: fenced.includes(broker),
-          inControlledShutdown: stopping.includes(broker),
+          isDemoted: stopping.includes(broker),
           logDirs: [directory(broker)],
           cordonedLogDirs: null,
         };

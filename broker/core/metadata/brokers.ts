@@ -29,7 +29,11 @@ export interface BrokerImage {
   readonly features: readonly SupportedFeature[];
   readonly rack: string | null;
   readonly fenced: boolean;
-  readonly inControlledShutdown: boolean;
+  /**
+   * The broker gives up its leaderships and joins no ISR, because it shuts down or cannot write to its disk. KRaft records have one field
+   * for both cases: `inControlledShutdown`.
+   */
+  readonly isDemoted: boolean;
   readonly logDirs: readonly Uuid[];
   /** Log directories that get no new partitions (KIP-1066). Only brokers of Apache Kafka have any. Null if the broker has not told. */
   readonly cordonedLogDirs: readonly Uuid[] | null;
@@ -52,8 +56,8 @@ export type BrokersImage = ReadonlyMap<BrokerId, BrokerImage>;
 export const emptyBrokers: BrokersImage = new Map();
 
 /**
- * A broker that is shutting down still leads the partitions that no other broker can lead. So does one that cannot write to its disk: it
- * is in the same state.
+ * `shutting-down` is the state of a demoted broker that is not fenced, whatever the reason. The admin API shows these names. A demoted
+ * broker still leads the partitions that no other broker can lead.
  */
 export type BrokerState = 'active' | 'shutting-down' | 'fenced';
 
@@ -61,7 +65,7 @@ export type BrokerState = 'active' | 'shutting-down' | 'fenced';
 export function brokerStateOf(brokers: BrokersImage, id: BrokerId): BrokerState {
   const broker = brokers.get(id);
   if (broker === undefined || broker.fenced) return 'fenced';
-  return broker.inControlledShutdown ? 'shutting-down' : 'active';
+  return broker.isDemoted ? 'shutting-down' : 'active';
 }
 
 export class BrokersDelta {
@@ -82,7 +86,7 @@ export class BrokersDelta {
       features: record.features,
       rack: record.rack,
       fenced: record.fenced,
-      inControlledShutdown: record.inControlledShutdown,
+      isDemoted: record.inControlledShutdown,
       logDirs: record.logDirs,
       cordonedLogDirs: record.cordonedLogDirs,
     });
@@ -102,7 +106,7 @@ export class BrokersDelta {
     this.changed.set(broker.id, {
       ...broker,
       fenced: record.fenced === 0 ? broker.fenced : record.fenced === 1,
-      inControlledShutdown: broker.inControlledShutdown || record.inControlledShutdown === 1,
+      isDemoted: broker.isDemoted || record.inControlledShutdown === 1,
       logDirs: record.logDirs.length === 0 ? broker.logDirs : record.logDirs,
       cordonedLogDirs: record.cordonedLogDirs ?? broker.cordonedLogDirs,
     });
@@ -137,7 +141,7 @@ export const registrationRecord = (broker: BrokerImage): MetadataRecord => ({
     features: broker.features.map((feature) => ({ ...feature })),
     rack: broker.rack,
     fenced: broker.fenced,
-    inControlledShutdown: broker.inControlledShutdown,
+    inControlledShutdown: broker.isDemoted,
     logDirs: [...broker.logDirs],
     cordonedLogDirs: broker.cordonedLogDirs && [...broker.cordonedLogDirs],
   }),

@@ -37,7 +37,7 @@ export class ClusterController implements ControllerGate, BrokerRegistry {
   readonly active: ActiveController;
   /** Watches the brokers. `begin` and `end` must be called when this node becomes the active controller, and when another one does. */
   readonly sessions: BrokerSessions;
-  /** For requests of administrators (server/forwarding.ts). */
+  /** For requests of administrators (server/cluster/forwarding.ts). */
   readonly channel: ControllerChannel;
   readonly arrival: MetadataArrival;
   readonly #local: ControllerGate;

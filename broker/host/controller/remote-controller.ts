@@ -1,8 +1,8 @@
 // The controller for a broker on which it does not run: commands travel as Kafka's own requests. Only commands that a broker gives by
-// itself are sent. Requests of administrators are forwarded as they are (server/forwarding.ts).
+// itself are sent. Requests of administrators are forwarded as they are (server/cluster/forwarding.ts).
 //
-// All these requests may be repeated: epochs fence AlterPartition, a topic that exists is as good as a new one, and a block of producer
-// ids may remain unused. A configuration that is set twice has the same value.
+// All these requests may be repeated: epochs fence AlterPartition, a topic that exists is as good as a new one, and a block of producer ids
+// may remain unused. A configuration that is set twice has the same value.
 
 import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
 import type { CreateTopicResult, CreateTopicsCommand } from '../../core/controller/topics/topic-creation.ts';

@@ -248,7 +248,7 @@ export class BrokerLifecycle implements BrokerMembership {
   get #isFencedWithoutDisk(): boolean {
     const { metadata, brokerId } = this.#options;
     const own = metadata.image().brokers.get(brokerId);
-    return own?.epoch === this.#epoch && own.fenced && own.inControlledShutdown && !this.#wantShutDown;
+    return own?.epoch === this.#epoch && own.fenced && own.isDemoted && !this.#wantShutDown;
   }
 
   /** The disk may have become unwritable. */

@@ -40,7 +40,7 @@ class Trial {
     this.#answers = [...answers];
     const clock = new SimClock(this.timers);
     const broker = (id: number): BrokerImage =>
-      ({ id, epoch: id * 10, fenced: false, inControlledShutdown: false }) as BrokerImage;
+      ({ id, epoch: id * 10, fenced: false, isDemoted: false }) as BrokerImage;
     const brokers = new Map([1, 2, 3].map((id) => [id as BrokerId, broker(id)]));
     const ask = async (_: string, request: AlterPartitionRequest): Promise<AlterPartitionResponse> => {
       const members = request.topics[0]!.partitions[0]!.newIsrWithEpochs;

@@ -8,8 +8,8 @@ const prime5 = 0x165667b1;
 
 const rotate = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits));
 
-const round = (lane: number, word: number): number =>
-  Math.imul(rotate((lane + Math.imul(word, prime2)) | 0, 13), prime1);
+const round = (accumulator: number, word: number): number =>
+  Math.imul(rotate((accumulator + Math.imul(word, prime2)) | 0, 13), prime1);
 
 const wordAt = (bytes: Uint8Array, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);

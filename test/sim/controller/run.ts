@@ -290,7 +290,7 @@ export class ControllerRun {
       for (const broker of this.#cluster.brokers) this.#start(broker);
       for (const broker of this.#cluster.brokers) {
         if (broker.process !== undefined) broker.process.metadataOffset = this.#cluster.lastOffset;
-        const isStopping = this.#cluster.image.brokers.get(broker.id)?.inControlledShutdown === true;
+        const isStopping = this.#cluster.image.brokers.get(broker.id)?.isDemoted === true;
         this.#heartbeat(broker, isStopping ? 'stop' : 'serve');
       }
       for (const partition of this.#cluster.partitions()) {

@@ -169,7 +169,7 @@ withSmallFetches(
     cluster.world.network.delay('10.0.0.2', '10.0.0.3', 100);
     await cluster.start([3]);
     const fenced = cluster.history(1, () => String(cluster.isFenced(3)));
-    await cluster.until(() => cluster.replica(3, 'history').follower?.lane === 'copy');
+    await cluster.until(() => cluster.replica(3, 'history').follower?.fetchMode === 'copy');
 
     const writer = new SteadyWriter(cluster, client, 100);
     await cluster.world.sleep(5_000);
@@ -191,7 +191,7 @@ withSmallFetches(
     await cluster.stop(3);
     for (let count = 0; count < 200; count++) await cluster.client.produce('history', kilobyte);
     await cluster.start([3]);
-    await cluster.until(() => cluster.replica(3, 'history').follower?.lane === 'copy');
+    await cluster.until(() => cluster.replica(3, 'history').follower?.fetchMode === 'copy');
     const copiedBeside = async (...topics: string[]): Promise<number> => {
       const { log } = cluster.replica(3, 'history').stored;
       const before = log.logEndOffset;
@@ -217,7 +217,7 @@ for (const mode of ['durable', 'replicated'])
       for (let count = 0; count < 50; count++) await client.write(2, 'x'.repeat(1_000));
       cluster.world.network.delay('10.0.0.2', '10.0.0.3', 50);
       await cluster.start([3]);
-      await cluster.until(() => cluster.replica(3).follower?.lane === 'copy');
+      await cluster.until(() => cluster.replica(3).follower?.fetchMode === 'copy');
       const { stored } = cluster.replica(2);
       await cluster.broker(2).storage.store.deleteRecordsBefore(stored, stored.log.logEndOffset);
       await cluster.untilWhole();
@@ -235,7 +235,7 @@ for (const mode of ['durable', 'replicated'])
       for (let count = 0; count < 100; count++) await client.write(2, 'x'.repeat(1_000));
       world.network.delay('10.0.0.2', '10.0.0.3', 10);
       await cluster.start([3]);
-      await cluster.until(() => cluster.replica(3).follower?.lane === 'copy');
+      await cluster.until(() => cluster.replica(3).follower?.fetchMode === 'copy');
       // The log of the leader grows fast, so the follower sends each request before it writes the last response. The disk rejects
       // that write, and has space again when the next response arrives.
       const { disk } = cluster.machine(3);
@@ -259,7 +259,7 @@ withSmallFetches(
       await cluster.stop(3);
       for (let count = 0; count < 50; count++) await client.write(2, 'x'.repeat(1_000));
       await cluster.start([3]);
-      await cluster.until(() => cluster.replica(3).follower?.lane === 'copy');
+      await cluster.until(() => cluster.replica(3).follower?.fetchMode === 'copy');
       const { checkpointer } = cluster.broker(3).storage;
       const before = checkpointer.completed;
       while (!cluster.partition().isr.includes(brokerId(3))) {

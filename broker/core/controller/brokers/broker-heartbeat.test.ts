@@ -100,12 +100,12 @@ test('a broker that cannot write leads only what no other broker can lead, until
   cluster.fence(1);
   assert.equal(cluster.heartbeat(1, { offlineLogDirs }).isFenced, false, 'it serves again after a pause');
   assert.equal(cluster.partition('only').leader, 1);
-  assert.equal(cluster.broker(1).inControlledShutdown, true);
+  assert.equal(cluster.broker(1).isDemoted, true);
   const before = cluster.image.lastContainedOffset - 10;
   cluster.heartbeat(1, { currentMetadataOffset: before });
-  assert.equal(cluster.broker(1).inControlledShutdown, true, 'an old heartbeat changes nothing');
+  assert.equal(cluster.broker(1).isDemoted, true, 'an old heartbeat changes nothing');
   cluster.heartbeat(1);
-  assert.equal(cluster.broker(1).inControlledShutdown, false);
+  assert.equal(cluster.broker(1).isDemoted, false);
 });
 
 test('an unregistered broker leaves every ISR, and is unknown from then on', () => {

@@ -1,12 +1,12 @@
-// BrokerHeartbeat, as far as it changes the cluster. The host watches the sessions.
+// Decides the metadata changes that a BrokerHeartbeat causes. Session timeouts are not tracked here, but by the host.
 //
-// A fenced broker becomes active when it has applied the metadata up to the last change of its registration. So a broker that was
-// paused does not lead a topic that it has not seen yet.
+// A fenced broker becomes active when it has applied the metadata up to the last change of its registration. So a broker that was paused
+// does not lead a topic that it has not seen yet.
 //
-// A controlled shutdown has two steps. The first heartbeat with `wantShutDown` moves the leaderships that can move. The broker may
-// stop once all other brokers know the new leaders. It leads the rest until then: nobody else could.
+// A controlled shutdown has two steps. The first heartbeat with `wantShutDown` moves the leaderships that can move. The broker may stop
+// once all other brokers know the new leaders. Until then, it leads the partitions that no other broker can lead.
 //
-// A broker that cannot write to its disk gives up its leaderships in the same way, but it does not stop. When it can write again, it gets
+// A broker that cannot write to its disk is demoted in the same way (`isDemoted`), but it does not stop. When it can write again, it gets
 // back into the ISRs of its partitions.
 
 import type { BrokerId, Uuid } from '../../../../common/base/brand.ts';
@@ -29,7 +29,7 @@ export interface BrokerHeartbeatCommand {
   readonly offlineLogDirs: readonly Uuid[];
   /** Data folders that get no new partitions. Null or undefined: unchanged. */
   readonly cordonedLogDirs?: readonly Uuid[] | null;
-  /** Lowest such offset of the other brokers that are not fenced. Infinity if there are none. */
+  /** The lowest `currentMetadataOffset` of the other brokers that are not fenced. Infinity if there are none. */
   readonly othersMetadataOffset: number;
 }
 
@@ -80,7 +80,7 @@ function heartbeatOfFenced(
 ): Step {
   const canWrite = offlineLogDirs.length === 0;
   // A broker that has begun to shut down serves again only after a new registration.
-  const isFenced = wantFence || wantShutDown || !isCaughtUp || (broker.inControlledShutdown && canWrite);
+  const isFenced = wantFence || wantShutDown || !isCaughtUp || (broker.isDemoted && canWrite);
   const inControlledShutdown = canWrite ? 0 : 1;
   const records = isFenced ? [] : changedRegistration(view, broker, { fenced: -1, inControlledShutdown });
   return { records, isFenced, shouldShutDown: wantShutDown };
@@ -97,7 +97,7 @@ function heartbeatOfActive(
     const records = changedAbility(view, broker, command, isCaughtUp);
     return { records, isFenced: false, shouldShutDown: false };
   }
-  if (!wantFence && !broker.inControlledShutdown) {
+  if (!wantFence && !broker.isDemoted) {
     const records = changedRegistration(view, broker, { inControlledShutdown: 1 });
     if (records.some(isElection)) return { records, isFenced: false, shouldShutDown: false };
   } else if (!wantFence && othersMetadataOffset < view.registrationOffset(broker.id)) {
@@ -108,7 +108,7 @@ function heartbeatOfActive(
   return { records, isFenced: true, shouldShutDown: wantShutDown };
 }
 
-/** The disk of the broker has become unwritable, or writable again. */
+/** Demotes a broker whose disk has become unwritable, and ends the demotion when the disk is writable again. */
 function changedAbility(
   view: ControllerView,
   broker: BrokerImage,
@@ -116,11 +116,11 @@ function changedAbility(
   isCaughtUp: boolean,
 ): readonly MetadataRecord[] {
   const canWrite = offlineLogDirs.length === 0;
-  if (canWrite !== broker.inControlledShutdown) return [];
+  if (canWrite !== broker.isDemoted) return [];
   if (!canWrite) return changedRegistration(view, broker, { inControlledShutdown: 1 });
   // An old heartbeat may arrive after the first one of a shutdown.
   if (!isCaughtUp) return [];
-  return withPartitions(view, broker, registrationRecord({ ...broker, inControlledShutdown: false }));
+  return withPartitions(view, broker, registrationRecord({ ...broker, isDemoted: false }));
 }
 
 const isElection = ({ type, value }: MetadataRecord): boolean =>

@@ -76,7 +76,7 @@ export function decideBrokerRegistration(
     id: brokerId,
     epoch: brokerEpoch,
     fenced: joining !== undefined && (!isSameProcess || before.fenced),
-    inControlledShutdown: isSameProcess && before.inControlledShutdown,
+    isDemoted: isSameProcess && before.isDemoted,
     cordonedLogDirs: before?.cordonedLogDirs ?? null,
   });
   const changes = new PartitionChanges(view, [

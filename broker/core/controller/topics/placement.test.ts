@@ -28,7 +28,7 @@ function clusterOf(racks: readonly (string | null)[], options: Options = {}): Br
         features: [],
         rack,
         fenced: failed.includes(index) || stopped.includes(index),
-        inControlledShutdown: stopped.includes(index),
+        isDemoted: stopped.includes(index),
         logDirs: [],
         cordonedLogDirs: null,
       };

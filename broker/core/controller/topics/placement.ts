@@ -44,7 +44,7 @@ export function placeReplicas(
     );
   }
   const away = all.filter((broker) => !live.includes(broker));
-  const stopped = away.filter(({ inControlledShutdown }) => inControlledShutdown);
+  const stopped = away.filter(({ isDemoted }) => isDemoted);
   const failed = away.filter((broker) => !stopped.includes(broker));
   const held = new Map<BrokerId, number>();
   return Array.from({ length: partitions }, (_, partition) => {

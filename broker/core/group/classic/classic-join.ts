@@ -82,6 +82,10 @@ export function requiresMemberId(request: JoinGroupRequest, apiVersion: number):
   return apiVersion >= memberIdRequiredVersion && request.memberId === '' && request.groupInstanceId === null;
 }
 
+/** A request without a rebalance timeout, as in version 0, uses its session timeout for both. */
+export const rebalanceTimeoutOf = ({ rebalanceTimeoutMs, sessionTimeoutMs }: JoinGroupRequest): number =>
+  rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs;
+
 const refused = (code: ErrorCode, memberId: string): GroupDecision<Answer> =>
   answered(refusal(code, memberId));
 const refusal = (code: ErrorCode, memberId: string): JoinGroupResponse =>
@@ -189,12 +193,12 @@ export function timeoutsAndProtocolsOf(
   request: JoinGroupRequest,
   group?: ClassicGroup,
 ): Pick<Member, 'sessionTimeoutMs' | 'rebalanceTimeoutMs' | 'protocols'> {
-  const { sessionTimeoutMs, rebalanceTimeoutMs, protocols } = request;
+  const { sessionTimeoutMs, protocols } = request;
   const candidates = [group?.members.get(group.leader ?? ''), group?.members.get(request.memberId)];
   const same = candidates.find((member) => member !== undefined && hasSameProtocols(member, protocols));
   return {
     sessionTimeoutMs,
-    rebalanceTimeoutMs: rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs,
+    rebalanceTimeoutMs: rebalanceTimeoutOf(request),
     protocols: same?.protocols ?? keptProtocols(protocols),
   };
 }

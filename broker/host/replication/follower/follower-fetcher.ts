@@ -1,7 +1,7 @@
 /**
  * Fetches from one broker for all partitions that it leads and this broker follows, with one request at a time.
  *
- * - The next request leaves as soon as everything that came is on the disk. The `copy` lane does not wait for the disk, but
+ * - The next request leaves as soon as everything that came is on the disk. The `copy` mode does not wait for the disk, but
  *   gives way to producers (`catch-up-pace.ts`).
  * - A partition that cannot go on, or that is throttled, rests for a while, and the others continue.
  * - After a failure, the next connection is opened within 50 ms to 1 s, to the address that the broker has then.
@@ -27,7 +27,7 @@ import {
 import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { CatchUpPace } from './catch-up-pace.ts';
 import { FollowerSession, type SessionChanges } from './follower-session.ts';
-import type { FollowerLane, FollowerSource, FollowerStep, PartitionFollower } from './partition-follower.ts';
+import type { FetchMode, FollowerSource, FollowerStep, PartitionFollower } from './partition-follower.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 
 /** The settings `replica.fetch.*`. */
@@ -51,8 +51,8 @@ export interface FollowerFetcherOptions {
   /** The present address of a broker; undefined if it is unknown. */
   readonly endpointOf: (broker: BrokerId) => Endpoint | undefined;
   readonly config: () => FollowerFetchConfig;
-  /** The follower belongs to the fetcher of another lane now. */
-  readonly onLaneChange: (follower: PartitionFollower) => void;
+  /** The follower belongs to the fetcher of another mode now. */
+  readonly onModeChange: (follower: PartitionFollower) => void;
 }
 
 const retryMsMin = 50;
@@ -82,7 +82,7 @@ interface ProcessedResponse {
 
 export class FollowerFetcher implements FollowerSource {
   readonly #leader: BrokerId;
-  readonly #lane: FollowerLane;
+  readonly #mode: FetchMode;
   readonly #options: FollowerFetcherOptions;
   readonly #followers = new Map<string, PartitionFollower>();
   /** Keys of the partitions that the next request must name or leave out. */
@@ -99,9 +99,9 @@ export class FollowerFetcher implements FollowerSource {
   /** Ends the current pause. */
   #wake: () => void = () => {};
 
-  constructor(leader: BrokerId, lane: FollowerLane, options: FollowerFetcherOptions) {
+  constructor(leader: BrokerId, mode: FetchMode, options: FollowerFetcherOptions) {
     this.#leader = leader;
-    this.#lane = lane;
+    this.#mode = mode;
     this.#options = options;
   }
 
@@ -148,11 +148,11 @@ export class FollowerFetcher implements FollowerSource {
 
   onProgress(follower: PartitionFollower): void {
     if (follower.hasEnded || follower.isSettled) this.#onSettled(follower);
-    if (!follower.hasEnded && follower.lane !== this.#lane) this.#options.onLaneChange(follower);
+    if (!follower.hasEnded && follower.fetchMode !== this.#mode) this.#options.onModeChange(follower);
   }
 
   #awaitDisk(follower: PartitionFollower): void {
-    if (this.#lane !== 'copy' && !follower.isSettled) this.#unsettled.add(follower);
+    if (this.#mode !== 'copy' && !follower.isSettled) this.#unsettled.add(follower);
   }
 
   #onSettled(follower: PartitionFollower): void {
@@ -202,7 +202,7 @@ export class FollowerFetcher implements FollowerSource {
     while (this.#followers.size > 0) {
       while (this.#unsettled.size > 0) await this.#pause(Infinity);
       // Records stay in memory while the disk takes no writes.
-      const busy = this.#lane === 'copy' ? this.#options.ports.disk.untilWritable() : undefined;
+      const busy = this.#mode === 'copy' ? this.#options.ports.disk.untilWritable() : undefined;
       if (busy !== undefined) await busy;
       const { replicaFetchMaxBytes } = this.#options.config();
       const fields = session.next(this.#changes(session.isNew), replicaFetchMaxBytes);
@@ -216,7 +216,7 @@ export class FollowerFetcher implements FollowerSource {
       if (!sessionErrors.has(code))
         throw new PeerError('bad-answer', `broker ${this.#leader} refuses fetches: ${code}`);
       onSuccess();
-      if (this.#lane !== 'copy') this.#options.catchUp.onProduced(bytes);
+      if (this.#mode !== 'copy') this.#options.catchUp.onProduced(bytes);
       else if (bytes > 0 && canGiveWay) await this.#giveWay(bytes, beganAt);
     }
   }
@@ -280,7 +280,7 @@ export class FollowerFetcher implements FollowerSource {
       replicaId: -1,
       replicaState: {
         replicaId: brokerId,
-        replicaEpoch: this.#lane === 'copy' ? copyingEpoch : brokerEpoch(),
+        replicaEpoch: this.#mode === 'copy' ? copyingEpoch : brokerEpoch(),
       },
       maxWaitMs,
       minBytes: replicaFetchMinBytes,
@@ -345,10 +345,10 @@ export class FollowerFetcher implements FollowerSource {
     if (follower.hasEnded) return;
     if (step === 'failed') return this.#rest(follower);
     this.#resting.delete(follower);
-    if (step === 'same' && follower.lane === this.#lane) return;
+    if (step === 'same' && follower.fetchMode === this.#mode) return;
     this.#changed.add(follower.key);
-    if (follower.lane === this.#lane) this.#awaitDisk(follower);
-    else this.#options.onLaneChange(follower);
+    if (follower.fetchMode === this.#mode) this.#awaitDisk(follower);
+    else this.#options.onModeChange(follower);
   }
 
   /** Waits, or returns early when something has changed. */

@@ -1,11 +1,11 @@
-// The fetchers of this broker: one for each broker that leads partitions which this broker follows, and for each lane. A partition
-// changes its lane when it is far behind, and when it has caught up.
+// The fetchers of this broker: one for each leader that it follows and each fetch mode. A partition changes its fetch mode when it falls
+// far behind, and when it has caught up.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { FollowerFetcher, type FollowerFetcherOptions } from './follower-fetcher.ts';
-import type { FollowerLane, PartitionFollower } from './partition-follower.ts';
+import type { FetchMode, PartitionFollower } from './partition-follower.ts';
 
-type FetchersOptions = Omit<FollowerFetcherOptions, 'onLaneChange'>;
+type FetchersOptions = Omit<FollowerFetcherOptions, 'onModeChange'>;
 
 export class FollowerFetchers {
   readonly #options: FetchersOptions;
@@ -19,20 +19,20 @@ export class FollowerFetchers {
 
   start(follower: PartitionFollower): void {
     if (this.#isClosed) return;
-    const fetcher = this.#fetcherFor(follower.leader, follower.lane);
+    const fetcher = this.#fetcherFor(follower.leader, follower.fetchMode);
     this.#fetcherOf.set(follower, fetcher);
     fetcher.add(follower);
   }
 
-  #fetcherFor(leader: BrokerId, lane: FollowerLane): FollowerFetcher {
-    const key = `${leader}/${lane}`;
+  #fetcherFor(leader: BrokerId, mode: FetchMode): FollowerFetcher {
+    const key = `${leader}/${mode}`;
     let fetcher = this.#fetchers.get(key);
     if (fetcher === undefined) {
-      const onLaneChange = (follower: PartitionFollower): void => {
+      const onModeChange = (follower: PartitionFollower): void => {
         this.stop(follower);
         this.start(follower);
       };
-      fetcher = new FollowerFetcher(leader, lane, { ...this.#options, onLaneChange });
+      fetcher = new FollowerFetcher(leader, mode, { ...this.#options, onModeChange });
       this.#fetchers.set(key, fetcher);
     }
     return fetcher;

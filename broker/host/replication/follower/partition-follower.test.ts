@@ -131,13 +131,13 @@ test('while the disk is full, the pauses between fetches get longer', async () =
   assert.deepEqual([trial.follower.failures, stored.log.logEndOffset], [0, 2]);
 });
 
-test('after a gap that compaction has left, a follower uses the copy lane until a checkpoint', async () => {
+test('after a gap that compaction has left, a follower uses the copy mode until a checkpoint', async () => {
   const trial = await Trial.start();
   const compacted = Buffer.concat([batchAt(0), batchAt(7)]);
   await trial.respond({ records: compacted, highWatermark: 8 });
-  assert.deepEqual([trial.follower.lane, trial.position], ['copy', [8, 1, 0]]);
+  assert.deepEqual([trial.follower.fetchMode, trial.position], ['copy', [8, 1, 0]]);
   assert.equal(trial.replica.stored.acknowledgeableOffset < 8, true);
   await trial.disk.checkpoint();
   await settle(20);
-  assert.deepEqual([trial.follower.lane, trial.follower.isSettled], ['durable', true]);
+  assert.deepEqual([trial.follower.fetchMode, trial.follower.isSettled], ['durable', true]);
 });

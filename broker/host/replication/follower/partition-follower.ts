@@ -5,8 +5,8 @@
  * The follower fetches only when everything below its fetch offset is acknowledgeable, that is, on its disk. So the leader counts
  * these records as replicated.
  *
- * A follower that is far behind copies without the write-ahead log (`copy` lane), until it has caught up and a checkpoint has made the
- * copy durable. The leader does not count the fetches of this lane. Compacted records need this lane too, since the write-ahead log
+ * A follower that is far behind copies without the write-ahead log (`copy` mode), until it has caught up and a checkpoint has made the
+ * copy durable. The leader does not count the fetches of this mode. Compacted records need this mode too, since the write-ahead log
  * accepts no gaps. If records arrive too fast for that checkpoint, the follower pauses for the next one, and then catches up with the
  * write-ahead log.
  */
@@ -53,8 +53,11 @@ export interface FollowerContext {
   readonly onStartMoved: (stored: StoredPartition) => void;
 }
 
-/** Followers of one broker share its fetches if they wait for the same: the write-ahead log, the page cache, or nothing. */
-export type FollowerLane = 'durable' | 'replicated' | 'copy';
+/**
+ * Says what a follower waits for before its next fetch: the write-ahead log (`durable`), the page cache (`replicated`) or nothing (`copy`).
+ * Followers with the same leader and the same mode share a fetcher.
+ */
+export type FetchMode = 'durable' | 'replicated' | 'copy';
 
 /** Fetches from the leader for this follower. */
 export interface FollowerSource {
@@ -148,7 +151,7 @@ export class PartitionFollower implements ReadablePartition {
     return this.#replica.stored.log.partition;
   }
 
-  get lane(): FollowerLane {
+  get fetchMode(): FetchMode {
     const { acksAfter, log } = this.#replica.stored;
     return acksAfter === 'checkpoint' || this.#catchUpStart !== undefined ? 'copy' : log.config.flushMode;
   }
@@ -177,7 +180,9 @@ export class PartitionFollower implements ReadablePartition {
    */
   get canFetch(): boolean {
     const { isRewriting, offline } = this.#replica;
-    return !isRewriting && !offline && !this.#awaitsCheckpoint && (this.isSettled || this.lane === 'copy');
+    return (
+      !isRewriting && !offline && !this.#awaitsCheckpoint && (this.isSettled || this.fetchMode === 'copy')
+    );
   }
 
   get #awaitsCheckpoint(): boolean {
@@ -263,19 +268,19 @@ export class PartitionFollower implements ReadablePartition {
     this.#leaderHighWatermark = response.highWatermark;
     const committed = Math.min(response.highWatermark, stored.log.logEndOffset) as Offset;
     if (this.#replica.advanceHighWatermark(committed)) this.fetches.wake();
-    this.#chooseLane(stored.log.logEndOffset - position.logEndOffset);
+    this.#chooseMode(stored.log.logEndOffset - position.logEndOffset);
     return batches.length > 0 || hasNewStart ? 'moved' : 'same';
   }
 
   /** `copied`: number of records in the last response. */
-  #chooseLane(copied: number): void {
+  #chooseMode(copied: number): void {
     const { store } = this.#context;
     const { stored, lag } = this;
     if (lag === 0) {
       this.#responsesBehind = 0;
       this.#catchUpStart = undefined;
       if (stored.acksAfter === 'wal') stored.hasMissedReturn = false;
-      if (this.lane === 'copy' && !stored.returnsToWal) store.endCopy(stored);
+      if (this.fetchMode === 'copy' && !stored.returnsToWal) store.endCopy(stored);
       return;
     }
     // Another copy would end like the last one.

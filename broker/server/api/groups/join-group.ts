@@ -1,12 +1,13 @@
-// JoinGroup (key 11), versions 0-9. The response may wait until all other members have joined. `core/group/classic-join.ts` has the
+// JoinGroup (key 11), versions 0-9. The response may wait until all other members have joined. `core/group/classic/classic-join.ts` has the
 // rules.
 //
 // The leader of the group gets its response when this broker has caught up with the metadata. librdkafka rejoins when any broker shows it
 // new partitions, but assigns only those that the coordinator knows. It does not rejoin for the same partitions again.
 //
-// Changes by version: v1 rebalance timeout · v2 throttle time · v4 MEMBER_ID_REQUIRED · v5 static members · v6 flexible · v7
-// protocol type · v8 reason · v9 skipAssignment
+// Changes by version: v1 rebalance timeout · v2 throttle time · v4 MEMBER_ID_REQUIRED · v5 static members · v6 flexible · v7 protocol type
+// · v8 reason · v9 skipAssignment
 
+import { rebalanceTimeoutOf } from '../../../core/group/classic/classic-join.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import type { NodeMetadata } from '../../../host/metadata/node-metadata.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -26,13 +27,12 @@ export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMeta
       const { apiVersion, clientId, connection, access } = context;
       // The receive buffer is used again while the request waits for a coordinator that loads.
       for (const one of request.protocols) one.metadata = one.metadata.slice();
-      const join = withRebalanceTimeout(request);
       const answer = await groups.askAndWait(
         request.groupId,
         'join',
         (token) => ({
           apiVersion,
-          request: join,
+          request,
           clientId: clientId ?? '',
           clientHost: `/${connection.remoteAddress}`,
           principal: access?.principal,
@@ -44,16 +44,12 @@ export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMeta
       if (answer instanceof CoordinatorRefusal) return failure(request, answer.errorCode);
       // Only the leader gets the list of members. Both of its timeouts run during the wait.
       if (answer.members.length > 0)
-        await catchUp?.(Math.min(join.sessionTimeoutMs, join.rebalanceTimeoutMs) / 3);
+        await catchUp?.(Math.min(request.sessionTimeoutMs, rebalanceTimeoutOf(request)) / 3);
       return answer;
     },
     failure,
   });
 }
-
-/** Without a rebalance timeout, as in version 0, the session timeout is used for both. */
-const withRebalanceTimeout = (request: JoinGroupRequest): JoinGroupRequest =>
-  request.rebalanceTimeoutMs < 0 ? { ...request, rebalanceTimeoutMs: request.sessionTimeoutMs } : request;
 
 function failure({ memberId }: JoinGroupRequest, code: number): JoinGroupResponse {
   return joinGroupResponse({ errorCode: code, memberId, protocolName: null });
