@@ -48,20 +48,20 @@ export function decideDescribe(
 
 function described(group: ClassicGroup): DescribeGroupsResponseGroup {
   // Protocol and member metadata are returned only in this state, because only then have all members agreed on a protocol.
-  const isSettled = group.state === 'Stable';
+  const isStable = group.state === 'Stable';
   const member = (one: Member): DescribeGroupsResponseGroup['members'][number] => ({
     memberId: one.memberId,
     groupInstanceId: one.groupInstanceId,
     clientId: one.clientId,
     clientHost: one.clientHost,
-    memberMetadata: isSettled ? metadataOf(one, group.protocolName) : noBytes,
+    memberMetadata: isStable ? metadataOf(one, group.protocolName) : noBytes,
     memberAssignment: one.assignment,
   });
   return describeGroupsResponseGroup({
     groupId: group.groupId,
     groupState: group.state,
     protocolType: group.protocolType ?? '',
-    protocolData: isSettled ? (group.protocolName ?? '') : '',
+    protocolData: isStable ? (group.protocolName ?? '') : '',
     members: [...group.members.values()].map(member),
   });
 }

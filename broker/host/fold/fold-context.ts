@@ -53,7 +53,7 @@ export function foldingLeader(
 const waitMsMax = 2_000;
 
 /** Resolves when the condition is true, or when a request must not wait longer. Such waits occur only when a phase or a leader changes. */
-export async function briefly(context: FoldContext, isTrue: () => boolean): Promise<void> {
+export async function waitBriefly(context: FoldContext, isTrue: () => boolean): Promise<void> {
   const { clock } = context.ports;
   const endMs = clock.monotonic() + waitMsMax;
   while (!isTrue() && !context.isStopped() && clock.monotonic() < endMs) await sleep(context.ports.timers, 5);

@@ -17,7 +17,7 @@ import { returnProducersApi } from '../../../common/protocol/generated/return-pr
 import type { SurveyFoldResponseWriter } from '../../../common/protocol/generated/survey-fold.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
-import { briefly, type FoldContext, type FoldingLeader } from './fold-context.ts';
+import { waitBriefly, type FoldContext, type FoldingLeader } from './fold-context.ts';
 import type { FoldTarget } from './fold-target.ts';
 import type { ForwardedBatches, ClientBatch } from './forwarded-batches.ts';
 import { producerIdOf } from './lane-batches.ts';
@@ -48,7 +48,7 @@ export class FoldSource {
   readonly #target: FoldTarget;
   readonly #forwarded: ForwardedBatches;
   /** The id of the fold in which the content of a leader's log became final. */
-  readonly #sealed = new WeakMap<PartitionLeader, number>();
+  readonly #settledIn = new WeakMap<PartitionLeader, number>();
   /** Leaders that are asking for the state of their producers. */
   readonly #asking = new WeakSet<PartitionLeader>();
   /** The last write of each client to a closed partition, oldest first. */
@@ -61,17 +61,17 @@ export class FoldSource {
   }
 
   /** True if no later leader of a closed partition can have other batches of producers. */
-  isSealed({ fold, leader }: FoldingLeader): boolean {
-    if (fold.phase !== 'fold' || this.#sealed.get(leader) === fold.id) return true;
+  hasFinalRecords({ fold, leader }: FoldingLeader): boolean {
+    if (fold.phase !== 'fold' || this.#settledIn.get(leader) === fold.id) return true;
     if (!leader.isSettled(leader.stored.log.logEndOffset)) return false;
-    this.#sealed.set(leader, fold.id);
+    this.#settledIn.set(leader, fold.id);
     return true;
   }
 
   /** True if a batch for a closed or reopened partition can be forwarded or appended now. */
   takesBatch(source: FoldingLeader, connection: object): boolean {
     const { topic, fold, leader } = source;
-    if (fold.phase !== 'undo') return this.isSealed(source);
+    if (fold.phase !== 'undo') return this.hasFinalRecords(source);
     if (leader.inherited?.foldId !== fold.id) void this.#askForProducers(source);
     // The target refuses a batch that is still on its way. The next one must not overtake it.
     else return !this.#forwarded.hasPending(connection, topic.id, leader.partition);
@@ -88,7 +88,7 @@ export class FoldSource {
   }
 
   untilReady(partitions: readonly WrittenPartition[], connection: object): Promise<void> {
-    return briefly(
+    return waitBriefly(
       this.#context,
       () => partitions.filter((one) => this.mustWait(one, connection)).length === 0,
     );

@@ -73,7 +73,7 @@ export class FoldSurvey {
     const { fold, leader } = source;
     const { log } = leader.stored;
     const report = { offset: log.logEndOffset, bytes: 0 };
-    if (fold.phase === 'fold') return { ...report, isDone: this.#source.isSealed(source) };
+    if (fold.phase === 'fold') return { ...report, isDone: this.#source.hasFinalRecords(source) };
     if (fold.phase !== 'drain' && fold.phase !== 'gone') return { ...report, isDone: false };
     if (fold.phase === 'drain') this.#drain(source, asked);
     // After Gone, coordinators send no markers to the partition. Transactions that have not written here may send some before.

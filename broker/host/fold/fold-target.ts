@@ -12,7 +12,7 @@ import {
 } from '../../../common/protocol/generated/return-producers.ts';
 import { batchBaseSequence } from '../../../common/protocol/record-batch.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import { briefly, type FoldContext, foldingLeader } from './fold-context.ts';
+import { waitBriefly, type FoldContext, foldingLeader } from './fold-context.ts';
 import type { KeyCopies } from './key-copies.ts';
 import { producerIdOf } from './lane-batches.ts';
 import { decodeHandover, encodeHandover } from './producer-handover.ts';
@@ -42,7 +42,7 @@ export class FoldTarget {
   }
 
   untilReady(request: AppendFoldedRequest): Promise<void> {
-    return briefly(this.#context, () => !this.mustWait(request));
+    return waitBriefly(this.#context, () => !this.mustWait(request));
   }
 
   /**
@@ -80,7 +80,7 @@ export class FoldTarget {
     const { log } = leader.stored;
     const end = log.logEndOffset;
     const isFinal = (): boolean => leader.isSettled(Math.min(end, log.logEndOffset));
-    await briefly(context, () => leader.hasEnded || isFinal());
+    await waitBriefly(context, () => leader.hasEnded || isFinal());
     if (!isFinal()) return refusal;
     const start = laneStart(foldId, source);
     const lane = [...log.producers.entries()]

@@ -108,7 +108,7 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'a source forwards before its content is final',
     file: 'broker/host/fold/fold-source.ts',
-    find: "if (fold.phase !== 'undo') return this.isSealed(source);",
+    find: "if (fold.phase !== 'undo') return this.hasFinalRecords(source);",
     replace: "if (fold.phase !== 'undo') return true;",
     expects: /forwards nothing before its content is final/,
     words: ['sourceWithUnknownReplica'],

@@ -129,7 +129,8 @@ function begun(
 function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold | ApiError {
   const { phase, from, to } = fold;
   if (phase === 'undo' ? count === from : phase === 'gone' && count === to) return fold;
-  if (phase === 'undo' || phase === 'gone' || (count !== to && count !== from)) return busy(name, fold);
+  if (phase === 'undo' || phase === 'gone' || (count !== to && count !== from))
+    return foldRunningError(name, fold);
   if (count === to)
     return fold.drainUntilMs === drainUntilMs && !fold.wantsUndo
       ? fold
@@ -144,7 +145,7 @@ function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold |
 export const undone = (fold: Fold): Fold => ({ ...fold, phase: 'undo', wantsUndo: false, writers: [] });
 
 /** The error for a change of the partition count that must wait for the end of a fold. */
-export function busy(name: string, { phase, from, to }: Fold): ApiError {
+export function foldRunningError(name: string, { phase, from, to }: Fold): ApiError {
   const hint = {
     undo: 'It ends after caudal.fold.grace.ms.',
     gone: `The topic can grow to ${from} or more now. Other counts must wait until no client has written to a closed partition for caudal.fold.grace.ms.`,

@@ -13,7 +13,7 @@ import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
-import { busy, foldRecords, undone } from './partition-fold.ts';
+import { foldRunningError, foldRecords, undone } from './partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
 import { duplicatesOf, partitionsPerRequestMax } from './topic-creation.ts';
@@ -86,7 +86,7 @@ function grow(
   const reopens = fold?.phase === 'gone' && growth.count >= before;
   const isHigher = growth.count > listedCount(topic);
   if (fold !== undefined && (fold.phase === 'prepare' || isForwarding(fold)) && isHigher && !reopens)
-    return busy(topic.name, fold);
+    return foldRunningError(topic.name, fold);
   if (!isHigher) return notHigher(topic, growth.count);
   const added = growth.count - before;
   const assignments = growth.assignments?.slice(before - listedCount(topic)) ?? null;

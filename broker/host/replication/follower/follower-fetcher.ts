@@ -90,7 +90,7 @@ export class FollowerFetcher implements FollowerSource {
   /** Partitions that cannot go on, with the time of their next fetch. */
   readonly #resting = new Map<PartitionFollower, number>();
   /** Wait for the disk. The next request waits for them. */
-  readonly #unsettled = new Set<PartitionFollower>();
+  readonly #unflushed = new Set<PartitionFollower>();
   #connection: PeerConnection | undefined;
   #isRunning = false;
   /** The connection was closed here, to send another request at once. */
@@ -124,7 +124,7 @@ export class FollowerFetcher implements FollowerSource {
     if (this.#followers.get(key) === follower) this.#followers.delete(key);
     this.#changed.add(key);
     this.#resting.delete(follower);
-    this.#onSettled(follower);
+    this.#onFlushed(follower);
     if (this.#followers.size === 0) this.close();
   }
 
@@ -141,22 +141,22 @@ export class FollowerFetcher implements FollowerSource {
 
   close(): void {
     this.#followers.clear();
-    this.#unsettled.clear();
+    this.#unflushed.clear();
     this.#connection?.close();
     this.#wake();
   }
 
   onProgress(follower: PartitionFollower): void {
-    if (follower.hasEnded || follower.isSettled) this.#onSettled(follower);
+    if (follower.hasEnded || follower.isFlushed) this.#onFlushed(follower);
     if (!follower.hasEnded && follower.fetchMode !== this.#mode) this.#options.onModeChange(follower);
   }
 
   #awaitDisk(follower: PartitionFollower): void {
-    if (this.#mode !== 'copy' && !follower.isSettled) this.#unsettled.add(follower);
+    if (this.#mode !== 'copy' && !follower.isFlushed) this.#unflushed.add(follower);
   }
 
-  #onSettled(follower: PartitionFollower): void {
-    if (this.#unsettled.delete(follower) && this.#unsettled.size === 0) this.#wake();
+  #onFlushed(follower: PartitionFollower): void {
+    if (this.#unflushed.delete(follower) && this.#unflushed.size === 0) this.#wake();
   }
 
   onRejected(follower: PartitionFollower): void {
@@ -200,7 +200,7 @@ export class FollowerFetcher implements FollowerSource {
   async #fetchFrom(connection: PeerConnection, onSuccess: () => void): Promise<void> {
     let session = new FollowerSession();
     while (this.#followers.size > 0) {
-      while (this.#unsettled.size > 0) await this.#pause(Infinity);
+      while (this.#unflushed.size > 0) await this.#pause(Infinity);
       // Records stay in memory while the disk takes no writes.
       const busy = this.#mode === 'copy' ? this.#options.ports.disk.untilWritable() : undefined;
       if (busy !== undefined) await busy;

@@ -68,7 +68,7 @@ test('a follower fetches from its log end when the records are on the disk, and 
   const release = trial.disk.hold((kind) => kind === 'write-durable');
   const records = Buffer.concat([batchAt(0), batchAt(1, 2)]);
   assert.equal(await trial.respond({ records, highWatermark: 1 }), 'moved');
-  assert.equal(trial.follower.isSettled, false);
+  assert.equal(trial.follower.isFlushed, false);
   assert.throws(() => trial.follower.request(1_000), /before its records were durable/);
   release();
   await settle(20);
@@ -82,7 +82,7 @@ test('a follower confirms a new log start offset when it is on the disk', async 
   await trial.respond({ records: Buffer.concat([batchAt(0), batchAt(1)]), highWatermark: 2 });
   const release = trial.disk.hold((kind) => kind === 'write-durable');
   assert.equal(await trial.respond({ highWatermark: 2, logStartOffset: 1 }), 'moved');
-  assert.equal(trial.follower.isSettled, false);
+  assert.equal(trial.follower.isFlushed, false);
   release();
   await settle(20);
   assert.deepEqual(trial.position, [2, 1, 1]);
@@ -139,5 +139,5 @@ test('after a gap that compaction has left, a follower uses the copy mode until 
   assert.equal(trial.replica.stored.acknowledgeableOffset < 8, true);
   await trial.disk.checkpoint();
   await settle(20);
-  assert.deepEqual([trial.follower.fetchMode, trial.follower.isSettled], ['durable', true]);
+  assert.deepEqual([trial.follower.fetchMode, trial.follower.isFlushed], ['durable', true]);
 });

@@ -181,7 +181,7 @@ export class PartitionFollower implements ReadablePartition {
   get canFetch(): boolean {
     const { isRewriting, offline } = this.#replica;
     return (
-      !isRewriting && !offline && !this.#awaitsCheckpoint && (this.isSettled || this.fetchMode === 'copy')
+      !isRewriting && !offline && !this.#awaitsCheckpoint && (this.isFlushed || this.fetchMode === 'copy')
     );
   }
 
@@ -191,7 +191,7 @@ export class PartitionFollower implements ReadablePartition {
   }
 
   /** True if everything in the log and its start offset are on the disk, or the disk has failed. */
-  get isSettled(): boolean {
+  get isFlushed(): boolean {
     const { log, acknowledgeableOffset } = this.#replica.stored;
     return this.#replica.offline || (acknowledgeableOffset >= log.logEndOffset && !this.#isStartPending);
   }
