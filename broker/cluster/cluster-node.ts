@@ -107,7 +107,7 @@ export class ClusterNode {
     this.#networks = networks;
     this.quotas = new ClientQuotas(ports.clock, loaded.config);
     this.#incarnationId = ports.random.uuid();
-    const guard = options.authorizer?.controllerGuard;
+    const guard = options.authorizer?.guard;
     // The only controller asks itself before it founds its cluster. There are no access rules yet, so they cannot close the cluster.
     const isOpen = (): boolean =>
       loaded.config.allowEveryoneIfNoAclFound &&
@@ -339,7 +339,7 @@ export class ClusterNode {
       controllerRoutes({
         active: quorum,
         registry: sessions,
-        guard: this.#options.authorizer?.controllerGuard,
+        guard: this.#options.authorizer?.guard,
         admin: {
           metadata,
           controller: quorum,

@@ -24,6 +24,7 @@ import {
 import { apiVersionsRoute, type FeatureSource } from './api/cluster/api-versions.ts';
 import { legacyProduceApi } from './api/produce/produce-legacy.ts';
 import { route, type AnyRoute } from './route.ts';
+import { plainPolicy, producePolicy } from '../../test/support/route-policies.ts';
 
 const features: FeatureSource = {
   supportedFeatures: () => [
@@ -37,11 +38,13 @@ const features: FeatureSource = {
 function setUp(extra: AnyRoute[] = []) {
   const routes = [
     route(produceApi, {
+      ...producePolicy,
       overlaps: true,
       handle: () => produceResponse(),
       failure: () => produceResponse(),
     }),
     route(metadataApi, {
+      ...plainPolicy,
       minVersion: 1,
       maxVersion: 12,
       handle: () => metadataResponse({ controllerId: 1 }),
@@ -206,6 +209,7 @@ test('closes the connection and logs the reason when no response format is known
 test('answers when a handler throws synchronously, but rethrows an AssertionError', () => {
   const throwing = (error: Error): AnyRoute =>
     route(deleteTopicsApi, {
+      ...plainPolicy,
       handle: () => {
         throw error;
       },

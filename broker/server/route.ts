@@ -1,14 +1,11 @@
-// An entry of the dispatch table: an API, the versions that this broker serves, and the handler.
+// An entry of the dispatch table: an API, the versions that this broker serves, its policy, and the handler.
 
 import type { Frame } from '../../common/peer/frame-assembler.ts';
 import type { Api } from '../../common/protocol/schema.ts';
-import type { RequestContext } from './request-context.ts';
-
-/**
- * Undefined: no response is sent, as for Produce with acks=0. An error that the handler throws is logged, and the response is
- * UNKNOWN_SERVER_ERROR.
- */
-export type Answer<Response> = Response | undefined | Promise<Response | undefined>;
+import type { Guards } from './access/guard-catalog.ts';
+import type { Guard } from './access/guard.ts';
+import type { Handler } from './handler.ts';
+import type { RouteQuota } from './quota/route-quota.ts';
 
 export interface RepeatBounds {
   /** End of the received bytes in `Frame.bytes`. */
@@ -34,8 +31,23 @@ export interface Repeats<Request, Response> {
   partOf(response: Response, index: number): Response;
 }
 
-export interface Route<Request, Response> {
-  readonly api: Api<Request, Response>;
+/** The checks that a request passes before its handler runs. They have no defaults, so a new API cannot forget one. */
+export interface RoutePolicy<Request, Response> {
+  /**
+   * The rights that a request needs. The authorizer runs this guard before the handler.
+   *
+   * - `open`: none. The handler may still check rights through `RequestContext.access`.
+   * - `betweenNodes`: ClusterAction on the cluster, which only brokers and controllers have.
+   * - A function selects the guard from `access/`. A broker without an authorizer never calls it, and does not load that folder.
+   */
+  readonly guard: 'open' | 'betweenNodes' | ((guards: Guards) => Guard<Request, Response>);
+  /** The client quotas that count a request and throttle its connection. The listener of a controller throttles no connection. */
+  readonly quota: RouteQuota<Request, Response>;
+  /** True if a request brings records for a log. Its connection then stops reading while the disk is behind (`Admission`). */
+  readonly isWrite: boolean;
+}
+
+export interface Route<Request, Response> extends RoutePolicy<Request, Response>, Handler<Request, Response> {
   readonly minVersion: number;
   readonly maxVersion: number;
   /**
@@ -46,12 +58,6 @@ export interface Route<Request, Response> {
   /** If true, the response has no header. Only messages of SASL can lack it. */
   readonly isBare?: boolean;
   readonly repeats?: Repeats<Request, Response>;
-  handle(request: Request, context: RequestContext): Answer<Response>;
-  /**
-   * Returns a response that contains only `errorCode`, for failures outside the handler. Undefined closes the connection: a Produce
-   * request with acks=0 gets no response, so the client has no other sign of the failure.
-   */
-  failure(request: Request, errorCode: number, context: RequestContext): Response | undefined;
 }
 
 export type AnyRoute = Route<object, object>;
@@ -59,11 +65,14 @@ export type AnyRoute = Route<object, object>;
 /** Returns a route that checks the rights of the client first. */
 export type RouteGuard = (route: AnyRoute) => AnyRoute;
 
+type RouteParts<Request, Response> = RoutePolicy<Request, Response> &
+  Pick<Route<Request, Response>, 'handle' | 'failure'> &
+  Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'overlaps' | 'repeats'>>;
+
 /** Creates a route. Defaults: all stable versions, no overlap. */
 export function route<Request extends object, Response extends object>(
   api: Api<Request, Response>,
-  parts: Pick<Route<Request, Response>, 'handle' | 'failure'> &
-    Partial<Pick<Route<Request, Response>, 'minVersion' | 'maxVersion' | 'overlaps' | 'repeats'>>,
+  parts: NoInfer<RouteParts<Request, Response>>,
 ): AnyRoute {
   const whole: Route<Request, Response> = {
     api,
@@ -72,7 +81,6 @@ export function route<Request extends object, Response extends object>(
     overlaps: false,
     ...parts,
   };
-  // TypeScript accepts this cast because method parameters are bivariant. It is safe because a handler gets only requests that the
-  // codec of its own API has decoded.
-  return whole as AnyRoute;
+  // The cast is safe: the handler, the guard and the quota get only requests that the codec of their own API has decoded.
+  return whole as unknown as AnyRoute;
 }

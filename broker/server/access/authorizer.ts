@@ -1,8 +1,7 @@
-// The authorizer of a node. It puts a guard before each route. Until `load` is called, it knows no rules and allows only super users, also
+// The authorizer of a node. It runs the guard of each route. Until `load` is called, it knows no rules and allows only super users, also
 // with `allow.everyone.if.no.acl.found`. The listeners for clients open later. cluster-node.ts has the one exception.
 
 import { addressRange } from '../../../common/base/address-range.ts';
-import { assert } from '../../../common/base/assert.ts';
 import { superUsersIn } from '../../core/config/tables/broker-access-configs.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';
@@ -14,14 +13,19 @@ import type { AnyRoute, RouteGuard } from '../route.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import { AuditLog } from './audit-log.ts';
 import { type AccessPolicy, DecisionCache } from './decision-cache.ts';
-import type { Guard } from './guard.ts';
+import { type Guard, onCluster, open } from './guard.ts';
+import { guards } from './guard-catalog.ts';
 import { GuardedCall } from './guarded-call.ts';
-import { brokerGuards, controllerGuards, type GuardTable } from './guards.ts';
 import { allowedOperations } from './rights.ts';
 
+function guardOf({ guard }: AnyRoute): Guard<object, object> {
+  if (guard === 'open') return open;
+  return guard === 'betweenNodes' ? onCluster('ClusterAction') : guard(guards);
+}
+
 export class Authorizer {
-  readonly brokerGuard: RouteGuard = (route) => this.#guarded(route, brokerGuards);
-  readonly controllerGuard: RouteGuard = (route) => this.#guarded(route, controllerGuards);
+  readonly guard: RouteGuard = (route) => this.#guarded(route);
+  readonly brokerGuard: RouteGuard = this.guard;
   readonly #policy: AccessPolicy;
   readonly #cache: DecisionCache;
   readonly #audit: Audit;
@@ -63,9 +67,8 @@ export class Authorizer {
     };
   }
 
-  #guarded(route: AnyRoute, guards: GuardTable): AnyRoute {
-    const guard = guards[route.api.name] as Guard<object, object> | undefined;
-    assert(guard !== undefined, `${route.api.name} has no guard`);
+  #guarded(route: AnyRoute): AnyRoute {
+    const guard = guardOf(route);
     return {
       ...route,
       handle: (request, context) => {

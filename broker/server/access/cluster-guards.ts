@@ -32,26 +32,23 @@ import type {
   UpdateFeaturesResponse,
 } from '../../../common/protocol/generated/update-features.ts';
 import type { Access } from './access.ts';
-import { aclOf } from '../api/security/create-acls.ts';
 import { after, type Guard, onCluster, succeeded } from './guard.ts';
 
 /** For an API that needs Alter and has one error code. `contentOf` returns undefined for a request that changes nothing. */
-export const clusterChange = <Request>(
+export const clusterChange = <Request, Response extends { readonly errorCode: number }>(
   contentOf: (request: Request) => string | undefined,
-): Guard<Request, { readonly errorCode: number }> =>
+): Guard<Request, Response> =>
   after(onCluster('Alter'), (response, call, request) => {
     const content = contentOf(request);
     if (response.errorCode === errorCode.NONE && content !== undefined)
       call.onChanged(`Cluster:${clusterResourceName}`, content);
   });
 
-export const updateFeatures: Guard<
-  UpdateFeaturesRequest,
-  Pick<UpdateFeaturesResponse, 'errorCode'>
-> = clusterChange(({ featureUpdates, validateOnly }) =>
-  validateOnly
-    ? undefined
-    : featureUpdates.map(({ feature, maxVersionLevel }) => `${feature}=${maxVersionLevel}`).join(', '),
+export const updateFeatures: Guard<UpdateFeaturesRequest, UpdateFeaturesResponse> = clusterChange(
+  ({ featureUpdates, validateOnly }) =>
+    validateOnly
+      ? undefined
+      : featureUpdates.map(({ feature, maxVersionLevel }) => `${feature}=${maxVersionLevel}`).join(', '),
 );
 
 function onAclChanged(access: Access, coded: CodedAcl): void {
@@ -59,13 +56,13 @@ function onAclChanged(access: Access, coded: CodedAcl): void {
   access.onChanged(`${acl.resourceType}:${acl.resourceName}`, aclText(acl));
 }
 
-export const createAcls: Guard<CreateAclsRequest, CreateAclsResponse> = after(
-  onCluster('Alter'),
-  ({ results }, call, { creations }) => {
+export const createAcls = (
+  aclOf: (creation: CreateAclsRequest['creations'][number]) => CodedAcl,
+): Guard<CreateAclsRequest, CreateAclsResponse> =>
+  after(onCluster('Alter'), ({ results }, call, { creations }) => {
     for (const [at, creation] of creations.entries())
       if (results[at]?.errorCode === errorCode.NONE) onAclChanged(call, aclOf(creation));
-  },
-);
+  });
 
 export const deleteAcls: Guard<DeleteAclsRequest, DeleteAclsResponse> = after(
   onCluster('Alter'),

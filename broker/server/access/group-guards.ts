@@ -1,6 +1,6 @@
 // Guards of the APIs for groups and their offsets.
 
-import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {
   type ConsumerGroupDescribeRequest,
   type ConsumerGroupDescribeResponse,
@@ -46,9 +46,7 @@ import type {
   OffsetFetchRequest,
   OffsetFetchResponse,
 } from '../../../common/protocol/generated/offset-fetch.ts';
-import { severalKeysVersion } from '../api/groups/find-coordinator.ts';
 import { topicIdsVersion } from '../api/groups/group-dependencies.ts';
-import { severalGroupsVersion, withoutOffset } from '../api/groups/offset-fetch.ts';
 import {
   after,
   type Checker,
@@ -71,15 +69,17 @@ const describeDenial = (groupId: string, call: Checker): Denial => denial(call, 
 
 type FindGuard = Guard<FindCoordinatorRequest, FindCoordinatorResponse>;
 
-export const findCoordinator: FindGuard = (request, call) => {
-  const type = request.keyType === transactionKeyType ? 'TransactionalId' : 'Group';
-  const denialOf = (key: string): Denial => denial(call, 'Describe', type, key);
-  const guard: FindGuard =
-    call.apiVersion >= severalKeysVersion
-      ? each(['coordinatorKeys', 'coordinators'], denialOf)
-      : whole(({ key }) => denialOf(key));
-  return guard(request, call);
-};
+export const findCoordinator =
+  (severalKeysVersion: number): FindGuard =>
+  (request, call) => {
+    const type = request.keyType === transactionKeyType ? 'TransactionalId' : 'Group';
+    const denialOf = (key: string): Denial => denial(call, 'Describe', type, key);
+    const guard: FindGuard =
+      call.apiVersion >= severalKeysVersion
+        ? each(['coordinatorKeys', 'coordinators'], denialOf)
+        : whole(({ key }) => denialOf(key));
+    return guard(request, call);
+  };
 
 /** The coordinator limits a subscription by pattern to the topics that the client may describe. */
 export const consumerGroupHeartbeat: Guard<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> =
@@ -133,6 +133,7 @@ export const offsetCommit: Guard<OffsetCommitRequest, OffsetCommitResponse> = on
 );
 
 type FetchOffsetsGuard = Guard<OffsetFetchRequest, OffsetFetchResponse>;
+type FetchedOffset = OffsetFetchResponse['topics'][number]['partitions'][number];
 
 const ofOneGroup: FetchOffsetsGuard = onGroup('Describe');
 const ofSeveralGroups: FetchOffsetsGuard = each(['groups', 'groups'], ({ groupId }, call) =>
@@ -140,29 +141,34 @@ const ofSeveralGroups: FetchOffsetsGuard = each(['groups', 'groups'], ({ groupId
 );
 
 /** Topics are checked in the response, which has their names also if the request has ids or asks for all topics. */
-export const offsetFetch: FetchOffsetsGuard = (request, call) => {
-  const hide = (answer: Pick<OffsetFetchResponse, 'topics'>, isForAll: boolean): void => {
-    if (isForAll) answer.topics = answer.topics.filter(({ name }) => mayKnow(call, name));
-    for (const topic of answer.topics) {
-      const isUnknownId = call.apiVersion >= topicIdsVersion && topic.name === '';
-      if (isUnknownId || call.check('Describe', 'Topic', topic.name)) continue;
-      topic.partitions = topic.partitions.map(({ partitionIndex, errorCode: code }) =>
-        withoutOffset(
-          partitionIndex,
-          code === errorCode.GROUP_AUTHORIZATION_FAILED ? code : errorCode.TOPIC_AUTHORIZATION_FAILED,
-        ),
-      );
-    }
+export const offsetFetch =
+  (
+    severalGroupsVersion: number,
+    withoutOffset: (partition: number, code: ErrorCode) => FetchedOffset,
+  ): FetchOffsetsGuard =>
+  (request, call) => {
+    const hide = (answer: Pick<OffsetFetchResponse, 'topics'>, isForAll: boolean): void => {
+      if (isForAll) answer.topics = answer.topics.filter(({ name }) => mayKnow(call, name));
+      for (const topic of answer.topics) {
+        const isUnknownId = call.apiVersion >= topicIdsVersion && topic.name === '';
+        if (isUnknownId || call.check('Describe', 'Topic', topic.name)) continue;
+        topic.partitions = topic.partitions.map(({ partitionIndex, errorCode: code }) =>
+          withoutOffset(
+            partitionIndex,
+            code === errorCode.GROUP_AUTHORIZATION_FAILED ? code : errorCode.TOPIC_AUTHORIZATION_FAILED,
+          ),
+        );
+      }
+    };
+    if (call.apiVersion < severalGroupsVersion)
+      return edited(ofOneGroup(request, call), (response) => hide(response, request.topics === null));
+    const forAll = new Set(
+      request.groups.filter(({ topics }) => topics === null).map(({ groupId }) => groupId),
+    );
+    return edited(ofSeveralGroups(request, call), ({ groups }) => {
+      for (const group of groups) hide(group, forAll.has(group.groupId));
+    });
   };
-  if (call.apiVersion < severalGroupsVersion)
-    return edited(ofOneGroup(request, call), (response) => hide(response, request.topics === null));
-  const forAll = new Set(
-    request.groups.filter(({ topics }) => topics === null).map(({ groupId }) => groupId),
-  );
-  return edited(ofSeveralGroups(request, call), ({ groups }) => {
-    for (const group of groups) hide(group, forAll.has(group.groupId));
-  });
-};
 
 export const offsetDelete: Guard<OffsetDeleteRequest, OffsetDeleteResponse> = onGroup(
   'Delete',

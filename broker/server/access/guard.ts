@@ -6,7 +6,7 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { AclOperation, AclResourceType } from '../../../common/protocol/acl-codes.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import type { Answer } from '../route.ts';
+import type { Answer } from '../handler.ts';
 import type { GuardedCall } from './guarded-call.ts';
 
 export type Guard<Request, Response> = (

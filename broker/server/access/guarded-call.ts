@@ -8,13 +8,13 @@ import {
   type AclResourceType,
   clusterResourceName,
 } from '../../../common/protocol/acl-codes.ts';
-import type { Answer, Route } from '../route.ts';
+import type { Answer, Handler } from '../handler.ts';
 import type { RequestContext } from '../request-context.ts';
 import type { Access } from './access.ts';
 import type { ConnectionRights } from './decision-cache.ts';
 
 export interface GuardedCallParts<Request, Response> {
-  readonly route: Route<Request, Response>;
+  readonly route: Handler<Request, Response>;
   readonly context: RequestContext;
   readonly rights: ConnectionRights;
   /** Undefined until the metadata is loaded. */

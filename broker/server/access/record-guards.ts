@@ -2,7 +2,7 @@
 // while a request waits, and a fetch session has partitions that its requests do not name.
 
 import { isTransactional } from '../../host/replication/append/transactional-batches.ts';
-import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
@@ -21,7 +21,6 @@ import type {
   OffsetForLeaderEpochResponse,
 } from '../../../common/protocol/generated/offset-for-leader-epoch.ts';
 import type { ProduceRequest, ProduceResponse } from '../../../common/protocol/generated/produce.ts';
-import { failedPartitions, followerOf } from '../api/fetch/fetch.ts';
 import { after, denial, each, type Guard, succeeded, whole } from './guard.ts';
 
 /** The batches tell whether a request is transactional. A forged one would leave out its transactional id (CVE-2018-17196). */
@@ -34,10 +33,15 @@ export const produce: Guard<ProduceRequest, ProduceResponse> = whole(
 );
 
 /** A request with a forged replica id gets neither a session nor a say in the high watermark (CVE-2018-1288). */
-export const fetch: Guard<FetchRequest, FetchResponse> = (request, call) =>
-  followerOf(request) === undefined || call.check('ClusterAction', 'Cluster')
-    ? call.pass(request)
-    : failedPartitions(request, errorCode.TOPIC_AUTHORIZATION_FAILED);
+export const fetch =
+  (
+    isFromFollower: (request: FetchRequest) => boolean,
+    failedPartitions: (request: FetchRequest, code: ErrorCode) => FetchResponse,
+  ): Guard<FetchRequest, FetchResponse> =>
+  (request, call) =>
+    !isFromFollower(request) || call.check('ClusterAction', 'Cluster')
+      ? call.pass(request)
+      : failedPartitions(request, errorCode.TOPIC_AUTHORIZATION_FAILED);
 
 export const listOffsets: Guard<ListOffsetsRequest, ListOffsetsResponse> = each(
   ['topics', 'topics'],

@@ -32,7 +32,11 @@ import type {
   FoldPartitionsRequest,
   FoldPartitionsResponse,
 } from '../../../common/protocol/generated/fold-partitions.ts';
-import { deletionByIdVersion } from '../api/topics/delete-topics.ts';
+import type {
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
+} from '../../../common/protocol/generated/incremental-alter-configs.ts';
+import type { Access } from './access.ts';
 import { after, type Checker, type Denial, denial, each, type Guard, succeeded, whole } from './guard.ts';
 
 export const createTopics: Guard<CreateTopicsRequest, CreateTopicsResponse> = after(
@@ -95,16 +99,17 @@ const byNameOrId: DeletionGuard = each(['topics', 'responses'], ({ name, topicId
   return topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : denial(call, 'Delete', 'Topic', topic.name);
 });
 
-export const deleteTopics: DeletionGuard = after(
-  (request, call) => (call.apiVersion >= deletionByIdVersion ? byNameOrId : byName)(request, call),
-  ({ responses }, call) => {
-    for (const { name } of succeeded(responses)) call.onChanged(`Topic:${name}`);
-    for (const result of responses) {
-      const name = call.topics.byId.get(result.topicId)?.name;
-      if (name !== undefined && call.allows('Describe', 'Topic', name)) result.name ??= name;
-    }
-  },
-);
+export const deleteTopics = (deletionByIdVersion: number): DeletionGuard =>
+  after(
+    (request, call) => (call.apiVersion >= deletionByIdVersion ? byNameOrId : byName)(request, call),
+    ({ responses }, call) => {
+      for (const { name } of succeeded(responses)) call.onChanged(`Topic:${name}`);
+      for (const result of responses) {
+        const name = call.topics.byId.get(result.topicId)?.name;
+        if (name !== undefined && call.allows('Describe', 'Topic', name)) result.name ??= name;
+      }
+    },
+  );
 
 interface ConfiguredResource {
   readonly resourceType: number;
@@ -134,14 +139,33 @@ export const describeConfigs: Guard<DescribeConfigsRequest, DescribeConfigsRespo
   configDenial('DescribeConfigs'),
 );
 
-/** Also for IncrementalAlterConfigs. The audit log gets the names of the configurations. Their values may be secrets. */
-export const alterConfigs: Guard<AlterConfigsRequest, AlterConfigsResponse> = after(
-  each(['resources', 'responses'], configDenial('AlterConfigs')),
-  ({ responses }, call, { resources, validateOnly }) => {
-    if (validateOnly) return;
-    const changed = new Set(succeeded(responses).map(resourceText));
-    for (const resource of resources)
-      if (changed.has(resourceText(resource)))
-        call.onChanged(resourceText(resource), resource.configs.map(({ name }) => name).join(', '));
-  },
-);
+interface ConfigChanges {
+  readonly resources: readonly (ConfiguredResource & {
+    readonly configs: readonly { readonly name: string }[];
+  })[];
+  readonly validateOnly: boolean;
+}
+
+/** The audit log gets the names of the configurations. Their values may be secrets. */
+function auditConfigs(
+  { responses }: AlterConfigsResponse,
+  access: Access,
+  { resources, validateOnly }: ConfigChanges,
+): void {
+  if (validateOnly) return;
+  const changed = new Set(succeeded(responses).map(resourceText));
+  for (const resource of resources)
+    if (changed.has(resourceText(resource)))
+      access.onChanged(resourceText(resource), resource.configs.map(({ name }) => name).join(', '));
+}
+
+export const alterConfigs: Guard<AlterConfigsRequest, AlterConfigsResponse> = after<
+  AlterConfigsRequest,
+  AlterConfigsResponse
+>(each(['resources', 'responses'], configDenial('AlterConfigs')), auditConfigs);
+
+export const incrementalAlterConfigs: Guard<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> =
+  after<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+    each(['resources', 'responses'], configDenial('AlterConfigs')),
+    auditConfigs,
+  );

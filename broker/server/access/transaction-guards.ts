@@ -31,9 +31,7 @@ import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
 } from '../../../common/protocol/generated/write-txn-markers.ts';
-import { severalTransactionsVersion } from '../api/transactions/add-partitions-to-txn.ts';
 import { hasPartition } from '../api/groups/group-dependencies.ts';
-import { txnTopicIdsVersion } from '../api/groups/txn-offset-commit.ts';
 import {
   after,
   denial,
@@ -55,43 +53,45 @@ export const initProducerId: Guard<InitProducerIdRequest, InitProducerIdResponse
 };
 
 /** Only brokers send the newer versions. If a topic is denied, no partition is added. */
-export const addPartitionsToTxn: Guard<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> = (
-  request,
-  call,
-) => {
-  if (call.apiVersion >= severalTransactionsVersion)
-    return call.check('ClusterAction', 'Cluster')
-      ? call.pass(request)
-      : addPartitionsToTxnResponse({ errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED });
-  const code = denial(call, 'Write', 'TransactionalId', request.v3AndBelowTransactionalId);
-  if (code !== undefined) return call.refuse(request, code);
-  const names = request.v3AndBelowTopics.map(({ name }) => name);
-  const denied = new Set(
-    names.filter((name) => !call.check('Write', 'Topic', name) || isInternalTopic(name)),
-  );
-  if (denied.size === 0) return call.pass(request);
-  const response = call.refuse(request, errorCode.OPERATION_NOT_ATTEMPTED)!;
-  for (const { name, resultsByPartition } of response.resultsByTopicV3AndBelow)
-    for (const result of resultsByPartition) {
-      if (denied.has(name)) result.partitionErrorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
-      else if (!hasPartition(call.topics.byName.get(name), result.partitionIndex))
-        result.partitionErrorCode = errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    }
-  return response;
-};
+export const addPartitionsToTxn =
+  (severalTransactionsVersion: number): Guard<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> =>
+  (request, call) => {
+    if (call.apiVersion >= severalTransactionsVersion)
+      return call.check('ClusterAction', 'Cluster')
+        ? call.pass(request)
+        : addPartitionsToTxnResponse({ errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED });
+    const code = denial(call, 'Write', 'TransactionalId', request.v3AndBelowTransactionalId);
+    if (code !== undefined) return call.refuse(request, code);
+    const names = request.v3AndBelowTopics.map(({ name }) => name);
+    const denied = new Set(
+      names.filter((name) => !call.check('Write', 'Topic', name) || isInternalTopic(name)),
+    );
+    if (denied.size === 0) return call.pass(request);
+    const response = call.refuse(request, errorCode.OPERATION_NOT_ATTEMPTED)!;
+    for (const { name, resultsByPartition } of response.resultsByTopicV3AndBelow)
+      for (const result of resultsByPartition) {
+        if (denied.has(name)) result.partitionErrorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
+        else if (!hasPartition(call.topics.byName.get(name), result.partitionIndex))
+          result.partitionErrorCode = errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      }
+    return response;
+  };
 
 export const addOffsetsToTxn: Guard<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> = onTransaction(
   onGroup('Read'),
 );
 
-export const txnOffsetCommit: Guard<TxnOffsetCommitRequest, TxnOffsetCommitResponse> = onTransaction(
-  onGroup(
-    'Read',
-    each(['topics', 'topics'], (topic, call) =>
-      topicDenial(call, 'Read', topic, call.apiVersion >= txnTopicIdsVersion),
+export const txnOffsetCommit = (
+  txnTopicIdsVersion: number,
+): Guard<TxnOffsetCommitRequest, TxnOffsetCommitResponse> =>
+  onTransaction(
+    onGroup(
+      'Read',
+      each(['topics', 'topics'], (topic, call) =>
+        topicDenial(call, 'Read', topic, call.apiVersion >= txnTopicIdsVersion),
+      ),
     ),
-  ),
-);
+  );
 
 /** Coordinators write markers. Administrators do it to end a hanging transaction. */
 export const writeTxnMarkers: Guard<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = whole((_, call) =>

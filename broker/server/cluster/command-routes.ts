@@ -20,21 +20,22 @@ import { unregisterControllerRoute } from '../api/cluster/unregister-controller.
 import { updateFeaturesRoute } from '../api/cluster/update-features.ts';
 import { withMutationQuota } from '../quota/mutation-quota.ts';
 
-export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] => [
-  alterClientQuotasRoute(dependencies),
-  alterConfigsRoute(dependencies),
-  alterPartitionReassignmentsRoute(dependencies),
-  alterUserScramCredentialsRoute(dependencies),
-  createAclsRoute(dependencies),
-  withMutationQuota(createPartitionsRoute(dependencies), dependencies),
-  withMutationQuota(createTopicsRoute(dependencies), dependencies),
-  deleteAclsRoute(dependencies),
-  withMutationQuota(deleteTopicsRoute(dependencies), dependencies),
-  electLeadersRoute(dependencies),
-  foldPartitionsRoute(dependencies),
-  incrementalAlterConfigsRoute(dependencies),
-  updateFeaturesRoute(dependencies),
-];
+export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] =>
+  [
+    alterClientQuotasRoute(dependencies),
+    alterConfigsRoute(dependencies),
+    alterPartitionReassignmentsRoute(dependencies),
+    alterUserScramCredentialsRoute(dependencies),
+    createAclsRoute(dependencies),
+    createPartitionsRoute(dependencies),
+    createTopicsRoute(dependencies),
+    deleteAclsRoute(dependencies),
+    deleteTopicsRoute(dependencies),
+    electLeadersRoute(dependencies),
+    foldPartitionsRoute(dependencies),
+    incrementalAlterConfigsRoute(dependencies),
+    updateFeaturesRoute(dependencies),
+  ].map((command) => withMutationQuota(command, dependencies));
 
 /**
  * Adds the APIs that a single broker does not serve. It would not notice that it is no longer registered, and it has no separate

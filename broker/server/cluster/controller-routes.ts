@@ -150,6 +150,9 @@ function commandRoute<Request extends object, Response extends object>(
 ): AnyRoute {
   const refused = (code: number): Response => responseOf({ errorCode: code });
   return route(api, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     minVersion,
     overlaps: true,
     handle: (request) => orRefusal(execute(request), (code: ErrorCode) => refused(code)),

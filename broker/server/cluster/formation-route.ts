@@ -8,6 +8,9 @@ import { type AnyRoute, route } from '../route.ts';
 
 export const formationRoute = (formation: Formation): AnyRoute =>
   route(describeNodeApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: () => encodeStatus(formation.status()),
     failure: (_, errorCode) => describeNodeResponse({ errorCode }),
   });

@@ -52,41 +52,42 @@ interface QuorumRoute<Request, Message, Response> {
   readonly refuse: (error: { readonly errorCode: number }) => Response;
 }
 
+const quorumRoute = <Request extends { readonly clusterId: string | null }, Message, Response extends object>(
+  api: Api<Request, Response>,
+  clusterId: string,
+  { minVersion, decode, answer, refuse }: QuorumRoute<Request, Message, Response>,
+): AnyRoute =>
+  route(api, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
+    minVersion,
+    handle: (request, { connection }) => {
+      // This address may have belonged to another cluster, whose nodes still use it.
+      if (request.clusterId !== null && request.clusterId !== clusterId)
+        return refuse({ errorCode: errorCode.INCONSISTENT_CLUSTER_ID });
+      const message = decode(request);
+      if (message === undefined) return refuse({ errorCode: errorCode.INVALID_REQUEST });
+      return answer(message, request, connection.listenerName).catch((error: unknown) => {
+        if (!(error instanceof MetadataLogError)) throw error;
+        // This node stops. The other nodes retry.
+        return refuse({ errorCode: errorCode.BROKER_NOT_AVAILABLE });
+      });
+    },
+    failure: (_, code) => refuse({ errorCode: code }),
+  });
+
 export function quorumRoutes({ node, log, clusterId }: QuorumRouteOptions): AnyRoute[] {
   const epochError = (requested: number): ErrorCode =>
     requested < node.raft.epoch ? errorCode.FENCED_LEADER_EPOCH : errorCode.NONE;
-  const quorumRoute = <
-    Request extends { readonly clusterId: string | null },
-    Message,
-    Response extends object,
-  >(
-    api: Api<Request, Response>,
-    { minVersion, decode, answer, refuse }: QuorumRoute<Request, Message, Response>,
-  ): AnyRoute =>
-    route(api, {
-      minVersion,
-      handle: (request, { connection }) => {
-        // This address may have belonged to another cluster, whose nodes still use it.
-        if (request.clusterId !== null && request.clusterId !== clusterId)
-          return refuse({ errorCode: errorCode.INCONSISTENT_CLUSTER_ID });
-        const message = decode(request);
-        if (message === undefined) return refuse({ errorCode: errorCode.INVALID_REQUEST });
-        return answer(message, request, connection.listenerName).catch((error: unknown) => {
-          if (!(error instanceof MetadataLogError)) throw error;
-          // This node stops. The other nodes retry.
-          return refuse({ errorCode: errorCode.BROKER_NOT_AVAILABLE });
-        });
-      },
-      failure: (_, code) => refuse({ errorCode: code }),
-    });
   return [
-    quorumRoute(voteApi, {
+    quorumRoute(voteApi, clusterId, {
       minVersion: 2,
       decode: decodeVote,
       answer: async (vote) => encodeVoteResponse(await node.onVote(vote), epochError(vote.epoch)),
       refuse: voteResponse,
     }),
-    quorumRoute(beginQuorumEpochApi, {
+    quorumRoute(beginQuorumEpochApi, clusterId, {
       minVersion: 1,
       decode: decodeBegin,
       answer: async (begin, request) =>
@@ -96,13 +97,13 @@ export function quorumRoutes({ node, log, clusterId }: QuorumRouteOptions): AnyR
         ),
       refuse: beginQuorumEpochResponse,
     }),
-    quorumRoute(endQuorumEpochApi, {
+    quorumRoute(endQuorumEpochApi, clusterId, {
       minVersion: 1,
       decode: decodeEnd,
       answer: async (end) => encodeEndResponse(await node.onEndEpoch(end), epochError(end.epoch)),
       refuse: endQuorumEpochResponse,
     }),
-    quorumRoute(fetchApi, {
+    quorumRoute(fetchApi, clusterId, {
       minVersion: 17,
       decode: decodeFetch,
       answer: async (fetch, request, listenerName) => {
@@ -113,7 +114,7 @@ export function quorumRoutes({ node, log, clusterId }: QuorumRouteOptions): AnyR
       },
       refuse: fetchResponse,
     }),
-    quorumRoute(fetchSnapshotApi, {
+    quorumRoute(fetchSnapshotApi, clusterId, {
       minVersion: 0,
       decode: decodeSnapshotRequest,
       answer: async (request) => {

@@ -11,8 +11,9 @@ import {
   removeRaftVoterResponse,
 } from '../../../common/protocol/generated/remove-raft-voter.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
-import { type AnyRoute, route } from '../route.ts';
+import { type AnyRoute, route, type RoutePolicy } from '../route.ts';
 import { forward, type Forwarding } from './forwarding.ts';
+import { addVoterPolicy, describeQuorumPolicy, removeVoterPolicy } from './voter-routes.ts';
 
 const apiKeys: ReadonlySet<number> = new Set([
   addRaftVoterApi.key,
@@ -28,8 +29,10 @@ export function voterForwardingRoutes(forwarding: Forwarding): AnyRoute[] {
   const toLeader = <Request extends object, Response extends object>(
     api: Api<Request, Response>,
     responseOf: (error: { readonly errorCode: number }) => Response,
+    policy: RoutePolicy<Request, Response>,
   ): AnyRoute => {
     const self: AnyRoute = route(api, {
+      ...policy,
       handle: async (request, context) => {
         const isRepeatable = api.key === describeQuorumApi.key;
         return (await forward(self, { request, context, isRepeatable }, forwarding)) as Response;
@@ -39,8 +42,8 @@ export function voterForwardingRoutes(forwarding: Forwarding): AnyRoute[] {
     return self;
   };
   return [
-    toLeader(addRaftVoterApi, addRaftVoterResponse),
-    toLeader(describeQuorumApi, describeQuorumResponse),
-    toLeader(removeRaftVoterApi, removeRaftVoterResponse),
+    toLeader(addRaftVoterApi, addRaftVoterResponse, addVoterPolicy),
+    toLeader(describeQuorumApi, describeQuorumResponse, describeQuorumPolicy),
+    toLeader(removeRaftVoterApi, removeRaftVoterResponse, removeVoterPolicy),
   ];
 }

@@ -8,14 +8,23 @@ import type { VoterRequests, VoterResult } from '../../host/raft/voter-requests.
 import { replicaIn, voterIn } from '../../host/raft/voter-wire.ts';
 import type { Clock } from '../../../common/port/clock.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
-import { addRaftVoterApi, addRaftVoterResponse } from '../../../common/protocol/generated/add-raft-voter.ts';
+import {
+  addRaftVoterApi,
+  addRaftVoterResponse,
+  type AddRaftVoterRequest,
+  type AddRaftVoterResponse,
+} from '../../../common/protocol/generated/add-raft-voter.ts';
 import {
   describeQuorumApi,
   describeQuorumResponse,
+  type DescribeQuorumRequest,
+  type DescribeQuorumResponse,
 } from '../../../common/protocol/generated/describe-quorum.ts';
 import {
   removeRaftVoterApi,
   removeRaftVoterResponse,
+  type RemoveRaftVoterRequest,
+  type RemoveRaftVoterResponse,
 } from '../../../common/protocol/generated/remove-raft-voter.ts';
 import {
   updateRaftVoterApi,
@@ -23,13 +32,33 @@ import {
   updateRaftVoterResponseCurrentLeader,
   type UpdateRaftVoterResponse,
 } from '../../../common/protocol/generated/update-raft-voter.ts';
-import { type AnyRoute, route } from '../route.ts';
+import { type AnyRoute, route, type RoutePolicy } from '../route.ts';
 
 export interface VoterRouteOptions {
   readonly node: QuorumNode;
   readonly requests: VoterRequests;
   readonly clock: Clock;
 }
+
+// Brokers forward these three APIs, with the same policies (voter-forwarding.ts).
+
+export const addVoterPolicy: RoutePolicy<AddRaftVoterRequest, AddRaftVoterResponse> = {
+  guard: (guards) => guards.clusterChange(({ voterId }) => `voter ${voterId}`),
+  quota: { kind: 'request' },
+  isWrite: false,
+};
+
+export const removeVoterPolicy: RoutePolicy<RemoveRaftVoterRequest, RemoveRaftVoterResponse> = {
+  guard: (guards) => guards.clusterChange(({ voterId }) => `voter ${voterId}`),
+  quota: { kind: 'request' },
+  isWrite: false,
+};
+
+export const describeQuorumPolicy: RoutePolicy<DescribeQuorumRequest, DescribeQuorumResponse> = {
+  guard: (guards) => guards.onCluster('Describe'),
+  quota: { kind: 'request' },
+  isWrite: false,
+};
 
 export function voterRoutes(options: VoterRouteOptions): AnyRoute[] {
   const { requests, node } = options;
@@ -46,6 +75,7 @@ export function voterRoutes(options: VoterRouteOptions): AnyRoute[] {
   });
   return [
     route(addRaftVoterApi, {
+      ...addVoterPolicy,
       handle: async (request) => {
         if (isOther(request)) return addRaftVoterResponse(bodyOf(otherCluster));
         const voter = voterIn(request);
@@ -56,6 +86,7 @@ export function voterRoutes(options: VoterRouteOptions): AnyRoute[] {
       failure: (_, code) => addRaftVoterResponse({ errorCode: code }),
     }),
     route(removeRaftVoterApi, {
+      ...removeVoterPolicy,
       handle: async (request) =>
         removeRaftVoterResponse(
           bodyOf(isOther(request) ? otherCluster : await requests.remove(replicaIn(request))),
@@ -84,6 +115,9 @@ function updateVoterRoute(
     });
   };
   return route(updateRaftVoterApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: async (request) => {
       if (isOther(request)) return answer(errorCode.INCONSISTENT_CLUSTER_ID);
       if (request.currentLeaderEpoch < node.raft.epoch) return answer(errorCode.FENCED_LEADER_EPOCH);
@@ -96,6 +130,7 @@ function updateVoterRoute(
 
 function describeQuorumRoute({ node, clock }: VoterRouteOptions): AnyRoute {
   return route(describeQuorumApi, {
+    ...describeQuorumPolicy,
     handle: ({ topics }, { apiVersion: version }) => {
       if (topics.some(({ topicName }) => topicName !== metadataTopicName))
         return describeQuorumResponse({ errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION });

@@ -18,6 +18,7 @@ import { freshSeed } from '../../../test/support/seed.ts';
 import { route } from '../route.ts';
 import { noObserver } from '../request-observer.ts';
 import { fetch, metadata, produce, setUp } from '../../../test/process/server/connection-bench.ts';
+import { plainPolicy } from '../../../test/support/route-policies.ts';
 
 test('answers pipelined requests in order and in one write', () => {
   const { stream } = setUp();
@@ -155,6 +156,7 @@ test('lets other connections run when one connection has used up its time slice'
   const { endpoint, stream } = setUp({
     routes: [
       route(metadataApi, {
+        ...plainPolicy,
         handle: () => {
           endpoint.timers.nowMs++;
           return metadataResponse();

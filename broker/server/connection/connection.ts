@@ -23,7 +23,6 @@ import type { Stream, StreamHandler } from '../../../common/port/network.ts';
 import type { Tracer } from '../../../common/port/tracer.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
 import { headerPrefixBytes } from '../../../common/protocol/frame.ts';
-import { appendFoldedApi } from '../../../common/protocol/generated/append-folded.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import type { Admission } from './admission.ts';
 import type { Dispatcher } from '../dispatch.ts';
@@ -40,9 +39,6 @@ import { ResponseSender } from './response-sender.ts';
 import type { SaslListener, SaslSession } from './sasl-session.ts';
 import type { ResponseFlusher } from './response-flusher.ts';
 import type { WriterPool } from './writer-pool.ts';
-
-const isWrite = (route: { readonly api: { readonly key: number } } | undefined): boolean =>
-  route?.api.key === apiKey.Produce || route?.api.key === appendFoldedApi.key;
 
 /** Dependencies that all connections share. */
 export interface ConnectionServices {
@@ -225,7 +221,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     if (this.#ending || this.#isTurnOver()) return false;
     const route = this.#services.dispatcher.route(frame);
     if (!this.#pipeline.mayStart(route) || this.#isOutputFull()) return false;
-    if (isWrite(route) && !this.#admitProduce()) return false;
+    if (route?.isWrite === true && !this.#admitProduce()) return false;
     if (this.throttle?.mayBegin() === false) return false;
     this.#frameBeganAt = this.#activeAt;
     const request =

@@ -1,18 +1,15 @@
 // Applies the quotas of requests to one connection. A request above its quota is executed. Its response tells the throttle time, and
 // the connection is paused for that time (KIP-219). So a client that ignores the field is limited too.
 //
-// - A new connection does not escape a debt: its first Produce or Fetch request waits until the debt is repaid.
+// - A new connection does not escape a debt: its first request with a byte quota waits until the debt is repaid.
 // - A pause ends within a second when its quota changes.
 
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
-import { apiKey } from '../../../common/protocol/api-keys.ts';
-import type { FetchRequest, FetchResponse } from '../../../common/protocol/generated/fetch.ts';
 import type { InFlightRequest } from '../connection/in-flight-request.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import type { ClientQuotas } from './client-quotas.ts';
-import { isExempt } from './exempt-requests.ts';
 import type { QuotaAccount } from './quota-ledger.ts';
 
 export interface Throttling {
@@ -85,13 +82,12 @@ export class ConnectionThrottle {
       this.#pauseFor(debtMs, account, false);
       return false;
     }
-    if (request.apiKey === apiKey.Produce) this.#charge(account, request.bytes);
-    else {
+    const { quota } = request.route;
+    if (quota.kind === 'fetch') {
       // A larger response would be followed by a pause that is longer than the timeouts of the client.
-      const fetch = request.body as FetchRequest;
       const { perSecond, burstMs } = allowance.terms;
-      fetch.maxBytes = Math.min(fetch.maxBytes, Math.ceil((perSecond * burstMs) / 1_000));
-    }
+      quota.limit(request.body, Math.ceil((perSecond * burstMs) / 1_000));
+    } else this.#charge(account, request.bytes);
     return true;
   }
 
@@ -108,8 +104,11 @@ export class ConnectionThrottle {
   tell(request: InFlightRequest, answer: object): object {
     if (this.#beganAt === undefined) return answer;
     const { quotas } = this.#throttling;
-    const account = request.apiKey === apiKey.Fetch ? this.#bytesAccountOf(request) : undefined;
-    if (account !== undefined) this.#charge(account, recordBytesOf(answer as FetchResponse));
+    const { quota } = request.route;
+    if (quota.kind === 'fetch') {
+      const account = this.#bytesAccountOf(request);
+      if (account !== undefined) this.#charge(account, quota.bytesOf(answer));
+    }
     // The controller has applied the quota of mutations.
     const { throttleTimeMs: toldMs = 0 } = answer as { readonly throttleTimeMs?: number };
     this.#pauseFor(toldMs, undefined, true);
@@ -122,14 +121,20 @@ export class ConnectionThrottle {
     this.#timer?.cancel();
   }
 
-  #isExempt(request: InFlightRequest): boolean {
-    return isExempt(request, this.#throttling.mayActAsBroker);
+  /** A request that claims to come from a broker is exempt only if its sender may act as one. */
+  #isExempt({ route: { quota }, body, apiVersion, connection }: InFlightRequest): boolean {
+    if (quota.kind === 'exempt') return true;
+    const isFromBroker =
+      quota.kind === 'betweenNodes' ||
+      ('isFromBroker' in quota && quota.isFromBroker?.(body, apiVersion) === true);
+    return isFromBroker && this.#throttling.mayActAsBroker(connection);
   }
 
   #bytesAccountOf(request: InFlightRequest): QuotaAccount | undefined {
     const { quotas } = this.#throttling;
-    if (request.apiKey === apiKey.Produce) return quotas.accountOf(quotas.produce, request);
-    if (request.apiKey !== apiKey.Fetch || quotas.fetch.isEmpty || this.#isExempt(request)) return undefined;
+    const { kind } = request.route.quota;
+    if (kind === 'produce') return quotas.accountOf(quotas.produce, request);
+    if (kind !== 'fetch' || quotas.fetch.isEmpty || this.#isExempt(request)) return undefined;
     return quotas.accountOf(quotas.fetch, request);
   }
 
@@ -161,11 +166,4 @@ export class ConnectionThrottle {
     this.#pause = undefined;
     this.#onResume();
   }
-}
-
-function recordBytesOf({ responses }: FetchResponse): number {
-  let bytes = 0;
-  for (const { partitions } of responses)
-    for (const { records } of partitions) for (const part of [records ?? []].flat()) bytes += part.length;
-  return bytes;
 }

@@ -3,32 +3,16 @@
 // THROTTLING_QUOTA_EXCEEDED. Old versions do not know this error: they are executed, and only get the throttle time.
 
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { apiKey } from '../../../common/protocol/api-keys.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
-import type { CreatePartitionsRequest } from '../../../common/protocol/generated/create-partitions.ts';
-import type { CreateTopicsRequest } from '../../../common/protocol/generated/create-topics.ts';
-import type { DeleteTopicsRequest } from '../../../common/protocol/generated/delete-topics.ts';
 import type { AdminDependencies } from '../api/admin-dependencies.ts';
 import type { AnyRoute } from '../route.ts';
 import type { RequestContext } from '../request-context.ts';
 import type { QuotaAccount } from './quota-ledger.ts';
 import type { ClientQuotas } from './client-quotas.ts';
+import type { MutationQuota } from './route-quota.ts';
 
 /** The partitions that a request would create or delete, by the name of their topic. */
 type Mutations = ReadonlyMap<string | null, number>;
-
-interface MutatingApi<Request> {
-  /** The first version that knows THROTTLING_QUOTA_EXCEEDED. */
-  readonly strictVersion: number;
-  /** The list of the response that has a result for each topic. */
-  readonly results: string;
-  mutations(request: Request, image: MetadataImage, defaultPartitions: number): Mutations;
-}
-
-interface TopicsRequest {
-  readonly topics: readonly { readonly name: string | null; readonly topicId?: string }[];
-  readonly validateOnly?: boolean;
-}
 
 type TopicsResponse = Readonly<Record<string, readonly { name: string | null; errorCode: number }[]>>;
 
@@ -39,81 +23,28 @@ function largest(entries: readonly (readonly [string | null, number])[]): Mutati
   return mutations;
 }
 
-const partitionsOf = ({ topics }: MetadataImage, name: string | null): number | undefined =>
-  topics.byName.get(name ?? '')?.partitions.length;
-
-const nameOf = ({ topics }: MetadataImage, { name, topicId }: TopicsRequest['topics'][0]): string | null =>
-  name ?? topics.byId.get(topicId ?? '')?.name ?? null;
-
-const creation: MutatingApi<CreateTopicsRequest> = {
-  strictVersion: 6,
-  results: 'topics',
-  mutations: ({ topics }, image, defaultPartitions) =>
-    largest(
-      topics.map(({ name, assignments, numPartitions }) => {
-        const count = assignments.length || (numPartitions === -1 ? defaultPartitions : numPartitions);
-        return [name, partitionsOf(image, name) === undefined ? count : 0];
-      }),
-    ),
-};
-
-const growth: MutatingApi<CreatePartitionsRequest> = {
-  strictVersion: 3,
-  results: 'results',
-  mutations: ({ topics }, image) =>
-    largest(topics.map(({ name, count }) => [name, count - (partitionsOf(image, name) ?? count)])),
-};
-
-const deletion: MutatingApi<DeleteTopicsRequest> = {
-  strictVersion: 5,
-  results: 'responses',
-  mutations: ({ topics, topicNames }, image) =>
-    largest(
-      [...topicNames, ...topics.map((topic) => nameOf(image, topic))].map((name) => [
-        name,
-        partitionsOf(image, name) ?? 0,
-      ]),
-    ),
-};
-
-const mutatingApis = new Map<number, MutatingApi<object>>([
-  [apiKey.CreateTopics, creation],
-  [apiKey.CreatePartitions, growth],
-  [apiKey.DeleteTopics, deletion],
-]);
-
-/** Returns the request with those topics whose name passes `isKept`. */
-function withTopics(request: object, image: MetadataImage, isKept: (name: string | null) => boolean): object {
-  const { topics, topicNames = [] } = request as TopicsRequest & { readonly topicNames?: readonly string[] };
-  return {
-    ...request,
-    topics: topics.filter((topic) => isKept(nameOf(image, topic))),
-    topicNames: topicNames.filter(isKept),
-  };
-}
-
-/** `command` is the route of CreateTopics, CreatePartitions or DeleteTopics. */
+/** Applies the quota if `command` declares it. */
 export function withMutationQuota(command: AnyRoute, dependencies: AdminDependencies): AnyRoute {
   const { quotas, metadata, configs } = dependencies;
-  const api = mutatingApis.get(command.api.key)!;
-  if (quotas === undefined) return command;
+  const { quota } = command;
+  if (quota.kind !== 'mutation' || quotas === undefined) return command;
   return {
     ...command,
     handle(request, context) {
       const image = metadata.image();
       quotas.follow(image);
-      const isFree = (request as TopicsRequest).validateOnly === true;
+      const isFree = 'validateOnly' in request && request.validateOnly === true;
       const account = isFree ? undefined : quotas.accountOf(quotas.mutation, context);
       if (account === undefined) return command.handle(request, context);
-      const mutations = api.mutations(request, image, configs.brokerConfig(image).numPartitions);
-      return execute({ command, api, quotas, account, image, mutations }, request, context);
+      const mutations = largest(quota.mutations(request, image, configs.brokerConfig(image).numPartitions));
+      return execute({ command, quota, quotas, account, image, mutations }, request, context);
     },
   };
 }
 
 interface CountedCommand {
   readonly command: AnyRoute;
-  readonly api: MutatingApi<object>;
+  readonly quota: MutationQuota<object, TopicsResponse>;
   readonly quotas: ClientQuotas;
   readonly account: QuotaAccount;
   readonly image: MetadataImage;
@@ -122,12 +53,12 @@ interface CountedCommand {
 
 /** Takes the tokens first, so that concurrent requests cannot use the same ones. Topics that fail get them back. */
 async function execute(
-  { command, api, quotas: { clock }, account, image, mutations }: CountedCommand,
+  { command, quota, quotas: { clock }, account, image, mutations }: CountedCommand,
   request: object,
   context: RequestContext,
 ): Promise<object> {
   const { allowance } = account;
-  const isStrict = context.apiVersion >= api.strictVersion;
+  const isStrict = context.apiVersion >= quota.strictVersion;
   const rejected = new Set<string | null>();
   let taken = 0;
   for (const [name, count] of mutations) {
@@ -137,9 +68,9 @@ async function execute(
       taken += count;
     }
   }
-  const accepted = withTopics(request, image, (name) => !rejected.has(name));
+  const accepted = quota.withTopics(request, (name) => !rejected.has(name), image);
   const response = (await command.handle(accepted, context)) as TopicsResponse;
-  const results = response[api.results]!;
+  const results = response[quota.results]!;
   const done = results.reduce(
     (sum, { name, errorCode: code }) => sum + (code === errorCode.NONE ? (mutations.get(name) ?? 0) : 0),
     0,
@@ -148,9 +79,9 @@ async function execute(
   const throttleTimeMs = Math.min(allowance.debtMs(clock.monotonic()), 2 ** 31 - 1);
   account.used += done;
   account.throttledMs += throttleTimeMs;
-  const others = withTopics(request, image, (name) => rejected.has(name));
+  const others = quota.withTopics(request, (name) => rejected.has(name), image);
   const refusals = command.failure(others, errorCode.THROTTLING_QUOTA_EXCEEDED, context) as TopicsResponse;
-  return { ...response, throttleTimeMs, [api.results]: [...results, ...refusals[api.results]!] };
+  return { ...response, throttleTimeMs, [quota.results]: [...results, ...refusals[quota.results]!] };
 }
 
 /**

@@ -7,8 +7,7 @@ import {
   saslAuthenticateApi,
   saslAuthenticateRequest,
 } from '../../../common/protocol/generated/sasl-authenticate.ts';
-import { route } from '../route.ts';
-import { saslAuthenticate } from '../api/security/sasl-authenticate.ts';
+import { saslAuthenticateRoute } from '../api/security/sasl-authenticate.ts';
 import { InFlightRequest } from '../connection/in-flight-request.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 
@@ -24,7 +23,7 @@ export function bareMessage(
   };
   return new InFlightRequest({
     header: { apiKey: api.key, apiVersion: 0, correlationId: 0, clientId: null },
-    route: { ...route(api, { handle: saslAuthenticate, failure: () => undefined }), isBare: true },
+    route: { ...saslAuthenticateRoute(), api, failure: () => undefined, isBare: true },
     body: saslAuthenticateRequest({ authBytes: bytes.subarray(start, end) }),
     bytes: end - start,
     responseVersion: 0,

@@ -14,6 +14,7 @@ import {
 import { encodeRequest, Endpoint, type EndpointOptions } from '../../sim/server/endpoint.ts';
 import { route, type AnyRoute } from '../../../broker/server/route.ts';
 import type { RequestContext } from '../../../broker/server/request-context.ts';
+import { plainPolicy, producePolicy } from '../../support/route-policies.ts';
 
 export interface Started {
   readonly name: string;
@@ -46,6 +47,7 @@ export function handlers(): Handlers {
   };
   const routes: AnyRoute[] = [
     route(produceApi, {
+      ...producePolicy,
       overlaps: true,
       handle: (request: ProduceRequest, context) =>
         later('produce', context, request.acks === 0 ? (undefined as never) : produceResponse()),
@@ -53,10 +55,12 @@ export function handlers(): Handlers {
         request.acks === 0 ? undefined : produceResponse({ throttleTimeMs: code }),
     }),
     route(fetchApi, {
+      ...plainPolicy,
       handle: (_request, context) => later('fetch', context, fetchResponse()),
       failure: (_request, errorCode) => fetchResponse({ errorCode }),
     }),
     route(metadataApi, {
+      ...plainPolicy,
       handle: () => metadataResponse({ controllerId: 7 }),
       failure: () => metadataResponse(),
     }),

@@ -25,6 +25,7 @@ import { ResponseFlusher } from '../../../broker/server/connection/response-flus
 import { WriterPool } from '../../../broker/server/connection/writer-pool.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { MemoryLogger } from '../../sim/server/endpoint.ts';
+import { plainPolicy } from '../../support/route-policies.ts';
 
 export interface LiveOptions {
   readonly routes?: readonly AnyRoute[];
@@ -45,6 +46,7 @@ export interface LiveEndpoint {
 
 /** A Metadata response with one broker, about 60 bytes: a typical small response. */
 export const metadataRoute: AnyRoute = route(metadataApi, {
+  ...plainPolicy,
   handle: () => metadataResponse({ clusterId: 'test', controllerId: 1 }),
   failure: () => metadataResponse(),
 });

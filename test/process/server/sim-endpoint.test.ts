@@ -17,6 +17,7 @@ import type { SimTimers } from '../../sim/world/sim-timers.ts';
 import { correlationIds, encodeRequest, Endpoint } from '../../sim/server/endpoint.ts';
 import { metadataRoute } from './live-endpoint.ts';
 import { freshSeed } from '../../support/seed.ts';
+import { plainPolicy, producePolicy } from '../../support/route-policies.ts';
 
 const idleMs = 20_000;
 
@@ -43,11 +44,13 @@ function slowRoutes(timers: () => SimTimers, prng: Prng, ledger: Ledger): AnyRou
   };
   return [
     route(produceApi, {
+      ...producePolicy,
       overlaps: true,
       handle: (request, context) => later(request.acks === 0 ? undefined : produceResponse(), context),
       failure: (request) => (request.acks === 0 ? undefined : produceResponse()),
     }),
     route(fetchApi, {
+      ...plainPolicy,
       handle: (_request, context) => later(fetchResponse(), context),
       failure: (_request, errorCode) => fetchResponse({ errorCode }),
     }),

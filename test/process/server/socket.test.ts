@@ -10,6 +10,7 @@ import { route } from '../../../broker/server/route.ts';
 import { atOnceMs } from '../../support/patience.ts';
 import { correlationIds, encodeRequest } from '../../sim/server/endpoint.ts';
 import { flood, metadataRoute, RawClient, startLive, until, type LiveEndpoint } from './live-endpoint.ts';
+import { plainPolicy } from '../../support/route-policies.ts';
 
 const mib = 1024 * 1024;
 const metadata = (correlationId: number): Uint8Array =>
@@ -141,6 +142,7 @@ test('limits the memory of a client that does not read its responses', async (co
 test('closes an idle connection after the timeout, but not one with a pending fetch', async (context: TestContext) => {
   const gate = Promise.withResolvers<void>();
   const waiting = route(fetchApi, {
+    ...plainPolicy,
     handle: async () => {
       await gate.promise;
       return fetchResponse();
@@ -190,6 +192,7 @@ test('close() waits for running requests up to the grace period and refuses new 
   const gate = Promise.withResolvers<undefined>();
   let begun = 0;
   const slow = route(fetchApi, {
+    ...plainPolicy,
     handle: async (_request, context) => {
       begun++;
       if (context.correlationId === 1) await gate.promise;

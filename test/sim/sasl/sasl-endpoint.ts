@@ -32,6 +32,7 @@ import { saslListener } from '../../../broker/server/sasl/listener.ts';
 import type { SaslListener } from '../../../broker/server/connection/sasl-session.ts';
 import type { Settings } from '../../support/sasl.ts';
 import { decodeResponse, encodeRequest, Endpoint, MemoryStream, splitFrames } from '../server/endpoint.ts';
+import { plainPolicy } from '../../support/route-policies.ts';
 
 const sha256 = scramMechanisms['SCRAM-SHA-256'];
 
@@ -39,8 +40,13 @@ const sha256 = scramMechanisms['SCRAM-SHA-256'];
 const routes = [
   saslHandshakeRoute(),
   saslAuthenticateRoute(),
-  route(apiVersionsApi, { handle: () => apiVersionsResponse(), failure: () => apiVersionsResponse() }),
+  route(apiVersionsApi, {
+    ...plainPolicy,
+    handle: () => apiVersionsResponse(),
+    failure: () => apiVersionsResponse(),
+  }),
   route(metadataApi, {
+    ...plainPolicy,
     handle: (_request, { connection }) => metadataResponse({ clusterId: connection.principal.name }),
     failure: () => metadataResponse(),
   }),

@@ -11,6 +11,7 @@ import type { AnyRoute } from '../../../broker/server/route.ts';
 import { apiVersionsRoute } from '../../../broker/server/api/cluster/api-versions.ts';
 import { Endpoint, MemoryStream, randomPieces } from './endpoint.ts';
 import { freshSeed } from '../../support/seed.ts';
+import { plainPolicy, producePolicy } from '../../support/route-policies.ts';
 
 /** Routes for all APIs, whose handlers always fail. */
 function refuseEverything(): AnyRoute[] {
@@ -21,6 +22,7 @@ function refuseEverything(): AnyRoute[] {
         api,
         minVersion: api.minVersion,
         maxVersion: api.maxVersion,
+        ...(api.name === 'Produce' ? producePolicy : plainPolicy),
         overlaps: api.name === 'Produce',
         handle: () => Promise.reject(new Error('refused')),
         failure: () => undefined,

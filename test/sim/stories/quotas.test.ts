@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
+import { Prng } from '../../../common/base/prng.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import type { Broker } from '../../../broker/broker.ts';
 import { observeQuotas } from '../../../broker/observe/quota-gauges.ts';
@@ -34,6 +35,8 @@ import {
 import type { Api } from '../../../common/protocol/schema.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { alterQuotas, describeQuotas, type QuotaOwner } from '../../../client/admin/quotas.ts';
+import { catalog } from '../../clients/golden/catalog.ts';
+import { randomMessage } from '../../clients/golden/random-message.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { brokerPort, startBroker } from '../world/sim-broker.ts';
@@ -219,6 +222,31 @@ onBroker(
     near(await throttleMs(), 1_000);
   },
 );
+
+const schemas = await catalog(['api', 'own']);
+
+onBroker('request_percentage pauses no API that is guarded as between nodes', async (stage) => {
+  const { from, limit, broker, server, seconds } = stage;
+  await limit({ 'client-id': 'till' }, { request_percentage: 10 });
+  const till = await Caller.open(from);
+  const monotonic = server.clock.monotonic.bind(server.clock);
+  let spentMs = 0;
+  server.clock.monotonic = () => (monotonic() + spentMs) as MonotonicMs;
+  const routes = broker.routes.filter(({ guard, api }) => guard === 'betweenNodes' || api === metadataApi);
+  assert.ok(routes.some(({ api }) => api.name === 'FindUnreadRecords'));
+  const paused: string[] = [];
+  for (const route of routes) {
+    route.handle = (request, context) => {
+      spentMs += 500;
+      return route.failure(request, errorCode.INVALID_REQUEST, context);
+    };
+    const { api, minVersion: version } = route;
+    const entry = schemas.find((one) => one.api?.key === api.key && one.message.kind === 'request')!;
+    await till.ask(api, version, randomMessage(entry, version, new Prng(1)));
+    if ((await seconds(() => till.ask(apiVersionsApi, 0, apiVersionsRequest()))) > 0) paused.push(api.name);
+  }
+  assert.deepEqual(paused, ['Metadata']);
+});
 
 onBroker('topics that are created automatically count as mutations', async ({ from, limit, world }) => {
   await limit({ user: null }, { controller_mutation_rate: 1 });

@@ -24,6 +24,10 @@ export function describeClusterRoute(
 ): AnyRoute {
   const { metadata, clusterId, brokerId } = dependencies;
   return route(describeClusterApi, {
+    // The handler checks the rights while it lists the authorized operations.
+    guard: 'open',
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request, context) {
       if (request.endpointType === endpointType.controller) {
         return refused(
@@ -74,6 +78,9 @@ export const describeControllersRoute = (
   controllers: (listenerName: string) => ControllerNodes,
 ): AnyRoute =>
   route(describeClusterApi, {
+    guard: (guards) => guards.onCluster('Alter'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request, { connection }) {
       if (request.endpointType !== endpointType.controller)
         return refused(

@@ -33,6 +33,10 @@ export interface EnvelopeDependencies {
 export function envelopeRoute({ routes, metadata, logger }: EnvelopeDependencies): AnyRoute {
   const dispatcher = new Dispatcher(routes, logger);
   return route(envelopeApi, {
+    // The request inside passes its own guard, with the principal and the address of the client.
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     overlaps: true,
     handle: async (envelope, context) => {
       const bytes = envelope.requestData;

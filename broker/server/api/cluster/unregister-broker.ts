@@ -10,6 +10,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function unregisterBrokerRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(unregisterBrokerApi, {
+    guard: (guards) => guards.clusterChange(({ brokerId }) => `broker ${brokerId}`),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) => {
       const work = controller.propose('unregisterBroker', { brokerId: brokerId(request.brokerId) });
       return orRefusal(

@@ -9,6 +9,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function unregisterControllerRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(unregisterControllerApi, {
+    guard: (guards) => guards.clusterChange(({ controllerId }) => `controller ${controllerId}`),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) =>
       orRefusal(
         controller

@@ -16,6 +16,9 @@ export function updateFeaturesRoute({
   voterIds = () => [],
 }: Pick<AdminDependencies, 'controller' | 'voterIds'>): AnyRoute {
   return route(updateFeaturesApi, {
+    guard: (guards) => guards.updateFeatures,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request, { apiVersion }) => {
       const work = controller
         .propose('updateFeatures', { ...request, voterIds: voterIds() })

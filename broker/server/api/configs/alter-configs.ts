@@ -13,6 +13,9 @@ import type { AnyRoute } from '../../route.ts';
 
 export function alterConfigsRoute(dependencies: Pick<AdminDependencies, 'controller' | 'logger'>): AnyRoute {
   return configAlterationRoute(alterConfigsApi, dependencies, {
+    guard: (guards) => guards.alterConfigs,
+    quota: { kind: 'request' },
+    isWrite: false,
     replace: true,
     changeOf: ({ name, value }: AlterConfigsRequestConfig) => ({ name, operation: 'set', value }),
   });

@@ -7,7 +7,7 @@ import type { Logger } from '../../../../common/port/logger.ts';
 import { errorCode as errorCodes } from '../../../../common/protocol/error-codes.ts';
 import type { Api } from '../../../../common/protocol/schema.ts';
 import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
-import { route, type AnyRoute } from '../../route.ts';
+import { route, type AnyRoute, type RoutePolicy } from '../../route.ts';
 
 interface Resource {
   readonly resourceType: number;
@@ -41,7 +41,7 @@ export interface AlterationResponse {
   responses: ResourceAnswer[];
 }
 
-export interface AlterationOptions<Config> {
+export interface AlterationOptions<Config, Request> extends RoutePolicy<Request, AlterationResponse> {
   /** True: configurations that the request does not name return to their defaults. */
   readonly replace: boolean;
   readonly changeOf: (config: Config) => Change;
@@ -50,9 +50,10 @@ export interface AlterationOptions<Config> {
 export function configAlterationRoute<Config, Request extends AlterationRequest<Config>>(
   api: Api<Request, AlterationResponse>,
   { controller, logger }: Pick<AdminDependencies, 'controller' | 'logger'>,
-  { replace, changeOf }: AlterationOptions<Config>,
+  { replace, changeOf, ...policy }: AlterationOptions<Config, NoInfer<Request>>,
 ): AnyRoute {
   return route(api, {
+    ...policy,
     handle(request) {
       const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
         resource: { type: resourceType, name: resourceName },

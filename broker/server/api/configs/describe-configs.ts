@@ -41,6 +41,9 @@ type Dependencies = Pick<AdminDependencies, 'metadata' | 'configs' | 'brokerId' 
 
 export function describeConfigsRoute(dependencies: Dependencies): AnyRoute {
   return route(describeConfigsApi, {
+    guard: (guards) => guards.describeConfigs,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) =>
       describeConfigsResponse({
         results: request.resources.map((resource) => resultOf(dependencies, request, resource)),

@@ -18,6 +18,9 @@ export function incrementalAlterConfigsRoute(
   dependencies: Pick<AdminDependencies, 'controller' | 'logger'>,
 ): AnyRoute {
   return configAlterationRoute(incrementalAlterConfigsApi, dependencies, {
+    guard: (guards) => guards.incrementalAlterConfigs,
+    quota: { kind: 'request' },
+    isWrite: false,
     replace: false,
     changeOf: ({ name, configOperation, value }: IncrementalAlterConfigsRequestConfig) => ({
       name,

@@ -22,6 +22,9 @@ const allTypes: readonly number[] = [topic, broker, brokerLogger, clientMetrics,
 
 export function listConfigResourcesRoute({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute {
   return route(listConfigResourcesApi, {
+    guard: (guards) => guards.onCluster('DescribeConfigs'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle({ resourceTypes }, { apiVersion }) {
       const wanted =
         apiVersion === 0 ? [clientMetrics] : resourceTypes.length === 0 ? allTypes : resourceTypes;

@@ -48,7 +48,8 @@ import type { FetchSession } from './fetch-session.ts';
 import type { RequestContext } from '../../request-context.ts';
 import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
 import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
-import { type Answer, type AnyRoute, route } from '../../route.ts';
+import type { Answer } from '../../handler.ts';
+import { type AnyRoute, route } from '../../route.ts';
 
 export interface FetchHandlerDependencies extends FetchDependencies {
   readonly replicas: ReplicaManager;
@@ -276,7 +277,7 @@ interface FetchingFollower {
   readonly epoch: number;
 }
 
-export function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower | undefined {
+function followerOf({ replicaId, replicaState }: FetchRequest): FetchingFollower | undefined {
   if (replicaId >= 0) return { id: replicaId as BrokerId, epoch: missingEpoch };
   return replicaState.replicaId < 0
     ? undefined
@@ -364,7 +365,7 @@ function partitionAnswer(
 const failure = (request: FetchRequest, code: number, { apiVersion }: RequestContext): FetchResponse =>
   apiVersion >= 7 ? fetchResponse({ errorCode: code }) : failedPartitions(request, code);
 
-export function failedPartitions(request: FetchRequest, code: number): FetchResponse {
+function failedPartitions(request: FetchRequest, code: number): FetchResponse {
   return fetchResponse({
     responses: request.topics.map((topic) => ({
       topic: topic.topic,
@@ -376,9 +377,28 @@ export function failedPartitions(request: FetchRequest, code: number): FetchResp
   });
 }
 
+const isFromFollower = (request: FetchRequest): boolean => followerOf(request) !== undefined;
+
+function recordBytesOf({ responses }: FetchResponse): number {
+  let bytes = 0;
+  for (const { partitions } of responses)
+    for (const { records } of partitions) for (const part of [records ?? []].flat()) bytes += part.length;
+  return bytes;
+}
+
 export function fetchRoute(dependencies: FetchHandlerDependencies): AnyRoute {
   const handler = new FetchHandler(dependencies);
   return route(fetchApi, {
+    guard: (guards) => guards.fetch(isFromFollower, failedPartitions),
+    quota: {
+      kind: 'fetch',
+      isFromBroker: isFromFollower,
+      limit(request, bytesMax) {
+        request.maxBytes = Math.min(request.maxBytes, bytesMax);
+      },
+      bytesOf: recordBytesOf,
+    },
+    isWrite: false,
     handle: (request, context) => handler.handle(request, context),
     failure,
   });

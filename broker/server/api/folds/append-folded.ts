@@ -19,7 +19,8 @@ import {
 import type { ProduceRequest, ProduceResponse } from '../../../../common/protocol/generated/produce.ts';
 import type { RequestContext } from '../../request-context.ts';
 import type { FoldedBatch } from '../produce/produce-preparation.ts';
-import { type Answer, type AnyRoute, route } from '../../route.ts';
+import type { Answer } from '../../handler.ts';
+import { type AnyRoute, route } from '../../route.ts';
 
 export interface AppendFoldedDependencies {
   readonly replicas: ReplicaManager;
@@ -96,6 +97,10 @@ export async function appendFolded(
 
 export const appendFoldedRoute = (handle: AppendToTarget): AnyRoute =>
   route(appendFoldedApi, {
+    guard: 'betweenNodes',
+    // The broker that got the batch from the client has counted it.
+    quota: { kind: 'betweenNodes' },
+    isWrite: true,
     overlaps: true,
     handle,
     failure: (_, code) => appendFoldedResponse({ errorCode: code }),

@@ -9,6 +9,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const describeFoldsRoute = ({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute =>
   route(describeFoldsApi, {
+    guard: (guards) => guards.describeFolds,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: ({ topics }) => ({
       topics: Array.from(new Set(topics), (name) => {
         const topic = metadata.image().topics.byName.get(name);

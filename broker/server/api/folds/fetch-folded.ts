@@ -7,6 +7,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const fetchFoldedRoute = (folds: Folds): AnyRoute =>
   route(fetchFoldedApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: (request) =>
       folds.work?.copies.readSource(request) ??
       fetchFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER }),

@@ -8,15 +8,23 @@ import {
   foldPartitionsApi,
   type FoldPartitionsResponse,
   foldPartitionsResponse,
+  type FoldPartitionsRequest,
 } from '../../../../common/protocol/generated/fold-partitions.ts';
 import { type AdminDependencies, orRefusal } from '../admin-dependencies.ts';
-import { type AnyRoute, route } from '../../route.ts';
+import { type AnyRoute, route, type RoutePolicy } from '../../route.ts';
+
+const policy: RoutePolicy<FoldPartitionsRequest, FoldPartitionsResponse> = {
+  guard: (guards) => guards.foldPartitions,
+  quota: { kind: 'request' },
+  isWrite: false,
+};
 
 export const foldPartitionsRoute = ({
   controller,
   voterIds = () => [],
 }: Pick<AdminDependencies, 'controller' | 'voterIds'>): AnyRoute =>
   route(foldPartitionsApi, {
+    ...policy,
     handle: (request) =>
       orRefusal(
         controller
@@ -30,6 +38,7 @@ export const foldPartitionsRoute = ({
 /** The controller knows no groups. So the broker that receives a request checks its approvals, and then passes it to `command`. */
 export const afterApproval = (command: AnyRoute, protection: GroupProtection): AnyRoute =>
   route(foldPartitionsApi, {
+    ...policy,
     handle: async (request, context) =>
       (await approvalProblem(
         protection.dependencies,

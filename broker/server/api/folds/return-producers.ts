@@ -10,6 +10,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const returnProducersRoute = (folds: Folds): AnyRoute =>
   route(returnProducersApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     overlaps: true,
     handle: (request) =>
       folds.work?.target.returnProducers(request) ??

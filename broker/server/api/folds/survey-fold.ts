@@ -6,6 +6,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const surveyFoldRoute = (folds: Folds): AnyRoute =>
   route(surveyFoldApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: (request) => folds.work?.survey(request) ?? surveyFoldResponse(),
     failure: (_, errorCode) => surveyFoldResponse({ errorCode }),
   });

@@ -25,6 +25,9 @@ export function consumerGroupDescribeRoute({ groups: host, image }: GroupDepende
     return answer instanceof CoordinatorRefusal ? failed(groupId, answer.errorCode) : answer[0]!;
   };
   return route(consumerGroupDescribeApi, {
+    guard: (guards) => guards.consumerGroupDescribe,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle({ groupIds, includeAuthorizedOperations }, { access }) {
       const groups = await host.inTurns(groupIds, describe);
       return consumerGroupDescribeResponse({

@@ -18,6 +18,9 @@ export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies
   /** Connections that have had a successful heartbeat. */
   const known = new WeakSet<ConnectionInfo>();
   return route(consumerGroupHeartbeatApi, {
+    guard: (guards) => guards.consumerGroupHeartbeat,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, { apiVersion, clientId, connection, access }) {
       if (!hasConsumerProtocol(image().features))
         return consumerGroupHeartbeatResponse({ errorCode: errorCode.UNSUPPORTED_VERSION });

@@ -19,6 +19,9 @@ export function deleteGroupsRoute({ groups }: GroupDependencies): AnyRoute {
     return result(groupId, answer instanceof CoordinatorRefusal ? answer.errorCode : answer[0]!);
   };
   return route(deleteGroupsApi, {
+    guard: (guards) => guards.deleteGroups,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle({ groupsNames }) {
       // Deleted in order, so the second occurrence of a name gets GROUP_ID_NOT_FOUND.
       return deleteGroupsResponse({ results: await groups.inTurns(groupsNames, deleteOne) });

@@ -21,6 +21,9 @@ export function describeGroupsRoute({ groups: host }: GroupDependencies): AnyRou
     return answer instanceof CoordinatorRefusal ? failed(groupId, answer.errorCode) : answer[0]!;
   };
   return route(describeGroupsApi, {
+    guard: (guards) => guards.describeGroups,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, { apiVersion, access }) {
       const groups = await host.inTurns(request.groups, (groupId) => describe(groupId, apiVersion));
       return describeGroupsResponse({

@@ -41,6 +41,9 @@ const messageOf: Partial<Record<number, string>> = {
 
 export function findCoordinatorRoute({ topics, image }: FindCoordinatorDependencies): AnyRoute {
   return route(findCoordinatorApi, {
+    guard: (guards) => guards.findCoordinator(severalKeysVersion),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, context) {
       const keys = keysOf(request, context.apiVersion);
       const topicName = topicOfType[request.keyType];

@@ -11,6 +11,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function heartbeatRoute({ groups }: GroupDependencies): AnyRoute {
   return route(heartbeatApi, {
+    guard: (guards) => guards.onGroup('Read'),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request) {
       if (request.groupId === '') return heartbeatResponse({ errorCode: errorCode.INVALID_GROUP_ID });
       const answer = await groups.ask(request.groupId, 'heartbeat', request);

@@ -22,6 +22,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMetadata['catchUp']): AnyRoute {
   return route(joinGroupApi, {
+    guard: (guards) => guards.onGroup('Read'),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, context) {
       if (request.groupId === '') return failure(request, errorCode.INVALID_GROUP_ID);
       const { apiVersion, clientId, connection, access } = context;

@@ -10,6 +10,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function leaveGroupRoute({ groups }: GroupDependencies): AnyRoute {
   return route(leaveGroupApi, {
+    guard: (guards) => guards.onGroup('Read'),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, { apiVersion }) {
       if (request.groupId === '') return leaveGroupResponse({ errorCode: errorCode.INVALID_GROUP_ID });
       const answer = await groups.ask(request.groupId, 'leave', { apiVersion, request });

@@ -10,6 +10,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function listGroupsRoute({ groups }: GroupDependencies): AnyRoute {
   return route(listGroupsApi, {
+    guard: (guards) => guards.listGroups,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle({ statesFilter, typesFilter }) {
       const answers = await groups.askAll('list', { statesFilter, typesFilter });
       return answers instanceof CoordinatorRefusal

@@ -20,6 +20,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function offsetCommitRoute({ groups, image }: GroupDependencies): AnyRoute {
   return route(offsetCommitApi, {
+    guard: (guards) => guards.offsetCommit,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, { apiVersion }) {
       const byId = apiVersion >= topicIdsVersion;
       const codes = await commitKnownTopics(image(), request.topics, byId, (topics) =>

@@ -14,6 +14,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function offsetDeleteRoute({ groups, image }: GroupDependencies): AnyRoute {
   return route(offsetDeleteApi, {
+    guard: (guards) => guards.offsetDelete,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request) {
       const { groupId } = request;
       if (groupId === '') return failure(errorCode.INVALID_GROUP_ID);

@@ -29,6 +29,9 @@ const memberVersion = 9;
 
 export function offsetFetchRoute(dependencies: GroupDependencies): AnyRoute {
   return route(offsetFetchApi, {
+    guard: (guards) => guards.offsetFetch(severalGroupsVersion, withoutOffset),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, { apiVersion }) {
       const groups = await dependencies.groups.inTurns(groupsOf(request, apiVersion), (group) =>
         fetchGroup(dependencies, group, { apiVersion, requireStable: request.requireStable }),

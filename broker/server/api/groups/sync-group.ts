@@ -11,6 +11,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function syncGroupRoute({ groups }: GroupDependencies): AnyRoute {
   return route(syncGroupApi, {
+    guard: (guards) => guards.onGroup('Read'),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, context) {
       if (request.groupId === '') return syncGroupResponse({ errorCode: errorCode.INVALID_GROUP_ID });
       const { apiVersion } = context;

@@ -16,7 +16,7 @@ import { commitKnownTopics, committedTopics } from './committed-topics.ts';
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 
-export const txnTopicIdsVersion = 6;
+const txnTopicIdsVersion = 6;
 
 /** Errors that producers handle only from some version on, and the error that they get before. */
 const newerErrors = new Map<number, { readonly since: number; readonly before: number }>([
@@ -27,6 +27,9 @@ const newerErrors = new Map<number, { readonly since: number; readonly before: n
 
 export function txnOffsetCommitRoute({ groups, image }: GroupDependencies): AnyRoute {
   return route(txnOffsetCommitApi, {
+    guard: (guards) => guards.txnOffsetCommit(txnTopicIdsVersion),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle(request, { apiVersion: version }) {
       const { groupId, transactionalId, producerId, producerEpoch, memberId, groupInstanceId } = request;
       if (groupId === '')

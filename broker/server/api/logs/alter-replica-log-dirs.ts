@@ -55,6 +55,9 @@ export function alterReplicaLogDirsRoute({
       : errorCode.REPLICA_NOT_AVAILABLE;
   };
   return route(alterReplicaLogDirsApi, {
+    guard: (guards) => guards.onCluster('Alter'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) => responseOf(request, codeOf),
     failure: (request, code) => responseOf(request, () => code),
   });

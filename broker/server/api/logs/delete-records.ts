@@ -120,6 +120,9 @@ function failure(request: DeleteRecordsRequest, code: number): DeleteRecordsResp
 
 export function deleteRecordsRoute(dependencies: DeleteRecordsDependencies): AnyRoute {
   return route(deleteRecordsApi, {
+    guard: (guards) => guards.deleteRecords,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: async (request) => {
       const response = deleteRecordsResponse();
       const moving: Promise<void>[] = [];

@@ -10,6 +10,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const describeCompactionRoute = (replicas: ReplicaManager): AnyRoute =>
   route(describeCompactionApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: (request) => describeCompaction(replicas, request),
     failure: (_, errorCode) => describeCompactionResponse({ errorCode }),
   });

@@ -64,6 +64,9 @@ function describe(
 
 export function describeLogDirsRoute(dependencies: DescribeLogDirsDependencies): AnyRoute {
   return route(describeLogDirsApi, {
+    guard: (guards) => guards.onCluster('Describe'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) => describe(dependencies, request),
     failure: (_, code) => describeLogDirsResponse({ errorCode: code }),
   });

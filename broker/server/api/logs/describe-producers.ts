@@ -52,6 +52,9 @@ function respond(
 
 export function describeProducersRoute(replicas: ReplicaManager): AnyRoute {
   return route(describeProducersApi, {
+    guard: (guards) => guards.describeProducers,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) => respond(request, (topic, index) => describe(replicas, topic, index)),
     failure: (request, code) => respond(request, (_, index) => refused(index, code)),
   });

@@ -162,6 +162,9 @@ function failure(request: ListOffsetsRequest, code: number): ListOffsetsResponse
 export function listOffsetsRoute(dependencies: ListOffsetsDependencies): AnyRoute {
   const handler = new ListOffsetsHandler(dependencies);
   return route(listOffsetsApi, {
+    guard: (guards) => guards.listOffsets,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request, context) => handler.handle(request, context.apiVersion),
     failure,
   });

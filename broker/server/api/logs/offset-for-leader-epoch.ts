@@ -58,6 +58,9 @@ function respond(
 
 export function offsetForLeaderEpochRoute(replicas: ReplicaManager): AnyRoute {
   return route(offsetForLeaderEpochApi, {
+    guard: (guards) => guards.offsetForLeaderEpoch,
+    quota: { kind: 'request', isFromBroker: ({ replicaId }) => replicaId >= 0 },
+    isWrite: false,
     handle: (request) =>
       respond(request, (topic, asked) =>
         lookUp(replicas.leaderOf(replicas.topicByName(topic), asked.partition), asked),

@@ -35,7 +35,7 @@ import {
   topicOf,
 } from './produce-preparation.ts';
 import { type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
-import type { Answer } from '../../route.ts';
+import type { Answer } from '../../handler.ts';
 
 export interface AppendDependencies extends DelayedProduceDependencies {
   readonly appendPath: AppendPath;

@@ -106,6 +106,10 @@ export const legacyProduceApi: Api<LegacyProduceRequest, LegacyProduceResponse> 
 
 export function legacyProduceRoute(): AnyRoute {
   return route(legacyProduceApi, {
+    // Every client gets the same refusal.
+    guard: 'open',
+    quota: { kind: 'produce' },
+    isWrite: true,
     handle({ acks, topics }, context) {
       if (acks !== 0) return { errorCode: errorCode.UNSUPPORTED_VERSION, topics };
       context.closeConnection(`Produce request with acks=0 in the unsupported version ${context.apiVersion}`);

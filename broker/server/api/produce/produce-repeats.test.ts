@@ -27,6 +27,7 @@ import { partitionAnswer } from './delayed-produce.ts';
 import { recordsOf } from './produce-preparation.ts';
 import { produceRepeats } from './produce-repeats.ts';
 import { route } from '../../route.ts';
+import { producePolicy } from '../../../../test/support/route-policies.ts';
 
 /** The response depends on every field of the request. */
 const echo = ({ topicData, ...request }: ProduceRequest, clientId: string | null): ProduceResponse =>
@@ -47,6 +48,7 @@ function serve(reads: readonly Uint8Array[], options: Partial<EndpointOptions> =
   const batches: number[] = [];
   const counted = { requests: 0, requestBytes: 0, responses: 0 };
   const produce = route(produceApi, {
+    ...producePolicy,
     overlaps: true,
     repeats: produceRepeats,
     handle: (request, { clientId }) => {

@@ -40,7 +40,8 @@ import {
 } from './produce-preparation.ts';
 import { produceRepeats } from './produce-repeats.ts';
 import { RefusedBatches } from './refused-batches.ts';
-import { type Answer, type AnyRoute, route } from '../../route.ts';
+import type { Answer } from '../../handler.ts';
+import { type AnyRoute, route } from '../../route.ts';
 
 export type ProduceDependencies = AppendDependencies & PreparationDependencies & AppendFoldedDependencies;
 
@@ -117,6 +118,9 @@ function failure(request: ProduceRequest, code: number): ProduceResponse {
 export function produceRoutes(dependencies: ProduceDependencies): [AnyRoute, AnyRoute] {
   const handler = new ProduceHandler(dependencies);
   const produce = route(produceApi, {
+    guard: (guards) => guards.produce,
+    quota: { kind: 'produce' },
+    isWrite: true,
     overlaps: true,
     repeats: produceRepeats,
     handle: (request, context) => handler.handle(request, context),

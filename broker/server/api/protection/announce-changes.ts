@@ -7,6 +7,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const announceChangesRoute = (protection: GroupProtection): AnyRoute =>
   route(announceChangesApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: (request) => receiveAnnouncement(protection.dependencies, request),
     failure: (_, errorCode) => ({ errorCode }),
   });

@@ -10,6 +10,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const describeBacklogsRoute = (protection: GroupProtection): AnyRoute =>
   route(describeBacklogsApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: (request) => describeBacklogs(protection.dependencies, request),
     failure: ({ positions }, errorCode) => ({
       backlogs: positions.map(() => describeBacklogsResponseBacklog({ errorCode })),

@@ -10,6 +10,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const describeGroupRetentionRoute = (protection: GroupProtection): AnyRoute =>
   route(describeGroupRetentionApi, {
+    guard: (guards) => guards.describeGroupRetention,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle({ groupId }) {
       const { watch, dependencies } = protection;
       if (watch.positionsOf(groupId).length > 0) await watch.refresh([groupId]);

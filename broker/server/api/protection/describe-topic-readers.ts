@@ -11,6 +11,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const describeTopicReadersRoute = (protection: GroupProtection): AnyRoute =>
   route(describeTopicReadersApi, {
+    guard: (guards) => guards.describeTopicReaders,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) => describeTopicReaders(protection.dependencies, request),
     failure: (_, errorCode) => describeTopicReadersResponse({ errorCode }),
   });

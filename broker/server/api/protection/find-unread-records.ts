@@ -10,6 +10,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const findUnreadRecordsRoute = (protection: GroupProtection): AnyRoute =>
   route(findUnreadRecordsApi, {
+    guard: 'betweenNodes',
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: (request) => findUnreadRecords(protection.dependencies, request),
     failure: ({ positions }, errorCode) => ({
       ranges: positions.map(() => findUnreadRecordsResponseRange({ errorCode })),

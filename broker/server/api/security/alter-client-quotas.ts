@@ -15,6 +15,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function alterClientQuotasRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(alterClientQuotasApi, {
+    guard: (guards) => guards.alterClientQuotas,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request) {
       const work = controller.propose('alterClientQuotas', request).then((results) =>
         alterClientQuotasResponse({

@@ -17,6 +17,9 @@ export function alterUserScramCredentialsRoute({
   cryptography,
 }: Pick<AdminDependencies, 'controller' | 'cryptography'>): AnyRoute {
   return route(alterUserScramCredentialsApi, {
+    guard: (guards) => guards.alterUserScramCredentials,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) => {
       const upsertions = request.upsertions.map((upsertion) => {
         const { name, mechanism: code, iterations, saltedPassword } = upsertion;

@@ -21,6 +21,9 @@ export function createAclsRoute({
   random,
 }: Pick<AdminDependencies, 'controller' | 'random'>): AnyRoute {
   return route(createAclsApi, {
+    guard: (guards) => guards.createAcls(aclOf),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');
@@ -38,7 +41,7 @@ export function createAclsRoute({
   });
 }
 
-export const aclOf = ({ resourcePatternType, ...others }: CreateAclsRequestCreation): CodedAcl => ({
+const aclOf = ({ resourcePatternType, ...others }: CreateAclsRequestCreation): CodedAcl => ({
   ...others,
   patternType: resourcePatternType,
 });

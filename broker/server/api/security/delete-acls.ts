@@ -16,6 +16,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export function deleteAclsRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(deleteAclsApi, {
+    guard: (guards) => guards.deleteAcls,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request, { access }) {
       if (access === undefined)
         return refused(request, errorCode.SECURITY_DISABLED, 'No Authorizer is configured.');

@@ -17,6 +17,9 @@ const noAuthorizer = 'No Authorizer is configured on the broker';
 
 export function describeAclsRoute({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute {
   return route(describeAclsApi, {
+    guard: (guards) => guards.onCluster('Describe'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(filter, { access }) {
       if (access === undefined)
         return describeAclsResponse({ errorCode: errorCode.SECURITY_DISABLED, errorMessage: noAuthorizer });

@@ -28,6 +28,9 @@ const keyOrder: readonly string[] = [quotaKey.fetch, quotaKey.mutation, quotaKey
 
 export function describeClientQuotasRoute({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute {
   return route(describeClientQuotasApi, {
+    guard: (guards) => guards.onCluster('DescribeConfigs'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request) {
       const error = filterError(request);
       if (error !== undefined) return describeClientQuotasResponse({ ...error, entries: null });

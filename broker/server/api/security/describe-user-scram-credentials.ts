@@ -14,6 +14,9 @@ export function describeUserScramCredentialsRoute({
   metadata,
 }: Pick<AdminDependencies, 'metadata'>): AnyRoute {
   return route(describeUserScramCredentialsApi, {
+    guard: (guards) => guards.onCluster('Describe'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: ({ users }) => {
       const known = Map.groupBy(scramCredentialsIn(metadata.image().keyed), ({ name }) => name);
       const names = users === null || users.length === 0 ? known.keys() : users.map(({ name }) => name);

@@ -10,9 +10,10 @@ import {
   saslAuthenticateResponse,
 } from '../../../../common/protocol/generated/sasl-authenticate.ts';
 import type { RequestContext } from '../../request-context.ts';
-import { type Answer, type AnyRoute, route } from '../../route.ts';
+import type { Answer } from '../../handler.ts';
+import { type AnyRoute, route } from '../../route.ts';
 
-export const saslAuthenticate = (
+const saslAuthenticate = (
   { authBytes }: SaslAuthenticateRequest,
   { connection }: RequestContext,
 ): Answer<SaslAuthenticateResponse> =>
@@ -24,6 +25,9 @@ export const saslAuthenticate = (
 
 export const saslAuthenticateRoute = (): AnyRoute =>
   route(saslAuthenticateApi, {
+    guard: 'open',
+    quota: { kind: 'exempt' },
+    isWrite: false,
     handle: saslAuthenticate,
     // Without a response, the connection closes. So a login cannot continue after an unexpected error.
     failure: () => undefined,

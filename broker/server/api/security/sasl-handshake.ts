@@ -11,6 +11,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export const saslHandshakeRoute = (): AnyRoute =>
   route(saslHandshakeApi, {
+    guard: 'open',
+    quota: { kind: 'exempt' },
+    isWrite: false,
     handle: ({ mechanism }, { connection, apiVersion }) =>
       connection.sasl?.handshake(mechanism, apiVersion) ??
       saslHandshakeResponse({ errorCode: errorCode.ILLEGAL_SASL_STATE }),

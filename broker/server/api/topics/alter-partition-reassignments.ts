@@ -14,6 +14,9 @@ export function alterPartitionReassignmentsRoute({
   controller,
 }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(alterPartitionReassignmentsApi, {
+    guard: (guards) => guards.alterPartitionReassignments,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request) =>
       orRefusal(controller.propose('alterReassignments', request), (code, errorMessage) =>
         alterPartitionReassignmentsResponse({ errorCode: code, errorMessage }),

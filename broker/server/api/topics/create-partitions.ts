@@ -14,10 +14,30 @@ import {
   type CreatePartitionsResponse,
 } from '../../../../common/protocol/generated/create-partitions.ts';
 import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
-import { route, type AnyRoute } from '../../route.ts';
+import { route, type AnyRoute, type RoutePolicy } from '../../route.ts';
+
+const policy: RoutePolicy<CreatePartitionsRequest, CreatePartitionsResponse> = {
+  guard: (guards) => guards.createPartitions,
+  quota: {
+    kind: 'mutation',
+    strictVersion: 3,
+    results: 'results',
+    mutations: ({ topics }, image) =>
+      topics.map(({ name, count }) => [
+        name,
+        count - (image.topics.byName.get(name)?.partitions.length ?? count),
+      ]),
+    withTopics: (request, isKept) => ({
+      ...request,
+      topics: request.topics.filter(({ name }) => isKept(name)),
+    }),
+  },
+  isWrite: false,
+};
 
 export function createPartitionsRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(createPartitionsApi, {
+    ...policy,
     handle({ topics, validateOnly }) {
       const work = controller.propose('createPartitions', { topics, validateOnly }).then((results) =>
         createPartitionsResponse({
@@ -41,6 +61,7 @@ export function afterGroupsKnow(
   timers: Timers,
 ): AnyRoute {
   return route(createPartitionsApi, {
+    ...policy,
     async handle(request, context) {
       const execute = async (change: Partial<CreatePartitionsRequest>): Promise<CreatePartitionsResponse> =>
         (await command.handle({ ...request, ...change }, context)) as CreatePartitionsResponse;

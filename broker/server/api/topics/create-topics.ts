@@ -19,13 +19,32 @@ import {
 } from '../../../../common/protocol/generated/create-topics.ts';
 import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
+import type { MutationQuota } from '../../quota/route-quota.ts';
 
 type Dependencies = Pick<AdminDependencies, 'metadata' | 'controller' | 'configs' | 'random'>;
 
 const configsSinceVersion = 5;
 
+const quota: MutationQuota<CreateTopicsRequest, CreateTopicsResponse> = {
+  kind: 'mutation',
+  strictVersion: 6,
+  results: 'topics',
+  mutations: ({ topics }, image, defaultPartitions) =>
+    topics.map(({ name, assignments, numPartitions }) => {
+      const count = assignments.length || (numPartitions === -1 ? defaultPartitions : numPartitions);
+      return [name, image.topics.byName.has(name) ? 0 : count];
+    }),
+  withTopics: (request, isKept) => ({
+    ...request,
+    topics: request.topics.filter(({ name }) => isKept(name)),
+  }),
+};
+
 export function createTopicsRoute(dependencies: Dependencies): AnyRoute {
   return route(createTopicsApi, {
+    guard: (guards) => guards.createTopics,
+    quota,
+    isWrite: false,
     handle: (request, context) =>
       orRefusal(create(dependencies, request, context.apiVersion), (code, message) =>
         refused(request, code, message),

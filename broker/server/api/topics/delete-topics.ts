@@ -15,15 +15,41 @@ import {
 } from '../../../../common/protocol/generated/delete-topics.ts';
 import { orRefusal, type AdminDependencies } from '../admin-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
+import type { MutationQuota } from '../../quota/route-quota.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
 
-export const deletionByIdVersion = 6;
+const deletionByIdVersion = 6;
 const disabledSinceVersion = 3;
+
+const nameOf = (
+  { name, topicId }: DeleteTopicsRequest['topics'][number],
+  image: MetadataImage,
+): string | null => name ?? image.topics.byId.get(topicId)?.name ?? null;
+
+const quota: MutationQuota<DeleteTopicsRequest, DeleteTopicsResponse> = {
+  kind: 'mutation',
+  strictVersion: 5,
+  results: 'responses',
+  mutations: ({ topics, topicNames }, image) =>
+    [...topicNames, ...topics.map((topic) => nameOf(topic, image))].map((name) => [
+      name,
+      image.topics.byName.get(name ?? '')?.partitions.length ?? 0,
+    ]),
+  withTopics: (request, isKept, image) => ({
+    ...request,
+    topics: request.topics.filter((topic) => isKept(nameOf(topic, image))),
+    topicNames: request.topicNames.filter(isKept),
+  }),
+};
 
 export function deleteTopicsRoute(
   dependencies: Pick<AdminDependencies, 'metadata' | 'controller' | 'configs'>,
 ): AnyRoute {
   const { metadata, controller, configs } = dependencies;
   return route(deleteTopicsApi, {
+    guard: (guards) => guards.deleteTopics(deletionByIdVersion),
+    quota,
+    isWrite: false,
     handle(request, context) {
       const topics = wantedTopics(request, context.apiVersion);
       if (!configs.brokerConfig(metadata.image()).deleteTopicEnable) {

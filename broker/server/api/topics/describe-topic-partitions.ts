@@ -29,6 +29,10 @@ export function describeTopicPartitionsRoute(
 ): AnyRoute {
   const { metadata, configs } = dependencies;
   return route(describeTopicPartitionsApi, {
+    // The handler checks the rights while it selects the topics.
+    guard: 'open',
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request, { access }) {
       if (request.cursor !== null && (request.cursor.partitionIndex < 0 || request.cursor.topicName === '')) {
         return failure(request, errorCode.INVALID_REQUEST);

@@ -16,6 +16,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function electLeadersRoute({ controller }: Pick<AdminDependencies, 'controller'>): AnyRoute {
   return route(electLeadersApi, {
+    guard: (guards) => guards.electLeaders,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: (request, context) =>
       orRefusal(controller.propose('electLeaders', request), (code) => failure(request, code, context)),
     failure,

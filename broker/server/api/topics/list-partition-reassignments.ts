@@ -10,6 +10,9 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export function listPartitionReassignmentsRoute({ metadata }: Pick<AdminDependencies, 'metadata'>): AnyRoute {
   return route(listPartitionReassignmentsApi, {
+    guard: (guards) => guards.onCluster('Describe'),
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: ({ topics }) =>
       listPartitionReassignmentsResponse({
         errorMessage: null,

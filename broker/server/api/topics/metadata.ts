@@ -50,6 +50,10 @@ const idsSinceVersion = 12;
 
 export function metadataRoute(dependencies: Dependencies): AnyRoute {
   return route(metadataApi, {
+    // The handler checks the rights while it selects the topics.
+    guard: 'open',
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request, context) {
       if (hasTopicIds(request) && context.apiVersion < idsSinceVersion) {
         return failure(request, errorCode.INVALID_REQUEST);

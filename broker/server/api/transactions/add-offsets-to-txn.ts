@@ -26,6 +26,9 @@ export function addOffsetsToTxnRoute({
   readonly groups: Pick<CoordinatorHost, 'partitionOf'>;
 }): AnyRoute {
   return route(addOffsetsToTxnApi, {
+    guard: (guards) => guards.addOffsetsToTxn,
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle({ transactionalId, producerId, producerEpoch, groupId }, { apiVersion }) {
       await topics.ensure(offsetsTopicName);
       const partition = groups.partitionOf(groupId);

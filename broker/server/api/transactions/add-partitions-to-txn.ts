@@ -28,13 +28,16 @@ import { hasPartition } from '../groups/group-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 import { knownCode, type TransactionDependencies } from './transaction-dependencies.ts';
 
-export const severalTransactionsVersion = 4;
+const severalTransactionsVersion = 4;
 const fencedVersion = 2;
 
 type CodeOf = (topic: string, partition: number) => ErrorCode;
 
 export function addPartitionsToTxnRoute(dependencies: TransactionDependencies): AnyRoute {
   return route(addPartitionsToTxnApi, {
+    guard: (guards) => guards.addPartitionsToTxn(severalTransactionsVersion),
+    quota: { kind: 'request', isFromBroker: (_, version) => version >= severalTransactionsVersion },
+    isWrite: false,
     handle: (request, { apiVersion }) => addPartitionsToTxn(dependencies, request, apiVersion),
     failure: (request, code, { apiVersion }) =>
       responseOf(

@@ -31,6 +31,9 @@ export function describeTransactionsRoute({
     });
   };
   return route(describeTransactionsApi, {
+    guard: (guards) => guards.describeTransactions,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: async ({ transactionalIds }) =>
       describeTransactionsResponse({
         transactionStates: await Promise.all([...new Set(transactionalIds)].map(describe)),

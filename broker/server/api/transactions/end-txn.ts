@@ -20,6 +20,9 @@ const nextProducerVersion = 5;
 
 export function endTxnRoute({ transactions }: Pick<TransactionDependencies, 'transactions'>): AnyRoute {
   return route(endTxnApi, {
+    guard: (guards) => guards.onTransaction(),
+    quota: { kind: 'request' },
+    isWrite: false,
     async handle({ transactionalId, producerId, producerEpoch, committed }, { apiVersion }) {
       const hasNextProducer = apiVersion >= nextProducerVersion;
       const coordinator = await transactions.coordinator();

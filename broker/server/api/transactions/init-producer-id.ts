@@ -29,6 +29,9 @@ const fencedVersion = 4;
 
 export function initProducerIdRoute(dependencies: Dependencies): AnyRoute {
   return route(initProducerIdApi, {
+    guard: (guards) => guards.initProducerId,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle(request, { apiVersion }) {
       const { transactionalId, producerId, producerEpoch } = request;
       if ((producerId === -1) !== (producerEpoch === -1) || transactionalId === '')

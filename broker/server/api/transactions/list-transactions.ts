@@ -13,6 +13,9 @@ export function listTransactionsRoute({
   transactions,
 }: Pick<TransactionDependencies, 'transactions'>): AnyRoute {
   return route(listTransactionsApi, {
+    guard: (guards) => guards.listTransactions,
+    quota: { kind: 'request' },
+    isWrite: false,
     handle: async (request) => (await transactions.coordinator()).list(request),
     failure: (_request, code) => listTransactionsResponse({ errorCode: code }),
   });

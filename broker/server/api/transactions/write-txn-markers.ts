@@ -13,6 +13,9 @@ import { type AnyRoute, route } from '../../route.ts';
 
 export function writeTxnMarkersRoute(markers: TransactionMarkers): AnyRoute {
   return route(writeTxnMarkersApi, {
+    guard: (guards) => guards.writeTxnMarkers,
+    quota: { kind: 'betweenNodes' },
+    isWrite: false,
     handle: (request) => markers.write(request),
     failure: (request, code) =>
       writeTxnMarkersResponse({

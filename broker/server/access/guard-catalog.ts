@@ -1,0 +1,18 @@
+// The guards from which a route selects its own: the simple rules, and all exports of the `*-guards.ts` files. Routes import only the
+// type. A guard imports no file of an API: its route passes what it needs, such as a version.
+
+import * as cluster from './cluster-guards.ts';
+import * as groups from './group-guards.ts';
+import * as rules from './guard.ts';
+import * as records from './record-guards.ts';
+import * as topics from './topic-guards.ts';
+import * as transactions from './transaction-guards.ts';
+
+export type Guards = Pick<typeof rules, 'onCluster' | 'onGroup' | 'onTransaction'> &
+  typeof cluster &
+  typeof groups &
+  typeof records &
+  typeof topics &
+  typeof transactions;
+
+export const guards: Guards = { ...rules, ...cluster, ...groups, ...records, ...topics, ...transactions };
