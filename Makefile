@@ -27,7 +27,7 @@ run: build
 cluster: build
 	@exec bin/caudal dev --brokers 3 --data-dir $(DATA)/cluster
 
-## test: tests all claims of the README that need no Kubernetes, in a short form
+## test: tests all claims of docs/internals/claims.md that need no Kubernetes, in a short form
 test: lint build
 	node scripts/run-tests.ts quick
 
@@ -35,7 +35,7 @@ test: lint build
 test-rest: build kubernetes
 	node scripts/run-tests.ts rest
 
-## test-all: runs all tests, each file once; the last line has the totals of both parts
+## test-all: runs test and test-rest, as CI does; the last line has the totals of both parts
 test-all:
 	@totals=$$(mktemp); trap 'rm -f $$totals' EXIT; export TEST_TOTALS=$$totals; $(MAKE) test && $(MAKE) test-rest
 
@@ -130,11 +130,11 @@ installs: build
 flink: build
 	node --test test/clients/ecosystem/flink/sink.ts
 
-## bench: compares Caudal with Apache Kafka, and writes bench/RESULTS.md; ROWS=1,5,9 PAIRS=3 for a part
+## bench: compares Caudal with Apache Kafka, and writes docs/performance.md; ROWS=1,5,9 PAIRS=3 for a part
 bench: build
 	node bench/main.ts
 
-## bench-report: writes bench/RESULTS.md again from the stored results
+## bench-report: writes docs/performance.md again from the stored results
 bench-report: $(INSTALLED)
 	node bench/write-report.ts
 

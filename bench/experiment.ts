@@ -47,9 +47,9 @@ export interface Size {
 
 export interface Experiment {
   readonly name: string;
-  /** Short description of the method, for the report. */
+  /** Short description of the method. It is stored with each result. */
   readonly how: string;
-  /** Text of the regime column in the report. */
+  /** The report has a table for each regime. */
   readonly regime: string;
   readonly measures: readonly Measure[];
   /** The server that takes the place of Apache Kafka. Its rows have a table of their own. */

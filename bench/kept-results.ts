@@ -1,10 +1,11 @@
 /**
  * Stores the latest result of each experiment, with the machine of the measurement. Results of Apache Kafka against Caudal are
- * committed as bench/results.json. So single rows can be measured again in any checkout, and RESULTS.md always covers all rows.
+ * committed as bench/results.json. So single rows can be measured again in any checkout, and docs/performance.md keeps the others.
  * Results of other pairs of sides stay in build/bench.
  *
  * The report takes only figures from there. Descriptions, targets and limits come from the code of the rows.
  */
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -19,6 +20,9 @@ const here = dirname(fileURLToPath(import.meta.url));
 /** Working folder of the runs, and of files that are not committed. */
 export const scratchFolder: string = join(here, '../build/bench');
 
+/** The text of a page above this line is written by hand. */
+const marker = '<!-- The rest is generated: make bench-report -->';
+
 const labels = { kafka: 'Apache Kafka 4.4', caudal: 'Caudal' } as const;
 
 export interface StoredResults {
@@ -32,10 +36,10 @@ type Sides = Options['sides'];
 /** Paths of the stored figures and of their report, for this pair of sides. */
 export function keptFiles({ theirs, ours }: Sides): { readonly figures: string; readonly report: string } {
   return theirs === 'kafka' && ours === 'caudal'
-    ? { figures: join(here, 'results.json'), report: join(here, 'RESULTS.md') }
+    ? { figures: join(here, 'results.json'), report: join(here, '../docs/performance.md') }
     : {
         figures: join(scratchFolder, `${theirs}-${ours}.json`),
-        report: join(scratchFolder, `RESULTS-${theirs}-${ours}.md`),
+        report: join(scratchFolder, `${theirs}-${ours}.md`),
       };
 }
 
@@ -47,25 +51,41 @@ export async function readKept(sides: Sides): Promise<StoredResults | undefined>
 
 /** Stores `fresh`, which replaces earlier results of the same experiments. */
 export async function keep(sides: Sides, fresh: StoredResults): Promise<StoredResults> {
-  const before = (await readKept(sides))?.results ?? [];
-  const latest = new Map([...before, ...fresh.results].map((result) => [result.name, result]));
-  const kept = { ...fresh, results: experiments.flatMap(({ name }) => latest.get(name) ?? []) };
+  const kept = merged(await readKept(sides), fresh);
   await mkdir(scratchFolder, { recursive: true });
   await writeFile(keptFiles(sides).figures, `${JSON.stringify(kept, undefined, 2)}\n`);
   return kept;
 }
 
-/** Text of the report, as in RESULTS.md. */
-export function reportOf(sides: Sides, { machine, floor, results }: StoredResults): string {
+/** The facts about the machine stay those of the processor that the report shows. */
+export function merged(before: StoredResults | undefined, fresh: StoredResults): StoredResults {
+  const latest = new Map(
+    [...(before?.results ?? []), ...fresh.results].map((result) => [result.name, result]),
+  );
+  const results = experiments.flatMap(({ name }) => latest.get(name) ?? []);
+  const isShown = ofOneProcessor(results).some((result) => fresh.results.includes(result));
+  return { ...(isShown ? fresh : (before ?? fresh)), results };
+}
+
+/** The results of the processor that has the most of them. Figures of different machines cannot be compared. */
+function ofOneProcessor(results: readonly ExperimentResult[]): readonly ExperimentResult[] {
+  const groups = [...Map.groupBy(results, ({ processor }) => processor).values()];
+  return groups.toSorted((a, b) => b.length - a.length)[0] ?? [];
+}
+
+/** The generated part of the page. */
+export function reportOf(sides: Sides, { machine, results }: StoredResults): string {
   const { theirs, ours } = sides;
   const names = { theirs: labels[theirs], ours: theirs === ours ? `${labels[ours]} again` : labels[ours] };
-  return renderReport({
-    machine,
-    floor,
-    results: results.map(withCurrentTexts),
-    names,
-    missing: missing(results),
-  });
+  const shown = ofOneProcessor(results);
+  return renderReport({ machine, results: shown.map(withCurrentTexts), names, missing: missing(shown) });
+}
+
+/** The whole page: its present introduction, if it has one, and the report. */
+export async function pageOf(sides: Sides, kept: StoredResults): Promise<string> {
+  const { report } = keptFiles(sides);
+  const [introduction] = (existsSync(report) ? await readFile(report, 'utf8') : '').split(marker);
+  return `${introduction}${marker}\n\n${reportOf(sides, kept)}`;
 }
 
 const measures: ReadonlyMap<string, Measure> = new Map(

@@ -1,4 +1,4 @@
-/** Facts about the machine, printed above the results. */
+/** Facts about the machine, stored with the results. */
 import { readFile } from 'node:fs/promises';
 import { cpus, release, totalmem } from 'node:os';
 import { kafkaVersion } from '../test/support/programs/java.ts';

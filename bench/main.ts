@@ -1,5 +1,5 @@
 /**
- * `make bench`: measures Apache Kafka 4.4 and Caudal on loopback, row by row, and writes bench/RESULTS.md.
+ * `make bench`: measures Apache Kafka 4.4 and Caudal on loopback, row by row, and writes docs/performance.md.
  *
  * The result of each experiment is stored in bench/results.json at once. So single rows can be measured again, and an interrupted
  * run keeps its results. When an experiment fails, its name is printed and its old result stays.
@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { mustRun } from '../test/support/process.ts';
 import type { Experiment } from './experiment.ts';
 import { experiments } from './experiments.ts';
-import { keep, keptFiles, reportOf, scratchFolder } from './kept-results.ts';
+import { keep, keptFiles, pageOf, scratchFolder } from './kept-results.ts';
 import { machineFacts, measureFloor } from './machine-facts.ts';
 import { type Options, parseOptions } from './options.ts';
 import { type ExperimentResult, runPairs } from './pair-runner.ts';
@@ -97,7 +97,7 @@ async function reporting({ sides }: Options): Promise<(result: ExperimentResult)
   const floor = await measureFloor(floorSeconds);
   return async (result) => {
     const kept = await keep(sides, { machine, floor, results: [result] });
-    await writeFile(keptFiles(sides).report, reportOf(sides, kept));
+    await writeFile(keptFiles(sides).report, await pageOf(sides, kept));
   };
 }
 

@@ -1,7 +1,7 @@
 /** Tests that the report explains every missed target, and takes metric names and targets from the code. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type StoredResults, readKept, reportOf, withCurrentTexts } from './kept-results.ts';
+import { type StoredResults, merged, readKept, reportOf, withCurrentTexts } from './kept-results.ts';
 import { isReached } from './report.ts';
 
 const sides = { theirs: 'kafka', ours: 'caudal' } as const;
@@ -17,7 +17,8 @@ test('the report states a limit for each row that misses its target', async () =
   const short = kept.results
     .flatMap((result) => withCurrentTexts(result).results)
     .filter((result) => isReached(result) === false);
-  const told = reportOf(sides, kept).split('\n');
+  const onOneMachine = kept.results.map((result) => ({ ...result, processor: 'the same' }));
+  const told = reportOf(sides, { ...kept, results: onOneMachine }).split('\n');
   for (const { measure } of short) {
     const line = told.find((one) => one.startsWith(`- row ${measure.row}: `));
     assert.match(line ?? '', /: .{40,}/, `row ${measure.row}, ${measure.metric}: add a limit in bench/rows`);
@@ -39,6 +40,20 @@ test('the report takes descriptions and targets from the rows in the code, not f
     })),
   };
   assert.equal(reportOf(sides, stale), reportOf(sides, kept));
+});
+
+test('a result from another processor is stored, but the report has neither its figures nor its machine', async () => {
+  const stored = await committed();
+  const before = { ...stored, results: stored.results.map((result) => ({ ...result, processor: 'usual' })) };
+  const run = (processor: string): StoredResults =>
+    merged(before, { ...before, machine: ['new facts'], results: [{ ...before.results[0]!, processor }] });
+  const same = reportOf(sides, run('usual'));
+  assert.match(same, /^\| 1 \|/m);
+  assert.match(same, /new facts/);
+  assert.equal(run('other').results[0]?.processor, 'other');
+  const other = reportOf(sides, run('other'));
+  assert.doesNotMatch(other, /^\| 1 \||new facts/m);
+  assert.match(other, /Not measured on this machine: unbatched, 1 connection/);
 });
 
 test('a target with a maximum is missed when a single figure is above it', () => {

@@ -1,84 +1,64 @@
 /**
- * Renders bench/RESULTS.md from the latest result of each experiment. Every row has both figures, the ratio and its spread. For
- * each row that misses its target, the report also states the reason.
+ * Renders the generated part of docs/performance.md: a table for each regime and each other server, and the reason for each missed
+ * target. The other details of a run are only in bench/results.json.
  */
 import type { Target } from './experiment.ts';
-import type { Floor } from './machine-facts.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
 import type { Spread } from './statistics.ts';
 
 export interface Report {
   readonly machine: readonly string[];
-  readonly floor: Floor;
   readonly results: readonly ExperimentResult[];
   readonly names: { readonly theirs: string; readonly ours: string };
-  /** Names of experiments without a result. */
+  /** Names of experiments without a result from this machine. */
   readonly missing?: readonly string[];
 }
 
 /** CPU share of the client from which the client, not the broker, limits the figure. */
 const clientBoundCpu = 0.9;
 
-export function renderReport({ machine, floor, results, names, missing = [] }: Report): string {
-  const rows = results
-    .flatMap((experiment) => experiment.results.map((result) => ({ experiment, result })))
-    .toSorted((a, b) => a.result.measure.row - b.result.measure.row);
+interface Row {
+  readonly experiment: ExperimentResult;
+  readonly result: MeasureResult;
+}
+
+export function renderReport({ machine, results, names, missing = [] }: Report): string {
+  const all = results.flatMap((experiment) => experiment.results.map((result) => ({ experiment, result })));
+  const rows = mainFigures(all).toSorted((a, b) => a.result.measure.row - b.result.measure.row);
+  const tables = Map.groupBy(rows, ({ experiment, result }) => {
+    if (result.theirs === undefined) return `${names.ours} alone`;
+    return experiment.peer === undefined ? `Regime: ${experiment.regime}` : `Beside ${experiment.peer}`;
+  });
   return [
-    '# Results',
-    '',
-    `${names.ours} compared with ${names.theirs} on one machine. \`make bench\` writes this page; do not edit it.`,
-    '',
-    '- **Figures** are the medians of several pairs of runs, one run of each broker in turn. The minimum and maximum are in',
-    '  brackets. Most experiments start with a pair that is not counted.',
-    `- **Ratio**: the figure of ${names.ours} divided by that of ${names.theirs} in the same pair.`,
-    '- **Regime `page cache`**: an acknowledged record may only be in memory. Kafka has its default settings, and Caudal has',
-    '  `flush.mode=replicated`.',
-    '- **Regime `durable`**: an acknowledged record is on the disk. Kafka has `flush.messages=1`, and Caudal has its default',
-    '  settings.',
-    '- **Client CPU**: the share of one core that the client used. From 90 % on, marked with `!`, the client was the limit.',
-    '- **Depth**: requests in flight on each connection. **Open loop**: requests are sent at scheduled times, from which their',
-    '  latency is measured.',
-    '',
-    'The machine of the latest measurement is below. Other rows may be from another machine: Methods has the processor, the date, the',
-    'commit and the steal time of each experiment.',
+    '## Results',
     '',
     ...machine.map((fact) => `- ${fact}`),
-    `- a C server that only sends responses, as the limit of this machine: 1 KB at depth 1 with p50 ${floor.p50Us} us and` +
-      ` p99 ${floor.p99Us} us; 100 B at depth 64 with ${figure(floor.requestsPerSecond)} requests/s`,
     '',
-    ...table(
-      names,
-      rows.filter(({ experiment }) => experiment.peer === undefined),
-    ),
-    ...[...new Set(results.flatMap(({ peer }) => peer ?? []))].flatMap((peer) => [
-      `## Beside ${peer}`,
-      '',
-      ...table(
-        { ...names, theirs: peer },
-        rows.filter(({ experiment }) => experiment.peer === peer),
-      ),
-    ]),
-    ...(missing.length === 0 ? [] : [`Not measured yet: ${missing.join('; ')}.`, '']),
+    ...(missing.length === 0 ? [] : [`Not measured on this machine: ${missing.join('; ')}.`, '']),
+    ...[...tables].flatMap(([title, own]) => [`### ${title}`, '', ...table(names, own), '']),
     ...limitLines(rows.map(({ result }) => result)),
-    '## Methods',
-    '',
-    ...results.map(
-      (experiment) => `- **${experiment.name}**: ${experiment.how}. ${circumstances(experiment)}`,
-    ),
-    '',
   ].join('\n');
 }
 
-function table(
-  names: Report['names'],
-  rows: readonly { readonly experiment: ExperimentResult; readonly result: MeasureResult }[],
-): string[] {
-  return [
-    `| # | metric | ${names.theirs} | ${names.ours} | unit | ratio [min..max] | target | reached | regime | client CPU | pairs |`,
-    '|---|---|---|---|---|---|---|---|---|---|---|',
-    ...rows.map(({ experiment, result }) => line(experiment, result)),
-    '',
-  ];
+/** A row with targets shows its first figure and those with a target. Its other figures only explain these. */
+function mainFigures(all: readonly Row[]): Row[] {
+  const hasTarget = ({ result }: Row): boolean => result.measure.target !== undefined;
+  const byRow = Map.groupBy(all, ({ experiment, result }) => `${result.measure.row} ${experiment.peer}`);
+  return [...byRow.values()].flatMap((own) =>
+    own.some(hasTarget) ? own.filter((row, at) => at === 0 || hasTarget(row)) : own,
+  );
+}
+
+function table(names: Report['names'], rows: readonly Row[]): string[] {
+  const theirs = rows[0]?.experiment.peer ?? names.theirs;
+  const isCompared = rows.some(({ result }) => result.theirs !== undefined);
+  const figures = isCompared ? [theirs, names.ours, 'Ratio'] : [names.ours];
+  const head = ['Row', 'Figure, unit', ...figures, 'Missed target'];
+  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map((row) => line(cellsOf(row)))];
+}
+
+function line(cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`.replaceAll('|  |', '| |');
 }
 
 /** Returns true when the result meets its target, and undefined without a target or a figure. */
@@ -99,23 +79,20 @@ export function isReached({ measure, ours, ratio }: MeasureResult): boolean | un
   return target.ratio === 'at least' ? ratio.median >= target.value : ratio.median <= target.value;
 }
 
-function line(experiment: ExperimentResult, result: MeasureResult): string {
-  const { measure, theirs, ours, ratio } = result;
-  const reached = isReached(result);
-  const cells = [
+function cellsOf({ experiment, result }: Row): string[] {
+  const { measure, theirs, ours } = result;
+  const { clientCpu } = experiment;
+  const median = (values: Spread | undefined, cpu = 0): string =>
+    values === undefined ? '' : `${figure(values.median)}${cpu >= clientBoundCpu ? '!' : ''}`;
+  const own = median(ours, clientCpu?.ours);
+  return [
     String(measure.row),
-    measure.metric,
-    spread(theirs),
-    spread(ours),
-    measure.unit,
-    ratio === undefined ? '' : `**${figure(ratio.median)}** [${figure(ratio.min)}..${figure(ratio.max)}]`,
-    measure.target === undefined ? '' : targetText(measure.target, measure.unit),
-    reached === undefined ? '' : reached ? 'yes' : 'no',
-    experiment.regime,
-    clientText(experiment.clientCpu),
-    String(experiment.pairs),
+    `${measure.metric}, ${measure.unit}`,
+    ...(theirs === undefined ? [own] : [median(theirs, clientCpu?.theirs), own, spread(result.ratio)]),
+    measure.target !== undefined && isReached(result) === false
+      ? targetText(measure.target, measure.unit)
+      : '',
   ];
-  return `| ${cells.join(' | ')} |`;
 }
 
 function targetText(target: Target, unit: string): string {
@@ -133,21 +110,6 @@ function spread(values: Spread | undefined): string {
   }
   const { median, min, max } = values;
   return min === max ? figure(median) : `${figure(median)} [${figure(min)}..${figure(max)}]`;
-}
-
-function clientText(cpu: ExperimentResult['clientCpu']): string {
-  const share = (value: number): string =>
-    `${(value * 100).toFixed(0)} %${value >= clientBoundCpu ? '!' : ''}`;
-  return cpu === undefined ? '' : `${share(cpu.theirs)} / ${share(cpu.ours)}`;
-}
-
-function circumstances(experiment: ExperimentResult): string {
-  const gigabytes = (bytes: number): string => (bytes / 1e9).toFixed(1);
-  const { freeBytesBefore, freeBytesAfter, stealSeconds, seconds } = experiment;
-  const load = `load average ${experiment.loadBefore.toFixed(1)} before`;
-  const free = `free memory ${gigabytes(freeBytesBefore)} GB before and ${gigabytes(freeBytesAfter)} GB after`;
-  const stolen = `steal time ${stealSeconds.toFixed(1)} of ${seconds.toFixed(0)} s`;
-  return `Measured ${experiment.measuredAt.slice(0, 16)}Z at ${experiment.commit} on ${experiment.processor}: ${load}, ${free}, ${stolen}.`;
 }
 
 function limitLines(results: readonly MeasureResult[]): string[] {

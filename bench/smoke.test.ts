@@ -184,9 +184,8 @@ async function shortPair(wanted: readonly number[], on: Options['sides']): Promi
       `${measure.key}: ${median.join()}`,
     );
   }
-  const floor = { p50Us: 1, p99Us: 2, requestsPerSecond: 3 };
   const names = { theirs: 'one', ours: 'other' };
-  const lines = renderReport({ machine: [], floor, results: measured, names }).split('\n');
+  const lines = renderReport({ machine: [], results: measured, names }).split('\n');
   for (const row of rows) {
     assert.ok(
       lines.some((line) => line.startsWith(`| ${row} |`)),

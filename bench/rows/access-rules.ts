@@ -99,8 +99,7 @@ function experiment(): Experiment {
         unit: '%',
         metric: 'time of such a request, compared with an open broker',
         target: { ratio: 'at most', value: 1.05, absoluteAtMost: 105 },
-        limit:
-          'The noise of a busy host is larger than the target of 5 %: the same build measured 94, 101 and 109 % there.',
+        limit: 'The noise between runs is larger than the target of 5 %.',
       },
     ],
     run: async (side, size) => {

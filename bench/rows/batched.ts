@@ -17,8 +17,7 @@ export const batched: readonly Experiment[] = [
         unit,
         metric: '16 KB batches, 1 connection',
         target: { ratio: 'at least', value: 2.5 },
-        limit:
-          'CPU profile (V8) of the broker: writev into the page cache takes 40 % of the time, mostly page faults of new memory. Checksums take 7 %, and copies of small batches 3 %. The broker is idle for a third of the time, because one connection has only eight requests in flight.',
+        limit: 'Writes into the page cache take most of the time, and both brokers pay for them.',
       },
       { key: 'batched1P99', row: 5, unit: 'us', metric: '16 KB batches, 1 connection: p99' },
     ],
@@ -36,8 +35,7 @@ export const batched: readonly Experiment[] = [
         unit,
         metric: '16 KB batches, 4 connections',
         target: { ratio: 'at least', value: 2 },
-        limit:
-          'CPU profile (V8) of the broker: writes into the page cache take 40 % of the time, checksums 7 %, and JavaScript less than 10 %. Both brokers pay for the page cache. The ratio is 1.5 to 2.3, depending on how many of its pages are newly allocated.',
+        limit: 'Writes into the page cache take most of the time, and both brokers pay for them.',
       },
       {
         key: 'batched4Cpu',
@@ -45,8 +43,7 @@ export const batched: readonly Experiment[] = [
         unit: 'CPU-s/GB',
         metric: '16 KB batches, 4 connections: broker CPU',
         target: { ratio: 'at most', value: 0.35 },
-        limit:
-          'Copies in the kernel, from sockets and into new pages of the page cache, take most of the time. Their cost depends on the host: on another one, Caudal needed 1 CPU-s/GB, and the ratio was 0.33.',
+        limit: 'Copies in the kernel, from sockets and into the page cache, take most of the time.',
       },
     ],
     figures: ({ payloadMBPerSecond }, { cpuSecondsPerGB }) => ({

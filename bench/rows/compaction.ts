@@ -56,8 +56,7 @@ export const compaction: readonly Experiment[] = [
         unit: 'MB/s',
         metric: 'compaction of one partition',
         target: { ratio: 'at least', value: 1 },
-        limit:
-          'The CPU: two thirds of the time are JavaScript and Node on the event loop, and Kafka needs about as much CPU time. On a faster host, the ratio was 1.3.',
+        limit: 'Both need about the same CPU time, but Caudal compacts on its event loop.',
       },
       { key: 'compactionCpu', row: 25, unit: 'CPU-s/GB', metric: 'compaction of one partition: broker CPU' },
     ],

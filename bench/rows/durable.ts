@@ -42,8 +42,7 @@ export const durable: readonly Experiment[] = [
         unit: 'MB/s',
         metric: 'durable 16 KB batches, 4 connections',
         target: { ratio: 'at least', value: 10 },
-        limit:
-          'The disk. A C server that only writes each byte to a write-ahead log and to a segment, and responds, shows the upper limit for this design. Each sync of segments delays one write of the write-ahead log for as long as the disk needs for the bytes; this affects 5 % of these writes. Several groups in flight, groups that are written before the end of a turn of the event loop, and checkpoints of 8 to 200 MB made no measurable difference.',
+        limit: 'The disk. Each byte is written twice, to the write-ahead log and to a segment.',
       },
       { key: 'durableBatchedP50', row: 10, unit: 'us', metric: 'durable 16 KB batches, 4 connections: p50' },
     ],

@@ -5,12 +5,9 @@ import type { Durability } from '../broker.ts';
 
 const rate = 1000;
 const target = { ratio: 'at most', value: 0.5 } as const;
-/** Source of the figures: a probe in the sockets of the broker, from reading the produce request to writing the fetch response. */
+/** Source: a probe in the sockets of the broker, from reading the produce request to writing the fetch response. */
 const limit =
-  'The broker sends a record to the consumer 50 to 60 us after it has read it from the producer. The other 135 us or so are spent' +
-  ' in the threads of librdkafka and in the kernel, and are the same with both brokers. With a broker that needs no time at' +
-  ' all, the latency would still be half of that with Kafka in the page cache. In the regime `durable`, the write to the disk adds 150 us' +
-  ' in the median, and the disk causes the high p99.';
+  'Most of the time is spent in librdkafka and in the kernel, with both brokers. In the regime `durable`, the disk adds to it.';
 
 function endToEndExperiment(regime: Durability, key: string): Experiment {
   return {

@@ -100,7 +100,7 @@ export const fetch: readonly Experiment[] = [
         metric: 'fetch, 8 MB responses',
         target: { ratio: 'at least', value: 1 },
         limit:
-          'Kafka sends from the page cache without reading the bytes. Caudal verifies their checksums, so it copies them twice, like the C server. Two thirds of its CPU time are spent in the kernel. It was as fast as the C server on an AMD EPYC, and reaches 0.6 of it on a Xeon of 2 GHz. There, a trial that sent the verified blocks with sendfile reached 0.7.',
+          'Kafka sends from the page cache without reading the bytes. Caudal verifies them, so it copies them twice.',
       },
       {
         key: 'fetchLargeCpu',

@@ -65,7 +65,7 @@ export const footprint: readonly Experiment[] = [
         unit: 'MB',
         metric: 'installed size',
         target: { ratio: 'at most', value: 0.6 },
-        limit: 'The Node binary alone has 150 MB. The code of Caudal and its packages have about 20 MB.',
+        limit: 'The Node binary alone is most of the installed size.',
       },
     ],
     run: async (side) => ({ figures: { installed: (await installedBytes(side.kind)) / 1e6 } }),

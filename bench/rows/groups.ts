@@ -56,8 +56,7 @@ const assignment: Experiment = {
     unit: 'ms',
     metric: `start to assignment, ${members} ${members === 1 ? 'member' : 'members'}`,
     target,
-    limit:
-      'The CPU: one event loop handles all members, with three fifths of its time in JavaScript and Node. Members that arrive late start another generation, so 100 members need 4 to 8 of them. On a faster host, the ratio was 0.5 to 0.75.',
+    limit: 'One event loop handles all members. Those that arrive late start another generation.',
   })),
   run: async (side, { share }) => {
     const { broker } = await brokers.of(side, share);
@@ -87,10 +86,7 @@ const memory: Experiment = {
       metric: 'growth of resident memory by 1,000 groups of 10 members',
       target: { ratio: 'at most', value: 0.5 },
       limit:
-        'Live objects on the heap have 6 KB per member with its connection (heap snapshot: 68 MB in total). 10,000 connections' +
-        ' without a request already need 58 MB of resident memory, mostly for sockets, streams and handles of Node. The rest is' +
-        ' heap that the garbage collector reserves. Kafka had most of its heap in resident memory before, so it grows less;' +
-        ' the next row has the total.',
+        'Each member has a connection, with its objects in Node. Kafka had most of its heap in memory before, so it grows less.',
     },
     {
       key: 'rssWithGroups',

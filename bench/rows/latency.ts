@@ -26,8 +26,7 @@ export const latency: readonly Experiment[] = [
         unit,
         metric: '1 KB, depth 1: p99',
         target: { ratio: 'at most', value: 1 },
-        limit:
-          'Half of the CPU time of the broker is JavaScript and Node, without a hot spot. The cause of the p99 is not known. Row 72 has the same load after a longer warm-up, and its p99 was less than half.',
+        limit: 'The cause of the p99 is not known. Row 72 has the same load after a longer warm-up, and a lower p99.',
       },
     ],
     figures: ({ p50Us, p99Us }) => ({ aloneP50: p50Us, aloneP99: p99Us }),
@@ -45,7 +44,7 @@ export const latency: readonly Experiment[] = [
         metric: '2,000 requests/s open loop: p50',
         target: { ratio: 'at most', value: 0.7 },
         limit:
-          'Each request wakes an idle processor and needs new pages of the page cache, with both brokers. On a host where this is cheaper, the ratio was 0.69.',
+          'With both brokers, each request wakes an idle processor and needs new pages of the page cache.',
       },
       {
         key: 'steadyP99',

@@ -48,8 +48,7 @@ const comparisons: readonly Comparison[] = [
     how: 'from the start of the process, with a data folder that has one log. The second restart counts: after the first one, Caudal creates its second write-ahead file, once',
     regime: 'durable',
     target: [nats, 8],
-    limit:
-      'Node alone starts more slowly than NATS. The broker then loads and evaluates about 700 modules, whose compiled code is cached. A V8 snapshot saved only a sixth of the time.',
+    limit: 'Node alone starts more slowly than NATS. The broker then loads its modules.',
     async measure(server) {
       await server.restart();
       return { value: await server.restart() };
@@ -90,8 +89,7 @@ const comparisons: readonly Comparison[] = [
     how: 'one record at a time; NATS with `sync_interval: always`, Redis with `appendfsync always`',
     regime: 'durable',
     target: [redis, 1.05],
-    limit:
-      'Both wait for one write of the device. Caudal also writes the segment, and has the JavaScript of row 72.',
+    limit: 'Both wait for one write of the device. Caudal also writes the segment.',
     floor: async ({ seconds }) =>
       (await replicaFloor({ folder: tmpdir(), durable: true, followers: 0, seconds })).p50Us,
     measure: underLoad({ recordBytes: 1000 }, ({ p50Us }) => p50Us),

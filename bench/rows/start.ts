@@ -56,7 +56,7 @@ const afterCrash: Experiment = {
       metric: 'restart after kill -9',
       target: { ratio: 'at most', value: 0.1, absoluteAtMost: 1000 },
       limit:
-        'The CPU: nearly all of the work runs on one core, and the broker does not wait for a sync. Loading Node and the program takes a fifth of the time. Opening 2,000 folders takes half of it, 0.15 ms each: names, identity, size, and the checksums of the last batches. In the rest, the write-ahead log is read and checked twice: to find its end, and to replay it.',
+        'One core opens all 2,000 folders, and reads the write-ahead log twice: to find its end, and to replay it.',
     },
   ],
   run: async (side) => {

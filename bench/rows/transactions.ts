@@ -30,10 +30,9 @@ const how =
   ' log.flush.interval.messages=1 in the regime `durable`';
 
 const limits = {
-  durable:
-    'Large transactions reach the disk twice, in the write-ahead log and in a segment. The p99 has the pauses of the disk of row 31. The p50 was not profiled.',
+  durable: 'The time from commit to consumer is not profiled.',
   'page cache':
-    'A large transaction consists of large Produce requests, so it probably has the limit of row 7: copies into the page cache. It was not profiled. On a faster host, the ratio was 1.05.',
+    'Not profiled. A large transaction consists of large requests, so it probably has the limit of row 7.',
 };
 
 function transactionExperiment(

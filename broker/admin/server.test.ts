@@ -2,6 +2,7 @@
 // details. Most tests run without a socket, a few with a real one.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { withoutIpv6 } from '../../test/support/without-ipv6.ts';
@@ -118,6 +119,17 @@ test('checks settings like a start of the broker, and rejects values that are no
   assert.equal((await check({ settings: { 'log.dirs': { a: 1 } } })).statusCode, 400);
   assert.equal((await check({})).statusCode, 400);
   await app.close();
+});
+
+test('docs/admin-api.md names exactly the routes that exist', async () => {
+  const app = await buildAdmin(viewOf({}), silentLogger);
+  const { paths } = (await app.inject('/openapi.json')).json<{ paths: Record<string, object> }>();
+  const routes = Object.entries(paths).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
+  );
+  const page = readFileSync(new URL('../../docs/admin-api.md', import.meta.url), 'utf8');
+  const named = page.match(/(?<=`)[A-Z]+ \/[^`]+(?=`)/g);
+  assert.deepEqual(new Set(named), new Set([...routes, 'GET /openapi.json']));
 });
 
 test('the OpenAPI document describes each route and has no dangling references', async () => {

@@ -1,17 +1,21 @@
 /**
- * Documentation pages only mention existing files, the import table in ARCHITECTURE.md equals the one that the tests enforce, and
- * `make test` covers the claims of the README.
+ * Documentation pages only mention existing files and sections, the import table in ARCHITECTURE.md equals the one that the tests enforce, and
+ * `make test` covers the claims of docs/internals/claims.md.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import test from 'node:test';
 
 import { testFiles } from '../../../scripts/tests/suites.ts';
 import { layers } from '../tidy/layers.ts';
 import { root } from '../tidy/repository.ts';
+
+const pages = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' })
+  .split('\0')
+  .filter((path) => path !== '' && existsSync(join(root, path)));
 
 /** Short names in ARCHITECTURE.md that stand for several rows of the import table. */
 const groups: Readonly<Record<string, readonly string[]>> = {
@@ -22,9 +26,11 @@ const groups: Readonly<Record<string, readonly string[]>> = {
 /** Rows of the import table. Their folders may not exist yet. */
 const mayBeMissing: ReadonlySet<string> = new Set(layers.map(({ path }) => path));
 
+const withoutCodeBlocks = (text: string): string => text.replace(/```[\s\S]*?```/g, '');
+
 /** Returns all paths in backticks that start with a top-level folder of the repository. */
 function namedPaths(text: string): string[] {
-  const spans = [...text.replace(/```[\s\S]*?```/g, '').matchAll(/`([^`\n]+)`/g)].map((match) => match[1]!);
+  const spans = [...withoutCodeBlocks(text).matchAll(/`([^`\n]+)`/g)].map((match) => match[1]!);
   return spans.filter((span) =>
     /^(?:common|broker|client|operator|cli|crds|helm|scripts|test|bench|docs|bin|examples)\/[\w./-]*$/.test(
       span,
@@ -33,13 +39,38 @@ function namedPaths(text: string): string[] {
 }
 
 test('all files and folders that pages mention exist', async () => {
-  const pages = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' });
   assert.deepEqual(namedPaths('`broker/x.ts` `broker/*.ts` `a/b` bin/caudal'), ['broker/x.ts']);
-  for (const page of pages.split('\0').filter((path) => path !== '' && existsSync(join(root, path)))) {
+  for (const page of pages) {
     const named = namedPaths(await readFile(join(root, page), 'utf8'));
     const missing = named.filter((path) => !existsSync(join(root, path)) && !mayBeMissing.has(path));
     assert.deepEqual(missing, [], page);
   }
+});
+
+/** The anchors that GitHub gives to the headings of a page. */
+function anchorsOf(text: string): string[] {
+  return [...withoutCodeBlocks(text).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
+    heading!
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+test('each link to a section of a page leads to a heading', async () => {
+  assert.deepEqual(anchorsOf("## Kafka's `acl` tool\n```\n# comment\n```"), ['kafkas-acl-tool']);
+  const dead: string[] = [];
+  for (const page of pages) {
+    const text = withoutCodeBlocks(await readFile(join(root, page), 'utf8'));
+    for (const [link, file, anchor] of text.matchAll(/\]\(([\w./-]+\.md)?#([^)]+)\)/g)) {
+      const target = await readFile(
+        join(root, file === undefined ? page : join(dirname(page), file)),
+        'utf8',
+      );
+      if (!anchorsOf(target).includes(anchor!)) dead.push(`${page}: ${link}`);
+    }
+  }
+  assert.deepEqual(dead, []);
 });
 
 test('ARCHITECTURE.md has the import table of test/rules/tidy/layers.ts', async () => {
@@ -54,12 +85,12 @@ test('ARCHITECTURE.md has the import table of test/rules/tidy/layers.ts', async 
   }
 });
 
-test('make test runs a test for each claim of the README that needs no Kubernetes', async () => {
-  const readme = await readFile(join(root, 'README.md'), 'utf8');
-  const table = readme.split('\n\n').find((block) => block.startsWith('| Claim |'));
-  assert.ok(table !== undefined, 'the README has no table of claims');
+test('make test runs a test for each claim that needs no Kubernetes', async () => {
+  const page = await readFile(join(root, 'docs/internals/claims.md'), 'utf8');
+  const table = page.split('\n\n').find((block) => block.startsWith('| Claim |'));
+  assert.ok(table !== undefined, 'the page has no table of claims');
   const quick = testFiles().filter(({ isQuick }) => isQuick);
-  for (const row of table.split('\n').slice(2)) {
+  for (const row of table.trimEnd().split('\n').slice(2)) {
     const [claim, , where] = row.split('|').slice(1);
     const places = namedPaths(where!);
     if (places.join() === 'test/kubernetes/e2e') continue;

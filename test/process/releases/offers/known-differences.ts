@@ -1,5 +1,5 @@
 /**
- * Differences to releases that were examined and stay. Either they reject nothing that worked in the release, or docs/upgrades.md
+ * Differences to releases that were examined and stay. Either they reject nothing that worked in the release, or CHANGELOG.md
  * tells users about them.
  */
 
