@@ -1,4 +1,4 @@
-// All external dependencies of one broker. Production passes the adapters of common/os, a simulation passes its own.
+// All external dependencies of one broker. Production passes the adaptors of common/os, a simulation passes its own.
 
 import type { Crc32c } from '../common/port/checksum.ts';
 import type { Clock } from '../common/port/clock.ts';

@@ -1,4 +1,4 @@
-// POST /v1/brokers/{broker}/absence: an operator, or a program that manages the machines, tells why a broker is away.
+// POST /v1/brokers/{broker}/absence: an operator, or a program that manages the machines, reports why a broker is absent.
 
 import type { FastifyInstance } from 'fastify';
 import { type Static, Type } from 'typebox';

@@ -1,5 +1,5 @@
-// This process as a node of a cluster. It finds or founds the cluster, takes part in the metadata quorum, and runs the controller while
-// it leads. The broker of the same process gets its metadata and its way to the active controller from here.
+// This process as a node of a cluster. It finds or founds the cluster, takes part in the metadata quorum, and runs the controller while it
+// leads. The broker of the same process gets its metadata and its connection to the active controller from here.
 //
 //   join    controller's listener -> identity of the data folder, from the other nodes if it is empty
 //   open    metadata log -> quorum -> committed metadata

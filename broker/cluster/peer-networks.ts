@@ -1,4 +1,4 @@
-// The ports with which a node connects to others. Controllers and brokers may have different security protocols.
+// The `Network` ports through which a node connects to other nodes. Controllers and brokers may have different security protocols.
 
 import type { ListenerSecurity } from '../../common/base/security-protocol.ts';
 import type { ClusterConfig } from '../core/config/controller-config.ts';

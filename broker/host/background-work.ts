@@ -164,7 +164,7 @@ function releaseUnusedMemory({ store, pool }: Storage): void {
   pool.trim();
 }
 
-/** The target of a fold keeps its newer records and tombstones until it has the keys of its sources (`fold/key-copy.ts`). */
+/** The target of a fold is not compacted beyond its cut until the keys of its sources are copied (`fold/key-copy.ts`). */
 function cleanableEnd(replicas: ReplicaManager, stored: StoredPartition): Offset | undefined {
   const stable = replicas.ofStored(stored)?.lastStableOffset;
   const fold = replicas.topicById(stored.log.topicId)?.image.fold;

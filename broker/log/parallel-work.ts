@@ -33,7 +33,7 @@ export async function processInParallel<T>(
     }
   };
   addWorkers();
-  // A worker that is added meanwhile is in the list before the one that added it ends.
+  // `workers` can grow during this loop. Only a running worker adds another one, so the loop reaches the new worker before it ends.
   for (const worker of workers) await worker;
   if (errors.length > 0) throw errors.find((error) => !isTemporary(error)) ?? errors[0];
 }

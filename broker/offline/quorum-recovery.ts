@@ -1,4 +1,4 @@
-// `caudal quorum recover` on the adaptors of common/os. Without `execute`, it only tells what the data folder has.
+// `caudal quorum recover` on the adaptors of common/os. Without `execute`, it only prints the state of the data folder.
 
 import { resolve } from 'node:path';
 

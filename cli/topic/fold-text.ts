@@ -1,4 +1,4 @@
-/** Shows folds and order barriers. */
+/** Formats the plan and the state of a fold, and the state of an order barrier, for `caudal topic`. */
 import { printable } from '../../common/base/printable.ts';
 import type { BarrierState } from '../../common/base/order-barrier.ts';
 import type { Fold } from '../../common/protocol/fold.ts';

@@ -23,7 +23,7 @@ export interface PartitionOptions {
 
 type Details = Pick<Outcome, 'text' | 'value'>;
 
-/** Returns what the user should know besides the success. */
+/** Returns the details to print after the success message, such as the plan of a fold. */
 export async function changePartitions(
   cluster: Cluster,
   name: string,

@@ -12,18 +12,21 @@ export interface IntendedFold {
   readonly to: number;
   /** -1: only retention deletes the records. */
   readonly drainUntilMs: number;
-  /** The partitions are closed already. */
+  /** The fold has begun already. */
   readonly isRunning: boolean;
-  /** Configurations that will be set before. */
+  /** Topic configurations that the caller will set before the fold. They override the current ones. */
   readonly configs?: ReadonlyMap<string, string>;
 }
 
 export interface DrainForecast {
-  /** Times are 0 for "at once", and Infinity for "never". Records that arrive before the fold begins delay them. */
+  /**
+   * The time at which each closed partition is empty: 0 for "at once", Infinity for "never". Records that are written before the fold
+   * begins make it later.
+   */
   readonly closed: readonly { readonly partition: number; readonly emptyAtMs: number }[];
-  /** The closed partitions disappear together. */
+  /** The latest of these times: the closed partitions disappear together. */
   readonly goneAtMs: number;
-  /** Sentences about the time after the fold has begun. */
+  /** Sentences for the user about the consequences of the fold. */
   readonly effects: readonly string[];
 }
 

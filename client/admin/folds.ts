@@ -1,4 +1,4 @@
-/** Reduces the partitions of topics, and reads the state of such folds. */
+/** Starts, changes and describes folds. A fold reduces the number of partitions of a topic (`common/protocol/fold.ts`). */
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { decodeFold, type Fold } from '../../common/protocol/fold.ts';
 import { describeFoldsApi } from '../../common/protocol/generated/describe-folds.ts';
@@ -25,7 +25,7 @@ export async function describeFolds(cluster: Cluster, topics: readonly string[])
   return folds;
 }
 
-/** True while clients see the closed partitions. */
+/** True before the phase `gone`, unless the fold is being undone. All clients still see the partitions that the fold closes. */
 export const isDraining = ({ phase }: Fold): boolean =>
   phase === 'prepare' || phase === 'fold' || phase === 'drain';
 

@@ -1,4 +1,4 @@
-// Lets an operator tell why a broker is away. The cluster then knows how long its replicas should wait for it.
+// The interface through which the operator reports why a broker is absent. The reason decides when the cluster replaces its replicas.
 
 export const absenceReasons = ['restarting', 'gone', 'volume-lost'] as const;
 export type AbsenceReason = (typeof absenceReasons)[number];

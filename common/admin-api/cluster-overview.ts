@@ -1,8 +1,8 @@
-// The brokers of a cluster and what they hold, for those who add and remove brokers.
+// The brokers of a cluster with the numbers of their partitions, for programs that add and remove brokers.
 
 export interface BrokerOverview {
   readonly id: number;
-  /** `shutting-down`: it also cannot write to its disk. `fenced`: it is away. */
+  /** `shutting-down`: the broker is shutting down, or cannot write to its disk. `fenced`: it is absent. */
   readonly state: 'active' | 'shutting-down' | 'fenced';
   /** `broker.absence`: why it is away, if it is. */
   readonly absence?: 'restarting' | 'gone' | 'volume-lost' | 'expired';

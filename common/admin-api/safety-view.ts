@@ -1,4 +1,4 @@
-// Answers for those who restart brokers.
+// The checks that an administrator or the operator makes before and after restarting a broker.
 
 export interface SafetyProblem {
   readonly kind: string;

@@ -1,4 +1,4 @@
-// A topic can fold to each divisor of its number of partitions.
+// Lists the divisors of a number: the partition counts to which a topic can fold.
 
 /** In ascending order, without `count` itself. */
 export const divisorsBelow = (count: number): number[] =>

@@ -1,5 +1,6 @@
 // The order barrier of a topic with `caudal.ordering=strict`, as two of its configurations store it. The controller writes the barrier
-// together with a new number of partitions. A broker writes the outcome. That names its barrier, so a late outcome ends no newer one.
+// together with a new number of partitions. A broker writes the outcome. The outcome names its barrier, so a late outcome ends no newer
+// one.
 
 export const barrierConfig = 'caudal.ordering.barrier';
 export const outcomeConfig = 'caudal.ordering.outcome';

@@ -1,12 +1,15 @@
-// The state of a fold, which reduces the partitions of a topic to a divisor. Brokers keep it in the metadata, and clients get it from
-// DescribeFolds. A source is a partition that closes. Its target has the index `source % to`.
+// The state of a fold. A fold reduces a topic from `from` partitions to `to` partitions, where `to` divides `from`. Brokers keep this state
+// in the metadata, and clients get it from DescribeFolds.
 //
-//   prepare   The ends of the targets are recorded as `cuts`.
-//   fold      Sources are closed, and their writes go to the targets. The phase ends when the content of each source is final.
-//   drain     Sources stay readable until their records have expired or were copied.
-//   gone      Clients and groups see only the targets. Clients in `writers` still see all partitions.
-//   undo      Sources take writes again. They get the state of their producers from the targets.
-//   done      Follows `gone` and `undo` after the grace period. After `gone`, the sources are removed.
+// A source is a partition that the fold closes. Its target is the partition `source % to`, which takes its writes. For example, in a fold
+// from 6 to 2, partition 0 is the target of the sources 2 and 4. The phases:
+//
+//   prepare   The high watermark of each target is stored as its cut. All batches that the target takes for its sources come after it.
+//   fold      The sources are closed, and their writes go to the targets. The phase ends when the end offset of each source is final.
+//   drain     The sources stay readable until their records have expired, or were copied to the targets (compacted topics).
+//   gone      Clients and groups see only the targets. Only the clients in `writers` still see the sources.
+//   undo      The sources are reopened. They get the state of their producers from the targets, and take writes again.
+//   done      Follows `gone` or `undo` after the grace period, `caudal.fold.grace.ms`. After `gone`, the sources are removed.
 
 import { readTopicFold, type TopicFold, writeTopicFold } from './generated/record/topic-fold.ts';
 import { ProtocolError } from './protocol-error.ts';
@@ -19,7 +22,7 @@ export type FoldPhase = (typeof foldPhases)[number];
 
 export type Fold = Readonly<Omit<TopicFold, 'phase'>> & { readonly phase: FoldPhase };
 
-/** In `writers`: there are too many to name them. */
+/** Replaces the names in `writers` when there are too many. All clients then count as writers. */
 export const everyWriter = '*';
 
 export function encodeFold(fold: Fold): Uint8Array {

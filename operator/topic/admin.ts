@@ -105,7 +105,7 @@ export interface TopicAdmin {
   create(cluster: ObjectKey, topic: TopicToCreate): Promise<void>;
   /** Raises the number of partitions to `count`. */
   grow(cluster: ObjectKey, name: string, count: number): Promise<void>;
-  /** Begins a fold, changes its date, or undoes it. */
+  /** Begins a fold, changes its deadline, or undoes it. */
   fold(cluster: ObjectKey, name: string, change: FoldChange): Promise<void>;
   forecast(cluster: ObjectKey, name: string, fold: FoldToForecast): Promise<FoldForecast>;
   configure(cluster: ObjectKey, name: string, change: ConfigurationChange): Promise<void>;

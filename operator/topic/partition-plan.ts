@@ -1,7 +1,7 @@
 /**
  * Plans the next step from the partitions of a topic to `spec.partitions`: a growth, a fold, or its undo. Pure.
  *
- * The brokers run one fold, and one order barrier, at a time. A change that must wait for them is no problem of the user.
+ * A topic has one fold and one order barrier at a time. A change that must wait for them is reported in `waitsFor`, not as a problem.
  */
 import { divisorsBelow } from '../../common/base/divisors.ts';
 import {
@@ -37,7 +37,7 @@ export const drainUntilMsOf = ({ spec }: Topic): number => parseRfc3339(spec.fol
 
 const isDraining = ({ phase }: ObservedFold): boolean => phase === 'Fold' || phase === 'Drain';
 
-/** The fold that runs, or that the spec asks for. */
+/** Returns the fold whose effects the status should predict: the running one, or the one that the spec asks for. */
 export function foldToForecast(
   topic: Topic,
   { partitions, fold }: ObservedTopic,
@@ -49,8 +49,8 @@ export function foldToForecast(
 }
 
 /**
- * The highest `spec.partitions` since the topic last had fewer. A resource only folds partitions that it has asked for. Otherwise an
- * adoption with the default of 1, or a growth by another tool, would begin a fold.
+ * The highest `spec.partitions` since the topic last had fewer. The operator folds a topic only if the resource had asked for all its
+ * partitions. Otherwise a fold would begin when a resource with the default of 1 adopts a topic, or when another tool adds partitions.
  */
 export const askedPartitionsOf = ({ spec, status }: Topic, present: number): number =>
   Math.max(spec.partitions, Math.min(status?.askedPartitions ?? 0, present));

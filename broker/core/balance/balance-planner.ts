@@ -1,9 +1,9 @@
-// Plans the next small changes that bring the cluster nearer to its best state. The host executes them with the commands of
-// administrators, and asks again when the metadata has changed. So each plan starts from facts, and a new controller continues where
-// the last one has stopped.
+// Plans the next small changes that repair and balance the cluster. The host executes them with the same commands that administrators use,
+// and asks again when the metadata has changed. So each plan starts from facts, and a new controller continues where the last one has
+// stopped.
 //
-// The most urgent moves come first: away from brokers that must be empty or are gone, then more replicas of internal topics, then away
-// from nearly full disks. Only a cluster at rest gets fair shares.
+// The most urgent moves come first: away from brokers that must be empty or are gone, then more replicas of internal topics, then away from
+// nearly full disks. Only a cluster at rest gets fair shares.
 
 import { assertNever } from '../../../common/base/assert.ts';
 import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';

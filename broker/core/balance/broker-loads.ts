@@ -1,4 +1,4 @@
-// One look at all partitions, for all planners of this folder: the load of each broker, and the health of the cluster.
+// Computes the load of each broker and the health of the cluster, in one pass over all partitions. All planners of this folder use it.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { type BrokersImage, brokerStateOf } from '../metadata/brokers.ts';

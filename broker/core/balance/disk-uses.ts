@@ -1,4 +1,4 @@
-// How full the disks of the brokers are: their last reports, and the moves that were planned since. No history is needed.
+// Estimates the disk usage of each broker, from its last report and the moves that were planned since then.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';

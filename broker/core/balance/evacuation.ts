@@ -1,5 +1,5 @@
-// Moves all replicas away from brokers that shall have none: an operator empties them, or they are gone for too long. Each replica gets
-// its successor at the same place in the list, so the preferred leaders stay spread.
+// Moves all replicas away from brokers that are drained, or absent for too long. Each new replica takes the position of the old one in the
+// replica list, so the preferred leaders stay spread.
 //
 // A topic with a replication factor above the number of remaining brokers stays where it is.
 

@@ -1,5 +1,5 @@
-// Leaderships that return to the first replica of their partition (`auto.leader.rebalance.enable`). Without this, a broker that was
-// restarted would lead nothing until another one fails.
+// Selects the partitions whose leadership should return to the preferred replica (`auto.leader.rebalance.enable`). Without this, a broker
+// that was restarted would lead nothing until another one fails.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader } from '../metadata/partition-image.ts';

@@ -1,6 +1,6 @@
-// The moves that replace replicas of brokers that were away for too long. A broker that returns before its successor is in sync keeps its
-// replica: it only has to copy what it has missed. This is the memory of one active controller. After a change of the controller, such
-// a move ends like any other.
+// Tracks the reassignments that replace the replicas of brokers that were absent for too long. If such a broker returns before the new
+// replica is in sync, the reassignment is undone: the old replica only has to copy what it has missed. The list is in the memory of the
+// active controller. After a change of the controller, these reassignments complete like any other.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { isReassigning, sameItems, targetReplicas } from '../metadata/partition-image.ts';

@@ -1,5 +1,5 @@
-// What an operator has said about a broker. These are dynamic configurations of the broker, so that Kafka's tools can read and change
-// them.
+// The marks that an administrator or the operator sets on a broker: `broker.drain` and `broker.absence`. They are dynamic configurations of
+// the broker, so that Kafka's tools can read and change them.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';

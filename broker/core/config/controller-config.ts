@@ -1,5 +1,5 @@
-// What the settings say about the cluster of a node: its roles, the listeners of its controller, and the addresses of all controllers.
-// Names and meanings are Kafka's. A node without such settings is a cluster of its own.
+// Reads the cluster settings of a node: its roles, the listeners of its controller, and the addresses of all controllers. Names and
+// meanings are Kafka's. A node without such settings is a cluster of its own.
 
 import type { BrokerConfig } from './config-tables.ts';
 import { type AddressProblem, type HostPort, isWildcard, type ListenerAddress } from './listener-config.ts';

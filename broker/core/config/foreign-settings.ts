@@ -1,5 +1,5 @@
-// Classifies the keys of a start that are no settings of Caudal. Files for Kafka have many: those of other products, and Kafka's
-// internal and removed ones. Such a key is left out with a warning, unless it asks for a protection.
+// Classifies the keys in a broker's start-up settings that Caudal does not know. Files for Kafka have many: those of other products, and
+// Kafka's internal and removed ones. Such a key is left out with a warning, unless it asks for a security feature.
 
 import { nearestName } from './nearest-name.ts';
 

@@ -1,5 +1,5 @@
-// Configurations in which the cluster and the operator keep their own state. AlterConfigs replaces all values of a resource, but its
-// sender does not know about these. So they stay unless the request names them.
+// Configurations in which the cluster and the operator keep their own state. AlterConfigs replaces all values of a resource, but its sender
+// does not know about these configurations. So they are kept unless the request names them.
 
 import { barrierConfig, outcomeConfig } from '../../../common/base/order-barrier.ts';
 import { absenceConfig, drainConfig } from '../config/broker-marks.ts';

@@ -7,7 +7,7 @@ export interface CatalogTopic {
   readonly topicId: TopicId;
   readonly name: string;
   readonly partitionCount: number;
-  /** By partition, for a topic that has folded: an index that returns begins at `startOffset`. */
+  /** Only for a topic that has folded, by partition. A removed partition that a growth adds again begins at `startOffset`. */
   readonly history?: readonly { readonly startOffset: number }[];
 }
 

@@ -1,5 +1,5 @@
-// What a cluster would lose if brokers stopped now, and what is missing at present. An administrator or an operator asks this before it
-// restarts a broker.
+// Computes what would become unavailable if some brokers stopped now, and what is not fully replicated at present. An administrator or the
+// operator asks this before restarting a broker.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { brokerStateOf } from './brokers.ts';

@@ -45,7 +45,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
 /** Level 1 serves Caudal's own APIs between brokers, level 2 also DescribeCompaction. It is never finalized, so nodes without it can always join. */
 export const ownApisVersion = 'caudal.api.version';
 
-/** Level 1 has topics with fewer partitions than before (`fold.ts`). The first fold finalizes it. */
+/** Level 1 allows folds, which reduce the partitions of a topic (`fold.ts`). The first fold of a cluster finalizes it. */
 export const foldVersion = 'caudal.fold.version';
 
 /** The features in the registration of a broker. */

@@ -1,5 +1,7 @@
-// The fold of a topic in the metadata (`protocol/fold.ts`). KRaft has no record for it, so it is a tagged field of TopicRecord. A
-// TopicRecord of an existing topic replaces the fold, and a second field says how many partitions the topic keeps.
+// Stores the fold of a topic in the metadata, and answers questions about it. `common/protocol/fold.ts` explains the terms and phases.
+//
+// KRaft has no record for a fold, so the fold is a tagged field of TopicRecord. Each change of the fold writes the TopicRecord of the topic
+// again. A second tagged field says how many of the existing partitions the topic keeps.
 
 import { decodeFold, encodeFold, everyWriter, type Fold } from '../../../common/protocol/fold.ts';
 import { topicRecord, type TopicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
@@ -15,7 +17,7 @@ export interface FoldedTopic {
   readonly fold?: Fold;
 }
 
-/** With `keptPartitions` 0, the records of all partitions must follow. */
+/** With `keptPartitions` 0, the record creates the topic without partitions, so a PartitionRecord for each must follow. */
 export const recordWithFold = (
   { name, topicId }: TopicRecord,
   fold: Fold,
@@ -54,7 +56,7 @@ export const sourcesOf = ({ from, to }: Fold, target?: number): number[] =>
     (source) => target === undefined || source % to === target,
   );
 
-/** The end of the records of a source, from the phase `drain` on. */
+/** The offset below which a source has all its records from before the fold. It is known once the phase `fold` has ended. */
 export const endOf = ({ ends, to }: Fold, source: number): number => ends[source - to]!;
 
 /** The number of partitions that store new records. */
@@ -65,27 +67,27 @@ export const writableCount = ({ fold, partitions }: FoldedTopic): number =>
 export const listedCount = ({ fold, partitions }: FoldedTopic): number =>
   fold?.phase === 'gone' ? fold.to : partitions.length;
 
-/** The name of a client in `writers`. */
+/** The name of a client in `writers`, the list of clients that still write to closed partitions. */
 export const writerName = (clientId: string | null, address: string): string =>
   `${(clientId ?? '').slice(0, 100)}@${address}`;
 
 /**
- * A producer never moves a queued batch to another partition. If that partition disappeared, the batch would expire. So a client that
- * writes to closed partitions keeps seeing them.
+ * The number of partitions that Metadata shows to this client. A client that writes to closed partitions keeps seeing them. A producer
+ * never moves a queued batch to another partition, so the batch would expire if its partition disappeared.
  */
 export const countListedTo = (topic: FoldedTopic, writer: string): number =>
   topic.fold?.writers.some((one) => one === writer || one === everyWriter) === true
     ? topic.partitions.length
     : listedCount(topic);
 
-/** True for an index that a fold has hidden or removed. */
+/** True for a partition that a fold has hidden (phase `gone`) or removed, and that no growth has added again. */
 export const isRetired = (topic: FoldedTopic, index: number): boolean =>
   index >= listedCount(topic) && topic.fold?.history[index] !== undefined;
 
-/** An index that returns continues at its old end. */
+/** The first offset of a partition. If a fold has removed the partition and a growth adds it again, it continues at its old end. */
 export const startOffsetOf = ({ fold }: FoldedTopic, index: number): number =>
   fold?.history[index]?.startOffset ?? 0;
 
-/** Earlier leader epochs belong to a removed partition with the same index. */
+/** The first leader epoch of a partition. Lower epochs belong to an earlier partition with the same index, which a fold has removed. */
 export const firstLeaderEpochOf = ({ fold }: FoldedTopic, index: number): number =>
   fold?.history[index]?.firstLeaderEpoch ?? 0;

@@ -1,7 +1,8 @@
 // The records of a partition that an order barrier withholds from consumers.
 //
-// A producer that does not know the new number of partitions still writes to the old ones, so there is no single cut. A mark therefore has
-// the high watermark of this partition, and the ends that its predecessors had afterwards. A record below the mark can only follow records
+// A producer that does not know the new number of partitions still writes to the old ones, so no single offset divides old records from new
+// ones. The leader therefore takes marks at intervals. A mark has the high watermark of this partition, and the end offsets that its
+// predecessors had afterwards. The predecessors are the partitions from which it gets keys. A record below the mark can only follow records
 // below these ends. It is released when all groups have read them.
 
 /** The records of a predecessor that some group has not read. */

@@ -1,9 +1,12 @@
-// The producers of a topic that folds. A producer counts its sequences for each partition, so a target has several sequences of it. Each
-// gets a producer id of its own in the log, which clients, tools, followers and the recovery treat like any other:
+// Keeps the sequence numbers of idempotent producers apart in the target of a fold.
 //
-//   id in the target = lane * 2^36 + id of the producer        lane 0: batches for the target itself
+// A producer counts sequence numbers for each partition. So a target gets several sequences from one producer: its own, and one for each
+// source. The target therefore stores the batches of a source under other producer ids. This range of ids is the lane of the source:
 //
-// The lane is the index of the source in the first fold of a topic. Later folds use new lanes, so a lane never has old state.
+//   producer id in the target = lane * 2^36 + real producer id        lane 0: batches that were sent to the target itself
+//
+// Consumers, tools, followers and the recovery treat these ids like any others. In the first fold of a topic, the lane is the index of the
+// source. Each later fold uses new lanes, so a lane has no state from an earlier fold.
 
 import type { Fold } from '../../../common/protocol/fold.ts';
 import { type KeptBatch, producerBatchesMax, type ProducerEntry } from './producer-state.ts';
@@ -15,6 +18,7 @@ const lanesMax = 2 ** 17 - 1;
 export const laneStart = (foldId: number, source: number): number =>
   (((foldId + source - 1) % lanesMax) + 1) * laneSize;
 
+/** True if `id` stands for this producer in the lane of any source. */
 export const isLaneOf = (id: number, producerId: number): boolean =>
   id >= laneSize && id % laneSize === producerId;
 
@@ -36,15 +40,19 @@ function partOf(
 }
 
 export interface FoldedProducer {
-  /** The state in the log of the partition. */
+  /** The state of the producer in the log of this partition. */
   readonly own: ProducerEntry | undefined;
-  /** The state in the other log: for a lane that of the source, and after an undo that of the lane. */
+  /**
+   * Its state in the other log. A target inherits it from the source. After an undo, the source inherits it from its lane in the target.
+   */
   readonly inherited: ProducerEntry | undefined;
 }
 
 /**
- * Returns the state that decides on the next batch of a producer. A reopened partition lacks the sequences that went to its target. During
- * the undo it inherits them. Later, its state from before the fold counts as expired.
+ * Returns the state against which the sequence number of a producer's next batch is checked.
+ *
+ * A reopened source has a gap in its sequences: the batches that went to its target. In the phase `undo`, the inherited state fills that
+ * gap. After this phase, the state from before the fold counts as expired.
  */
 export function foldedState(
   fold: Fold,
@@ -52,7 +60,7 @@ export function foldedState(
   { own, inherited }: FoldedProducer,
 ): ProducerEntry | undefined {
   const end = fold.phase === 'undo' ? fold.ends[partition - fold.to] : undefined;
-  // After a long fold, the lane may have expired. The older state here must not replace it.
+  // After a long fold, the target may have expired the producer. The state from before the fold is even older, so it is ignored.
   const resumeOffset = (fold.inherits ? undefined : end) ?? fold.history[partition]?.resumeOffset ?? -1;
   const valid = resumeOffset < 0 ? own : partOf(own, ({ baseOffset }) => baseOffset >= resumeOffset);
   if (inherited === undefined) return valid;

@@ -1,7 +1,7 @@
-// Decides how the voters of the quorum change by themselves. The leader asks for the next step after each change.
+// Plans the automatic changes of the quorum's voters. The leader asks for the next step after each change.
 //
-// With an odd number of voters, the quorum survives the most failures: one node leads alone, three survive one failure, five survive
-// two. So nodes join in pairs, except when they replace a voter.
+// With an odd number of voters, the quorum survives the most failures: one node leads alone, three survive one failure, five survive two.
+// So nodes join in pairs, except when they replace a voter.
 
 import { isSameReplica, type ReplicaKey, type Voter, type VoterSet } from './voter-set.ts';
 

@@ -1,4 +1,4 @@
-// The place of the active controller. It runs on the leader of the metadata quorum.
+// Tells which node is the active controller, and how to reach it. It runs on the leader of the metadata quorum.
 
 import type { Endpoint } from '../../../common/port/network.ts';
 

@@ -1,4 +1,4 @@
-// The way to the active controller of the cluster. A command goes through this interface, wherever the controller runs.
+// The interface for sending a command to the active controller, whether it runs in this process or on another node.
 
 import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
 

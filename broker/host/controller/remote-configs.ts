@@ -1,4 +1,4 @@
-// Changes of configurations as requests to the active controller on another node.
+// Sends changes of configurations to the active controller on another node.
 
 import type { AlterConfigsCommand, AlterConfigsResult } from '../../core/controller/config-change.ts';
 import type { ErrorCode } from '../../../common/protocol/error-codes.ts';

@@ -1,5 +1,5 @@
-// The controller for a broker on which it does not run: commands travel as Kafka's own requests. Only commands that a broker gives by
-// itself are sent. Requests of administrators are forwarded as they are (server/cluster/forwarding.ts).
+// Sends commands to the active controller on another node, as Kafka's own requests. It handles only the commands that the broker itself
+// issues. Requests of administrators are forwarded as they are (server/cluster/forwarding.ts).
 //
 // All these requests may be repeated: epochs fence AlterPartition, a topic that exists is as good as a new one, and a block of producer ids
 // may remain unused. A configuration that is set twice has the same value.

@@ -1,5 +1,5 @@
-// How the offsets that a transaction commits are stored in `__consumer_offsets`: as offset commits in a batch of the transaction. The
-// marker in the same partition ends it.
+// Encodes the offsets that a transaction commits. In `__consumer_offsets`, they are offset commits in a batch of the transaction. A marker
+// in the same partition ends the transaction.
 
 import type { GroupMachine } from '../../core/group/group-machine.ts';
 import { type GroupRecord, isStored, type StoredRecord } from '../../core/group/group-records.ts';

@@ -1,4 +1,4 @@
-// Reads the batches with records from a log of this broker, for the copy of a compacted partition.
+// Reads data batches from a log of this broker, without markers and empty batches. The key copy of a fold uses it (`key-copy.ts`).
 
 import { abortedBetween } from '../../log/read/log-reader.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
@@ -20,14 +20,14 @@ export interface BatchRange {
 }
 
 export interface BatchRun {
-  /** Copies of the batches. */
+  /** The batches have their own memory, so the caller may keep them. */
   readonly batches: readonly Uint8Array[];
   readonly nextOffset: number;
 }
 
 const readBytes = 262_144;
 
-/** Returns the first part of the range. Rejects with DiskError and CorruptLogError. */
+/** Reads about `readBytes` from the start of the range. Rejects with DiskError and CorruptLogError. */
 export async function readBatches(
   readPath: ReadPath,
   log: PartitionLog,
@@ -35,9 +35,9 @@ export async function readBatches(
 ): Promise<BatchRun> {
   const offset = Math.max(from, log.logStartOffset);
   if (offset >= limit) return { batches: [], nextOffset: Math.max(from, limit) };
-  // Compaction may replace a segment and its list during the read.
+  // Get the aborted transactions first: during the read, compaction may replace a segment together with its transaction index.
   const aborted = isCommitted ? abortedBetween(log, offset, limit) : [];
-  // An empty batch that compaction has left may reach beyond the limit.
+  // Read up to the end of the log: an empty batch that compaction has left may begin below `limit` and end above it.
   const range = { offset, limitOffset: log.writtenOffset, maxBytes: readBytes, minOneBatch: true };
   const { parts, chunks } = await readPath.read(log, range);
   const batches: Uint8Array[] = [];

@@ -1,4 +1,4 @@
-// Dependencies of the files in this folder.
+// The dependencies that the files of this folder share, and two helpers: the lookup of a leader, and a short wait.
 
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
 import { sleep } from '../../../common/port/timers.ts';
@@ -49,10 +49,10 @@ export function foldingLeader(
   return topic && leader && fold?.id === foldId ? { topic, fold, leader } : undefined;
 }
 
-/** The longest time that a request waits for a step of a fold. Later requests of its connection wait too. */
+/** The longest time that a request waits for a step of a fold. It is short, because later requests of the connection wait too. */
 const waitMsMax = 2_000;
 
-/** Resolves when the condition is true, or when a request must not wait longer. Such waits occur only when a phase or a leader changes. */
+/** Polls until the condition is true, the broker stops, or `waitMsMax` has passed. The caller must check the condition again. */
 export async function waitBriefly(context: FoldContext, isTrue: () => boolean): Promise<void> {
   const { clock } = context.ports;
   const endMs = clock.monotonic() + waitMsMax;

@@ -1,5 +1,5 @@
-// Moves folds through their phases, while this node is the active controller. It surveys the leaders of each topic that folds, and
-// proposes the next step (`core/controller/fold-phases.ts`). A new controller begins each grace period again.
+// Moves folds through their phases, while this node is the active controller. For each topic that folds, it sends SurveyFold to the leaders
+// at intervals, and proposes the next step (`core/controller/topics/fold-phases.ts`). A new controller starts each grace period again.
 
 import type { MonotonicMs, TopicId } from '../../../common/base/brand.ts';
 import { type FoldFindings, nextFold } from '../../core/controller/topics/fold-phases.ts';
@@ -17,20 +17,22 @@ import { ProposalError } from '../controller/controller-gate.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
 import type { FoldContext } from './fold-context.ts';
 
-/** The phases `prepare` and `fold` should be short. The others may last for weeks. */
+/**
+ * The interval of surveys in the phases `prepare` and `fold`, which should be short. Other phases may last for weeks, and use `surveyMs`.
+ */
 const quickSurveyMs = 100;
 const surveyMs = 1_000;
 
-/** The knowledge of this controller about one fold. */
+/** The state that the active controller keeps in memory for one fold. */
 interface FoldWatch {
   readonly foldId: number;
   phase: Fold['phase'];
   phaseSince: MonotonicMs;
-  /** The last time at which the metadata named a writer. */
+  /** The last time at which `writers` in the metadata was not empty. */
   writersSeenAt: MonotonicMs;
-  /** The last survey. */
+  /** The reports of the last survey, by partition. */
   reports: ReadonlyMap<number, SurveyFoldResponsePartition>;
-  /** The last write of each client to a closed partition. */
+  /** For each client, the time of its last write to a closed partition. */
   readonly writers: Map<string, number>;
 }
 
@@ -67,7 +69,7 @@ export class FoldDriver {
     const { replicas, controller, isActiveController, ports } = this.#context;
     const topic = replicas.topicById(topicId);
     const fold = topic?.image.fold;
-    // The last step of an earlier controller may have been committed since this one was scheduled.
+    // The fold may have ended since this call was scheduled, for example by a step that an earlier controller had proposed.
     if (topic === undefined || fold === undefined || fold.phase === 'done' || !isActiveController())
       return void this.#watches.delete(topicId);
     const next = nextFold(fold, await this.#survey(topic, fold));
@@ -126,7 +128,10 @@ export class FoldDriver {
     return { reports: watch.reports, writers: [...watch.writers.keys()], isAfterGrace, haveWritersLeft };
   }
 
-  /** A source shares `retention.bytes` with the records that its target has got since the cut. */
+  /**
+   * Builds the part of a survey for one partition. A source may keep `retention.bytes`, minus the bytes that its target has got since the
+   * cut. After the deadline of the drain, it may keep nothing.
+   */
   #question(
     { config }: HostedTopic,
     fold: Fold,

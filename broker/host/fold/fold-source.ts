@@ -1,10 +1,13 @@
-// This broker as the leader of a source. At any time, only one log takes new batches of a producer for the source. It needs the state of the
-// producer in the other log, and that state must be final:
+// This broker as the leader of a source: decides where the batches that clients send to the source are appended, and when.
 //
-//   closed     A batch goes to the target with the state in the source, once no replica of the source can have another batch.
-//   reopened   A batch is appended here, once the target has closed the lane and returned its state.
+// At any time, only one log takes these batches: the source or its target. To detect retries, that log needs the state of the producer in
+// the other log, and this state must be final:
 //
-// Nothing of this is stored. A new leader repeats it.
+//   closed     The leader waits until the source is settled (`PartitionLeader.isSettled`). Then it forwards each batch to the target,
+//              together with the state of its producer in the source.
+//   reopened   The leader waits until the target has returned the producer state of the lane. Then it appends batches to the source.
+//
+// The state that is handed over stays in memory. A new leader repeats the handover.
 
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import { writersMax } from '../../core/controller/topics/fold-phases.ts';
@@ -33,25 +36,25 @@ export interface ClosedWrite
   readonly isBehindRefused: boolean;
 }
 
-/** A partition that a Produce request names. */
+/** A partition in a Produce request. */
 export interface WrittenPartition {
   readonly topic: HostedTopic;
   readonly index: number;
 }
 
 const retryMs = 100;
-/** Limits the time for which one slow target delays the responses for others. */
+/** Limits the timeout of a forwarded batch. Batches for one broker share a connection, so a slow target delays the responses of others. */
 const targetTimeoutMsMax = 30_000;
 
 export class FoldSource {
   readonly #context: FoldContext;
   readonly #target: FoldTarget;
   readonly #forwarded: ForwardedBatches;
-  /** The id of the fold in which the content of a leader's log became final. */
+  /** For each leader, the id of the fold in which its log was found to be settled. */
   readonly #settledIn = new WeakMap<PartitionLeader, number>();
-  /** Leaders that are asking for the state of their producers. */
+  /** Leaders of reopened sources with a ReturnProducers request in flight. */
   readonly #asking = new WeakSet<PartitionLeader>();
-  /** The last write of each client to a closed partition, oldest first. */
+  /** For each client, the time of its last write to a closed partition. Oldest first. */
   readonly #writers = new WeakMap<HostedTopic, Map<string, MonotonicMs>>();
 
   constructor(context: FoldContext, target: FoldTarget, forwarded: ForwardedBatches) {
@@ -60,7 +63,7 @@ export class FoldSource {
     this.#forwarded = forwarded;
   }
 
-  /** True if no later leader of a closed partition can have other batches of producers. */
+  /** True if the records of a closed partition are final: every later leader has the same ones. Only transaction markers can follow. */
   hasFinalRecords({ fold, leader }: FoldingLeader): boolean {
     if (fold.phase !== 'fold' || this.#settledIn.get(leader) === fold.id) return true;
     if (!leader.isSettled(leader.stored.log.logEndOffset)) return false;
@@ -73,11 +76,12 @@ export class FoldSource {
     const { topic, fold, leader } = source;
     if (fold.phase !== 'undo') return this.hasFinalRecords(source);
     if (leader.inherited?.foldId !== fold.id) void this.#askForProducers(source);
-    // The target refuses a batch that is still on its way. The next one must not overtake it.
+    // The target will refuse a forwarded batch that is still in flight, and the client will retry it. A newer batch must not overtake it.
     else return !this.#forwarded.hasPending(connection, topic.id, leader.partition);
     return false;
   }
 
+  /** True while a batch for this partition should wait: for the handover, for memory to forward it, or for the key copy into a target. */
   mustWait({ topic, index }: WrittenPartition, connection: object): boolean {
     const { fold } = topic.image;
     const leader = topic.replicas[index]?.leader;
@@ -109,7 +113,7 @@ export class FoldSource {
     this.#asking.delete(leader);
   }
 
-  /** Passes a batch to the target. Returns true if an earlier batch of the connection may be missing there. */
+  /** Forwards a batch to the leader of the target. Returns true if an earlier batch of the connection may be missing there. */
   forward({ topic, fold, leader }: FoldingLeader, write: ClosedWrite): boolean {
     const { batch, connection, produceVersion, transactionalId } = write;
     const source = leader.partition;

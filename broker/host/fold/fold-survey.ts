@@ -1,10 +1,12 @@
-// Answers SurveyFold for the partitions that this broker leads, and does their part of the drain.
+// Answers SurveyFold, with which the controller learns whether a fold can enter its next phase. The answer has a report for each partition
+// that this broker leads. A survey also drives the drain: it starts the key copy of a target, and sets the retention of a source.
 //
-//   phase     a target reports                                  a source reports
-//   prepare   its high watermark
-//   fold                                                        its end, once it is final
-//   drain     its bytes since the cut, and if it has all keys   its end, once it has no records
-//   gone                                                        its end
+//   phase     A target reports                           A source reports
+//   prepare   its high watermark, which becomes the cut
+//   fold                                                 its log end offset; done when its records are final
+//   drain     its bytes since the cut; done when it has  its high watermark; done when it has no records and no open transaction
+//             copied the keys of all its sources
+//   gone                                                 the same as in `drain`
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { endOf } from '../../core/metadata/fold.ts';
@@ -23,7 +25,9 @@ import type { KeyCopies } from './key-copies.ts';
 
 type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
 
-/** Segments whose index is not in memory count only if they are wholly after the cut. */
+/**
+ * Estimates the bytes of a target after its cut. If the index of the segment with the cut is not in memory, that segment is not counted.
+ */
 function bytesSinceCut({ fold, leader }: FoldingLeader): number {
   const { log } = leader.stored;
   const from = Math.max(fold.cuts[leader.partition]!, log.logStartOffset);
@@ -76,7 +80,8 @@ export class FoldSurvey {
     if (fold.phase === 'fold') return { ...report, isDone: this.#source.hasFinalRecords(source) };
     if (fold.phase !== 'drain' && fold.phase !== 'gone') return { ...report, isDone: false };
     if (fold.phase === 'drain') this.#drain(source, asked);
-    // After Gone, coordinators send no markers to the partition. Transactions that have not written here may send some before.
+    // From the phase `gone` on, coordinators send no markers to a source. So all transactions with records here must have ended before. A
+    // transaction without records here may still add a marker, which only moves the end offset.
     const isStable = log.producers.transactions.firstOffset(leader.highWatermark) === Infinity;
     const isEmpty = leader.replicatedStartOffset >= endOf(fold, leader.partition);
     return {
@@ -86,7 +91,10 @@ export class FoldSurvey {
     };
   }
 
-  /** Records that expire early go through retention. So groups learn what they lose, and `caudal.retention.keep.for` applies. */
+  /**
+   * Empties a source. A compacted source is deleted when its keys are copied. Any other source gets a lower `retention.bytes`, so normal
+   * retention deletes its records. That way, groups learn which records they lose, and `caudal.retention.keep.for` applies.
+   */
   #drain({ topic, fold, leader }: FoldingLeader, { bytesMax, isCopied }: SurveyFoldRequestPartition): void {
     const { store } = this.#context.replicas;
     const { stored } = leader;
@@ -99,7 +107,7 @@ export class FoldSurvey {
     if (fold.copies) return;
     const limited = { ...topic.config, cleanupPolicy: ['delete'] as const, retentionBytes: bytesMax };
     store.configure(stored, bytesMax < 0 ? topic.config : limited);
-    // New markers would keep the active segment from expiring.
+    // Roll the segment that has the last records. Otherwise each new transaction marker in it would delay its expiry.
     if (stored.log.active.baseOffset >= end) return;
     store.endOfTurn();
     try {

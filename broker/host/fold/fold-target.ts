@@ -1,5 +1,8 @@
-// This broker as the leader of a target. It takes the batches of its sources in their lanes (`core/partition/producer-lanes.ts`), but only
-// while its own metadata says that they are closed. So a source that has missed an undo cannot write here.
+// This broker as the leader of a target: admits the batches that its sources forward, each source in its own lane
+// (`core/partition/producer-lanes.ts`). After an undo, it returns the producer state of each lane to its source.
+//
+// A batch is admitted only while the metadata of this broker says that the source is closed. So the leader of a source that has missed an
+// undo cannot write here.
 
 import { isClosed, isSource } from '../../core/metadata/fold.ts';
 import { laneSize, laneStart } from '../../core/partition/producer-lanes.ts';
@@ -26,12 +29,12 @@ export class FoldTarget {
     this.#copies = copies;
   }
 
-  /** True while batches should wait, so that copied keys can be appended. */
+  /** True while the key copy appends to this target. Batches of producers should wait meanwhile. */
   isPaused(leader: PartitionLeader): boolean {
     return this.#copies.isAppending(leader);
   }
 
-  /** True while a batch should wait: the source may know the fold earlier than this broker. */
+  /** True while a forwarded batch should wait: the source has learned of the fold earlier than this broker, or the target is paused. */
   mustWait({ topicId, foldId, target }: AppendFoldedRequest): boolean {
     const topic = this.#context.replicas.topicById(topicId);
     const fold = topic?.image.fold;
@@ -46,8 +49,8 @@ export class FoldTarget {
   }
 
   /**
-   * Gives the lane of a batch the state that its producer has in the source. Returns the reason if the batch must not be appended now.
-   * `request.batch` has the id of the lane.
+   * Checks a forwarded batch, and stores the producer state from the source as the inherited state of the lane. Returns an error code if
+   * the batch must not be appended. `request.batch` must already have its producer id in the lane.
    */
   admit(request: AppendFoldedRequest): ErrorCode | undefined {
     const { source, target, batch, foldId } = request;
@@ -61,14 +64,14 @@ export class FoldTarget {
     const [state] = decodeHandover(request.handover);
     if (state === undefined) leader.inherited.producers.delete(laneId);
     else leader.inherited.producers.set(laneId, state);
-    // An unknown producer may begin with any sequence. So this batch would overtake the one before it.
+    // The log accepts any first sequence number from an unknown producer. If an earlier batch may be missing, this one would overtake it.
     const mayOvertake = request.hasPredecessor && batchBaseSequence(batch, 0) > 0;
     return mayOvertake && leader.producer(laneId) === undefined
       ? errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
       : undefined;
   }
 
-  /** Answers ReturnProducers, when no later leader can have other batches in the lane. */
+  /** Answers ReturnProducers. It first waits until the log is settled, so that every later leader has the same batches in the lane. */
   async returnProducers(request: ReturnProducersRequest): Promise<ReturnProducersResponse> {
     const { topicId, foldId, source } = request;
     const context = this.#context;

@@ -1,4 +1,4 @@
-// Composes the parts of a broker that take part in folds: as the leader of a source, as the leader of a target, and as the controller.
+// Creates and connects the objects for the three roles of a broker in a fold: leader of a source, leader of a target, and controller.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type {
@@ -47,7 +47,8 @@ export class FoldWork {
     this.forwarded.onNewLeaders();
     for (const { after } of topics.changed.values()) {
       this.#driver.watch(after);
-      // The drain has shortened the retention of the sources. One delta may reach into the drain of the next fold.
+      // A drain lowers the retention of the sources, so their configuration is restored when it ends. The ids are compared too, because one
+      // delta can go from the drain of one fold to the drain of the next.
       const was = before.topics.byId.get(after.id)?.fold;
       if (was?.phase === 'drain' && (after.fold?.phase !== 'drain' || after.fold.id !== was.id))
         this.#context.replicas.refreshConfigs([after.name]);

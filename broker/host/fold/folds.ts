@@ -1,4 +1,5 @@
-// Reduces the partitions of topics while clients keep writing. Only this file is loaded until a topic folds.
+// The entry point for folds in a broker. It loads the rest of this folder (`fold-work.ts`) when a fold first needs it.
+// `common/protocol/fold.ts` explains the terms and phases.
 
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
@@ -11,7 +12,7 @@ export class Folds {
   readonly #options: FoldOptions;
   #loading: Promise<FoldWork> | undefined;
   #isClosed = false;
-  /** Undefined until it is loaded. */
+  /** Undefined until `loaded` has resolved. */
   work: FoldWork | undefined;
 
   constructor(options: FoldOptions) {

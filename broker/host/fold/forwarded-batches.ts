@@ -1,5 +1,5 @@
-// The batches that this broker has passed to the leaders of their targets, until these have answered. All batches for one broker share
-// a connection, so they arrive in order.
+// Sends the batches of closed partitions to the leaders of their targets (AppendFolded), and tracks them until the response. All batches
+// for one broker share a connection, so they arrive in order.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { foldLimits } from '../../limits.ts';
@@ -14,7 +14,7 @@ import {
 import type { BrokerPeers } from '../broker-peers.ts';
 import type { FoldContext } from './fold-context.ts';
 
-/** A batch of a client on its way to the target. */
+/** The origin of a forwarded batch, and the callbacks for it. */
 export interface ClientBatch {
   /** Identifies the connection of the client. */
   readonly connection: object;
@@ -30,7 +30,9 @@ interface PendingForward {
   readonly settle: (response: AppendFoldedResponse) => void;
 }
 
-/** The target answers at the timeout of the client. Only a broker that is silent for longer loses its connection. */
+/**
+ * Added to the timeout of the client, by which the target answers. So the connection is closed only if that broker does not answer at all.
+ */
 const responseMarginMs = 5_000;
 
 const unreachable = appendFoldedResponse({
@@ -47,7 +49,7 @@ export class ForwardedBatches {
   /** Number of pending batches, by connection and source. */
   readonly #counts = new WeakMap<object, Map<string, number>>();
   #bytes = 0;
-  /** Batches that targets have acknowledged. */
+  /** The number of batches that targets have acknowledged. */
   acknowledged = 0;
 
   constructor(context: FoldContext) {
@@ -98,7 +100,7 @@ export class ForwardedBatches {
     }
   }
 
-  /** A former leader may never answer. Its batches fail at once, so that the clients send them again. */
+  /** Fails the batches whose target has a new leader, so that the clients retry them at once. The former leader may never answer. */
   onNewLeaders(): void {
     for (const { request, leader, settle } of this.#pending)
       if (this.#leaderOf(request) !== leader) settle(unreachable);

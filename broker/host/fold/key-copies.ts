@@ -1,5 +1,5 @@
-// Runs the copies of compacted sources into the targets that this broker leads (`key-copy.ts`), and serves the sources that it leads. One
-// copy runs at a time, which limits the memory.
+// Both sides of the key copy, which drains the sources of a compacted topic. As the leader of a target, this broker runs one copy for each
+// source (`key-copy.ts`). As the leader of a source, it answers FetchFolded. Only one copy runs at a time, to limit the memory.
 
 import { endOf, isSource, sourcesOf } from '../../core/metadata/fold.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
@@ -37,7 +37,7 @@ export class KeyCopies {
   readonly #progress = new WeakMap<PartitionLeader, CopyProgress>();
   #isRunning = false;
   #copy: KeyCopy | undefined;
-  /** Records that were appended to targets. */
+  /** The number of records that copies have appended to targets. */
   copiedRecords = 0;
 
   constructor(context: FoldContext) {
@@ -48,7 +48,7 @@ export class KeyCopies {
     return this.#copy?.isAppendingTo(leader) === true;
   }
 
-  /** True if the target has committed the keys of all its sources. Otherwise the copy begins, unless another one runs. */
+  /** True if the keys of all sources of this target are copied and committed. Otherwise it starts the copy, unless a copy is running. */
   isDone(target: FoldingLeader): boolean {
     const { fold, leader } = target;
     const known = this.#progress.get(leader);
@@ -81,7 +81,7 @@ export class KeyCopies {
     } catch (error) {
       const isInterrupted = error instanceof CopyInterrupted;
       if (!isInterrupted && !isUnreadable(error)) throw error;
-      // Other targets of this broker get their turn.
+      // The back-off also lets the copies for other targets of this broker run.
       progress.retryAt = clock.monotonic() + (isInterrupted ? 1_500 : failureRetryMs);
       const details = { partition: target.leader.stored.log.name, reason: error.message };
       logger[isInterrupted ? 'debug' : 'warn']('the copy of a closed partition will begin again', details);
@@ -91,7 +91,10 @@ export class KeyCopies {
     }
   }
 
-  /** Replicas are compacted independently. A copy that mixed two of them could miss a tombstone, so it reads in one leader epoch. */
+  /**
+   * Returns a function that reads a source, and fails when its leader epoch changes. Each replica is compacted independently, so a copy
+   * that read from two replicas could miss a tombstone.
+   */
   #readerOf({ topic, fold }: FoldingLeader, source: number): (offset: number) => Promise<BatchRun> {
     const partition = topic.image.partitions[source];
     if (partition === undefined) throw new CopyInterrupted(`partition ${source} was removed`);
@@ -107,7 +110,7 @@ export class KeyCopies {
     };
   }
 
-  /** Answers FetchFolded, once all transactions of the source have ended. */
+  /** Answers FetchFolded. It refuses while the source has an open transaction. */
   async readSource(request: FetchFoldedRequest): Promise<FetchFoldedResponse> {
     const { source, leaderEpoch, offset } = request;
     const found = foldingLeader(this.#context, request, source);

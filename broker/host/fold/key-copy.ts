@@ -1,10 +1,12 @@
-// Copies the newest record of each key from a compacted source into its target, on the leader of the target. Tombstones are copied too.
+// Copies the newest record of each key from a compacted source into its target. It runs on the leader of the target. Tombstones are copied
+// too.
 //
-// A key is left out if the target has a committed record of it since the cut, because that one is newer. If an open transaction has
-// written the key, the copy waits for the result. A copied record is itself after the cut, so a new leader can begin again and copies
-// nothing twice. Compaction of the target stops at the cut meanwhile, so no newer tombstone disappears.
+// - A key is skipped if the target has a committed record with this key after the cut, because that record is newer.
+// - If an open transaction has written the key to the target, the copy waits until the transaction ends.
+// - Copied records are after the cut too. So a new leader can start the copy again, and copies no key twice.
+// - Compaction of the target stops at the cut during the copy. Otherwise it could remove a newer tombstone, and the old value would return.
 //
-// If the keys do not fit into memory, they are copied in slices, by their hash.
+// If the keys do not fit into memory, they are split into slices by their hash, and each slice is copied in its own pass.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { SipHash128 } from '../../../common/base/hash/sip-hash.ts';
@@ -52,19 +54,19 @@ interface SourceBatch {
   readonly records: readonly KeyedRecord[];
 }
 
-/** The keys of a log, up to an offset. */
+/** The newest offset of each key in a log. The scan has read the log up to `end`. */
 interface KeyScan {
   readonly offsets: OffsetMap;
   end: number;
 }
 
-/** The keys whose hash has this remainder. */
+/** The keys of one pass: those with `hash % divisor === remainder`. */
 interface KeySlice {
   readonly divisor: number;
   readonly remainder: number;
-  /** Committed records of the target. */
+  /** The keys of the target after the cut, from committed records below the last stable offset. */
   readonly stable: KeyScan;
-  /** All records of the target. */
+  /** The keys of the target after the cut, also from open and aborted transactions. */
   readonly written: KeyScan;
 }
 
@@ -90,13 +92,15 @@ export class KeyCopy {
     this.#hash = new SipHash128(this.#secret);
   }
 
-  /** The maps place keys by the first word, so slices use another one. */
+  /**
+   * OffsetMap chooses a slot by the first word of the hash. Slices use the second word, so that the keys of a slice spread over all slots.
+   */
   #hashOf(key: Uint8Array): number {
     this.#hash.update(key, 0, key.length);
     return this.#hash.words[1]! >>> 0;
   }
 
-  /** Producers wait meanwhile. Otherwise the copy might never see the end of the target. */
+  /** Producers wait while this is true. Otherwise they could append faster than the copy scans the target, and it would never finish. */
   isAppendingTo(leader: PartitionLeader): boolean {
     return this.#isAppending && leader === this.#target.leader;
   }
@@ -132,7 +136,7 @@ export class KeyCopy {
           (one) => offsetIn(newest, one) === one.offset,
         );
         if (records.length > 0) batches.push({ codec: batchCodec(batch, 0), records });
-        // The records are views of their decompressed batch.
+        // A record is a view of its decompressed batch, so it keeps the whole batch in memory.
         heldBytes += records[0]?.key.buffer.byteLength ?? 0;
         if (heldBytes < foldLimits.copiedBytesMax) continue;
         await this.#copy(slice, batches.splice(0));
@@ -181,7 +185,7 @@ export class KeyCopy {
           if (!offsets.put(key, 0, key.length, offset)) throw new TooManyKeys();
       }
       scan.end = run.nextOffset;
-      // Records in memory are read without a wait. Other work must get a turn.
+      // A read from memory does not yield to the event loop, so yield here.
       if (scan.end < end) await sleep(this.#context.ports.timers, 0);
     }
   }
@@ -190,7 +194,7 @@ export class KeyCopy {
     const { readPath, replicas } = this.#context;
     const { leader } = this.#target;
     const { log } = leader.stored;
-    // A batch that is not written yet could be rolled back, and another one would get its offsets.
+    // Write the batches that are only in memory first. Such a batch could be rolled back after the scan, and another would get its offsets.
     replicas.store.endOfTurn();
     for (const [scan, limit] of [
       [slice.stable, leader.lastStableOffset],
@@ -218,7 +222,10 @@ export class KeyCopy {
     }
   }
 
-  /** Appends the records whose key the target does not have. Returns those that must be tried again. */
+  /**
+   * Appends the records whose key the target does not have. Returns the records to try again: those whose key an open transaction may have
+   * written, or all of them if the target has grown since the scan.
+   */
   async #appendFree(slice: KeySlice, batches: readonly SourceBatch[]): Promise<readonly SourceBatch[]> {
     const { leader } = this.#target;
     await this.#scanTarget(slice);
@@ -243,7 +250,7 @@ export class KeyCopy {
     return select(true);
   }
 
-  /** The batch has no producer. It keeps its codec, so that it is not larger than the original one. */
+  /** Encodes a batch without a producer id. It uses the codec of the original batch, so that it does not become much larger. */
   async #encode({ codec, records }: SourceBatch): Promise<Uint8Array> {
     const { compression, crc32c } = this.#context.ports;
     const plain = encodeBatch(records.map((record, offset) => ({ ...record, offset })));

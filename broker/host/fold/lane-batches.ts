@@ -1,5 +1,5 @@
-// Puts a folded batch into its lane (`core/partition/producer-lanes.ts`). Only the log of the target knows lanes: the coordinator of a
-// transaction is asked with the real producer id.
+// Rewrites the producer id of a forwarded batch to its id in the lane (`core/partition/producer-lanes.ts`). Only the log of the target has
+// such ids: requests to the transaction coordinator use the real producer id.
 
 import { laneSize, laneStart } from '../../core/partition/producer-lanes.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
@@ -23,7 +23,10 @@ export const producerIdOf = (batch: Uint8Array): number =>
 
 export const fitsIntoLane = (batch: Uint8Array): boolean => producerIdOf(batch) < laneSize;
 
-/** Returns a copy of the batch in its lane. A damaged batch stays as it is, so that the append rejects it. */
+/**
+ * Returns a copy of the batch with the producer id of its lane and a new checksum. A damaged batch stays as it is, so the append rejects
+ * it.
+ */
 export function inLane({ batch, foldId, source }: AppendFoldedRequest, crc32c: Crc32c): Uint8Array {
   const copy = new Uint8Array(batch);
   const producerId = producerIdOf(copy);
@@ -33,7 +36,10 @@ export function inLane({ batch, foldId, source }: AppendFoldedRequest, crc32c: C
   return copy;
 }
 
-/** An old client has added the source to its transaction. Only then may the target be added. */
+/**
+ * Asks the transaction coordinator about a forwarded batch. A client from before KIP-890 adds partitions to its transaction itself, and has
+ * added only the source. So the coordinator is asked to verify the source and, if that succeeds, to add the target.
+ */
 export const laneVerifier = (verifier: Verifier, { source, target }: AppendFoldedRequest): Verifier => ({
   async ask(question, knowsAbortable) {
     const transaction = { ...question, producerId: question.producerId % laneSize };

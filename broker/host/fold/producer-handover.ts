@@ -1,4 +1,4 @@
-// Encodes the state of producers for the leader of another partition.
+// Encodes the state of idempotent producers, which the leaders of a source and of its target hand over to each other.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import type { ProducerEntry } from '../../core/partition/producer-state.ts';
@@ -16,7 +16,10 @@ export function encodeHandover(entries: readonly ProducerEntry[]): Uint8Array {
   return writer.toBytes();
 }
 
-/** The batches are committed in the other log. So a retry of one waits for no offset here. Throws ProtocolError. */
+/**
+ * Throws ProtocolError. `lastOffset` is -1 because these batches are committed in the other log: the response to a retry of such a batch
+ * need not wait for any offset of this log.
+ */
 export const decodeHandover = (bytes: Uint8Array): ProducerEntry[] =>
   readProducerHandover(new Reader(bytes), 0).producers.map(({ producerId, producerEpoch, batches }) => ({
     producerId,

@@ -1,5 +1,5 @@
-// Translates between the status of a node and the API DescribeNode. Nodes that run Apache Kafka do not have it. They tell their cluster by
-// DescribeCluster, and never belong to none.
+// Translates between the status of a node and the API DescribeNode. Nodes that run Apache Kafka do not have this API, so they are asked
+// with DescribeCluster. Such a node always belongs to a cluster.
 
 import { zeroUuid } from '../../../common/base/uuid.ts';
 import type { NodeStatus } from './formation-decision.ts';

@@ -1,5 +1,5 @@
 // Gives an empty data folder its identity: that of the cluster of its peers, or that of a new cluster. Until then, the node asks all
-// addresses of its list, again and again. A node with data asks nobody.
+// addresses of its list, again and again. A node that has data skips this step.
 //
 // `status` answers the same question of other nodes. It names a cluster only when the folder durably belongs to it.
 

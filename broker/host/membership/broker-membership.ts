@@ -1,4 +1,4 @@
-// This broker as a member of its cluster, which may have no other one.
+// The interface for the membership of this broker in its cluster. The cluster may consist of this broker alone.
 
 import type { TopicId } from '../../../common/base/brand.ts';
 import type { ListenerAddress } from '../../core/config/listener-config.ts';
@@ -8,7 +8,7 @@ export interface PartitionsOfTopic {
   readonly partitions: readonly number[];
 }
 
-/** What the controller must know of the data of this broker. */
+/** The state of this broker's data, which it reports to the controller. */
 export interface BrokerData {
   /** False while the disk is full or has failed. */
   readonly canWrite: () => boolean;

@@ -1,5 +1,5 @@
-// The part of the controller that every broker calls for itself. The requests are Kafka's own, also if the controller runs in the same
-// process.
+// The interface through which a broker registers and sends heartbeats. The requests are Kafka's own, also if the controller runs in the
+// same process.
 
 import type {
   BrokerHeartbeatRequest,

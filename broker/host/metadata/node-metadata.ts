@@ -1,4 +1,4 @@
-// The metadata of the cluster, as a broker uses it: the committed image, and the way to the active controller.
+// The metadata of the cluster, as a broker uses it: the committed image, and the access to the active controller.
 //
 // A broker without a controller listener is a cluster of its own. Its metadata is committed as soon as it is on the disk, without
 // elections.

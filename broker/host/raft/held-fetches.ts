@@ -1,4 +1,4 @@
-// Fetches that the leader answers when it has news for them, or after their time is over.
+// Pending fetches on the leader of the quorum. Each is answered when the leader has something new for it, or after its `maxWaitMs`.
 
 import type { RaftFetchRequest } from '../../core/raft/messages.ts';
 import type { Timers } from '../../../common/port/timers.ts';

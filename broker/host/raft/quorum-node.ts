@@ -1,6 +1,6 @@
 // Runs a node of the metadata quorum: a RaftNode with its ballot, its log and its connections.
 //
-// - Nothing leaves before the ballot that it depends on is durable.
+// - No request or response is sent before the ballot that it depends on is durable.
 // - One change of the log at a time. Each one first checks that it is still valid: meanwhile, another leader may have been elected.
 // - Batches are sent to followers as soon as they are written, while this node still syncs them.
 

@@ -1,4 +1,4 @@
-// Requests from this node to the other nodes of the quorum, and what they tell about the address of the leader.
+// Sends requests to the other nodes of the quorum, and learns the address of the leader from their responses.
 //
 // A voter may have several listeners, for example while the cluster moves to TLS. This node calls the one whose security it has.
 

@@ -1,7 +1,6 @@
-// Changes the voters of the quorum without a request of the operator (KIP-1186).
+// Changes the voters of the quorum automatically (KIP-1186).
 //
-// - A node that wants to vote asks the leader again and again (AddRaftVoter). So does a voter whose address has changed
-//   (UpdateRaftVoter).
+// - A node that wants to vote asks the leader again and again (AddRaftVoter). So does a voter whose address has changed (UpdateRaftVoter).
 // - The leader decides when the number of voters changes (core/raft/voter-plan.ts).
 
 import type { MonotonicMs } from '../../../common/base/brand.ts';

@@ -71,7 +71,9 @@ export interface ConfiguredTopic {
   readonly image?: { readonly fold?: Fold };
 }
 
-/** The state that producers have in the other log of a fold. */
+/**
+ * Producer state that the leader has got from the other partition of a fold: a target from its sources, a reopened source from its target.
+ */
 export interface InheritedProducers {
   readonly foldId: number;
   readonly producers: Map<number, ProducerEntry>;
@@ -167,8 +169,9 @@ export class PartitionLeader {
   }
 
   /**
-   * True if every later leader has the records below `offset`, and no other records from earlier epochs. The high watermark does not prove
-   * the second part: a follower that has not fetched in this epoch may still have records of an earlier leader.
+   * True if the log is settled up to `offset`: every later leader has the records below it, and no other records from earlier epochs. The
+   * high watermark does not prove the second part: a follower that has not fetched in this epoch may still have records of an earlier
+   * leader.
    */
   isSettled(offset: number): boolean {
     const replicated = lowestReplicatedOffset(this.stored.acknowledgeableOffset, this.#inSync);

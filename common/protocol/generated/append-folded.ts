@@ -1,5 +1,5 @@
 // Generated from common/protocol/schema/own/append-folded.schema. Do not edit: change the schema, then `make generate`.
-// Passes a batch for a closed partition to the leader of its target. Kafka does not have this API.
+// Forwards a batch for a closed partition to the leader of its target. Kafka does not have this API.
 
 import type { Uuid } from '../../base/brand.ts';
 import { zeroUuid } from '../../base/uuid.ts';
@@ -12,7 +12,7 @@ export interface AppendFoldedRequest {
   foldId: number;
   source: number;
   target: number;
-  /** Of the client. */
+  /** The version of the client's Produce request. */
   produceVersion: number;
   transactionalId: string | null;
   acks: number;

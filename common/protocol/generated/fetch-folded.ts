@@ -1,5 +1,5 @@
 // Generated from common/protocol/schema/own/fetch-folded.schema. Do not edit: change the schema, then `make generate`.
-// The target of a compacted partition reads its committed records, to copy them. Kafka does not have this API.
+// In the fold of a compacted topic, the leader of a target reads the records of a source, to copy its keys. Kafka does not have this API.
 
 import type { Uuid } from '../../base/brand.ts';
 import { zeroUuid } from '../../base/uuid.ts';

@@ -7,9 +7,9 @@ import type { Writer } from '../writer.ts';
 
 export interface FoldPartitionsRequest {
   name: string;
-  /** The count from before a running fold undoes it. */
+  /** The new number of partitions; during a fold, the old number undoes the fold. */
   count: number;
-  /** Records of closed partitions expire then, wall clock; -1: only by retention. */
+  /** Wall-clock time at which the records of closed partitions expire; -1: only by retention. */
   drainUntilMs: number;
   /** Applications of Kafka Streams that may lose their state. */
   approvedGroups: string[];

@@ -9,7 +9,7 @@ import type { Writer } from '../writer.ts';
 
 export interface SurveyFoldRequestPartition {
   index: number;
-  /** A closed partition keeps at most this; -1: no limit. */
+  /** A closed partition keeps at most this many bytes; -1: no limit. */
   bytesMax: number;
   /** The target has all keys of this closed partition. */
   isCopied: boolean;
@@ -50,7 +50,7 @@ export function writeSurveyFoldRequestPartition(writer: Writer, value: SurveyFol
 
 export interface SurveyFoldRequest {
   topicId: Uuid;
-  /** Of the fold; the receiver must have the same. */
+  /** The revision of the fold; a receiver with another one reports no partitions. */
   revision: number;
   partitions: SurveyFoldRequestPartition[];
   unknownTags?: UnknownTag[];
@@ -102,8 +102,9 @@ export interface SurveyFoldResponsePartition {
   index: number;
   /** The partition has finished its part of the phase. */
   isDone: boolean;
+  /** Becomes the cut of a target, or the end of a closed partition. */
   offset: number;
-  /** That a target has got since its cut. */
+  /** The bytes that a target has got since its cut. */
   bytes: number;
   unknownTags?: UnknownTag[];
 }
@@ -144,6 +145,7 @@ export function writeSurveyFoldResponsePartition(writer: Writer, value: SurveyFo
 
 export interface SurveyFoldResponseWriter {
   client: string;
+  /** Time since the last such write. */
   idleMs: number;
   unknownTags?: UnknownTag[];
 }
@@ -182,6 +184,7 @@ export interface SurveyFoldResponse {
   errorCode: number;
   /** Only those that the receiver leads. */
   partitions: SurveyFoldResponsePartition[];
+  /** Clients that have written to closed partitions within the grace period. */
   writers: SurveyFoldResponseWriter[];
   unknownTags?: UnknownTag[];
 }

@@ -2,7 +2,7 @@
  * Decides the zone of each broker. The zone is its rack, so that replicas are spread too, and its pod must run there. The first of these
  * rules that applies decides:
  *
- * 1. The zone of the node on which its pod is. A rack must be true.
+ * 1. The zone of the node on which its pod is. The rack must name the zone in which the broker really runs.
  * 2. A zone of its volume. A storage class with `volumeBindingMode: Immediate` creates volumes without regard to the pod.
  * 3. The zone that was chosen before. A broker without a volume loses it if the zone is no longer possible.
  * 4. The possible zone with the fewest brokers. `spec.zones` also counts zones without nodes, since an autoscaler may add them.

@@ -1,6 +1,6 @@
 /**
- * Brokers of the first release. They reject the settings for a quorum, and their image does not start with the environment of today's
- * pods. So they cannot judge the settings of their successor, and they cannot get a new pod without a new image.
+ * Handles brokers that still run the first release. They reject the settings for a quorum, and their image does not start with the
+ * environment of today's pods. So they cannot validate the settings of a newer release, and they cannot get a new pod without a new image.
  */
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { stalled } from '../../runtime/summary.ts';

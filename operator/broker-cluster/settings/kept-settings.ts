@@ -1,4 +1,6 @@
-/** Old settings that stay in use, and the addresses and annotations that belong to them. */
+/**
+ * Keeps the old settings of the brokers in use, with their addresses and annotations, while the new ones are invalid or not validated yet.
+ */
 import type { StringMap } from '../../api/schema.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { advertisedIn, type ClusterFacts, failureOf, type Member } from '../facts.ts';

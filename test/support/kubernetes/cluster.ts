@@ -1,7 +1,7 @@
 /**
- * A whole Kubernetes cluster on this machine. The control plane, the scheduler and DNS are processes, and nodes are Linux
- * namespaces (site.ts, node.ts). All of them end with this process, even if it is killed. A killed process leaves a temporary
- * folder and empty cgroups, which the next cluster removes.
+ * A whole Kubernetes cluster on this machine. The control plane, the scheduler and DNS are processes, and nodes are Linux namespaces
+ * (network.ts, node.ts). All of them end with this process, even if it is killed. A killed process leaves a temporary folder and empty
+ * cgroups, which the next cluster removes.
  */
 import { existsSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';

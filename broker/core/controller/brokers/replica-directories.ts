@@ -1,7 +1,8 @@
-// AssignReplicasToDirs (KIP-858): a broker tells in which of its log directories it keeps replicas. Only Apache Kafka's brokers have several.
+// AssignReplicasToDirs (KIP-858): a broker tells in which of its log directories it keeps replicas. Only Apache Kafka's brokers have
+// several.
 //
-// With a directory that is lost, a broker of ours reports damaged data. These replicas leave ISR and ELR, and other brokers lead. The broker
-// then copies them again. A replica is never given up if no other one is in sync.
+// A Caudal broker uses this API to report damaged replicas: it assigns them to the lost directory. These replicas leave ISR and ELR, and
+// other brokers lead. The broker then copies them again. A replica is never given up if no other one is in sync.
 
 import { brokerId, type BrokerId, type Uuid } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';

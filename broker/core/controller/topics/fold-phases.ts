@@ -1,5 +1,7 @@
-// Decides when a fold enters its next phase, from a survey of the leaders of the topic. All of its input is either in the metadata or
-// makes a phase last longer when it is lost. So a new controller continues where the last one stopped.
+// Decides when a fold enters its next phase, from a survey of the leaders of the topic (`host/fold/fold-driver.ts`).
+//
+// A new controller can continue a fold, because the state of the fold is in the metadata. Only the timers of the grace period and the last
+// survey are in memory. A new controller starts these again, which can only make a phase longer.
 
 import { everyWriter, type Fold } from '../../../../common/protocol/fold.ts';
 import type { SurveyFoldResponsePartition } from '../../../../common/protocol/generated/survey-fold.ts';
@@ -7,21 +9,23 @@ import { sameItems } from '../../metadata/partition-image.ts';
 import { endOf, isSource, sourcesOf } from '../../metadata/fold.ts';
 import { undone } from './partition-fold.ts';
 
-/** Clients that the metadata names for one topic, up to 150 bytes each. */
+/** The maximum number of clients in `writers` of one topic. A name has up to 150 characters. */
 export const writersMax = 1_000;
 
 export interface FoldFindings {
-  /** By partition. A partition whose leader has not answered is missing. */
+  /** The reports of the leaders, by partition. A partition whose leader has not answered is missing. */
   readonly reports: ReadonlyMap<number, SurveyFoldResponsePartition>;
   /** Clients that have written to a closed partition within the grace period. */
   readonly writers: readonly string[];
   /** The phase has lasted for the grace period. */
   readonly isAfterGrace: boolean;
-  /** The metadata has named no writer for the grace period. Until then, an idle one may have cached the closed partitions. */
+  /**
+   * `writers` has been empty for the grace period. Until then, an idle client may still have the closed partitions in its metadata cache.
+   */
   readonly haveWritersLeft: boolean;
 }
 
-/** Returns the offsets of these partitions, if all are done with the phase. */
+/** Returns the offsets that the leaders of these partitions have reported. Undefined until all of them are done with the phase. */
 function offsetsOf({ reports }: FoldFindings, indices: readonly number[]): number[] | undefined {
   const done = indices.flatMap((index) => reports.get(index) ?? []).filter(({ isDone }) => isDone);
   return done.length === indices.length ? done.map(({ offset }) => offset) : undefined;
@@ -51,13 +55,15 @@ export function nextFold(fold: Fold, findings: FoldFindings): Fold {
 
 function withWriters(fold: Fold, findings: FoldFindings): Fold {
   const writers = findings.writers.length > writersMax ? [everyWriter] : findings.writers.toSorted();
-  // Later, a target may have expired the state of an idle producer. The older state of the source must not replace it.
+  // Targets inherit producer state only for the grace period. Later, a target may have expired the state of an idle producer, and would
+  // take the older state of the source for the current one.
   const inherits = fold.inherits && !findings.isAfterGrace;
   return sameItems(writers, fold.writers) && inherits === fold.inherits
     ? fold
     : { ...fold, writers, inherits };
 }
 
+/** Returns the history at the end of a fold. The producer state that a source has from before the fold is invalid from then on. */
 const resumed = (fold: Fold): Fold['history'] =>
   fold.history.map((one, index) =>
     isSource(fold, index) ? { ...one, resumeOffset: endOf(fold, index) } : one,
@@ -66,7 +72,7 @@ const resumed = (fold: Fold): Fold['history'] =>
 function afterDrain(fold: Fold, findings: FoldFindings): Fold {
   const offsets = offsetsOf(findings, sourcesOf(fold));
   if (offsets === undefined) return fold;
-  // A late marker may move the end of an empty source.
+  // A late transaction marker can still move the end offset of an empty source. `startOffset` must follow it.
   const history = fold.history.map((one, index) =>
     isSource(fold, index)
       ? { ...one, startOffset: Math.max(one.startOffset, offsets[index - fold.to]!) }

@@ -1,7 +1,8 @@
-// FoldPartitions begins a fold, changes its deadline, or undoes it. The phases in between follow from what the leaders report
+// FoldPartitions begins a fold, changes its deadline, or undoes it. All other changes of the phase follow from the reports of the leaders
 // (`fold-phases.ts`). A topic has one fold at a time.
 //
-// The first fold of a cluster finalizes `caudal.fold.version`. So every node must support folds, and no other node can join later.
+// The first fold of a cluster finalizes `caudal.fold.version`. So every node must support folds, and a node without this support cannot
+// join later.
 
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
@@ -26,11 +27,11 @@ export interface FoldCommand extends FoldPartitionsRequest {
 
 export interface FoldStepCommand {
   readonly topicId: TopicId;
-  /** Has the revision of the fold that it replaces. */
+  /** The new state. Its `revision` is still that of the state that it replaces. */
   readonly next: Fold;
 }
 
-/** Returns the records of each change of a fold. */
+/** Returns the metadata records that store a changed fold. The step from `gone` to `done` also removes the sources. */
 export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRecord[] {
   const { name, id: topicId, partitions, fold: before } = topic;
   const isRemoval = before?.phase === 'gone' && changed.phase === 'done';
@@ -38,7 +39,7 @@ export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): Meta
     ...changed,
     revision: (before?.revision ?? 0) + 1,
     sinceMs: before?.phase === changed.phase ? before.sinceMs : now,
-    // Clients ignore the metadata of a partition that returns with a lower leader epoch.
+    // A growth may add a removed partition again. Its leader epoch must then continue, because clients ignore metadata with a lower one.
     history: changed.history.map((one, index) => {
       if (!isRemoval || index >= partitions.length) return one;
       const { leaderEpoch } = partitions[index]!;
@@ -83,7 +84,7 @@ export function decideFold(
   return { records: [...feature, ...foldRecords(topic, next, now), ...barrier], response: noError };
 }
 
-/** The number of writable partitions that a fold leads to. */
+/** The number of writable partitions when this fold, or its undo, has ended. */
 const countAfter = ({ phase, wantsUndo, from, to }: Fold): number =>
   wantsUndo || phase === 'undo' || phase === 'done' ? from : to;
 
@@ -98,6 +99,7 @@ function barrierFor(
   return from === to ? [] : startOrderBarrier(view, name, { from, to, sinceMs });
 }
 
+/** Returns the first state of a new fold, or the reason why the topic cannot fold. */
 function begun(
   { image, configs }: ControllerView,
   { name, partitions, fold: last }: TopicImage,
@@ -125,7 +127,9 @@ function begun(
   return { ...topicFold({ id, from, to, copies, inherits: true, drainUntilMs, history }), phase: 'prepare' };
 }
 
-/** Returns `fold` itself if nothing changes. */
+/**
+ * Applies a request to a running fold: `count` is `to` for a new deadline, or `from` for an undo. Returns `fold` itself if nothing changes.
+ */
 function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold | ApiError {
   const { phase, from, to } = fold;
   if (phase === 'undo' ? count === from : phase === 'gone' && count === to) return fold;
@@ -138,7 +142,7 @@ function changed(fold: Fold, { name, count, drainUntilMs }: FoldCommand): Fold |
   if (phase === 'prepare') return { ...fold, phase: 'done' };
   if (fold.copies)
     return apiError('POLICY_VIOLATION', `The fold of the compacted topic ${name} cannot be undone.`);
-  // The undo needs the ends of the sources.
+  // An undo needs the end offsets of the sources. They are known only when the phase `fold` ends, so the request is stored until then.
   return phase === 'fold' ? { ...fold, wantsUndo: true } : undone(fold);
 }
 

@@ -1,8 +1,8 @@
-// CreatePartitions adds partitions to a topic, and never removes any. New partitions have as many replicas as the first one, or as
-// it will have after a reassignment.
+// CreatePartitions adds partitions to a topic, and never removes any. New partitions have as many replicas as the first one, or as it will
+// have after a reassignment.
 //
-// While a topic folds, it cannot grow until its closed partitions are gone. They are then reopened, all of them: clients that still use the
-// old count keep their keys in place.
+// A topic that folds cannot grow before the phase `gone`. In that phase, it can only grow to its old count or more, which reopens all
+// closed partitions. So clients that still use the old count keep their keys in the same partitions.
 
 import { partitionId, type BrokerId, type WallMs } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
@@ -115,7 +115,7 @@ function grow(
   if (noRoom !== undefined) return noRoom;
   const records = partitions.map((partition, index): MetadataRecord => {
     const value = recordOfPartition(topic.id, partitionId(before + index), partition);
-    // An index that a fold has removed continues its leader epochs.
+    // A partition that a fold has removed continues after its last leader epoch.
     value.leaderEpoch = (fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
     return { type: 'PartitionRecord', value };
   });

@@ -1,7 +1,7 @@
 // Commits offset 0 for new partitions, in each group that has offsets or members for the topic. Without it, a consumer with
 // `auto.offset.reset=latest` would skip the records that are written before it notices the partition. An existing offset stays.
 //
-// An index that a fold has removed does not begin at 0, but at its old end.
+// A partition that a fold had removed continues at its old end offset. So that offset is committed, not 0.
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import type { AnnounceChangesRequestGrowth } from '../../../../common/protocol/generated/announce-changes.ts';

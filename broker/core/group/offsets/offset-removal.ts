@@ -90,7 +90,10 @@ export function decideTopicsDeleted(view: GroupView, { topics }: TopicsDeletedCo
   return answered(undefined, records);
 }
 
-/** Deletes the offsets of partitions that a fold has retired. Those with a loss stay, so that the loss is still reported. */
+/**
+ * Deletes the committed offsets of partitions that a fold has hidden or removed. An offset stays if the group has lost records there, so
+ * that the loss is still reported.
+ */
 export function decidePartitionsGone(view: GroupView, topicId: TopicId): GroupDecision<void> {
   const topic = view.catalog.byId(topicId);
   const records: GroupRecord[] = [];

@@ -1,7 +1,7 @@
-// Makes the copy of old records give way to producers. Both use the event loop and the disk of this broker.
+// Slows down followers that copy old records, so that producers have priority. Both use the event loop and the disk of this broker.
 //
-// The copy pauses after each response. Beside busy producers, it runs a fifth of the time. With fewer new records the pause is shorter,
-// and without them there is none. The copies from all leaders share this time.
+// The copy pauses after each response. Beside busy producers, it runs a fifth of the time. With fewer new records the pause is shorter, and
+// without them there is none. The copies from all leaders share this time.
 
 import type { Clock } from '../../../../common/port/clock.ts';
 

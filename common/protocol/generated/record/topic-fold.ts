@@ -1,5 +1,5 @@
 // Generated from common/protocol/schema/own-record/topic-fold.schema. Do not edit: change the schema, then `make generate`.
-// The reduction of the partitions of a topic, in a tagged field of its TopicRecord. Kafka does not have this record.
+// The state of a fold, in a tagged field of the TopicRecord. common/protocol/fold.ts explains the terms. Kafka does not have this record.
 
 import type { RecordSchema } from '../../schema.ts';
 import type { Reader, UnknownTag } from '../../reader.ts';
@@ -8,9 +8,9 @@ import type { Writer } from '../../writer.ts';
 export interface TopicFoldIndexHistory {
   /** The state of producers from before this offset is invalid; -1: never closed. */
   resumeOffset: number;
-  /** The end of the partition when it was last gone. */
+  /** The end offset when a fold last hid the partition; a growth continues there. */
   startOffset: number;
-  /** Its leader epoch when a fold last removed partitions, also if the index stayed. */
+  /** The leader epoch of the partition when a fold last removed partitions, also if this one stayed. */
   leaderEpoch: number;
   /** Earlier epochs belong to a removed partition with this index. */
   firstLeaderEpoch: number;
@@ -64,7 +64,7 @@ export function writeTopicFoldIndexHistory(writer: Writer, value: TopicFoldIndex
 }
 
 export interface TopicFold {
-  /** Differs for each fold of a topic; the first lane of its producers. */
+  /** Differs for each fold of a topic; the lane of a source is this id plus the index of the source. */
   id: number;
   /** Rises with each change. */
   revision: number;
@@ -77,13 +77,13 @@ export interface TopicFold {
   to: number;
   /** The topic is compacted, so the keys of closed partitions are copied. */
   copies: boolean;
-  /** The undo waits for the end of the phase `fold`. */
+  /** An undo was requested; it begins when the phase `fold` ends. */
   wantsUndo: boolean;
-  /** Targets still need the state that producers have in closed partitions. */
+  /** Sources still send the state of the producer with each forwarded batch. */
   inherits: boolean;
-  /** Records of closed partitions expire then, wall clock; -1: only by retention. */
+  /** Wall-clock time at which the records of closed partitions expire; -1: only by retention. */
   drainUntilMs: number;
-  /** For each target: all folded records are at or after this offset. */
+  /** For each target: all batches that its sources forward are at or after this offset. */
   cuts: number[];
   /** For each closed partition: all its records are before this offset. */
   ends: number[];
