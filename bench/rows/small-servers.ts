@@ -1,4 +1,4 @@
-/** Rows 70 to 75: start, memory and single records beside NATS and Redis. Apache Kafka is too slow at these to be a measure. */
+/** Rows 70 to 75: start, memory and single records beside NATS and Redis. Apache Kafka is too slow at these for a useful comparison. */
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Durability } from '../broker.ts';

@@ -3,9 +3,9 @@
 //   decide(command, now) -> records + response    reads the state and changes nothing
 //   apply(record, offset)                         the only mutator, the same for live work and for replay
 //
-// The host decides, applies the records, appends them, and holds the response back until they are committed. An answer
-// that only reads is held back as well: `decide` sees what is applied and not yet committed. When an append fails the host
-// drops the machine and takes one made from committed records alone; there is no undo code.
+// The host decides, applies the records, appends them, and holds the response back until they are committed. An answer that only reads is
+// held back as well: `decide` sees what is applied and not yet committed. When an append fails the host drops the machine and builds a new
+// one from the committed records; there is no undo code.
 //
 // A command with a token may have to wait for a later decision, which then releases its response.
 //

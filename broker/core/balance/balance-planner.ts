@@ -3,7 +3,7 @@
 // stopped.
 //
 // The most urgent moves come first: away from brokers that must be empty or are gone, then more replicas of internal topics, then away from
-// nearly full disks. Only a cluster at rest gets fair shares.
+// nearly full disks. Replicas are spread evenly (`fair-shares.ts`) only while the cluster is healthy and nothing else moves.
 
 import { assertNever } from '../../../common/base/assert.ts';
 import type { BrokerId, MonotonicMs } from '../../../common/base/brand.ts';

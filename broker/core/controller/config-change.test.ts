@@ -24,18 +24,18 @@ function altered(resource: ConfigResource, stored: Values, changes: Values): rea
   const controller = new Controller({ brokerId: brokerOne, staticConfigs: new Map() }, emptyImage);
   const log: MetadataRecord[] = [];
   carryOut(controller, log, registration(prng));
-  controller.cut();
+  controller.takeUpdate();
   carryOut(controller, log, creation(prng, topic.name));
   for (const [name, value] of Object.entries(stored)) {
     const record = configRecord({ resourceType: resource.type, resourceName: resource.name, name, value });
     controller.apply({ type: 'ConfigRecord', value: record }, offset(log.length));
     log.push({ type: 'ConfigRecord', value: record });
   }
-  controller.cut();
+  controller.takeUpdate();
   const sets = Object.entries(changes).map(([name, value]) => ({ name, value, operation: 'set' as const }));
   const command = { resources: [{ resource, changes: sets }], replace: false, validateOnly: false };
   const [result] = carryOut(controller, log, { name: 'alterConfigs', command });
-  const values = configValuesOf(controller.cut().image.configs, resource.type, resource.name);
+  const values = configValuesOf(controller.takeUpdate().image.configs, resource.type, resource.name);
   return [errorName(result!.errorCode), Object.fromEntries(values)];
 }
 

@@ -47,14 +47,14 @@ class Fixture {
     command: ControllerCommands[Name]['command'],
   ): ControllerCommands[Name]['response'] {
     const response = carryOut(this.controller, this.log, { name, command });
-    this.image = this.controller.cut().image;
+    this.image = this.controller.takeUpdate().image;
     return response;
   }
 
   apply(record: MetadataRecord): void {
     this.controller.apply(record, offset(this.log.length));
     this.log.push(record);
-    this.image = this.controller.cut().image;
+    this.image = this.controller.takeUpdate().image;
   }
 }
 

@@ -1,7 +1,7 @@
 // The cluster's controller as a replicated state machine. `decide` passes a command to its handler, which returns records; `apply`
 // changes the image by a record. Any broker can host a controller. Only the one on the leader of the metadata log gets commands.
 //
-// `cut` ends a run of applied records and returns the new image and its delta. The host publishes them when the run is committed.
+// `takeUpdate` ends a run of applied records and returns the new image and its delta. The host publishes them when the run is committed.
 
 import { assert } from '../../../common/base/assert.ts';
 import { offsetAdd, type BrokerId, type Offset, type WallMs } from '../../../common/base/brand.ts';
@@ -190,7 +190,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     now: WallMs,
     nextOffset: Offset = offsetAdd(this.#image.lastContainedOffset, 1),
   ): Decision<MetadataRecord, ControllerCommands[Name]['response']> {
-    assert(this.#delta === undefined, '`cut` must follow applied records before the next decision');
+    assert(this.#delta === undefined, '`takeUpdate` must follow applied records before the next decision');
     // A former leader, which runs Apache Kafka, may not have ended its transaction.
     const first = this.#image.transaction === undefined ? [] : [abortTransaction];
     const view: ControllerView = {
@@ -211,7 +211,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
     this.#delta.apply(record, offset);
   }
 
-  cut(): ImageUpdate {
+  takeUpdate(): ImageUpdate {
     const delta = this.#delta ?? new MetadataDelta(this.#image);
     if (this.#delta !== undefined) this.#image = delta.toImage();
     for (const id of delta.brokers.changed.keys()) {
@@ -222,7 +222,7 @@ export class Controller implements ReplicatedMachine<ControllerCommands, Metadat
   }
 
   snapshot(): Iterable<MetadataRecord> {
-    assert(this.#delta === undefined, '`cut` must follow applied records before a snapshot');
+    assert(this.#delta === undefined, '`takeUpdate` must follow applied records before a snapshot');
     return imageRecords(this.#image);
   }
 

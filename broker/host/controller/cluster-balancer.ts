@@ -1,6 +1,6 @@
-// Improves the distribution of replicas and leaderships, on the active controller only. The planner decides (core/balance). This part
-// asks it when the metadata has changed, or when a waiting time has ended, and executes its plan like a request of an administrator.
-// Once a minute, it asks the brokers how full their disks are.
+// Improves the distribution of replicas and leaderships, on the active controller only. The planner decides (core/balance). This class
+// calls it when the metadata has changed, or when a waiting time has ended, and executes its plan like a request of an administrator. Once
+// a minute, it asks the brokers how full their disks are.
 
 import { type BalanceConfig, BalancePlanner, settledMs } from '../../core/balance/balance-planner.ts';
 import {

@@ -56,7 +56,7 @@ interface Proposal {
   /** Offset of the first record. */
   readonly at: Offset;
   readonly records: readonly MetadataRecord[];
-  readonly cut: ImageUpdate;
+  readonly update: ImageUpdate;
   answer(): void;
   refuse(error: ProposalError): void;
   decideAgain(): void;
@@ -116,7 +116,7 @@ export class ControllerHost implements ControllerGate {
     this.#waiting.push({
       at,
       records,
-      cut: this.#controller.cut(),
+      update: this.#controller.takeUpdate(),
       answer: () => caller.resolve(response),
       refuse: caller.reject,
       decideAgain: () => this.#decide(name, command, caller),
@@ -152,7 +152,7 @@ export class ControllerHost implements ControllerGate {
       return this.#startAgain(group, error);
     }
     for (const proposal of group) {
-      if (proposal.records.length > 0) publisher.publish(proposal.cut.image, proposal.cut.delta);
+      if (proposal.records.length > 0) publisher.publish(proposal.update.image, proposal.update.delta);
       proposal.answer();
     }
     if (records.length > 0) await log.maybeSnapshot(publisher.image());

@@ -92,8 +92,8 @@ export class FoldSurvey {
   }
 
   /**
-   * Empties a source. A compacted source is deleted when its keys are copied. Any other source gets a lower `retention.bytes`, so normal
-   * retention deletes its records. That way, groups learn which records they lose, and `caudal.retention.keep.for` applies.
+   * Empties a source. The records of a compacted source are deleted when its keys are copied. Any other source is left to normal retention,
+   * with `bytesMax` as its `retention.bytes`. That way, groups learn which records they lose, and `caudal.retention.keep.for` applies.
    */
   #drain({ topic, fold, leader }: FoldingLeader, { bytesMax, isCopied }: SurveyFoldRequestPartition): void {
     const { store } = this.#context.replicas;

@@ -5,10 +5,10 @@
 //   fenced     after a pause or a cut link: sends heartbeats quickly until it has caught up and is active again
 //   shutDown   the controller moves the leaderships to other brokers, while this one still serves
 //
-// While the disk cannot be written, each heartbeat tells it, and other brokers lead.
+// While the disk cannot be written, each heartbeat reports this, and other brokers lead.
 //
-// If the controller does not know the broker epoch any more, the broker registers again. After a lost heartbeat, the next one leaves
-// soon, since it may be for another controller.
+// If the controller does not know the broker epoch any more, the broker registers again. After a lost heartbeat, the next one is sent soon,
+// because the active controller may have changed.
 
 import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import { lostDirectoryId } from '../../core/controller/brokers/replica-directories.ts';

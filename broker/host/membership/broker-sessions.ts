@@ -4,9 +4,9 @@
 // sessions end together are fenced by one command.
 //
 // This node may be the slow one, so three rules protect healthy brokers:
-// - a new controller gives every broker a full session; that of the former controller began when it was last heard
+// - a new controller gives every broker a full session; only the session of the former controller counts from the last contact with it
 // - time for which the event loop stood still does not count
-// - heartbeats that have arrived are read before a session is judged
+// - heartbeats that have arrived are read before a session is declared expired
 
 import { brokerId, type BrokerId, type MonotonicMs, type WallMs } from '../../../common/base/brand.ts';
 import type { BrokerImage } from '../../core/metadata/brokers.ts';

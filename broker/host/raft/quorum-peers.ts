@@ -1,6 +1,7 @@
 // Sends requests to the other nodes of the quorum, and learns the address of the leader from their responses.
 //
-// A voter may have several listeners, for example while the cluster moves to TLS. This node calls the one whose security it has.
+// A voter may have several listeners, for example while the cluster moves to TLS. This node calls the listener that has the same security
+// protocol as its own.
 
 import type {
   KnownLeader,

@@ -1,7 +1,8 @@
 // Restarts a metadata quorum whose majority is lost for good, from the data folder of one remaining broker. A record at the end of its
 // metadata log makes this broker the only voter. So it leads after its next start, and commits all records of its log.
 //
-// The lost voters may have committed records that this log lacks. Nobody can know. So `readQuorum` first tells what the log has.
+// The lost voters may have committed records that this log lacks. This cannot be detected, so `readQuorum` first shows the administrator
+// what the log has.
 
 import { leaderEpoch, type LeaderEpoch, type Offset } from '../../../common/base/brand.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';

@@ -65,7 +65,7 @@ export class SimCluster {
       this.#controller.apply(record, offset(this.#nextOffset));
       this.#log.push({ record, offset: this.#nextOffset++ });
     }
-    this.image = this.#controller.cut().image;
+    this.image = this.#controller.takeUpdate().image;
     if (decision.records.length > 0) this.#check(before, mayLose);
     return decision.response;
   }

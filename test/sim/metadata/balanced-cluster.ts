@@ -55,7 +55,7 @@ export class BalancedCluster {
   ): ControllerCommands[Name]['response'] {
     const { records, response } = this.#controller.decide(name, command, wallNow, offset(this.#nextOffset));
     for (const record of records) this.#controller.apply(record, offset(this.#nextOffset++));
-    this.image = this.#controller.cut().image;
+    this.image = this.#controller.takeUpdate().image;
     return response;
   }
 

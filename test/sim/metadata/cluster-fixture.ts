@@ -40,7 +40,7 @@ export class ClusterFixture {
   ): Response<Name> {
     const { records, response } = this.#controller.decide(name, command, now, offset(this.nextOffset));
     for (const record of records) this.#controller.apply(record, offset(this.nextOffset++));
-    this.image = this.#controller.cut().image;
+    this.image = this.#controller.takeUpdate().image;
     this.records = records;
     return response;
   }

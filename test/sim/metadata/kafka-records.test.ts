@@ -122,7 +122,7 @@ test('a new controller aborts the transaction of its predecessor before its firs
   const { records } = controller.decide(name, command, 0 as never, offset(100));
   assert.deepEqual([records[0], records[1]?.type], [abort, 'RegisterBrokerRecord']);
   for (const [index, record] of records.entries()) controller.apply(record, offset(100 + index));
-  const after = controller.cut().image;
+  const after = controller.takeUpdate().image;
   assert.equal(after.brokers.get(brokerOne)?.epoch, 101);
   assert.equal(after.keyed.size, 0);
 });

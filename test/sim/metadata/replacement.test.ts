@@ -18,10 +18,10 @@ function history(prng: Prng, count: number): MetadataImage[] {
   const images = [emptyImage];
   carryOut(controller, log, registration(prng));
   for (let step = 0; step < count; step++) {
-    images.push(controller.cut().image);
+    images.push(controller.takeUpdate().image);
     carryOut(controller, log, randomCommand(prng, images.at(-1)!));
   }
-  return [...images, controller.cut().image];
+  return [...images, controller.takeUpdate().image];
 }
 
 test('a snapshot replaces any earlier image', () => {

@@ -46,9 +46,9 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
         'decide must be deterministic',
       );
       carryOut(controller, log, next);
-      const cut = controller.cut();
-      assert.equal(cut.delta.before, image);
-      image = cut.image;
+      const update = controller.takeUpdate();
+      assert.equal(update.delta.before, image);
+      image = update.image;
       if (step % 50 === 0) {
         kept.push({ image, content: JSON.stringify(contentOf(image)), records: log.length });
       }
@@ -84,10 +84,10 @@ test('a delta contains exactly the changed topics and partitions', () => {
     creation(prng, 'gone'),
   ]) {
     carryOut(controller, log, command);
-    controller.cut();
+    controller.takeUpdate();
   }
   const names = (): Map<string, number[]> => {
-    const { delta } = controller.cut();
+    const { delta } = controller.takeUpdate();
     return new Map(
       [...delta.topics.changed.values()].map((topic) => [topic.after.name, [...topic.changedPartitions]]),
     );
@@ -113,12 +113,12 @@ test('a replay returns the ids of deleted topics, although no image contains the
   const log: MetadataRecord[] = [];
   for (const command of [registration(prng), creation(prng, 'kept'), creation(prng, 'gone')]) {
     carryOut(controller, log, command);
-    controller.cut();
+    controller.takeUpdate();
   }
-  const id = controller.cut().image.topics.byName.get('gone')?.id;
+  const id = controller.takeUpdate().image.topics.byName.get('gone')?.id;
   assert.ok(id);
   carryOut(controller, log, { name: 'deleteTopics', command: { topics: [{ name: null, topicId: id }] } });
-  assert.deepEqual([...controller.cut().delta.topics.deleted.keys()], [id]);
+  assert.deepEqual([...controller.takeUpdate().delta.topics.deleted.keys()], [id]);
   const delta = new MetadataDelta(emptyImage);
   for (const [at, record] of log.entries()) delta.apply(record, offset(at));
   assert.deepEqual([...delta.topics.removedIds], [id]);
@@ -132,13 +132,13 @@ test('the cost of a new topic does not depend on the number of topics', async ()
     const controller = new Controller(settings, emptyImage);
     const log: MetadataRecord[] = [];
     carryOut(controller, log, registration(prng));
-    controller.cut();
+    controller.takeUpdate();
     return () => {
       for (let index = 0; index < count; index++) {
         carryOut(controller, log, creation(prng, `topic-${index}`));
-        controller.cut();
+        controller.takeUpdate();
       }
-      assert.equal(controller.cut().image.topics.partitionCount, count);
+      assert.equal(controller.takeUpdate().image.topics.partitionCount, count);
     };
   });
 });

@@ -53,7 +53,7 @@ export class SimMetadata {
     const { records, response } = this.#controller.decide(name, command, now);
     let next = this.image.lastContainedOffset + 1;
     for (const record of records) this.#controller.apply(record, offset(next++));
-    if (records.length > 0) this.updates.push(this.#controller.cut());
+    if (records.length > 0) this.updates.push(this.#controller.takeUpdate());
     return response;
   }
 

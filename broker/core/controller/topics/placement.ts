@@ -1,11 +1,11 @@
-// Places the replicas of new partitions. A manual assignment from the client is validated here. Otherwise the replicas of a partition
-// are spread over the racks first, and then over the brokers. Racks should have the same number of brokers: a smaller one gets more
-// replicas per broker.
+// Places the replicas of new partitions. A manual assignment from the client is validated here. Otherwise the replicas of a partition are
+// spread over the racks first, and then over the brokers. Racks should have the same number of brokers: a smaller one gets more replicas
+// per broker.
 //
-// Leaders are assigned round-robin to live brokers. The followers of a broker differ from partition to partition, so that the
-// leaderships of a broker that fails are spread over all others. Brokers that do not run are expected back. One that was shut down gets
-// replicas if its rack has no live broker left. One that has failed, or that an operator drains or cordons, gets them only if there are
-// too few others. One whose grace has ended gets none.
+// Leaders are assigned round-robin to live brokers. The followers of a broker differ from partition to partition, so that the leaderships
+// of a broker that fails are spread over all others. Brokers that do not run are expected back. One that was shut down gets replicas if its
+// rack has no live broker left. One that has failed, or that an operator drains or cordons, gets them only if there are too few others. One
+// that is absent for so long that its replicas are being replaced gets none.
 
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import type { BrokerId, LeaderEpoch, Uuid } from '../../../../common/base/brand.ts';

@@ -32,7 +32,7 @@ test('an imported topic keeps its id and configuration, and its leader epochs co
   const controller = new Controller(owner, emptyImage);
   const configs = new Map([['segment.bytes', '1048576']]);
   importInto(controller, [topic('t', { leaderEpochs: [4, 0], configs })]);
-  const { image } = controller.cut();
+  const { image } = controller.takeUpdate();
   const found = image.topics.byName.get('t');
   assert.equal(found?.id, idOf('A'));
   assert.deepEqual(
@@ -49,15 +49,15 @@ test('an imported topic keeps its id and configuration, and its leader epochs co
 test('new producer ids start after those of the other cluster, and never decrease', () => {
   const controller = new Controller(owner, emptyImage);
   importInto(controller, [], 5000);
-  assert.equal(controller.cut().image.nextProducerId, 5000);
+  assert.equal(controller.takeUpdate().image.nextProducerId, 5000);
   importInto(controller, [], 10);
-  assert.equal(controller.cut().image.nextProducerId, 5000);
+  assert.equal(controller.takeUpdate().image.nextProducerId, 5000);
 });
 
 test('invalid topics are rejected, and the others are imported', () => {
   const controller = new Controller(owner, emptyImage);
   importInto(controller, [topic('there')]);
-  controller.cut();
+  controller.takeUpdate();
   const results = importInto(controller, [
     topic('there', { topicId: idOf('B') }),
     topic('same-id'),
@@ -79,6 +79,6 @@ test('invalid topics are rejected, and the others are imported', () => {
       errorCode.NONE,
     ],
   );
-  const names = [...controller.cut().image.topics.byName.values()].map(({ name }) => name);
+  const names = [...controller.takeUpdate().image.topics.byName.values()].map(({ name }) => name);
   assert.deepEqual(names.toSorted(), ['good', 'there']);
 });

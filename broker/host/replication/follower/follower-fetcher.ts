@@ -3,7 +3,7 @@
  *
  * - The next request is sent as soon as all received records are on the disk. The `copy` mode does not wait for the disk, but gives way to
  *   producers (`catch-up-pace.ts`).
- * - A partition that cannot go on, or that is throttled, rests for a while, and the others continue.
+ * - A partition that cannot go on, or that is throttled, is left out for a while, and the others continue.
  * - After a failure, the next connection is opened within 50 ms to 1 s, to the address that the broker has then.
  */
 import type { BrokerId, MonotonicMs } from '../../../../common/base/brand.ts';
