@@ -29,7 +29,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a replica on a new disk counts as complete',
-    file: `${folder}/broker-registration.ts`,
+    file: `${folder}/brokers/broker-registration.ts`,
     find: 'if (isLost) return { lostReplica: brokerId };',
     replace: '',
     expects: /members of ISR and ELR have all committed records/,
@@ -83,7 +83,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a returning broker does not lead the partitions that wait for it',
-    file: `${folder}/broker-fencing.ts`,
+    file: `${folder}/brokers/broker-fencing.ts`,
     find: 'changes.adaptReplicasOf(broker.id);',
     replace:
       "if (record.type !== 'BrokerRegistrationChangeRecord' || record.value.fenced !== -1) changes.adaptReplicasOf(broker.id);",

@@ -14,7 +14,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a follower fetches before its records are on its disk',
-    file: `${host}/partition-follower.ts`,
+    file: `${host}/follower/partition-follower.ts`,
     find: '(acknowledgeableOffset >= log.logEndOffset && !this.#isStartPending)',
     replace: '(acknowledgeableOffset >= 0 || log.closed)',
     expects:
@@ -30,7 +30,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a follower keeps the records that its leader does not have',
-    file: `${host}/reader-position.ts`,
+    file: `${host}/read/reader-position.ts`,
     find: 'if (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset) return end;',
     replace: 'if (end.epoch < 0) return end;',
     expects: /a member of the ISR has the committed records/,
@@ -70,7 +70,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'consumers read records that are not committed',
-    file: `${host}/delayed-fetch.ts`,
+    file: `${host}/read/delayed-fetch.ts`,
     find: 'partition.lastStableOffset : partition.highWatermark',
     replace: 'partition.lastStableOffset : partition.stored.log.writtenOffset',
     expects: /a reader gets offset .* records are committed/,
@@ -85,7 +85,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a follower still copies from a leader that was replaced',
-    file: `${host}/partition-follower.ts`,
+    file: `${host}/follower/partition-follower.ts`,
     find: 'if (this.#hasEnded || !this.canFetch)',
     replace: 'if (!this.canFetch)',
     expects: /a leader copies nothing from the leader before it/,
