@@ -44,8 +44,8 @@ export interface BalancePlan {
   readonly nextAt: number;
 }
 
-/** A broker gets leaderships and more replicas when it has been in sync for this time. */
-export const settledMs = 30_000;
+/** A broker is steady when it has been in sync for this time. Only a steady broker gets leaderships, and replicas for an even spread. */
+export const steadyMs = 30_000;
 /**
  * Clients of a moved partition need new metadata, and a new replica needs all records. So only a hundredth of all partitions changes at
  * once, and at most a hundred.
@@ -58,7 +58,7 @@ const reliefPauseMs = 180_000;
 
 interface Findings {
   readonly survey: PartitionSurvey;
-  readonly settled: ReadonlySet<BrokerId>;
+  readonly steady: ReadonlySet<BrokerId>;
   readonly disks: DiskUses;
   readonly now: MonotonicMs;
 }
@@ -78,15 +78,15 @@ export class BalancePlanner {
     const { brokers, topics } = image;
     const survey = surveyPartitions(image);
     this.#presences.observe(brokers, survey.loads, now);
-    const settled = new Set(
+    const steady = new Set(
       [...brokers.keys()].filter(
-        (id) => this.#presences.hasLasted(id, 'in-sync', settledMs) && !isDraining(image, id),
+        (id) => this.#presences.hasLasted(id, 'in-sync', steadyMs) && !isDraining(image, id),
       ),
     );
     const elections = config.autoLeaderRebalanceEnable
-      ? preferredElections(topics, settled, changesMaxOf(topics.partitionCount))
+      ? preferredElections(topics, steady, changesMaxOf(topics.partitionCount))
       : [];
-    const moves = this.#planMoves(image, config, { survey, settled, disks, now });
+    const moves = this.#planMoves(image, config, { survey, steady, disks, now });
     const absences = this.#planAbsences(image, config);
     return { elections, moves, absences, nextAt: this.#presences.nextAt };
   }
@@ -104,7 +104,7 @@ export class BalancePlanner {
     return absences;
   }
 
-  #planMoves(image: MetadataImage, config: BalanceConfig, { survey, settled, disks, now }: Findings): Move[] {
+  #planMoves(image: MetadataImage, config: BalanceConfig, { survey, steady, disks, now }: Findings): Move[] {
     const { brokers, topics } = image;
     const isUsable = (id: BrokerId): boolean =>
       brokerStateOf(brokers, id) === 'active' && !isDraining(image, id);
@@ -134,7 +134,7 @@ export class BalancePlanner {
     if (survey.moving + plan.moves.length === 0) this.#relieve(image, plan, now);
     if (survey.isAtRest)
       for (const planShares of [planFairShares, planLeaderShares])
-        if (plan.moves.length === 0) planShares(topics, plan, settled);
+        if (plan.moves.length === 0) planShares(topics, plan, steady);
     return plan.moves;
   }
 

@@ -15,16 +15,16 @@ import type { MovePlan } from './move-plan.ts';
 const isClearlyBelow = (replicas: number, average: number): boolean =>
   average - replicas > Math.max(1, average / 10);
 
-/** No partition may be reassigned at the moment. Only brokers in `settled` get replicas. */
+/** No partition may be reassigned at the moment. Only brokers in `steady` get replicas. */
 export function planFairShares(
   { byName, partitionCount }: TopicsImage,
   plan: MovePlan,
-  settled: ReadonlySet<BrokerId>,
+  steady: ReadonlySet<BrokerId>,
 ): void {
   const { length } = plan.takers;
   const total = plan.takers.reduce((sum, { id }) => sum + plan.held(id).replicas, 0);
   const averages = { replicas: total / length, preferred: partitionCount / length };
-  const takers = plan.takers.map(({ id }) => id).filter((id) => settled.has(id));
+  const takers = plan.takers.map(({ id }) => id).filter((id) => steady.has(id));
   const below = takers.filter((id) => isClearlyBelow(plan.held(id).replicas, averages.replicas));
   const hasZones = new Set(takers.map((id) => plan.zoneOf(id))).size > 1;
   if (!hasZones && below.length === 0) return;

@@ -7,11 +7,11 @@ import type { BrokerId } from '../../../common/base/brand.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
 import type { MovePlan } from './move-plan.ts';
 
-/** No partition may be reassigned at the moment. Only brokers in `settled` become preferred leaders. */
+/** No partition may be reassigned at the moment. Only brokers in `steady` become preferred leaders. */
 export function planLeaderShares(
   { byName, partitionCount }: TopicsImage,
   plan: MovePlan,
-  settled: ReadonlySet<BrokerId>,
+  steady: ReadonlySet<BrokerId>,
 ): void {
   const average = partitionCount / plan.takers.length;
   // A fifth more than the average is normal, and so are three partitions.
@@ -22,7 +22,7 @@ export function planLeaderShares(
     for (const [partition, { replicas }] of partitions.entries()) {
       if (plan.isFull) return;
       if (!leadsTooMany(replicas[0]!)) continue;
-      const next = replicas.find((id) => settled.has(id) && plan.held(id).preferred <= average);
+      const next = replicas.find((id) => steady.has(id) && plan.held(id).preferred <= average);
       if (next !== undefined)
         plan.add({ topic, partition, replicas: [next, ...replicas.filter((id) => id !== next)] }, replicas);
     }

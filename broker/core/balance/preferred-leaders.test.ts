@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { BalancedCluster } from '../../../test/sim/metadata/balanced-cluster.ts';
-import { settledMs } from './balance-planner.ts';
+import { steadyMs } from './balance-planner.ts';
 
 const countOf = (cluster: BalancedCluster, broker: number): number =>
   cluster.leaders().filter((leader) => leader === broker).length;
@@ -20,16 +20,16 @@ test('a broker gets its leaderships back after it has been in sync for a while, 
   const cluster = clusterOfThree(30);
   assert.equal(countOf(cluster, 2), 10);
   cluster.kill(2);
-  cluster.pass(settledMs);
+  cluster.pass(steadyMs);
   cluster.start(2);
   cluster.balance();
   cluster.copy();
-  cluster.pass(settledMs - 1);
+  cluster.pass(steadyMs - 1);
   assert.equal(countOf(cluster, 2), 0, 'it has not been in sync for long enough');
   cluster.nowMs++;
   cluster.balance();
   assert.equal(countOf(cluster, 2), 5);
-  cluster.pass(settledMs);
+  cluster.pass(steadyMs);
   assert.equal(countOf(cluster, 2), 10);
   assert.deepEqual(cluster.balance(), { elections: [], moves: [], absences: new Map(), nextAt: Infinity });
 });
@@ -41,10 +41,10 @@ test('a broker that is still catching up gets no leadership, not even of partiti
   cluster.start(2);
   cluster.copy('small');
   cluster.balance();
-  cluster.nowMs += 100 * settledMs;
+  cluster.nowMs += 100 * steadyMs;
   assert.deepEqual(cluster.balance(), { elections: [], moves: [], absences: new Map(), nextAt: Infinity });
   cluster.copy('orders');
-  cluster.pass(2 * settledMs);
+  cluster.pass(2 * steadyMs);
   assert.equal(countOf(cluster, 2), 11);
 });
 
@@ -52,9 +52,9 @@ test('a new controller waits as long as the last one before it returns leadershi
   const cluster = clusterOfThree(3);
   cluster.kill(1);
   cluster.start(1);
-  cluster.pass(settledMs - 1);
+  cluster.pass(steadyMs - 1);
   cluster.changeController();
-  cluster.pass(settledMs - 1);
+  cluster.pass(steadyMs - 1);
   assert.equal(countOf(cluster, 1), 0);
   cluster.pass(2_000);
   assert.equal(countOf(cluster, 1), 1);

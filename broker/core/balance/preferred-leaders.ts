@@ -6,10 +6,10 @@ import { noLeader } from '../metadata/partition-image.ts';
 import type { TopicsImage } from '../metadata/topics.ts';
 import type { PartitionRef } from './balance-requests.ts';
 
-/** Returns at most `max` partitions, which other brokers lead. Only the brokers in `settled` get leaderships. */
+/** Returns at most `max` partitions, which other brokers lead. Only the brokers in `steady` get leaderships. */
 export function preferredElections(
   { byName }: TopicsImage,
-  settled: ReadonlySet<BrokerId>,
+  steady: ReadonlySet<BrokerId>,
   max: number,
 ): PartitionRef[] {
   const elections: PartitionRef[] = [];
@@ -18,8 +18,7 @@ export function preferredElections(
       if (elections.length >= max) return elections;
       const [preferred] = replicas;
       if (preferred === undefined || leader === preferred || leader === noLeader) continue;
-      if (isr.includes(preferred) && settled.has(preferred))
-        elections.push({ topic: name, partition: index });
+      if (isr.includes(preferred) && steady.has(preferred)) elections.push({ topic: name, partition: index });
     }
   }
   return elections;

@@ -2,7 +2,7 @@
 // calls it when the metadata has changed, or when a waiting time has ended, and executes its plan like a request of an administrator. Once
 // a minute, it asks the brokers how full their disks are.
 
-import { type BalanceConfig, BalancePlanner, settledMs } from '../../core/balance/balance-planner.ts';
+import { type BalanceConfig, BalancePlanner, steadyMs } from '../../core/balance/balance-planner.ts';
 import {
   type Move,
   moveRequest,
@@ -122,7 +122,7 @@ export class ClusterBalancer {
     const image = metadata.image();
     this.#dueAt = Infinity;
     // A new broker must have reported before it gets its fair share.
-    if (image.brokers !== this.#plannedBrokers) this.#askForDisksIn(settledMs / 2);
+    if (image.brokers !== this.#plannedBrokers) this.#askForDisksIn(steadyMs / 2);
     this.#plannedBrokers = image.brokers;
     const plan = this.#planner!.plan(image, config(image), ports.clock.monotonic(), this.#disks);
     this.#planAt(plan.nextAt);

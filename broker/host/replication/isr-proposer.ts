@@ -173,19 +173,19 @@ const keyOf = ({ stored, partition }: PartitionLeader): string => `${stored.log.
 function settle(
   { leader, isr }: SentProposal,
   answer: AlterPartitionResponsePartition | undefined,
-): 'settled' | 'refused' | 'unclear' {
+): 'decided' | 'refused' | 'unclear' {
   // The metadata was faster than the response.
-  if (leader.hasEnded || leader.isr.proposed !== isr) return 'settled';
+  if (leader.hasEnded || leader.isr.proposed !== isr) return 'decided';
   if (answer === undefined) return 'unclear';
   if (answer.errorCode === errorCode.NONE) {
     leader.onIsrAccepted({ isr: answer.isr as BrokerId[], partitionEpoch: answer.partitionEpoch });
-    return 'settled';
+    return 'decided';
   }
   if (refusals.has(answer.errorCode)) {
     leader.onIsrRefused();
     return 'refused';
   }
-  return outdated.has(answer.errorCode) ? 'settled' : 'unclear';
+  return outdated.has(answer.errorCode) ? 'decided' : 'unclear';
 }
 
 function topicsOf(

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { ConnectError } from '../../../common/port/network.ts';
 import { metadataApi, metadataRequest } from '../../../common/protocol/generated/metadata.ts';
-import { settledMs } from '../../../broker/core/balance/balance-planner.ts';
+import { steadyMs } from '../../../broker/core/balance/balance-planner.ts';
 import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
@@ -227,7 +227,7 @@ scenario(
     );
     await cluster.start([2]);
     await cluster.untilWhole();
-    await cluster.world.sleep(settledMs - 1_000);
+    await cluster.world.sleep(steadyMs - 1_000);
     assert.deepEqual(led, ['0']);
     const writer = new SteadyWriter(cluster, client, 300);
     await cluster.until(() => led.includes('8'));
