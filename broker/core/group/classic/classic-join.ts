@@ -11,6 +11,7 @@ import {
   type JoinGroupRequest,
   type JoinGroupResponse,
 } from '../../../../common/protocol/generated/join-group.ts';
+import { rebalanceTimeoutOf } from '../../../../common/protocol/rebalance-timeout.ts';
 import type { AnswerToken } from '../../../../common/base/machine.ts';
 import { ClassicDraft } from './classic-draft.ts';
 import { emptyGroup, memberError, withMember, withoutMember, type ClassicGroup } from './classic-group.ts';
@@ -81,10 +82,6 @@ export function joinFault(request: JoinGroupRequest, config: GroupConfig): Error
 export function requiresMemberId(request: JoinGroupRequest, apiVersion: number): boolean {
   return apiVersion >= memberIdRequiredVersion && request.memberId === '' && request.groupInstanceId === null;
 }
-
-/** A request without a rebalance timeout, as in version 0, uses its session timeout for both. */
-export const rebalanceTimeoutOf = ({ rebalanceTimeoutMs, sessionTimeoutMs }: JoinGroupRequest): number =>
-  rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs;
 
 const refused = (code: ErrorCode, memberId: string): GroupDecision<Answer> =>
   answered(refusal(code, memberId));

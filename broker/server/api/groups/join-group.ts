@@ -7,7 +7,6 @@
 // Changes by version: v1 rebalance timeout · v2 throttle time · v4 MEMBER_ID_REQUIRED · v5 static members · v6 flexible · v7 protocol type
 // · v8 reason · v9 skipAssignment
 
-import { rebalanceTimeoutOf } from '../../../core/group/classic/classic-join.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import type { NodeMetadata } from '../../../host/metadata/node-metadata.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -17,6 +16,7 @@ import {
   type JoinGroupRequest,
   type JoinGroupResponse,
 } from '../../../../common/protocol/generated/join-group.ts';
+import { rebalanceTimeoutOf } from '../../../../common/protocol/rebalance-timeout.ts';
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 
