@@ -5,7 +5,7 @@
 // from 6 to 2, partition 0 is the target of the sources 2 and 4. The phases:
 //
 //   prepare   The high watermark of each target is stored as its cut. All batches that the target takes for its sources come after it.
-//   fold      The sources are closed, and their writes go to the targets. The phase ends when the end offset of each source is final.
+//   fold      The sources are closed, and their writes go to the targets. The phase ends when the records of each source are final.
 //   drain     The sources stay readable until their records have expired, or were copied to the targets (compacted topics).
 //   gone      Clients and groups see only the targets. Only the clients in `writers` still see the sources.
 //   undo      The sources are reopened. They get the state of their producers from the targets, and take writes again.
