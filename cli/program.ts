@@ -21,6 +21,8 @@ import { profileCommand } from './commands/profile.ts';
 import { quorumCommand, type RunQuorumRecovery } from './commands/quorum.ts';
 import { topicCommand } from './commands/topic.ts';
 import { transactionCommand } from './commands/transaction.ts';
+import { kafkaToolNamed } from './kafka-tools/names.ts';
+import { UsageError } from './terminal/failure.ts';
 import { version } from './version.ts';
 
 /** Entry points of the broker and the operator. Each loads its code when it is called. */
@@ -51,8 +53,16 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   completion: (runs) => completionCommand(() => buildProgram(runs)),
 };
 
-/** If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start. */
+/**
+ * If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start.
+ * Throws UsageError if it names a tool of Kafka.
+ */
 export function buildProgram(runs: Runs, firstWord = ''): Command {
+  const tool = kafkaToolNamed(firstWord);
+  if (tool !== undefined)
+    throw new UsageError(
+      `unknown command '${firstWord}'; use \`caudal kafka-tool ${tool}\` with the same arguments`,
+    );
   const program = new Command('caudal')
     .description('a log broker that speaks the Kafka protocol, and its tools')
     .version(version, '-V, --version', 'print the version');

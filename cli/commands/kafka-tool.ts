@@ -1,10 +1,10 @@
 /** `caudal kafka-tool`: runs the translation of a command-line tool of Apache Kafka. The tool parses its own arguments. */
 import { Command, InvalidArgumentError } from 'commander';
 
-import { type KafkaToolName, kafkaToolNames } from '../kafka-tools/names.ts';
+import { type KafkaToolName, kafkaToolNamed, kafkaToolNames } from '../kafka-tools/names.ts';
 
 function parseToolName(text: string): KafkaToolName {
-  const name = kafkaToolNames.find((one) => text === one || text === `${one}.sh`);
+  const name = kafkaToolNamed(text);
   if (name === undefined) throw new InvalidArgumentError(`It must be one of ${kafkaToolNames.join(', ')}.`);
   return name;
 }

@@ -10,3 +10,7 @@ export const kafkaToolNames = [
 ] as const;
 
 export type KafkaToolName = (typeof kafkaToolNames)[number];
+
+/** `text` may end with `.sh`. */
+export const kafkaToolNamed = (text: string): KafkaToolName | undefined =>
+  kafkaToolNames.find((name) => text === name || text === `${name}.sh`);
