@@ -94,6 +94,32 @@ function planning(flags: ResetFlags): (planner: ResetPlanner, groupId: string) =
 const csvCell = (cell: ToolRow[number]): string =>
   /[",]/.test(String(cell)) ? `"${String(cell).replaceAll('"', '""')}"` : String(cell);
 
+/**
+ * The lines of `--export`, with the group only if several were asked for. Kafka's `--from-file` takes each character as part of the name,
+ * so a group id that looks like a formula cannot be escaped. It gets a warning. The name of a topic cannot call a function.
+ */
+export function exportedOffsets(
+  rows: readonly ToolRow[],
+  hasGroups: boolean,
+): { readonly lines: readonly string[]; readonly warnings: readonly string[] } {
+  const groups = new Set(hasGroups ? rows.map(([group]) => String(group)) : []);
+  return {
+    lines: rows.map((row) =>
+      row
+        .slice(hasGroups ? 0 : 1)
+        .map(csvCell)
+        .join(','),
+    ),
+    warnings: [...groups]
+      // A spreadsheet may also begin a cell after a semicolon or a tab.
+      .filter((group) => /(^|[;\t])[\s"]*[=+@-]/.test(group))
+      .map(
+        (group) =>
+          `WARN: A spreadsheet may run the group id '${group}' as a formula. Import the file as text.`,
+      ),
+  };
+}
+
 /** Checks the flags. Returns the function that resets groups. */
 export function offsetReset(
   flags: ResetFlags,
@@ -123,13 +149,9 @@ export function offsetReset(
       for (const { topic, partition, offset } of offsets) rows.push([groupId, topic, partition, offset]);
     }
     if (flags.has('export')) {
-      for (const row of rows)
-        printLine(
-          row
-            .slice(groupIds.length === 1 ? 1 : 0)
-            .map(csvCell)
-            .join(','),
-        );
+      const { lines, warnings } = exportedOffsets(rows, groupIds.length > 1);
+      for (const warning of warnings) printErrorLine(warning);
+      for (const line of lines) printLine(line);
       printLine();
       return;
     }
