@@ -442,9 +442,10 @@ export class Broker {
     this.listeners = await this.endpoint.listen(loaded.listeners);
     this.#backgroundWork.start();
     await this.#membership.begin(this.listeners, this.storage.wasClean);
-    const { strays, replayedBatches, wasClean } = this.storage;
+    const { strays, replayedBatches, isFirstStart, wasClean } = this.storage;
     const partitions = this.metadata.image().topics.partitionCount;
-    ports.logger.info('broker serves', { partitions, wasClean, replayedBatches, strays: strays.length });
+    const recovery = { isFirstStart, wasClean, replayedBatches, strays: strays.length };
+    ports.logger.info('broker serves', { partitions, ...recovery });
   }
 
   #topicNames(): string[] {

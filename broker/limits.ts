@@ -95,8 +95,7 @@ export interface StorageLimits {
   readonly transactionVerificationsMax: number;
   /** Record bytes that wait for the write-ahead log. Above this limit no Produce request starts. */
   readonly walPendingBytesMax: number;
-  /** Size and number of the write-ahead log's files. They determine disk usage and the duration of a recovery. */
-  readonly walFileBytes: number;
+  /** Files of the write-ahead log, and size of one write. With `log.wal.file.bytes`, the files determine disk usage and the duration of a recovery. */
   readonly walFilesMax: number;
   readonly walGroupBytes: number;
   /**
@@ -140,7 +139,6 @@ export const storageLimits: StorageLimits = {
   recompressedBytesMax: 32 * mib,
   transactionVerificationsMax: 10_000,
   walPendingBytesMax: 32 * mib,
-  walFileBytes: 32 * mib,
   walFilesMax: 8,
   walGroupBytes: 1 * mib,
   checkpointBytes: 24 * mib,
@@ -151,7 +149,7 @@ export const storageLimits: StorageLimits = {
 
 /**
  * Largest batch, also if `max.message.bytes` is higher. While a batch is written, it uses up to three times its size in
- * memory. A batch larger than `walFileBytes` needs files of its size in the write-ahead log, at most two.
+ * memory. A batch larger than `log.wal.file.bytes` needs files of its size in the write-ahead log, at most two.
  */
 export const batchBytesMax: number = 100 * mib;
 /** Limits of the replicas of a broker. */

@@ -15,6 +15,7 @@ import {
   readClosedAt,
 } from '../log/recovery/store-open.ts';
 import { TailCache } from '../log/read/tail-cache.ts';
+import { roundUp } from '../log/wal/wal-format.ts';
 import type { WalLimits } from '../log/wal/wal-ring.ts';
 import { WriteAheadLog } from '../log/wal/write-ahead-log.ts';
 import type { BrokerPorts } from '../ports.ts';
@@ -32,10 +33,11 @@ export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
 
 export interface PartitionLogs extends OpenedStore {
   readonly pool: ChunkPool;
+  /** No broker has run on this folder. So `wasClean` is false without a crash. */
+  readonly isFirstStart: boolean;
 }
 
-const walLimits: WalLimits = {
-  fileBytes: limits.walFileBytes,
+const walLimits: Omit<WalLimits, 'fileBytes'> = {
   filesMax: limits.walFilesMax,
   groupBytes: limits.walGroupBytes,
   batchBytesMax,
@@ -74,7 +76,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
     crc32c,
     random,
     logger,
-    limits: walLimits,
+    limits: { ...walLimits, fileBytes: roundUp(configs.brokerConfig(image).logWalFileBytes) },
     closedAt: readClosedAt(disk, directory),
     onFailure: onWalFailure,
   });
@@ -97,7 +99,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       isRetired: (topicId, partition) =>
         isRetired(image.topics.byId.get(topicId) ?? { partitions: [] }, partition),
     });
-    return { ...opened, pool };
+    return { ...opened, pool, isFirstStart: foreign };
   } catch (error) {
     await wal.close();
     files.closeAll();

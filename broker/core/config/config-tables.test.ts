@@ -86,6 +86,7 @@ const balanceConfigs = [
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];
 const ownBrokerConfigs = [
   'log.flush.mode',
+  'log.wal.file.bytes',
   'admin.listener',
   'admin.token.file',
   'admin.ssl.enable',

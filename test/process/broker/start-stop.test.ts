@@ -98,6 +98,8 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const)
 
     const next = await started(context, { dataDir });
     assert.equal(next.log('broker serves')?.['wasClean'], true);
+    const firstStarts = [command, next].map((one) => one.log('broker serves')?.['isFirstStart']);
+    assert.deepEqual(firstStarts, [true, false]);
     assert.equal((await next.end('SIGTERM')).code, 0);
   });
 

@@ -393,4 +393,14 @@ export const brokerLogConfigDefinitions = [
     scope: 'cluster-wide',
     documentation: 'Default of the same setting for topics.',
   },
+  {
+    name: 'log.wal.file.bytes',
+    type: 'int',
+    default: '33554432',
+    valid: { min: 2_097_152, max: 67_108_864 },
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Size of each file of the write-ahead log, rounded up to 4 KiB. Smaller files shorten the first start and need less space, but cause more checkpoints.',
+  },
 ] as const;
