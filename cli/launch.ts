@@ -10,9 +10,11 @@ const storeAfterMs = 1_000;
 const isBroker = process.argv[2] === 'broker';
 const loader = new BundleLoader(`${import.meta.dirname}/chunks`, isBroker ? 'broker' : 'command');
 
+let mayStore = true;
+
 function storeAtExit(exitCode: number): void {
   // Such a run has used few of the functions that the next one needs.
-  if (exitCode === 0 && !(isBroker && process.argv.includes('--help'))) loader.storeCode();
+  if (mayStore && exitCode === 0 && !(isBroker && process.argv.includes('--help'))) loader.storeCode();
 }
 
 /** On Node 20, bin/caudal.js stays as the parent. Its pipe closes only if it is killed, and that kill was meant for this process. */
@@ -29,9 +31,16 @@ if (entryFd !== undefined) {
   endWithEntry(Number(entryFd));
 }
 
+/** `caudal dev` ends a temporary broker with SIGALRM. After SIGKILL, the brokers of short tests would never have stored code. */
+function storeAndEnd(): void {
+  if (mayStore) loader.storeCode();
+  process.kill(process.pid, 'SIGKILL');
+}
+
 process.once('exit', storeAtExit);
+if (isBroker) process.once('SIGALRM', storeAndEnd);
 setTimeout(() => {
-  process.off('exit', storeAtExit);
+  mayStore = false;
   loader.storeCode();
 }, storeAfterMs).unref();
 loader.load(mainFileOfBundle);

@@ -51,7 +51,7 @@ async function sendAndRead({ bootstrap, topic }: Started): Promise<number> {
 
 export const testBroker: Experiment = {
   name: 'a broker inside a test',
-  how: 'time from the call of `startBroker` until a group of kafkajs has read the first record of a new topic with 6 partitions. Kafka starts on a copy of a formatted folder, without a container. Both have one partition of `__consumer_offsets`, and no initial delay of groups',
+  how: 'time from the call of `startBroker` until a group of kafkajs has read the first record of a new topic with 6 partitions. Kafka starts on a copy of a formatted folder, without a container. Both have one partition of `__consumer_offsets`, and no initial delay of groups. `startBroker` sets write-ahead files of 4 MiB',
   regime: 'page cache (Kafka), durable (Caudal)',
   usesSharedBrokers: false,
   measures: [
@@ -62,7 +62,7 @@ export const testBroker: Experiment = {
       metric: 'start in a test to first record of a group',
       target: { ratio: 'at most', value: 0.05 },
       limit:
-        '`startBroker` takes more than four fifths of the time. It starts two Node processes one after the other, `caudal dev` and the broker, and then creates the topic.',
+        '`startBroker` starts two Node processes one after the other: `caudal dev`, which supervises, and the broker. Most of the time is the start of Node and the loading of code, twice. The broker then syncs the files of its new data folder one by one.',
     },
   ],
   run: async (side) => {

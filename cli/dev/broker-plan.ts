@@ -42,9 +42,11 @@ async function listenersOf(id: number, options: DevOptions, isSecure: boolean): 
   };
 }
 
-/** A temporary cluster is for tests: groups start at once, and all topics have replicas. */
+/** A temporary cluster is for tests: brokers and groups start at once, and all topics have replicas. */
 const temporarySettings = (brokers: number): Readonly<Record<string, number>> => ({
   'group.initial.rebalance.delay.ms': 0,
+  // A new broker fills the first file with zeros, and syncs it.
+  'log.wal.file.bytes': 4 << 20,
   'offsets.topic.num.partitions': brokers,
   'transaction.state.log.num.partitions': brokers,
   'default.replication.factor': replicasFor(brokers),

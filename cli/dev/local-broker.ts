@@ -31,6 +31,9 @@ interface Run {
 }
 
 const logLinesMax = 10;
+/** A broker that hangs does not answer SIGALRM. */
+const storeCodeMsMax = 2_000;
+const endingSignals: ReadonlySet<string | null> = new Set(['SIGTERM', 'SIGKILL', 'SIGALRM']);
 
 export class LocalBroker {
   readonly plan: BrokerPlan;
@@ -92,7 +95,7 @@ export class LocalBroker {
       });
     child.once('close', (code, signal) => {
       this.#run = undefined;
-      const isAsked = run.isEnding && (code === 0 || signal === 'SIGKILL' || signal === 'SIGTERM');
+      const isAsked = run.isEnding && (code === 0 || endingSignals.has(signal));
       if (!isAsked) this.#fail(run, spawnError?.message ?? signal ?? `exit code ${code}`, code);
       ended.resolve();
     });
@@ -125,6 +128,17 @@ export class LocalBroker {
     run.isEnding = true;
     if (run.isPaused) this.setPaused(false);
     await run.ended;
+  }
+
+  /** Ends the process without a shutdown. One that serves first stores its compiled code, if the next start needs it (cli/launch.ts). */
+  async discard(): Promise<void> {
+    const run = this.#run;
+    if (!this.isUp || run?.readyLine === undefined) return this.end('SIGKILL');
+    run.isEnding = true;
+    run.child.kill('SIGALRM');
+    const timer = setTimeout(() => run.child.kill('SIGKILL'), storeCodeMsMax);
+    await run.ended;
+    clearTimeout(timer);
   }
 
   setPaused(isPaused: boolean): void {

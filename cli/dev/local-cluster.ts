@@ -123,7 +123,7 @@ export class LocalCluster {
     this.#stopping.abort();
     // Temporary data needs no orderly shutdown.
     if (this.#options.dataDir === undefined)
-      await Promise.all(this.brokers.map((broker) => broker.end('SIGKILL')));
+      await Promise.all(this.brokers.map((broker) => broker.discard()));
     else {
       // A broker that stops waits for the others.
       for (const broker of this.brokers) broker.setPaused(false);

@@ -1,14 +1,25 @@
 /** `startBroker` with one broker: topics, settings, restarts, SASL and TLS. The client is kafkajs. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, globSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
 import kafkajs, { type Kafka, type SASLOptions } from 'kafkajs';
 
 import { caudalCommand } from '../../support/caudal.ts';
 import { patienceMs } from '../../support/patience.ts';
-import { mustRun } from '../../support/process.ts';
-import { clientOf, isAlive, isPaused, receive, send, start, until, withAdmin } from './library.ts';
+import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
+import {
+  clientOf,
+  isAlive,
+  isPaused,
+  libraryUrl,
+  receive,
+  send,
+  start,
+  until,
+  withAdmin,
+} from './library.ts';
 
 const once = { retry: { retries: 0 } };
 
@@ -34,6 +45,7 @@ test('the broker has the topics and settings, a group reads a record, and the en
     });
     left = { pid: kafka.broker(1).pid!, folder: kafka.dataDir };
     assert.deepEqual([isAlive(left.pid), existsSync(left.folder)], [true, true]);
+    assert.equal(statSync(join(left.folder, '1/wal/00000001.wal')).size, 4 << 20);
     assert.match(kafka.bootstrapServers, /^127\.0\.0\.1:\d+$/);
     const client = clientOf(kafka.addresses);
     const { topics } = await withAdmin(client, (admin) => admin.fetchTopicMetadata());
@@ -46,6 +58,16 @@ test('the broker has the topics and settings, a group reads a record, and the en
     assert.deepEqual(await receive(client, 'orders', 1), ['first']);
   }
   assert.deepEqual([isAlive(left.pid), existsSync(left.folder)], [false, false]);
+});
+
+test('a broker that is stopped at once leaves its compiled code for the next start', async (context) => {
+  const cwd = await temporaryFolder('code-cache');
+  context.after(() => removeFolder(cwd));
+  const program = `const { startBroker } = await import('${libraryUrl}'); await (await startBroker()).stop();`;
+  await mustRun(process.execPath, ['--input-type=module', '--eval', program], {
+    env: { NODE_COMPILE_CACHE: cwd },
+  });
+  assert.equal(globSync('*/broker.broker-*.code', { cwd }).length, 1);
 });
 
 test('a broker keeps its records and its address through kill, pause and restart', async () => {
