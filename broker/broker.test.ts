@@ -10,7 +10,7 @@ test('a stop closes the partition logs and releases the folder, even if the meta
   const machine = world.machine('10.0.0.1');
   await world.run(async () => {
     const broker = await startBroker(machine);
-    broker.storage.metadata.close = () => Promise.reject(new Error('EIO'));
+    broker.cluster.close = () => Promise.reject(new Error('EIO'));
     await broker.stop();
     const next = await startBroker(machine);
     assert.ok(next.storage.wasClean);

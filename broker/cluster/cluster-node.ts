@@ -7,6 +7,7 @@
 
 import { brokerId, type Uuid } from '../../common/base/brand.ts';
 import { ChunkPool } from '../../common/base/chunk.ts';
+import type { MetricRegistry } from '../../common/base/metrics.ts';
 import type { ListenerSecurity } from '../../common/base/security-protocol.ts';
 import type { LoadedConfig } from '../config.ts';
 import { isDraining } from '../core/config/broker-marks.ts';
@@ -24,7 +25,7 @@ import { ClusterBalancer } from '../host/controller/cluster-balancer.ts';
 import { ClusterController } from '../host/controller/cluster-controller.ts';
 import { Formation } from '../host/formation/formation.ts';
 import { HeldMetadata, type MetadataPublisher } from '../host/metadata/metadata-view.ts';
-import type { NodeMetadata } from '../host/metadata/node-metadata.ts';
+import type { ClusterLink } from '../host/cluster-link.ts';
 import { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
 import { leaderProblem } from '../host/raft/quorum-status.ts';
 import { ReadBarrier } from '../host/metadata/read-barrier.ts';
@@ -33,6 +34,8 @@ import { VoterUpkeep } from '../host/raft/voter-upkeep.ts';
 import { Replication } from '../host/replication/replication.ts';
 import { connectionLimits } from '../../common/peer/limits.ts';
 import { isNewLogDir, type LogDirIdentity } from '../log/files/log-dir.ts';
+import { observeCluster } from '../observe/cluster-gauges.ts';
+import type { PartitionSources } from '../observe/partition-gauges.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import { alwaysAdmit } from '../server/connection/admission.ts';
@@ -178,7 +181,7 @@ export class ClusterNode {
    * Resolves with the committed metadata of the cluster. Without a majority of the voters, it waits for them. Rejects with
    * MetadataLogError and DiskError.
    */
-  async openMetadata(identity: LogDirIdentity, withoutReserve: boolean): Promise<NodeMetadata> {
+  async openMetadata(identity: LogDirIdentity, withoutReserve: boolean): Promise<ClusterLink> {
     const { ports, loaded, cluster, owner, ending } = this.#options;
     const quorum = await this.#openQuorum(identity, withoutReserve);
     this.quorum = quorum;
@@ -240,8 +243,8 @@ export class ClusterNode {
     isStarting = false;
     this.#options.authorizer?.load(publisher);
     this.#options.onWait?.(() => undefined);
-    const parts = this.#partsForBroker(publisher, controller, identity);
-    return { ...parts, removedTopics, catchUp: (limitMs) => barrier.catchUp(limitMs), close };
+    const link = this.#linkForBroker(publisher, controller, identity);
+    return { ...link, removedTopics, catchUp: (limitMs) => barrier.catchUp(limitMs), close };
   }
 
   #balancerOf(
@@ -262,11 +265,11 @@ export class ClusterNode {
     });
   }
 
-  #partsForBroker(
+  #linkForBroker(
     publisher: MetadataPublisher,
     controller: ClusterController,
     { clusterId, directoryId }: LogDirIdentity,
-  ): Omit<NodeMetadata, 'removedTopics' | 'catchUp' | 'close'> {
+  ): Omit<ClusterLink, 'removedTopics' | 'catchUp' | 'close'> {
     const { cluster, owner } = this.#options;
     const ports = this.#networks.toBrokers;
     const view = new HeldMetadata(publisher);
@@ -274,7 +277,7 @@ export class ClusterNode {
     const shared = { ports, metadata: view, brokerId: owner.brokerId, incarnationId };
     const { interBrokerListener: listenerName } = cluster;
     return {
-      view,
+      metadata: view,
       controller,
       replication: (own) => new Replication({ ...shared, ...own, controller, listenerName }),
       peers: (purpose) =>
@@ -384,6 +387,11 @@ export class ClusterNode {
       ...clusterCommandRoutes(withQuorum).map((command) => forwarded(command, forwarding)),
       ...voterForwardingRoutes(forwarding),
     ];
+  }
+
+  /** Registers the gauges of replication and of the quorum. Call it when the metadata is open. */
+  observe(sources: PartitionSources, registry: MetricRegistry): void {
+    observeCluster(sources, this.quorum!, { registry, clock: this.#options.ports.clock });
   }
 
   /** Level of `kraft.version`. With level 0, Kafka's controllers have fixed voters, which are not in the metadata log. */

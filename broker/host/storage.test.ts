@@ -11,7 +11,7 @@ import { brokerId } from '../../common/base/brand.ts';
 import { Prng } from '../../common/base/prng.ts';
 import { ConfigCache } from '../core/config/config-cache.ts';
 import type { DiskFile } from '../../common/port/disk.ts';
-import { openOwnMetadata } from './metadata/node-metadata.ts';
+import { openOwnMetadata } from './cluster-link.ts';
 import { openStorage } from './storage.ts';
 
 const directory = '/data';

@@ -1,5 +1,4 @@
-// Opens the broker's storage: the data folder, the metadata log, the write-ahead log and the partition logs. Closes them in reverse
-// order.
+// Opens the broker's storage: the data folder, the metadata log, the write-ahead log and the partition logs.
 
 import { brokerId, type Uuid } from '../../common/base/brand.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
@@ -10,7 +9,7 @@ import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs } from './partition-logs.ts';
 import { metadataFolderName } from './metadata-log/metadata-folder.ts';
 import { removeReserve } from './metadata-log/metadata-reserve.ts';
-import type { NodeMetadata } from './metadata/node-metadata.ts';
+import type { ClusterLink } from './cluster-link.ts';
 
 export interface StorageOptions {
   readonly ports: BrokerPorts;
@@ -20,7 +19,7 @@ export interface StorageOptions {
   readonly configs: ConfigCache;
   readonly onRecoveryStep?: (progress: () => string) => void;
   /** `withoutReserve`: the disk is full, and the start itself needs the space of the reserve. */
-  readonly openMetadata: (identity: LogDirIdentity, withoutReserve: boolean) => Promise<NodeMetadata>;
+  readonly openMetadata: (identity: LogDirIdentity, withoutReserve: boolean) => Promise<ClusterLink>;
   /** The disk accepts no more writes. Reads continue. */
   readonly onDiskFailure: (error: Error) => void;
 }
@@ -28,18 +27,23 @@ export interface StorageOptions {
 export interface Storage extends PartitionLogs {
   readonly identity: LogDirIdentity;
   readonly directoryId: Uuid;
-  readonly metadata: NodeMetadata;
   /** The file system ignores upper and lower case in names, as that of macOS does by default. */
   readonly ignoresCase: boolean;
   /** Makes everything durable and writes the marker of a clean shutdown. Rejects with DiskError. */
   close(brokerEpoch: number): Promise<void>;
 }
 
+export interface OpenedStorage {
+  readonly storage: Storage;
+  /** It owns the metadata log. Close it before the storage, which holds the lock of the folder. */
+  readonly cluster: ClusterLink;
+}
+
 /**
  * Opens the storage. When the disk is full, the start uses the reserve of the metadata log: the broker can then serve its data, and
  * topics can be deleted. Rejects with LogDirError, MetadataLogError, WalDamagedError, DamagedLogError and DiskError.
  */
-export async function openStorage(options: StorageOptions): Promise<Storage> {
+export async function openStorage(options: StorageOptions): Promise<OpenedStorage> {
   const { ports, directory } = options;
   try {
     return await open(options, false);
@@ -52,7 +56,7 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
   }
 }
 
-async function open(options: StorageOptions, withoutReserve: boolean): Promise<Storage> {
+async function open(options: StorageOptions, withoutReserve: boolean): Promise<OpenedStorage> {
   const { ports, directory, configs } = options;
   const { identity, lock } = await openLogDir(ports.disk, {
     path: directory,
@@ -60,17 +64,17 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<S
     clusterId: options.clusterId,
     newUuid: () => ports.random.uuid(),
   });
-  let metadata: NodeMetadata | undefined;
+  let cluster: ClusterLink | undefined;
   try {
     const ignoresCase = ports.disk.exists(`${directory}/${identityFileName.toUpperCase()}`);
-    metadata = await options.openMetadata(identity, withoutReserve);
+    cluster = await options.openMetadata(identity, withoutReserve);
     let fail: (error: Error) => void = options.onDiskFailure;
     const opened = await openPartitionLogs({
       ports,
       directory,
-      image: metadata.view.image(),
+      image: cluster.metadata.image(),
       configs,
-      removed: metadata.removedTopics,
+      removed: cluster.removedTopics,
       onStep: options.onRecoveryStep,
       onWalFailure: (error) => fail(error),
     });
@@ -78,11 +82,10 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<S
       opened.store.goOffline(error);
       options.onDiskFailure(error);
     };
-    return {
+    const storage: Storage = {
       ...opened,
       identity,
       directoryId: identity.directoryId,
-      metadata,
       ignoresCase,
       close: async (brokerEpoch) => {
         try {
@@ -92,9 +95,10 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<S
         }
       },
     };
+    return { storage, cluster };
   } catch (error) {
     // If the close fails too, the first error is still the reason.
-    await metadata?.close().catch(() => undefined);
+    await cluster?.close().catch(() => undefined);
     lock.release();
     throw error;
   }

@@ -41,7 +41,10 @@ class World {
       },
       replicas: { topicByName: (name: string) => (name === 't' ? topic : undefined) },
     };
-    new GroupGauges(broker as unknown as Broker, { wall: () => 0 }).observe(this.registry);
+    const sources = broker as unknown as Broker;
+    const gauges = new GroupGauges(sources, { wall: () => 0 });
+    gauges.observe(this.registry);
+    gauges.observeRetention(sources.protection, this.registry);
   }
 
   commit(groups: number, offsets: readonly number[]): void {

@@ -30,7 +30,6 @@ export interface GroupSources {
   readonly groups: Pick<CoordinatorHost, 'shards'>;
   readonly replicas: Pick<ReplicaManager, 'topicByName'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
-  readonly protection: Pick<GroupProtection, 'watch' | 'decisions'>;
 }
 
 interface ShownGroup {
@@ -70,11 +69,9 @@ export class GroupGauges {
       [metrics.lagSum, (read, partition) => this.#lagOf(read, partition)],
     ];
     for (const [definition, value] of perTopic) registry.observe(definition, () => this.#perTopic(value));
-    this.#observeRetention(registry);
   }
 
-  #observeRetention(registry: MetricRegistry): void {
-    const { protection } = this.#sources;
+  observeRetention(protection: Pick<GroupProtection, 'watch' | 'decisions'>, registry: MetricRegistry): void {
     const values: [MetricDefinition, (retention: GroupRetention) => number | undefined][] = [
       [
         metrics.expirySeconds,

@@ -7,6 +7,7 @@ import { endpointMetrics, topicMetrics } from './tables/broker-metrics.ts';
 import { apiKey } from '../../common/protocol/api-keys.ts';
 import { errorCode as codes, errorName } from '../../common/protocol/error-codes.ts';
 import type { ConnectionEnd, LoginResult, ObservedRequest } from '../server/request-observer.ts';
+import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { GroupCounters } from './group-counters.ts';
 
@@ -161,9 +162,13 @@ export class TrafficMetrics implements TrafficObserver {
     topic.of('failedFetchRequests').add(1);
   }
 
-  /** The topic was deleted. */
-  forget(name: string): void {
-    this.#topics.get(name)?.release();
-    this.#topics.delete(name);
+  /** Call it after the broker has started. The requests that a deletion ends are then counted before their series go. */
+  forgetDeletedTopics(metadata: MetadataView): void {
+    metadata.subscribe((_, { topics }) => {
+      for (const { name } of topics.deleted.values()) {
+        this.#topics.get(name)?.release();
+        this.#topics.delete(name);
+      }
+    });
   }
 }

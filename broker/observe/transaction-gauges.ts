@@ -11,7 +11,7 @@ import type { PartitionSources } from './partition-gauges.ts';
 /** Time that the markers of an expired transaction may need. The same as in Apache Kafka. */
 const graceMs = 300_000;
 
-export interface TransactionSources extends PartitionSources {
+export interface TransactionSources extends Pick<PartitionSources, 'replicas' | 'configs' | 'metadata'> {
   readonly transactions: Pick<Transactions, 'loaded'>;
 }
 
@@ -45,7 +45,7 @@ export function observeTransactions(
  * first reading that saw them, because a producer can give its records any timestamp.
  */
 function observeLatePartitions(
-  { replicas, configs, metadata }: PartitionSources,
+  { replicas, configs, metadata }: TransactionSources,
   registry: MetricRegistry,
   clock: Clock,
 ): void {

@@ -12,7 +12,6 @@ import type { MetadataImage } from '../core/metadata/image.ts';
 import { scramCredentialIn } from '../core/metadata/keyed-records.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { metricSeriesMax, storageLimits } from '../limits.ts';
-import { observeBroker } from '../observe/broker-gauges.ts';
 import { LogEndReader } from '../observe/log-end-reader.ts';
 import { GroupStatuses } from '../observe/group-status.ts';
 import { Health } from '../observe/health.ts';
@@ -24,7 +23,6 @@ import { processMetrics } from '../../common/telemetry/process-metric-table.ts';
 import type { HealthCheck } from '../../common/admin-api/broker-view.ts';
 import type { AbsenceControl } from '../../common/admin-api/absence-control.ts';
 import type { ChangeView } from '../../common/admin-api/change-view.ts';
-import type { Clock } from '../../common/port/clock.ts';
 import type { GroupControl } from '../../common/admin-api/group-control.ts';
 import type { GroupStatusView } from '../../common/admin-api/group-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
@@ -104,17 +102,16 @@ export class BrokerProcess {
     warnOfMissingUsers(broker.metadata.image(), this.#options);
     warnOfIdleValues(broker.metadata.image().configs, broker.config, ports.logger);
     this.#groups = groupStatuses(broker, ports);
-    observeBroker(broker, { registry: this.#metrics, traffic, disk: ports.disk, clock: ports.clock });
-    this.#health.serves(broker.storage, await this.#clusterChecks(broker, ports.clock));
+    broker.observe(this.#metrics);
+    traffic.forgetDeletedTopics(broker.metadata);
+    this.#health.serves(broker.storage, await this.#clusterChecks(broker));
   }
 
-  /** Registers the metrics of a cluster. Returns its health checks; none for a single broker, which does not load this code. */
-  async #clusterChecks(broker: Broker, clock: Clock): Promise<readonly (() => HealthCheck)[]> {
+  /** Returns the health checks of a cluster; none for a single broker, which does not load this code. */
+  async #clusterChecks(broker: Broker): Promise<readonly (() => HealthCheck)[]> {
     const { quorum } = broker;
     if (quorum === undefined) return [];
-    const { observeCluster } = await import('../observe/cluster-gauges.ts');
     const { quorumCheck } = await import('../observe/quorum-check.ts');
-    observeCluster(broker, quorum, { registry: this.#metrics, clock });
     const { catchUpCheck } = await import('../observe/catch-up-check.ts');
     return [
       () => quorumCheck(quorum.node),

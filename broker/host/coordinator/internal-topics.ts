@@ -12,8 +12,6 @@ import type { MetadataView } from '../metadata/metadata-view.ts';
 export const offsetsTopicName = '__consumer_offsets';
 export const transactionTopicName = '__transaction_state';
 
-export type InternalTopicName = typeof offsetsTopicName | typeof transactionTopicName;
-
 interface Layout {
   readonly numPartitions: number;
   /** The topic gets fewer replicas if the cluster has fewer brokers. */
@@ -21,8 +19,14 @@ interface Layout {
   readonly configs: Readonly<Record<string, string | number>>;
 }
 
-const layouts: Readonly<Record<InternalTopicName, (config: BrokerConfig) => Layout>> = {
-  [offsetsTopicName]: (config) => ({
+export interface InternalTopic {
+  readonly name: string;
+  readonly layout: (config: BrokerConfig) => Layout;
+}
+
+export const offsetsTopic: InternalTopic = {
+  name: offsetsTopicName,
+  layout: (config) => ({
     numPartitions: config.offsetsTopicNumPartitions,
     replicationFactor: config.offsetsTopicReplicationFactor,
     configs: {
@@ -31,7 +35,11 @@ const layouts: Readonly<Record<InternalTopicName, (config: BrokerConfig) => Layo
       'segment.bytes': config.offsetsTopicSegmentBytes,
     },
   }),
-  [transactionTopicName]: (config) => ({
+};
+
+export const transactionTopic: InternalTopic = {
+  name: transactionTopicName,
+  layout: (config) => ({
     numPartitions: config.transactionStateLogNumPartitions,
     replicationFactor: config.transactionStateLogReplicationFactor,
     configs: {
@@ -61,19 +69,20 @@ export class InternalTopics {
   }
 
   /** Resolves when the topic is ready or could not be created, so the caller must check. Concurrent callers share one attempt. */
-  ensure(name: InternalTopicName): Promise<void> {
+  ensure(topic: InternalTopic): Promise<void> {
+    const { name } = topic;
     if (this.#options.metadata.image().topics.byName.has(name)) return Promise.resolve();
     let creating = this.#creating.get(name);
     if (creating === undefined) {
-      creating = this.#create(name).finally(() => this.#creating.delete(name));
+      creating = this.#create(topic).finally(() => this.#creating.delete(name));
       this.#creating.set(name, creating);
     }
     return creating;
   }
 
-  async #create(name: InternalTopicName): Promise<void> {
+  async #create({ name, layout }: InternalTopic): Promise<void> {
     const { metadata, controller, random, logger } = this.#options;
-    const { numPartitions, replicationFactor, configs } = layouts[name](this.#options.config());
+    const { numPartitions, replicationFactor, configs } = layout(this.#options.config());
     // Fenced brokers count too, because they will return.
     const brokers = expectedBrokers(metadata.image()).length;
     const topic = {

@@ -11,7 +11,6 @@ import { test } from 'node:test';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { Broker } from '../../../broker/broker.ts';
 import { loadConfig } from '../../../broker/config.ts';
-import { observeBroker } from '../../../broker/observe/broker-gauges.ts';
 import { Health } from '../../../broker/observe/health.ts';
 import { MeasuredDisk } from '../../../broker/observe/measured-disk.ts';
 import { TrafficMetrics } from '../../../broker/observe/traffic-metrics.ts';
@@ -127,7 +126,7 @@ test('readiness reports a start, corrupt data, a failed disk and a stop', {
     onFatal: (error) => assert.fail(error),
   });
   context.after(() => broker.stop());
-  observeBroker(broker, { registry, traffic, disk: ports.disk, clock: ports.clock });
+  broker.observe(registry);
   health.serves(broker.storage);
   const states = (): string[] => health.readiness().map(({ state }) => state);
   assert.deepEqual(states(), ['ok', 'ok', 'ok', 'ok']);

@@ -10,7 +10,6 @@ import tls from 'node:tls';
 import { Prng } from '../../../common/base/prng.ts';
 import { principalText } from '../../../common/base/principal.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
-import { observeCertificates } from '../../../broker/observe/broker-gauges.ts';
 import { apiKey } from '../../../common/protocol/api-keys.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { alterConfigs, describeConfigs } from '../../../client/admin/configs.ts';
@@ -178,7 +177,7 @@ test('a changed keystore serves new connections, an invalid one is ignored, and 
   const client = await clientWith(`127.0.0.1:${portOf('CHANGING')}`, secure());
   const connection = await client.any();
   const registry = new MetricRegistry(100);
-  observeCertificates(broker, registry);
+  broker.observe(registry);
   const renewed = authority.issue('renewed', { days: 3 });
   writeFileSync(changing, renewed.key + server.certificate);
   warnings.length = 0;

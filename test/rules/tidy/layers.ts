@@ -23,6 +23,7 @@ export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> 
 };
 const { ground, core } = shortNames;
 const brokerGround = [...ground, 'broker/limits.ts', 'broker/ports.ts'];
+const brokerInside = [...brokerGround, ...core, 'broker/log', 'broker/host', 'broker/server'];
 const metadata = ['broker/core/metadata', 'broker/core/config'];
 
 const rows = (colour: Colour, mayImport: readonly string[], ...paths: readonly string[]): Layer[] =>
@@ -53,30 +54,15 @@ const broker: readonly Layer[] = [
   ...rows('portable', [...brokerGround, ...core], 'broker/config.ts'),
   ...rows('portable', [...brokerGround, ...core, 'broker/log'], 'broker/host'),
   ...rows('portable', [...brokerGround, ...metadata, 'broker/log', 'broker/host'], 'broker/server'),
+  ...rows('portable', [...brokerInside, 'broker/config.ts'], 'broker/kafka-import'),
+  ...rows('portable', [...brokerInside, 'common/telemetry'], 'broker/observe'),
+  ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/observe'], 'broker/cluster'),
   ...rows(
     'portable',
-    [...brokerGround, ...core, 'broker/log', 'broker/host', 'broker/server', 'broker/config.ts'],
-    'broker/cluster',
-    'broker/kafka-import',
+    [...brokerInside, 'broker/config.ts', 'broker/observe', 'broker/cluster'],
+    'broker/parts',
   ),
-  ...rows(
-    'portable',
-    [...brokerGround, ...core, 'broker/log', 'broker/host', 'broker/server', 'common/telemetry'],
-    'broker/observe',
-  ),
-  ...rows(
-    'portable',
-    [
-      ...brokerGround,
-      ...core,
-      'broker/log',
-      'broker/host',
-      'broker/server',
-      'broker/config.ts',
-      'broker/cluster',
-    ],
-    'broker/broker.ts',
-  ),
+  ...rows('portable', [...brokerInside, 'broker/config.ts', 'broker/parts'], 'broker/broker.ts'),
   ...rows('real', ['common'], 'broker/os', 'broker/telemetry'),
   ...rows('real', ['common', 'broker/limits.ts', ...metadata, 'broker/host'], 'broker/admin'),
   ...rows('real', ['common', 'broker'], 'broker/offline', 'broker/process', 'broker/main.ts'),

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
-import { observeFolds } from '../../../broker/observe/fold-gauges.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { scenario } from '../scenario/scenario.ts';
@@ -12,7 +11,7 @@ scenario(
   async (actors) => {
     const { cluster } = actors;
     const registry = new MetricRegistry(1000);
-    observeFolds(cluster.broker(1), registry, cluster.machine(1).clock);
+    cluster.broker(1).observe(registry);
     const text = (): string => [...prometheusText(registry)].join('');
     const topic = await FoldingTopic.create(actors, [[1], [1]], { 'cleanup.policy': 'compact' });
     for (const key of ['a', 'b']) await topic.send({ partition: 1, key, value: 'old' });
@@ -25,6 +24,6 @@ scenario(
     assert.match(text(), /^caudal_fold_forwarded_batches_total 1$/m);
     assert.match(text(), /^caudal_fold_copied_records_total 2$/m);
     await topic.until('done');
-    assert.doesNotMatch(text(), /orders/);
+    assert.doesNotMatch(text(), /^caudal_fold_.*orders/m);
   },
 );

@@ -19,8 +19,8 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a broker that restarts forgets the barrier',
-    file: 'broker/broker.ts',
-    find: 'this.#topicNames(), false',
+    file: 'broker/parts/protection.ts',
+    find: 'topicNames(replicas), false',
     replace: '[], false',
     expects: /a group reads the records of a key out of order/,
     words: ['fold'],

@@ -94,9 +94,7 @@ scenario('a coordinator commits offset 0 also for partitions that nobody has ann
   const group = await ReadingGroup.start(actors);
   await group.offsets();
   const topics = [{ name: orders, count: 2, assignments: null }];
-  await cluster
-    .broker(1)
-    .storage.metadata.controller.propose('createPartitions', { topics, validateOnly: false });
+  await cluster.broker(1).cluster.controller.propose('createPartitions', { topics, validateOnly: false });
   await cluster.world.sleep(1_000);
   assert.deepEqual(await group.offsets(), [0, 0]);
 });

@@ -1,24 +1,26 @@
 /** A simulated machine with a broker, as far as replication needs it: partition logs, replicas, and the Kafka endpoint. */
+import assert from 'node:assert/strict';
 import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
 import { loadConfig } from '../../../broker/config.ts';
 import { ConfigCache } from '../../../broker/core/config/config-cache.ts';
-import type { BrokerConfig } from '../../../broker/core/config/config-tables.ts';
 import { controllerOnly } from '../../../broker/host/membership/broker-membership.ts';
-import { BackgroundWork } from '../../../broker/host/background-work.ts';
 import { ProposalError } from '../../../broker/host/controller/controller-gate.ts';
 import { openPartitionLogs } from '../../../broker/host/partition-logs.ts';
-import { ReplicaManager } from '../../../broker/host/replication/replica-manager.ts';
+import type { ReplicaManager } from '../../../broker/host/replication/replica-manager.ts';
 import { Replication } from '../../../broker/host/replication/replication.ts';
-import { RequestDeadlines } from '../../../broker/host/replication/request-deadlines.ts';
-import { TimestampLookups } from '../../../broker/host/replication/read/timestamp-lookups.ts';
-import type { Storage } from '../../../broker/host/storage.ts';
+import { HeldMetadata } from '../../../broker/host/metadata/metadata-view.ts';
+import { backgroundPart } from '../../../broker/parts/background.ts';
+import { contextOf } from '../../../broker/parts/context.ts';
+import { dataPart } from '../../../broker/parts/data.ts';
+import { servedRoutes } from '../../../broker/parts/endpoint.ts';
+import { foldsPart } from '../../../broker/parts/folds.ts';
+import { partitionsPart } from '../../../broker/parts/partitions.ts';
+import { transactionsPart } from '../../../broker/parts/transactions.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { alwaysAdmit } from '../../../broker/server/connection/admission.ts';
 import { KafkaEndpoint } from '../../../broker/server/kafka-endpoint.ts';
 import { noObserver } from '../../../broker/server/request-observer.ts';
-import { ProducerIdAllocator } from '../../../broker/host/controller/producer-id-allocator.ts';
-import { brokerRoutes, fetchSessions, type RouteOptions } from '../../../broker/server/routes.ts';
 import { noTraffic } from '../../../broker/server/traffic.ts';
 import { withPowerCutAsIoError } from '../metadata/dead-disk.ts';
 import { brokerPort } from '../world/sim-broker.ts';
@@ -34,6 +36,8 @@ const flags = [
   'replica.fetch.response.max.bytes=20000',
   'auto.create.topics.enable=false',
 ];
+
+const notSimulated = (): never => assert.fail('this simulation has no groups and no clean stops');
 
 export class ReplicaServer {
   readonly machine: SimMachine;
@@ -91,9 +95,8 @@ export class ReplicaServer {
     const ports: BrokerPorts = { ...this.machine.ports, disk: withPowerCutAsIoError(disk) };
     const link = new MetadataLink(this.#metadata, ports.timers, () => this.controllerFault, this.#link);
     this.#link = link;
-    const { static: staticConfigs } = loadConfig({ flags, environment: {}, file: undefined });
-    const configs = new ConfigCache({ brokerId: this.id, staticConfigs });
-    const config = (): BrokerConfig => configs.brokerConfig(link.view.image());
+    const loaded = loadConfig({ flags, environment: {}, file: undefined });
+    const configs = new ConfigCache({ brokerId: this.id, staticConfigs: loaded.static });
     ports.disk.makeDirectory(directory);
     await ports.disk.syncDirectory('/');
     const opened = await openPartitionLogs({
@@ -105,64 +108,63 @@ export class ReplicaServer {
       onWalFailure: () => undefined,
     });
     const incarnationId = ports.random.uuid();
-    const peers = new Replication({
-      pool: opened.pool,
+    const directoryId = `directory-of-node-${this.id}AAAA` as Uuid;
+    const metadata = new HeldMetadata(link.view);
+    const self = { brokerId: this.id, incarnationId, listenerName: undefined };
+    const context = contextOf({
       ports,
-      metadata: link.view,
-      controller: link,
-      brokerId: this.id,
-      incarnationId,
-      listenerName: undefined,
-      config,
-    });
-    const replicas = new ReplicaManager({
-      brokerId: this.id,
-      store: opened.store,
-      timers: ports.timers,
-      logger: ports.logger,
-      topicConfig: (topic) => configs.topicConfig(link.view.image(), topic),
-      damaged: opened.damaged,
-      peers,
-    });
-    replicas.load(link.view.image());
-    link.view.subscribe((_, delta) => replicas.apply(delta));
-    const identity = { clusterId: 'the-cluster', nodeId: this.id };
-    const storage = { ...opened, identity } as unknown as Storage;
-    const background = new BackgroundWork({ ports, storage, replicas, config });
-    const routes = brokerRoutes({
-      ports,
-      storage,
-      metadata: link.view,
-      controller: link,
-      configs,
-      staticConfigs,
-      replicas,
-      lookUps: new TimestampLookups({ ...ports, lookUpsMax: 1 }),
-      sessions: fetchSessions(config(), ports.random),
-      producerIds: new ProducerIdAllocator({ metadata: link.view, controller: link, brokerId: this.id }),
-      housekeeping: background.housekeeping,
-      deadlines: new RequestDeadlines(ports.clock, ports.timers),
-      folds: { isUsed: false } as RouteOptions['folds'],
+      loaded,
       traffic: noTraffic,
-      membership: controllerOnly,
-    } as Partial<RouteOptions> as RouteOptions);
+      configs,
+      node: undefined,
+      authorizer: undefined,
+      storage: {
+        ...opened,
+        identity: { clusterId: 'the-cluster', nodeId: this.id, directoryId, isFounder: false },
+        directoryId,
+        ignoresCase: false,
+        close: notSimulated,
+      },
+      cluster: {
+        metadata,
+        controller: link,
+        removedTopics: new Set(),
+        replication: (own) => new Replication({ ...own, ...self, ports, metadata, controller: link }),
+        membership: () => controllerOnly,
+        close: notSimulated,
+      },
+    });
+    const partitions = partitionsPart(context);
+    const background = backgroundPart(context, partitions, undefined);
+    const routes = servedRoutes(context, [
+      dataPart(context, partitions, foldsPart(context, partitions).folds, background.housekeeping),
+      // For the ids of producers.
+      transactionsPart(context, partitions, { endTransaction: notSimulated, partitionOf: notSimulated }),
+    ]);
+    partitions.start?.();
+    metadata.subscribe((_, delta) => partitions.onMetadata?.(delta));
+    metadata.release();
     const { pool } = opened;
     const endpoint = new KafkaEndpoint({
       ports,
-      config,
+      config: context.config,
       routes,
       admission: alwaysAdmit,
       observer: noObserver,
       pool,
     });
     await endpoint.listen([{ name: 'PLAINTEXT', host: this.machine.address, port: brokerPort }]);
-    background.start();
+    background.onListening?.();
     link.begin();
-    this.replicas = replicas;
-    await this.#register(link, incarnationId, ports.timers);
+    this.replicas = partitions.replicas;
+    await this.#register(link, { incarnationId, directoryId }, ports.timers);
   }
 
-  async #register(link: MetadataLink, incarnationId: Uuid, timers: Timers): Promise<void> {
+  async #register(
+    link: MetadataLink,
+    { incarnationId, directoryId }: Record<'incarnationId' | 'directoryId', Uuid>,
+    timers: Timers,
+  ): Promise<void> {
     const { address } = this.machine;
     const endpoint = { name: 'PLAINTEXT', host: address, port: brokerPort, securityProtocol: 0 };
     const brokerEpoch = await untilDone(timers, async () => {
@@ -172,7 +174,7 @@ export class ReplicaServer {
         endpoints: [endpoint],
         features: [],
         rack: null,
-        logDirs: [`directory-of-node-${this.id}AAAA` as Uuid],
+        logDirs: [directoryId],
         cleanShutdown: false,
         joining: { previousMayRun: false },
       });

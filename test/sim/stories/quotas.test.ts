@@ -5,7 +5,6 @@ import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { Prng } from '../../../common/base/prng.ts';
 import type { MonotonicMs } from '../../../common/base/brand.ts';
 import type { Broker } from '../../../broker/broker.ts';
-import { observeQuotas } from '../../../broker/observe/quota-gauges.ts';
 import { PeerConnection } from '../../../common/peer/peer-connection.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
@@ -299,8 +298,11 @@ onBroker(
     assert.equal(await seconds(async () => assert.equal(await served(from, 5), 5)), 0);
 
     const registry = new MetricRegistry(100);
-    observeQuotas(broker, registry);
-    const lines = [...registry.families()].flatMap(({ definition, sources }) =>
+    broker.observe(registry);
+    const families = [...registry.families()].filter(({ definition }) =>
+      /quota|throttled/.test(definition.name),
+    );
+    const lines = families.flatMap(({ definition, sources }) =>
       [...sources].flatMap((source) =>
         [...source()].map(([labels, value]) => `${definition.name} ${labels.join()} ${Math.round(value)}`),
       ),

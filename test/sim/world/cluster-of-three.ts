@@ -1,5 +1,6 @@
 /** Three whole brokers on simulated machines, which form a cluster, and a client. For tests of what administrators see. */
-import type { Broker, BrokerOptions } from '../../../broker/broker.ts';
+import type { Broker } from '../../../broker/broker.ts';
+import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import type { PartitionImage } from '../../../broker/core/metadata/partition-image.ts';
 import { createTopicsApi, createTopicsRequest } from '../../../common/protocol/generated/create-topics.ts';
 import { createTopicsRequestTopic } from '../../../common/protocol/generated/create-topics.ts';

@@ -1,5 +1,6 @@
 /** Runs whole brokers on simulated machines. */
-import { Broker, type BrokerOptions } from '../../../broker/broker.ts';
+import { Broker } from '../../../broker/broker.ts';
+import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { noTraffic } from '../../../broker/server/traffic.ts';

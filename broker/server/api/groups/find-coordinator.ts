@@ -5,12 +5,7 @@
 
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { coordinatorPartition } from '../../../host/coordinator/coordinator-partition.ts';
-import {
-  type InternalTopicName,
-  type InternalTopics,
-  offsetsTopicName,
-  transactionTopicName,
-} from '../../../host/coordinator/internal-topics.ts';
+import type { InternalTopic, InternalTopics } from '../../../host/coordinator/internal-topics.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   findCoordinatorApi,
@@ -25,35 +20,33 @@ import { route, type AnyRoute } from '../../route.ts';
 
 export interface FindCoordinatorDependencies {
   readonly topics: Pick<InternalTopics, 'ensure'>;
+  /** The topic of the coordinators for each type of key. */
+  readonly topicOfType: ReadonlyMap<number, InternalTopic>;
   readonly image: () => MetadataImage;
 }
 
 export const severalKeysVersion = 4;
-const topicOfType: Partial<Record<number, InternalTopicName>> = {
-  0: offsetsTopicName,
-  1: transactionTopicName,
-};
 
 const messageOf: Partial<Record<number, string>> = {
   [errorCode.COORDINATOR_NOT_AVAILABLE]: 'The coordinator is not available.',
   [errorCode.INVALID_REQUEST]: 'There are no coordinators for keys of this type.',
 };
 
-export function findCoordinatorRoute({ topics, image }: FindCoordinatorDependencies): AnyRoute {
+export function findCoordinatorRoute({ topics, topicOfType, image }: FindCoordinatorDependencies): AnyRoute {
   return route(findCoordinatorApi, {
     guard: (guards) => guards.findCoordinator(severalKeysVersion),
     quota: { kind: 'request' },
     isWrite: false,
     async handle(request, context) {
       const keys = keysOf(request, context.apiVersion);
-      const topicName = topicOfType[request.keyType];
-      if (topicName === undefined)
+      const topic = topicOfType.get(request.keyType);
+      if (topic === undefined)
         return responseOf(
           keys.map((key) => failed(key, errorCode.INVALID_REQUEST)),
           context.apiVersion,
         );
-      if (keys.length > 0) await topics.ensure(topicName);
-      const coordinatorOf = coordinatorsOf(image(), topicName, context.connection.listenerName);
+      if (keys.length > 0) await topics.ensure(topic);
+      const coordinatorOf = coordinatorsOf(image(), topic.name, context.connection.listenerName);
       return responseOf(keys.map(coordinatorOf), context.apiVersion);
     },
     failure: (request, code, { apiVersion }) =>
@@ -92,7 +85,7 @@ const failed = (key: string, code: ErrorCode): FindCoordinatorResponseCoordinato
 /** Returns a function from key to coordinator. It finds each partition leader only once, since a request may name very many keys. */
 function coordinatorsOf(
   image: MetadataImage,
-  topicName: InternalTopicName,
+  topicName: string,
   listenerName: string,
 ): (key: string) => FindCoordinatorResponseCoordinator {
   const brokers = brokersOn(image, listenerName);

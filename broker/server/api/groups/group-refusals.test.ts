@@ -7,11 +7,7 @@ import { adminFixture, ask, createTopics, versionsOf } from '../../../../test/si
 import type { Uuid } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
-import {
-  InternalTopics,
-  offsetsTopicName,
-  transactionTopicName,
-} from '../../../host/coordinator/internal-topics.ts';
+import { InternalTopics, offsetsTopic, transactionTopic } from '../../../host/coordinator/internal-topics.ts';
 import { silentLogger } from '../../../../common/port/logger.ts';
 import { errorCode, errorName, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import { deleteGroupsApi } from '../../../../common/protocol/generated/delete-groups.ts';
@@ -151,7 +147,8 @@ test('FindCoordinator creates the topic of the coordinator once, and rejects sha
     config: () => fixture.configs.brokerConfig(metadata.image()),
     logger: silentLogger,
   });
-  const route = findCoordinatorRoute({ topics, image: () => metadata.image() });
+  const topicOfType = new Map([offsetsTopic, transactionTopic].entries());
+  const route = findCoordinatorRoute({ topics, topicOfType, image: () => metadata.image() });
   for (const version of versionsOf(route)) {
     if (version < 4) {
       const one = await ask(route, findCoordinatorApi, findCoordinatorRequest({ key: 'a' }), version);
@@ -173,10 +170,10 @@ test('FindCoordinator creates the topic of the coordinator once, and rejects sha
       ]);
     }
   }
-  const partitions = [offsetsTopicName, transactionTopicName].map(
-    (name) => metadata.image().topics.byName.get(name)?.partitions.length,
+  const partitions = [offsetsTopic, transactionTopic].map(
+    ({ name }) => metadata.image().topics.byName.get(name)?.partitions.length,
   );
   assert.deepEqual(partitions, [4, 50]);
-  const config = fixture.configs.topicConfig(metadata.image(), offsetsTopicName);
+  const config = fixture.configs.topicConfig(metadata.image(), offsetsTopic.name);
   assert.deepEqual([config.cleanupPolicy, config.segmentBytes], [['compact'], 104_857_600]);
 });

@@ -8,7 +8,7 @@
 // · v8 reason · v9 skipAssignment
 
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
-import type { NodeMetadata } from '../../../host/metadata/node-metadata.ts';
+import type { ClusterLink } from '../../../host/cluster-link.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   joinGroupApi,
@@ -20,7 +20,7 @@ import { rebalanceTimeoutOf } from '../../../../common/protocol/rebalance-timeou
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 
-export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: NodeMetadata['catchUp']): AnyRoute {
+export function joinGroupRoute({ groups }: GroupDependencies, catchUp?: ClusterLink['catchUp']): AnyRoute {
   return route(joinGroupApi, {
     guard: (guards) => guards.onGroup('Read'),
     quota: { kind: 'request' },

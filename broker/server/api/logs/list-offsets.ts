@@ -16,7 +16,7 @@
 // librdkafka passes UNKNOWN_TOPIC_OR_PARTITION to the application.
 
 import type { Long } from '../../../../common/base/long.ts';
-import type { NodeMetadata } from '../../../host/metadata/node-metadata.ts';
+import type { ClusterLink } from '../../../host/cluster-link.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
@@ -34,7 +34,7 @@ import { type AnyRoute, route } from '../../route.ts';
 export interface ListOffsetsDependencies {
   readonly replicas: ReplicaManager;
   readonly lookUps: TimestampLookups;
-  readonly catchUp: NodeMetadata['catchUp'];
+  readonly catchUp: ClusterLink['catchUp'];
 }
 
 const leaderEpochVersion = 4;

@@ -6,7 +6,7 @@
 import type { ProducerId } from '../../../../common/base/brand.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
-import { type InternalTopics, offsetsTopicName } from '../../../host/coordinator/internal-topics.ts';
+import { type InternalTopics, offsetsTopic } from '../../../host/coordinator/internal-topics.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   addOffsetsToTxnApi,
@@ -30,7 +30,7 @@ export function addOffsetsToTxnRoute({
     quota: { kind: 'request' },
     isWrite: false,
     async handle({ transactionalId, producerId, producerEpoch, groupId }, { apiVersion }) {
-      await topics.ensure(offsetsTopicName);
+      await topics.ensure(offsetsTopic);
       const partition = groups.partitionOf(groupId);
       if (partition === undefined)
         return addOffsetsToTxnResponse({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE });
@@ -39,7 +39,7 @@ export function addOffsetsToTxnRoute({
         transactionalId,
         producerId: producerId as ProducerId,
         producerEpoch,
-        topics: [{ topic: offsetsTopicName, partitionIds: [partition] }],
+        topics: [{ topic: offsetsTopic.name, partitionIds: [partition] }],
         clientVersion: 0,
       });
       const code = answer instanceof CoordinatorRefusal ? answer.errorCode : answer;

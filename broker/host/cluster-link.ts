@@ -1,28 +1,28 @@
-// The metadata of the cluster, as a broker uses it: the committed image, and the access to the active controller.
+// The link of a broker to its cluster: the committed metadata, the active controller, the other brokers, and its own membership.
 //
 // A broker without a controller listener is a cluster of its own. Its metadata is committed as soon as it is on the disk, without
 // elections.
 
-import type { TopicId, Uuid } from '../../../common/base/brand.ts';
-import type { ConfigOwner } from '../../core/config/config-cache.ts';
-import type { BrokerPorts } from '../../ports.ts';
-import type { AdvertisedAddresses } from '../membership/advertised-endpoints.ts';
-import type { BrokerData, BrokerMembership } from '../membership/broker-membership.ts';
-import type { ControllerGate } from '../controller/controller-gate.ts';
-import { ControllerHost } from '../controller/controller-host.ts';
-import { MetadataLog } from '../metadata-log/metadata-log.ts';
-import { HeldMetadata, MetadataPublisher } from './metadata-view.ts';
-import { Registration } from '../membership/registration.ts';
-import type { BrokerPeers } from '../broker-peers.ts';
-import type { Replication, ReplicationOptions } from '../replication/replication.ts';
+import type { TopicId, Uuid } from '../../common/base/brand.ts';
+import type { ConfigOwner } from '../core/config/config-cache.ts';
+import type { BrokerPorts } from '../ports.ts';
+import type { AdvertisedAddresses } from './membership/advertised-endpoints.ts';
+import type { BrokerData, BrokerMembership } from './membership/broker-membership.ts';
+import type { ControllerGate } from './controller/controller-gate.ts';
+import { ControllerHost } from './controller/controller-host.ts';
+import { MetadataLog } from './metadata-log/metadata-log.ts';
+import { HeldMetadata, MetadataPublisher } from './metadata/metadata-view.ts';
+import { Registration } from './membership/registration.ts';
+import type { BrokerPeers } from './broker-peers.ts';
+import type { Replication, ReplicationOptions } from './replication/replication.ts';
 
-export interface NodeMetadata {
+export interface ClusterLink {
   /** Stands still until the broker has opened its logs. */
-  readonly view: HeldMetadata;
+  readonly metadata: HeldMetadata;
   /** Topics whose deletion is in the log. */
   readonly removedTopics: ReadonlySet<TopicId>;
   readonly controller: ControllerGate;
-  /** Waits for a limited time until `view` has the changes that other brokers have. Undefined if there can be no others. */
+  /** Waits for a limited time until `metadata` has the changes that other brokers have. Undefined if there can be no others. */
   readonly catchUp?: (limitMs?: number) => Promise<void>;
   /** Replicates partitions between this broker and others. Undefined if there can be no others. */
   readonly replication?: (own: Pick<ReplicationOptions, 'config' | 'pool'>) => Replication;
@@ -47,7 +47,7 @@ export interface OwnMetadataOptions {
 }
 
 /** Opens the metadata of a single broker. Rejects with MetadataLogError and DiskError. */
-export async function openOwnMetadata(options: OwnMetadataOptions): Promise<NodeMetadata> {
+export async function openOwnMetadata(options: OwnMetadataOptions): Promise<ClusterLink> {
   const { ports, directoryId, owner, onFatal } = options;
   const { log, image, delta } = await MetadataLog.open({ ...ports, ...options });
   const publisher = new MetadataPublisher(image);
@@ -55,7 +55,7 @@ export async function openOwnMetadata(options: OwnMetadataOptions): Promise<Node
   const view = new HeldMetadata(publisher);
   const { brokerId } = owner;
   return {
-    view,
+    metadata: view,
     removedTopics: new Set(delta.topics.removedIds),
     controller,
     membership: (addresses) =>

@@ -1,0 +1,134 @@
+// What all parts of a broker share: ports, settings, storage, and the link to the cluster. `openContext` opens them.
+
+import { type BrokerId, brokerId } from '../../common/base/brand.ts';
+import type { ClusterNode } from '../cluster/cluster-node.ts';
+import type { LoadedConfig } from '../config.ts';
+import { ConfigCache } from '../core/config/config-cache.ts';
+import type { BrokerConfig } from '../core/config/config-tables.ts';
+import type { MetadataImage } from '../core/metadata/image.ts';
+import { type ClusterLink, openOwnMetadata } from '../host/cluster-link.ts';
+import type { ControllerGate } from '../host/controller/controller-gate.ts';
+import { InternalTopics } from '../host/coordinator/internal-topics.ts';
+import type { MetadataView } from '../host/metadata/metadata-view.ts';
+import { RequestDeadlines } from '../host/replication/request-deadlines.ts';
+import { openStorage, type Storage } from '../host/storage.ts';
+import type { BrokerPorts } from '../ports.ts';
+import type { Authorizer } from '../server/access/authorizer.ts';
+import { ClientQuotas } from '../server/quota/client-quotas.ts';
+import type { TrafficObserver } from '../server/traffic.ts';
+
+export interface BrokerOptions {
+  readonly ports: BrokerPorts;
+  readonly loaded: LoadedConfig;
+  readonly clusterId: string | undefined;
+  /** The cluster `clusterId` existed already. An empty folder then joins it, and founds none. */
+  readonly hasExisted?: boolean;
+  readonly traffic: TrafficObserver;
+  /** Resolves when the process must stop. A start that waits for other nodes then ends with StartAbandonedError. */
+  readonly ending?: Promise<unknown>;
+  /** A fatal error: the process should exit. Called once. */
+  readonly onFatal: (error: Error) => void;
+  /** The start may wait for other nodes, or recover logs. `reason` tells at any time why. */
+  readonly onWait?: (reason: () => string | undefined) => void;
+}
+
+export interface OpenedBroker extends Pick<BrokerOptions, 'ports' | 'loaded' | 'traffic'> {
+  readonly storage: Storage;
+  readonly cluster: ClusterLink;
+  readonly configs: ConfigCache;
+  /** Undefined if this broker is a cluster of its own. */
+  readonly node: ClusterNode | undefined;
+  /** Undefined if the settings name none. */
+  readonly authorizer: Authorizer | undefined;
+}
+
+export interface BrokerContext extends OpenedBroker {
+  readonly brokerId: BrokerId;
+  readonly metadata: MetadataView;
+  readonly controller: ControllerGate;
+  readonly image: () => MetadataImage;
+  /** The current configuration, including dynamic changes. */
+  readonly config: () => BrokerConfig;
+  readonly quotas: ClientQuotas;
+  readonly deadlines: RequestDeadlines;
+  readonly internalTopics: InternalTopics;
+}
+
+export function contextOf(opened: OpenedBroker): BrokerContext {
+  const { ports, loaded, storage, configs, node } = opened;
+  const { metadata, controller } = opened.cluster;
+  const config = (): BrokerConfig => configs.brokerConfig(metadata.image());
+  return {
+    ...opened,
+    brokerId: storage.identity.nodeId,
+    metadata,
+    controller,
+    image: () => metadata.image(),
+    config,
+    quotas: node?.quotas ?? new ClientQuotas(ports.clock, loaded.config),
+    deadlines: new RequestDeadlines(ports.clock, ports.timers),
+    internalTopics: new InternalTopics({ ...ports, metadata, controller, config }),
+  };
+}
+
+const never: Promise<never> = new Promise(() => undefined);
+
+/** Joins the cluster, and opens the storage. Rejects with the typed errors of both. Everything that was opened is closed first. */
+export async function openContext(options: BrokerOptions): Promise<BrokerContext> {
+  const { loaded, ports, traffic, onFatal } = options;
+  const owner = {
+    brokerId: brokerId(loaded.config.nodeId),
+    staticConfigs: loaded.static,
+    firstCredentials: loaded.firstCredentials,
+    diskIgnoresCase: false,
+  };
+  const configs = new ConfigCache(owner);
+  const directory = loaded.dataDirectories[0]!;
+  const reasons: Partial<Record<'recovery' | 'cluster', () => string | undefined>> = {};
+  options.onWait?.(() => (reasons.recovery ?? reasons.cluster)?.());
+  const onWait: BrokerOptions['onWait'] = (reason) => (reasons.cluster = reason);
+  const authorizer =
+    loaded.config.authorizerClassName === ''
+      ? undefined
+      : new (await import('../server/access/authorizer.ts')).Authorizer(loaded.config, ports);
+  const joining = loaded.cluster && {
+    ending: never,
+    ...options,
+    onWait,
+    cluster: loaded.cluster,
+    owner,
+    authorizer,
+  };
+  // The only broker of a cluster does not load this code.
+  const node =
+    joining &&
+    (await import('../cluster/cluster-node.ts').then((module) => module.ClusterNode.join(joining)));
+  const { storage, cluster } = await openStorage({
+    ports,
+    directory,
+    nodeId: loaded.config.nodeId,
+    clusterId: options.clusterId,
+    configs,
+    openMetadata: (identity, withoutReserve) =>
+      node === undefined
+        ? openOwnMetadata({
+            ...identity,
+            ports,
+            logDirectory: directory,
+            withoutReserve,
+            owner,
+            snapshotBytes: loaded.config.metadataLogMaxRecordBytesBetweenSnapshots,
+            onFatal,
+          })
+        : node.openMetadata(identity, withoutReserve),
+    onRecoveryStep: (progress) => (reasons.recovery = progress),
+    onDiskFailure: (error) => ports.logger.error('disk failed', { reason: error.message }),
+  }).catch(async (error: unknown) => {
+    await node?.close();
+    throw error;
+  });
+  delete reasons.recovery;
+  owner.diskIgnoresCase = storage.ignoresCase;
+  if (node === undefined) authorizer?.load(cluster.metadata);
+  return contextOf({ ports, loaded, traffic, storage, cluster, configs, node, authorizer });
+}

@@ -1,0 +1,92 @@
+// The listeners for clients and other brokers. They serve the routes of the other parts, and the APIs that belong to none of them:
+// SASL, FindCoordinator and ApiVersions.
+
+import type { CertificateInUse } from '../../common/port/network.ts';
+import { listenerSecurity } from '../core/config/listener-settings.ts';
+import { storageLimits } from '../limits.ts';
+import { observeCertificates, observeEndpoint } from '../observe/endpoint-gauges.ts';
+import { observeQuotas } from '../observe/quota-gauges.ts';
+import { apiVersionsRoute, featuresOf } from '../server/api/cluster/api-versions.ts';
+import { findCoordinatorRoute } from '../server/api/groups/find-coordinator.ts';
+import { saslAuthenticateRoute } from '../server/api/security/sasl-authenticate.ts';
+import { saslHandshakeRoute } from '../server/api/security/sasl-handshake.ts';
+import { PendingBytesAdmission } from '../server/connection/admission.ts';
+import { KafkaEndpoint } from '../server/kafka-endpoint.ts';
+import type { AnyRoute } from '../server/route.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+import type { PartitionsPart } from './partitions.ts';
+
+export interface EndpointPart extends Part {
+  readonly endpoint: KafkaEndpoint;
+  /** The routes of all parts. */
+  readonly served: readonly AnyRoute[];
+}
+
+export function servedRoutes(
+  { storage, image, internalTopics, node }: BrokerContext,
+  parts: readonly Part[],
+): AnyRoute[] {
+  const coordinators = parts.flatMap(({ coordinator }) => coordinator ?? []);
+  const topicOfType = new Map(coordinators.map(({ keyType, topic }) => [keyType, topic]));
+  const routes = [
+    ...parts.flatMap((part) => part.routes ?? []),
+    findCoordinatorRoute({ topics: internalTopics, topicOfType, image }),
+    saslHandshakeRoute(),
+    saslAuthenticateRoute(),
+  ];
+  const features = featuresOf(image, node && (() => node.quorumLevel));
+  return [...routes, apiVersionsRoute({ routes, features, identity: storage.identity })];
+}
+
+export function endpointPart(
+  context: BrokerContext,
+  { replicas }: PartitionsPart,
+  parts: readonly Part[],
+): EndpointPart {
+  const { ports, loaded, storage, metadata, configs, config, image, quotas, authorizer, node } = context;
+  const { timers } = ports;
+  const served = servedRoutes(context, parts);
+  const endpoint = new KafkaEndpoint({
+    ports,
+    config,
+    security: (listener) => listenerSecurity(() => configs.layers(image()), listener),
+    credentials: () => image().keyed,
+    clusterId: () => storage.identity.clusterId,
+    routes: served,
+    guard: authorizer?.brokerGuard,
+    admission: new PendingBytesAdmission({
+      timers,
+      pendingBytes: () => replicas.pendingBytes,
+      pendingBytesMax: storageLimits.walPendingBytesMax,
+    }),
+    observer: context.traffic,
+    pool: storage.pool,
+    throttling: {
+      quotas,
+      timers,
+      image,
+      mayActAsBroker: (connection) => authorizer?.mayActAsBroker(connection) ?? true,
+    },
+    interBrokerListener: loaded.cluster?.interBrokerListener,
+  });
+  const certificates = (): (readonly [listener: string, certificate: CertificateInUse])[] => [
+    ...endpoint.certificates(),
+    ...(node?.endpoint.certificates() ?? []),
+  ];
+  return {
+    endpoint,
+    served,
+    observe(registry) {
+      observeEndpoint(endpoint, registry);
+      observeCertificates({ certificates }, registry);
+      observeQuotas({ quotas, endpoint, metadata }, registry);
+    },
+    onMetadata({ before }) {
+      if (before.keyed !== image().keyed) endpoint.closeRevokedLogins();
+    },
+    onConfigs({ ofBrokers }) {
+      if (ofBrokers) endpoint.closeRevokedCertificates();
+    },
+  };
+}

@@ -1,0 +1,88 @@
+// Consumer groups and their offsets.
+
+import type { ChangeFeed } from '../host/changes/change-feed.ts';
+import { groupChangesTo } from '../host/changes/change-sources.ts';
+import { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
+import { CoordinatorControl } from '../host/coordinator/group-control.ts';
+import { observedByBoth } from '../host/coordinator/group-observer.ts';
+import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
+import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
+import { batchBytesMax, groupResetsMax } from '../limits.ts';
+import { GroupGauges } from '../observe/group-gauges.ts';
+import { consumerGroupDescribeRoute } from '../server/api/groups/consumer-group-describe.ts';
+import { consumerGroupHeartbeatRoute } from '../server/api/groups/consumer-group-heartbeat.ts';
+import { deleteGroupsRoute } from '../server/api/groups/delete-groups.ts';
+import { describeGroupsRoute } from '../server/api/groups/describe-groups.ts';
+import { heartbeatRoute } from '../server/api/groups/heartbeat.ts';
+import { joinGroupRoute } from '../server/api/groups/join-group.ts';
+import { leaveGroupRoute } from '../server/api/groups/leave-group.ts';
+import { listGroupsRoute } from '../server/api/groups/list-groups.ts';
+import { offsetCommitRoute } from '../server/api/groups/offset-commit.ts';
+import { offsetDeleteRoute } from '../server/api/groups/offset-delete.ts';
+import { offsetFetchRoute } from '../server/api/groups/offset-fetch.ts';
+import { syncGroupRoute } from '../server/api/groups/sync-group.ts';
+import { txnOffsetCommitRoute } from '../server/api/groups/txn-offset-commit.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+import type { PartitionsPart } from './partitions.ts';
+
+export interface GroupsPart extends Part {
+  readonly groups: CoordinatorHost;
+  readonly control: CoordinatorControl;
+  readonly rebalances: RebalanceHistory;
+  readonly gauges: GroupGauges;
+}
+
+export function groupsPart(
+  context: BrokerContext,
+  partitions: PartitionsPart,
+  changes: ChangeFeed,
+): GroupsPart {
+  const { ports, metadata, controller, config, image, traffic, authorizer, cluster } = context;
+  const { replicas, membership, partitionVerifier, leaderOffsets, lookUps } = partitions;
+  const rebalances = new RebalanceHistory(ports.clock);
+  const isLoading = (): boolean => [...groups.shards()].some(({ state }) => state === 'loading');
+  const own = observedByBoth(groupChangesTo(changes, isLoading), rebalances.observer);
+  const groups = new CoordinatorHost({
+    ...ports,
+    metadata,
+    controller,
+    membership,
+    replicas,
+    readPath: partitions.coordinatorReads,
+    config,
+    observer: observedByBoth(traffic.groups, own),
+    rights: authorizer?.readRights(metadata),
+    partitionVerifier,
+    batchBytesMax,
+  });
+  const gauges = new GroupGauges({ groups, replicas, leaderOffsets }, ports.clock);
+  const dependencies = { groups, image };
+  return {
+    groups,
+    control: new CoordinatorControl({ groups, replicas, leaderOffsets, lookUps, resetsMax: groupResetsMax }),
+    rebalances,
+    gauges,
+    routes: [
+      consumerGroupDescribeRoute(dependencies),
+      consumerGroupHeartbeatRoute(dependencies),
+      deleteGroupsRoute(dependencies),
+      describeGroupsRoute(dependencies),
+      heartbeatRoute(dependencies),
+      joinGroupRoute(dependencies, cluster.catchUp),
+      leaveGroupRoute(dependencies),
+      listGroupsRoute(dependencies),
+      offsetCommitRoute(dependencies),
+      offsetDeleteRoute(dependencies),
+      offsetFetchRoute(dependencies),
+      syncGroupRoute(dependencies),
+      txnOffsetCommitRoute(dependencies),
+    ],
+    coordinator: { keyType: 0, topic: offsetsTopic },
+    start: () => groups.start(),
+    observe: (registry) => gauges.observe(registry),
+    onMetadata: (delta) => groups.onMetadata(delta),
+    onLateLeader: (topic) => groups.onLateLeader(topic),
+    stop: () => groups.stop(),
+  };
+}

@@ -1,0 +1,88 @@
+// The partitions of this broker, their replication, and the membership that lets the broker lead them. Most other parts use this one.
+
+import { PartitionVerifier } from '../host/coordinator/partition-verifier.ts';
+import type { BrokerMembership } from '../host/membership/broker-membership.ts';
+import { LeaderOffsets } from '../host/replication/read/leader-offsets.ts';
+import { ReadPath } from '../host/replication/read/read-path.ts';
+import { TimestampLookups } from '../host/replication/read/timestamp-lookups.ts';
+import { ReplicaManager } from '../host/replication/replica-manager.ts';
+import { storageLimits } from '../limits.ts';
+import { observePartitions } from '../observe/partition-gauges.ts';
+import { observeStorage } from '../observe/storage-gauges.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+
+export interface PartitionsPart extends Part {
+  readonly replicas: ReplicaManager;
+  readonly membership: BrokerMembership;
+  readonly lookUps: TimestampLookups;
+  readonly leaderOffsets: LeaderOffsets;
+  readonly partitionVerifier: PartitionVerifier;
+  /** All coordinators load their state through it, so they share one limit. */
+  readonly coordinatorReads: ReadPath;
+  /** For small reads that no client waits for, such as the age of a record. */
+  readonly backgroundReads: ReadPath;
+}
+
+export function partitionsPart(context: BrokerContext): PartitionsPart {
+  const { ports, loaded, storage, cluster, brokerId, metadata, configs, config, node } = context;
+  const { store, pool } = storage;
+  const replication = cluster.replication?.({ config, pool });
+  const replicas = new ReplicaManager({
+    brokerId,
+    store,
+    timers: ports.timers,
+    logger: ports.logger,
+    topicConfig: (topic) => configs.topicConfig(metadata.image(), topic),
+    damaged: storage.damaged,
+    ...(replication && { peers: replication }),
+  });
+  const membership = cluster.membership(
+    {
+      advertisedListeners: loaded.advertisedListeners,
+      hostName: loaded.cluster?.hostName ?? 'localhost',
+      config,
+    },
+    { canWrite: () => store.state === 'online', damagedReplicas: () => replicas.damagedReplicas() },
+  );
+  store.onStateChange = () => membership.onDiskState();
+  const partitionVerifier = new PartitionVerifier({
+    metadata,
+    brokerId,
+    peers: cluster.peers?.('AddPartitionsManager'),
+    timeoutMs: () => config().requestTimeoutMs,
+  });
+  const leaderOffsets = new LeaderOffsets({ ...ports, metadata, peers: cluster.peers?.('leader-offsets') });
+  const reads = (coldReadsMax: number): ReadPath =>
+    new ReadPath({ pool, crc32c: ports.crc32c, coldReadsMax });
+  return {
+    replicas,
+    membership,
+    lookUps: new TimestampLookups({ ...ports, lookUpsMax: storageLimits.timeLookUpsMax }),
+    leaderOffsets,
+    partitionVerifier,
+    coordinatorReads: reads(storageLimits.coordinatorLoadsMax),
+    backgroundReads: reads(storageLimits.lagReadsMax),
+    start: () => replicas.load(metadata.image()),
+    observe(registry) {
+      const sources = { metadata, configs, replicas, storage, quorum: node?.quorum };
+      observePartitions(sources, registry);
+      observeStorage(storage, registry, ports.disk);
+      node?.observe(sources, registry);
+    },
+    onMetadata: (delta) => replicas.apply(delta),
+    onConfigs({ ofBrokers, ofTopics }) {
+      if (ofBrokers) membership.refresh();
+      replicas.refreshConfigs(ofBrokers ? topicNames(replicas) : ofTopics);
+    },
+    stop() {
+      replicas.close();
+      replication?.close();
+      partitionVerifier.close();
+      leaderOffsets.close();
+    },
+  };
+}
+
+export const topicNames = (replicas: ReplicaManager): string[] =>
+  Array.from(replicas.topics(), ({ name }) => name);

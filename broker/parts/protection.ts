@@ -1,0 +1,41 @@
+// Protects groups from silent loss and from reordered keys: when a topic changes its number of partitions, and when records expire.
+
+import { GroupProtection } from '../host/protection/group-protection.ts';
+import { announceChangesRoute } from '../server/api/protection/announce-changes.ts';
+import { describeBacklogsRoute } from '../server/api/protection/describe-backlogs.ts';
+import { describeGroupRetentionRoute } from '../server/api/protection/describe-group-retention.ts';
+import { describeTopicReadersRoute } from '../server/api/protection/describe-topic-readers.ts';
+import { findUnreadRecordsRoute } from '../server/api/protection/find-unread-records.ts';
+import type { BrokerContext } from './context.ts';
+import type { GroupsPart } from './groups.ts';
+import type { Part } from './part.ts';
+import { type PartitionsPart, topicNames } from './partitions.ts';
+
+export interface ProtectionPart extends Part {
+  readonly protection: GroupProtection;
+}
+
+export function protectionPart(
+  { ports, brokerId, metadata, controller, cluster }: BrokerContext,
+  { replicas, backgroundReads }: PartitionsPart,
+  { groups, gauges }: GroupsPart,
+): ProtectionPart {
+  const protection = new GroupProtection(
+    { ...ports, brokerId, metadata, controller, groups, replicas, readPath: backgroundReads },
+    (purpose) => cluster.peers?.(purpose),
+  );
+  return {
+    protection,
+    routes: [
+      announceChangesRoute(protection),
+      describeBacklogsRoute(protection),
+      describeGroupRetentionRoute(protection),
+      describeTopicReadersRoute(protection),
+      findUnreadRecordsRoute(protection),
+    ],
+    start: () => protection.barriers.refresh(topicNames(replicas), false),
+    observe: (registry) => gauges.observeRetention(protection, registry),
+    onConfigs: ({ ofTopics }) => protection.barriers.refresh(ofTopics, true),
+    stop: () => protection.close(),
+  };
+}
