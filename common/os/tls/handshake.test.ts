@@ -1,17 +1,21 @@
 // The certificates that each side of a handshake accepts. The other side is Node's own TLS, without any limits.
 
 import assert from 'node:assert/strict';
+import { sign, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import tls from 'node:tls';
-import { Authority, type Certified, type IssueOptions } from '../../../test/support/certificates.ts';
+import type { asn1 } from 'node-forge';
+import { Authority, type Certified, type IssueOptions, openssl } from '../../../test/support/certificates.ts';
 import { patienceMs } from '../../../test/support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../../test/support/process.ts';
 import { type TlsContext, TlsContexts } from './contexts.ts';
+import { forge } from './forge.ts';
 import { acceptTls, connectTls } from './handshake.ts';
 
 const folder = await temporaryFolder('handshake');
@@ -131,6 +135,33 @@ const namesake = (options: IssueOptions = {}): Authority =>
   authorityOf(undefined, { subject: '/CN=Acme', ...options });
 const [first, second] = [namesake(), namesake()];
 
+const fromDer = (bytes: Buffer): asn1.Asn1 => forge.asn1.fromDer(bytes.toString('latin1'));
+const toDer = (element: asn1.Asn1): Buffer => Buffer.from(forge.asn1.toDer(element).getBytes(), 'latin1');
+const fieldsOf = ({ value }: asn1.Asn1): asn1.Asn1[] => value as asn1.Asn1[];
+
+/** Changes the fields of a certificate in a way that the `openssl` command does not offer, and signs it again. */
+function edited<T extends Certified>(one: T, issuer: Certified, edit: (fields: asn1.Asn1[]) => unknown): T {
+  const whole = fromDer(new X509Certificate(one.certificate).raw);
+  const parts = fieldsOf(whole);
+  edit(fieldsOf(parts[0]!));
+  const signature = sign('sha256', toDer(parts[0]!), issuer.key).toString('latin1');
+  parts[2] = forge.asn1.create(
+    forge.asn1.Class.UNIVERSAL,
+    forge.asn1.Type.BITSTRING,
+    false,
+    `\0${signature}`,
+  );
+  writeFileSync(one.certificateFile, new X509Certificate(toDer(whole)).toString());
+  return one;
+}
+
+/** Replaces the name of the curve in the public key by its numbers. */
+function withExplicitCurve<T extends Certified>(one: T, issuer: Certified): T {
+  const pem = openssl('ec', '-in', one.keyFile, '-pubout', '-param_enc', 'explicit');
+  const key = fromDer(Buffer.from(pem.replaceAll(/-----.*/g, ''), 'base64'));
+  return edited(one, issuer, (fields) => (fields[6] = key));
+}
+
 test('each of two authorities with one name is trusted for certificates without a key id', async () => {
   for (const trusted of [
     [first, second],
@@ -159,6 +190,18 @@ test('each of two authorities with one name is trusted for certificates without 
     }
 });
 
+test('a root of version 1 is trusted beside another authority with its name', async () => {
+  const old = namesake();
+  const chain = [leafOf(old)];
+  // Removes the version and the extensions.
+  edited(old, old, (fields) => [fields.shift(), fields.pop()]);
+  for (const trusted of [[old], [first, old], [old, first]])
+    assert.deepEqual(
+      [await asServer({ trusted, chain }), await asClient({ trusted, chain })],
+      [accepted, accepted],
+    );
+});
+
 test('a certificate that one authority alone does not make valid is also refused beside another with its name', async () => {
   const below = (issuer: Authority, options: IssueOptions = {}): Certified[] => {
     const intermediate = authorityOf(issuer, options);
@@ -173,6 +216,8 @@ test('a certificate that one authority alone does not make valid is also refused
     return [authority, chainOf(authority)];
   };
   const [stranger, intermediate] = [namesake(), authorityOf(second, { subject: '/CN=Between' })];
+  const [explicit, link] = [authorityOf(second), authorityOf(second, { subject: '/CN=Acme' })];
+  const old = namesake({ extensions: ['basicConstraints=CA:FALSE'] });
   const cases: Readonly<Record<string, readonly [Authority, Certified[]]>> = {
     'of a third authority with that name': [second, [leafOf(stranger), stranger]],
     'of a namesake of the intermediate': [
@@ -197,13 +242,47 @@ test('a certificate that one authority alone does not make valid is also refused
     'of an expired authority': ofOwn({ days: -1 }),
     'of a trusted certificate that is no authority': ofOwn({ extensions: ['basicConstraints=CA:FALSE'] }),
     'with too long a path': ofOwn({ extensions: ['basicConstraints=CA:TRUE,pathlen:0'] }, below),
+    'of an intermediate for another purpose': [
+      second,
+      below(second, { extensions: ['extendedKeyUsage=codeSigning'] }),
+    ],
+    'of an authority for another purpose': ofOwn({ extensions: ['extendedKeyUsage=codeSigning'] }),
+    'of an authority that may not sign certificates': ofOwn({ extensions: ['keyUsage=cRLSign'] }),
+    'of an authority with an unknown critical extension': ofOwn({
+      extensions: ['1.2.3.4=critical,ASN1:NULL'],
+    }),
+    'outside the name constraints of an intermediate': [
+      second,
+      below(second, { extensions: ['nameConstraints=permitted;DNS:example.org'] }),
+    ],
+    'with an empty list of purposes': ofSecond({ extensions: ['extendedKeyUsage=DER:3000'] }),
+    'whose key usage is among the unused bits': ofSecond({ extensions: ['keyUsage=DER:03020418'] }),
+    'of an intermediate with an explicit curve': [
+      second,
+      [leafOf(explicit), withExplicitCurve(explicit, second)],
+    ],
+    'of an intermediate with the name of its issuer': [second, [leafOf(link), link]],
+    'of a root of version 1 that is marked as no authority': [
+      old,
+      [leafOf(edited(old, old, (fields) => fields.shift()))],
+    ],
+    'with a time that is not in UTC': [
+      second,
+      [edited(leafOf(second), second, (fields) => (fieldsOf(fields[4]!)[0]!.value = '200101000000+0100'))],
+    ],
     'outside the name constraints': ofOwn({ extensions: ['nameConstraints=permitted;DNS:example.org'] }),
   };
+  const wrong: string[] = [];
   for (const [what, [authority, chain]] of Object.entries(cases))
     for (const trusted of [[authority], [first, authority], [authority, first]]) {
-      assert.match(await asServer({ trusted, chain }), /certificate of the client is not trusted/, what);
-      assert.match(await asClient({ trusted, chain }), /cannot connect .* with TLS/, what);
+      const [ofClient, ofServer] = [await asServer({ trusted, chain }), await asClient({ trusted, chain })];
+      if (
+        !/certificate of the client is not trusted/.test(ofClient) ||
+        !/cannot connect .* with TLS/.test(ofServer)
+      )
+        wrong.push(`${what}, ${trusted.length} trusted: ${ofClient}; ${ofServer}`);
     }
+  assert.deepEqual(wrong, []);
 });
 
 test('a server of either authority with one name must have the right host name', async () => {

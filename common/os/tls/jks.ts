@@ -1,7 +1,7 @@
 // Reads Java's own keystore format, JKS: a list of entries, followed by a SHA-1 digest of the password and the list.
 
 import { createPrivateKey, hash, type KeyObject, X509Certificate } from 'node:crypto';
-import { Asn1 } from './asn1.ts';
+import { Element } from './element.ts';
 import { passwordBytes, type StoreContent, wrongPassword } from './store-content.ts';
 
 const digestBytes = 20;
@@ -13,7 +13,7 @@ const sha1 = (...parts: Buffer[]): Buffer => hash('sha1', Buffer.concat(parts), 
 
 /** The key is combined with a chain of digests that starts at the salt. A digest of the plain key follows it. */
 function decryptKey(entry: Buffer, password: Buffer): KeyObject {
-  const bytes = new Asn1(entry).at(1).bytes;
+  const bytes = Element.read(entry).at(1).bytes;
   const key = Buffer.from(bytes.subarray(digestBytes, -digestBytes));
   let mask = bytes.subarray(0, digestBytes);
   for (let at = 0; at < key.length; at++) {

@@ -5,7 +5,7 @@
 // its checks are repeated here. A chain with a restriction that this file does not evaluate, such as name constraints, is refused.
 
 import type { X509Certificate } from 'node:crypto';
-import { Asn1, asn1Tag } from './asn1.ts';
+import { Element, asn1Tag } from './element.ts';
 
 /** The side that the certificate belongs to. */
 export type PeerRole = 'client' | 'server';
@@ -27,12 +27,12 @@ const purposes = { client: '1.3.6.1.5.5.7.3.2', server: '1.3.6.1.5.5.7.3.1' } as
 /** digitalSignature and keyAgreement; for a server also keyEncipherment. */
 const keyUsageBits = { client: 0x88, server: 0xa8 } as const;
 
+/** OpenSSL ignores case and extra spaces in a name. Node has no text for an empty one. */
+const comparable = (name: string | undefined): string => (name ?? '').toLowerCase().replaceAll(/[ \\]/g, '');
+
 /** Returns the certificates that share their subject with another one. */
 export function namesakesIn(trusted: readonly X509Certificate[]): X509Certificate[] {
-  // OpenSSL ignores case and extra spaces in a name. Node has no text for an empty one.
-  const bySubject = Map.groupBy(trusted, ({ subject }) =>
-    ((subject as string | undefined) ?? '').toLowerCase().replaceAll(/[ \\]/g, ''),
-  );
+  const bySubject = Map.groupBy(trusted, ({ subject }) => comparable(subject));
   return [...bySubject.values()].filter((all) => all.some(({ raw }) => !raw.equals(all[0]!.raw))).flat();
 }
 
@@ -45,6 +45,16 @@ function hasStrongKey({
     : type === 'ed25519' || type === 'ed448';
 }
 
+/** OpenSSL refuses a key that has the numbers of its curve. Node reports the name of the curve for it too. */
+const hasExplicitCurve = ({ publicKey }: X509Certificate, keyField: Element): boolean =>
+  publicKey.asymmetricKeyType === 'ec' && keyField.at(0, 1).tag !== asn1Tag.objectId;
+
+/** The first byte of a string of bits tells how many bits at the end do not count. */
+function firstEightBits({ bytes }: Element): number {
+  const [unused = 0, first = 0] = bytes;
+  return bytes.length > 2 ? first : (first >> unused) << unused;
+}
+
 /** `depth` is 0 for the certificate of the peer, 1 for its issuer, and so on. */
 function isUsable(certificate: X509Certificate, depth: number, role: PeerRole): boolean {
   const now = new Date();
@@ -52,35 +62,43 @@ function isUsable(certificate: X509Certificate, depth: number, role: PeerRole): 
     return false;
   // Node's `keyUsage` is the extended key usage.
   if ((certificate.keyUsage as string[] | undefined)?.includes(purposes[role]) === false) return false;
-  const fields = new Asn1(certificate.raw).at(0).children;
+  const fields = Element.read(certificate.raw).at(0).children;
   const field = fields.find(({ tag }) => tag === extensionsTag);
+  const isVersion1 = fields[0]!.tag !== asn1Tag.context0;
+  if (hasExplicitCurve(certificate, fields[isVersion1 ? 5 : 6]!)) return false;
   // A root of version 1 has no extension that could mark it as an authority.
-  const isOldRoot = fields[0]?.tag !== asn1Tag.context0 && certificate.subject === certificate.issuer;
+  const isOldRoot = isVersion1 && field === undefined && certificate.checkIssued(certificate);
   if (depth > 0 && !certificate.ca && !isOldRoot) return false;
   return (field?.at(0).children ?? []).every(({ children }) => {
     const id = children[0]!.objectId;
     const isCritical = children.length > 2;
     if (!evaluated.has(id)) return !isCritical && !restrictions.test(id);
-    const value = new Asn1(children.at(-1)!.bytes);
+    const value = Element.read(children.at(-1)!.bytes);
     if (id === basicConstraints) return (value.children[1]?.integer ?? Infinity) >= depth - 1;
-    return id !== keyUsage || depth > 0 || ((value.bytes[1] ?? 0) & keyUsageBits[role]) !== 0;
+    return id !== keyUsage || depth > 0 || (firstEightBits(value) & keyUsageBits[role]) !== 0;
   });
 }
 
 export const isSignedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
   certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 
+/** Checks a certificate that the peer has sent. OpenSSL takes one with the name of its issuer for a root, and refuses it. */
+const isValidLink = (certificate: X509Certificate, depth: number, role: PeerRole): boolean =>
+  comparable(certificate.subject) !== comparable(certificate.issuer) &&
+  strongSignatures.test(Element.read(certificate.raw).at(1, 0).objectId) &&
+  isUsable(certificate, depth, role);
+
 function reachesOneOf(namesakes: readonly X509Certificate[], peer: X509Certificate, role: PeerRole): boolean {
-  let certificate = peer;
-  for (let depth = 0; depth < chainLengthMax; depth++) {
-    const below = certificate;
-    if (!isUsable(below, depth, role) || !strongSignatures.test(new Asn1(below.raw).at(1, 0).objectId))
-      return false;
-    if (namesakes.some((one) => isSignedBy(below, one) && isUsable(one, depth + 1, role))) return true;
+  const chain = [peer];
+  while (chain.length <= chainLengthMax) {
+    const last = chain.at(-1)!;
+    // From the top, so that only certificates of a valid issuer are parsed.
+    if (namesakes.some((one) => isSignedBy(last, one) && isUsable(one, chain.length, role)))
+      return chain.findLast((one, depth) => !isValidLink(one, depth, role)) === undefined;
     // The next certificate that the peer has sent. Unlike a trusted root, it must be marked as an authority.
-    const issuer = below.issuerCertificate;
-    if (issuer === undefined || !issuer.ca || !isSignedBy(below, issuer)) return false;
-    certificate = issuer;
+    const issuer = last.issuerCertificate;
+    if (issuer === undefined || !issuer.ca || !isSignedBy(last, issuer)) return false;
+    chain.push(issuer);
   }
   return false;
 }

@@ -1,6 +1,6 @@
 // Ciphers for keys and keystores that Java reads, but OpenSSL 3 only with its legacy provider. The failure would look like a wrong password.
 
-import type { Asn1 } from './asn1.ts';
+import type { Element } from './element.ts';
 
 /** By object identifier, with the names of the `openssl` command. */
 const outdated: Readonly<Record<string, string>> = {
@@ -31,7 +31,7 @@ export class OutdatedCipherError extends Error {
 }
 
 /** `algorithm` is the first field of encrypted data. Returns undefined for any other cipher. */
-export function outdatedCipherOf(algorithm: Asn1): string | undefined {
+export function outdatedCipherOf(algorithm: Element): string | undefined {
   const scheme = algorithm.at(0).objectId;
   return outdated[scheme === pbes2 ? algorithm.at(1, 1, 0).objectId : scheme];
 }

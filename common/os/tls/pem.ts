@@ -1,7 +1,7 @@
 // Reads PEM text. Any white space may separate its lines, because a Java properties file joins continued lines with spaces.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { Asn1 } from './asn1.ts';
+import { Element } from './element.ts';
 import { namingOutdatedCipher, outdatedCipherOf } from './outdated-ciphers.ts';
 import type { StoreContent } from './store-content.ts';
 
@@ -28,7 +28,7 @@ export function readPem(text: string): StoreContent {
       : `-----BEGIN ${label}-----\n${lines}\n-----END ${label}-----\n`;
     const cipherOf = (): string | undefined =>
       label === 'ENCRYPTED PRIVATE KEY'
-        ? outdatedCipherOf(new Asn1(decoded(body)).at(0))
+        ? outdatedCipherOf(Element.read(decoded(body)).at(0))
         : /DEK-Info: ((?:DES|RC2|BF|IDEA|SEED)-CBC),/.exec(body)?.[1];
     keys.push((password) =>
       namingOutdatedCipher('key', cipherOf, () => createPrivateKey({ key, passphrase: password ?? '' })),

@@ -9,9 +9,9 @@ import {
   pbkdf2Sync,
   X509Certificate,
 } from 'node:crypto';
-import { Asn1, asn1Tag } from './asn1.ts';
+import { Element, asn1Tag } from './element.ts';
+import { forge } from './forge.ts';
 import { namingOutdatedCipher, outdatedCipherOf } from './outdated-ciphers.ts';
-import { decryptRc2 } from './rc2.ts';
 import { passwordBytes, type StoreContent, wrongPassword } from './store-content.ts';
 
 /** The object identifiers that this file knows. */
@@ -41,9 +41,9 @@ const names: Readonly<Record<string, string>> = {
 };
 
 /** Most elements are a sequence that starts with an object identifier. */
-const kindOf = (element: Asn1): string | undefined => names[element.at(0).objectId];
+const kindOf = (element: Element): string | undefined => names[element.at(0).objectId];
 
-function algorithmOf(element: Asn1): string {
+function algorithmOf(element: Element): string {
   const name = kindOf(element);
   if (name === undefined) throw new Error(`it uses the unknown algorithm ${element.at(0).objectId}`);
   return name;
@@ -59,7 +59,7 @@ interface Derivation {
 /** The event loop waits for a derivation. Tools use between 2,048 and 600,000 iterations. */
 const iterationsMax = 1_000_000;
 
-function iterationsOf(field: Asn1 | undefined): number {
+function iterationsOf(field: Element | undefined): number {
   const iterations = field?.integer ?? 1;
   if (iterations > iterationsMax) throw new Error(`it needs more than ${iterationsMax} iterations`);
   return iterations;
@@ -88,7 +88,7 @@ function derive({ digest, password, salt, iterations }: Derivation, id: number, 
   return length === 0 ? result : result.subarray(0, length);
 }
 
-function checkMac(mac: Asn1, signed: Buffer, password: string): void {
+function checkMac(mac: Element, signed: Buffer, password: string): void {
   const digest = algorithmOf(mac.at(0, 0));
   const key = derive(
     { digest, password, salt: mac.at(1).bytes, iterations: iterationsOf(mac.children[2]) },
@@ -97,13 +97,22 @@ function checkMac(mac: Asn1, signed: Buffer, password: string): void {
   if (!createHmac(digest, key).update(signed).digest().equals(mac.at(0, 1).bytes)) throw wrongPassword();
 }
 
+/** Java before 2021 and OpenSSL 1 encrypt the certificates with this cipher, and Node no longer has it. */
+function decryptRc2(encrypted: Buffer, key: Buffer, iv: Buffer): Buffer {
+  const cipher = forge.rc2.createDecryptionCipher(key.toString('latin1'), 8 * key.length);
+  cipher.start(iv.toString('latin1'));
+  cipher.update(forge.util.createBuffer(encrypted.toString('latin1')));
+  if (!cipher.finish()) throw wrongPassword();
+  return Buffer.from(cipher.output.getBytes(), 'latin1');
+}
+
 function decipher(encrypted: Buffer, cipher: string, key: Buffer, iv: Buffer): Buffer {
   if (cipher === 'rc2-40') return decryptRc2(encrypted, key, iv);
   const stream = createDecipheriv(cipher, key, iv);
   return Buffer.concat([stream.update(encrypted), stream.final()]);
 }
 
-function decrypt(encrypted: Buffer, algorithm: Asn1, password: string): Buffer {
+function decrypt(encrypted: Buffer, algorithm: Element, password: string): Buffer {
   const scheme = algorithmOf(algorithm);
   const isPbes2 = scheme === 'pbes2';
   const terms = isPbes2 ? algorithm.at(1, 0, 1) : algorithm.at(1);
@@ -130,29 +139,39 @@ function decrypt(encrypted: Buffer, algorithm: Asn1, password: string): Buffer {
   );
 }
 
-function bagsOf(part: Asn1, password: string): Asn1[] {
-  if (kindOf(part) === 'data') return new Asn1(part.at(1, 0).bytes).children;
+function bagsOf(part: Element, password: string): Element[] {
+  if (kindOf(part) === 'data') return Element.read(part.at(1, 0).bytes).children;
   const encrypted = part.at(1, 0, 1);
   const algorithm = encrypted.at(1);
-  // This file has its own RC2 with 40 bits.
+  // RC2 with 40 bits does not need OpenSSL.
   const cipherOf = (): string | undefined =>
     kindOf(algorithm) === 'rc2-40' ? undefined : outdatedCipherOf(algorithm);
   const bags = namingOutdatedCipher('PKCS12 file', cipherOf, () =>
     decrypt(encrypted.at(2).bytes, algorithm, password),
   );
-  return new Asn1(bags).children;
+  return Element.read(bags).children;
+}
+
+/** Each part may need a key derivation. Tools write two: one for the keys, and one for the certificates. */
+const partsMax = 16;
+
+/** Reads one part at a time, so that only its elements are in memory. */
+function* bagsIn(bytes: Buffer, password: string): Generator<Element> {
+  const parts = Element.read(bytes).children;
+  if (parts.length > partsMax) throw new Error(`it has more than ${partsMax} parts`);
+  for (const part of parts) yield* bagsOf(part, password);
 }
 
 export const isPkcs12 = (bytes: Buffer): boolean =>
   /^30(..|81..|82....|83......)020103/.test(bytes.toString('hex', 0, 8));
 
 export function readPkcs12(bytes: Buffer, password = ''): StoreContent {
-  const file = new Asn1(bytes);
+  const file = Element.read(bytes);
   const parts = file.at(1, 1, 0).bytes;
   const mac = file.children[2];
   if (mac !== undefined) checkMac(mac, parts, password);
   const content: StoreContent = { keys: [], certificates: [], trusted: [] };
-  for (const bag of new Asn1(parts).children.flatMap((part) => bagsOf(part, password))) {
+  for (const bag of bagsIn(parts, password)) {
     const [kind, value] = [kindOf(bag), bag.at(1, 0)];
     if (kind === 'keyBag' || kind === 'shroudedKeyBag') {
       const key = { key: value.encoded, format: 'der', type: 'pkcs8' } as const;

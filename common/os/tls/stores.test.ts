@@ -241,6 +241,30 @@ test('a damaged keystore is read or refused with a TlsError', () => {
   }
 });
 
+/** An element of ASN.1 with a length of three bytes. */
+function element(tag: number, ...content: Buffer[]): Buffer {
+  const bytes = Buffer.concat([Buffer.from([tag, 0x83, 0, 0, 0]), ...content]);
+  bytes.writeUIntBE(bytes.length - 5, 2, 3);
+  return bytes;
+}
+
+test('a keystore that would take much stack, memory or time is refused with the limit that it exceeds', () => {
+  const hex = (digits: string, times = 1): Buffer => Buffer.from(digits.repeat(times), 'hex');
+  const data = (content: Buffer): Buffer =>
+    element(0x30, hex('06092a864886f70d010701'), element(0xa0, element(0x04, content)));
+  const refusals: readonly (readonly [Buffer, RegExp])[] = [
+    [hex('3080', 1_000_000), /Max depth exceeded/],
+    [element(0x30, hex('0500', 1_000_000)), /more than 100000 elements/],
+    [element(0x30, element(0x30, element(0x06, hex('81', 1_000_000)))), /identifier is too long/],
+    [element(0x30, hex('3000', 17)), /more than 16 parts/],
+    [hex('30847fffffff'), /Too few bytes/],
+  ];
+  for (const [parts, message] of refusals) {
+    const bytes = new Map([['ssl.keystore.location', element(0x30, hex('020103'), data(parts))]]);
+    assert.throws(() => loadIdentity(new Map(), bytes), { name: 'TlsError', message });
+  }
+});
+
 test('subjects have the text that X500Principal of Java gives them', () => {
   const subjects: Readonly<Record<string, string>> = {
     '/C=ES/ST=Madrid/L=Alcalá/O=Acme, Inc./OU=a\\+b/CN=alice': String.raw`CN=alice,OU=a\+b,O=Acme\, Inc.,L=Alcalá,ST=Madrid,C=ES`,

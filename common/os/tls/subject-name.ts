@@ -2,7 +2,7 @@
 // part of the name is first. A part without a short name, such as an e-mail address, has its object identifier and hexadecimal digits.
 
 import type { X509Certificate } from 'node:crypto';
-import { Asn1, asn1Tag } from './asn1.ts';
+import { Element, asn1Tag } from './element.ts';
 
 const shortNames: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
@@ -19,7 +19,7 @@ const shortNames: Readonly<Record<string, string>> = {
 /** Patterns read each subject on the event loop, and their time grows much faster than its size. */
 const subjectMax = { bytes: 2_048, parts: 32 } as const;
 
-function textOf({ tag, bytes }: Asn1): string | undefined {
+function textOf({ tag, bytes }: Element): string | undefined {
   // UTF8String, BMPString, then PrintableString, T61String, IA5String and GeneralString.
   if (tag === 0x0c) return bytes.toString('utf8');
   if (tag === 0x1e) return Buffer.from(bytes).swap16().toString('utf16le');
@@ -31,7 +31,7 @@ const escaped = (text: string): string =>
     .replaceAll(/[,=+<>#;"\\]|(?<=^[ \r]*)[ \r]|[ \r](?=[ \r]*$)/g, (special) => `\\${special}`)
     .replaceAll('\0', String.raw`\00`);
 
-function partText(part: Asn1): string {
+function partText(part: Element): string {
   const [{ objectId }, value] = [part.at(0), part.at(1)];
   const shortName = shortNames[objectId];
   const text = shortName === undefined ? undefined : textOf(value);
@@ -40,7 +40,7 @@ function partText(part: Asn1): string {
 
 /** Throws if the subject is too large or cannot be read. */
 export function subjectName({ raw }: X509Certificate): string {
-  const fields = new Asn1(raw).at(0);
+  const fields = Element.read(raw).at(0);
   // A certificate of version 1 has no field for the version.
   const subject = fields.at(fields.at(0).tag === asn1Tag.context0 ? 5 : 4);
   const parts = subject.children.flatMap(({ children }) => children).length;
