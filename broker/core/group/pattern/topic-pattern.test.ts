@@ -69,6 +69,9 @@ test('expressions that RE2 rejects are rejected with a reason', () => {
     ['[[:nothing:]]', /class range/],
     ['\\p{Nothing}', /class range/],
     ['((a{1000}){1000}){1000}', /too large/],
+    ['(((){1000}){1000}){1000}', /too large/],
+    ['(((a{0}){1000}){1000}){1000}', /too large/],
+    [`(.(${'|'.repeat(9_000)})){1000}`, /too large/],
     ['('.repeat(300), /too deeply/],
   ];
   for (const [pattern, reason] of table) {

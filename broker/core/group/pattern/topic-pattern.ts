@@ -1,5 +1,9 @@
 // An RE2 expression that matches whole topic names. Matching takes linear time in the length of the name (Thompson 1968, Pike), so
 // that no expression from a client can block the event loop. A budget of steps limits the total cost of resolving a pattern.
+//
+// The package re2js cannot do this job, because its callers cannot limit a compilation. `RE2JS.compile` of version 2.12 took 0.9 s of CPU
+// and 125 MB for `(?:[ab]…[ab]){1000}` with 800 classes. It took 0.25 s for `(?i)` and 30 times `[B-\x{1E942}]`, whose program has only 32
+// instructions. So neither the length of an expression nor the size of its program bounds the cost.
 
 import { charClass, type CharSet } from './char-set.ts';
 import { parsePattern, PatternError, type Assertion, type Node } from './pattern-syntax.ts';
@@ -13,6 +17,8 @@ type Instruction =
 const patternLengthMax = 10_000;
 /** Maximum number of instructions of one program, about 60 bytes each. */
 const instructionsMax = 20_000;
+/** Maximum number of nodes that one compilation visits. Repeated empty groups take time, but add no instruction. */
+const visitsMax = 200_000;
 
 /** Remaining steps. All names that are matched for one pattern share the budget. */
 export interface StepBudget {
@@ -110,6 +116,7 @@ function holds(assertion: Assertion, text: string, at: number): boolean {
 /** Compiles from the end to the start, so that each node knows the instruction that follows it. */
 class Compiler {
   readonly program: Instruction[] = [];
+  #visits = 0;
 
   add(instruction: Instruction): number {
     if (this.program.length >= instructionsMax) throw new PatternError('expression too large');
@@ -117,6 +124,7 @@ class Compiler {
   }
 
   compile(node: Node, next: number): number {
+    if (++this.#visits > visitsMax) throw new PatternError('expression too large');
     switch (node.kind) {
       case 'set':
         return this.add({ op: 'char', set: node.set, next });
@@ -125,7 +133,11 @@ class Compiler {
       case 'sequence':
         return node.items.reduceRight((after, item) => this.compile(item, after), next);
       case 'choice':
-        return this.add({ op: 'split', next: node.items.map((item) => this.compile(item, next)) });
+        // All empty alternatives lead to `next`. The budget would not count the time for their duplicates.
+        return this.add({
+          op: 'split',
+          next: [...new Set(node.items.map((item) => this.compile(item, next)))],
+        });
       case 'repeat':
         return this.#repeat(node, next);
     }
