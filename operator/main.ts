@@ -15,7 +15,9 @@ import { watchProcess } from '../common/telemetry/process-metrics.ts';
 import { prometheusText } from '../common/telemetry/prometheus.ts';
 import { type HttpEndpoint, openEndpoint } from './os/http-endpoint.ts';
 import { HttpsTransport } from './os/https-transport.ts';
-import { KubeAccess, type KubeConfigChoice, KubeConfigError } from './os/kube-config.ts';
+import { chooseAccess } from './os/access-choice.ts';
+import { KubeConfigError } from './os/kube-access.ts';
+import type { KubeConfigChoice } from './os/kube-config.ts';
 import { withKubernetes } from './process/one-time-tasks.ts';
 import { type ControllerOptions, createControllers } from './process/controllers.ts';
 import { OperatorProcess } from './process/operator-process.ts';
@@ -60,7 +62,7 @@ export async function runOperator(given: OperatorArguments): Promise<void> {
   const ending = watchSignals();
   let endpoint: HttpEndpoint | undefined;
   try {
-    const access = new KubeAccess({ file: given.kubeconfig, context: given.context });
+    const access = await chooseAccess({ file: given.kubeconfig, context: given.context });
     const transport = new HttpsTransport({ access, userAgent: `caudal-operator/${version}` });
     const clocks = { clock: systemClock, timers: systemTimers, random: systemRandom };
     const operator = new OperatorProcess(

@@ -2,7 +2,7 @@
 // strip their types.
 //
 // The `dependencies` of package.json are not in the bundle, and are loaded when they are needed. All other packages are bundled.
-// Only a small part is used of typebox, and of the Kubernetes client, which is in a chunk that only the operator loads. Every start
+// Only a small part is used of typebox, and of the Kubernetes client, which is in a chunk that only a kubeconfig needs. Every start
 // needs the forty files of pino and commander. dist/LICENSES.txt has the licences.
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,17 +17,15 @@ const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
 const externalPackages = Object.keys(dependencies);
 
 /**
- * Packages that the Kubernetes client needs to send requests. The operator uses this client only to load credentials, so these
- * packages would waste 15 MB of its memory. They are replaced by classes whose constructors throw an error.
+ * pino can write to files and threads. It gets a stream here, and these packages would delay each start. They are replaced by classes
+ * whose constructors throw an error.
  */
-const requestPackages = /^(?:undici|ws|isomorphic-ws|tar-fs|tar-stream)$/;
-/** The same for the files and threads to which pino can write. It gets a stream here, and these would delay each start. */
 const pinoOutputs = /^(?:sonic-boom|thread-stream|worker_threads)$/;
 const missing = '\0missing:';
 const withoutUnusedPackages: Plugin = {
   name: 'without unused packages',
   resolveId: (source, importer) =>
-    (importer?.includes('/node_modules/pino/') ? pinoOutputs : requestPackages).test(source)
+    importer?.includes('/node_modules/pino/') === true && pinoOutputs.test(source)
       ? missing + source
       : undefined,
   load: (id) =>

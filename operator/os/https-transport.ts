@@ -6,7 +6,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import type { Transport, TransportRequest, TransportResponse } from '../kube/transport.ts';
 import { beforeAbort } from '../runtime/waiting.ts';
-import type { Credentials, KubeAccess } from './kube-config.ts';
+import type { Credentials, KubeAccess } from './kube-access.ts';
 
 /** Maximum number of idle connections. Requests in flight and watches (one per kind and namespace) use further connections. */
 const socketsFreeMax = 16;

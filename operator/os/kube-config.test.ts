@@ -7,7 +7,8 @@ import { after, before, test } from 'node:test';
 
 import { patienceMs } from '../../test/support/patience.ts';
 import { HttpsTransport } from './https-transport.ts';
-import { KubeAccess } from './kube-config.ts';
+import type { KubeAccess } from './kube-access.ts';
+import { accessByKubeConfig } from './kube-config.ts';
 
 let folder: string;
 
@@ -41,7 +42,7 @@ async function accessBy(script: string, credentialsLimitMs: number): Promise<Kub
     'current-context': 'test',
   };
   await writeFile(file, JSON.stringify(config));
-  return new KubeAccess({ file, context: undefined, credentialsLimitMs });
+  return accessByKubeConfig({ file, context: undefined, credentialsLimitMs });
 }
 
 /** A zombie process does not count as alive. */
@@ -114,8 +115,29 @@ test('a plugin with endless output is stopped, and a missing plugin is an error'
   await assert.rejects(endless.credentials(), /wrote more than 1048576 bytes/);
   const file = join(folder, 'config');
   await writeFile(file, (await readFile(file, 'utf8')).replace('/bin/sh', '/nowhere/plugin'));
-  const missing = new KubeAccess({ file, context: undefined });
+  const missing = accessByKubeConfig({ file, context: undefined });
   await assert.rejects(missing.credentials(), /no credentials: spawn \/nowhere\/plugin ENOENT/);
+});
+
+test('a plugin runs again when its credential has expired, and may return a client certificate', async () => {
+  const printing = (expirationTimestamp: string): string =>
+    `echo '${JSON.stringify({ status: { clientCertificateData: 'C', clientKeyData: 'K', expirationTimestamp } })}'`;
+  const script = `echo once >> "$HERE/runs"; [ -e "$HERE/old" ] && ${printing('2999-01-01T00:00:00Z')} || { touch "$HERE/old"; ${printing('2001-01-01T00:00:00Z')}; }`;
+  const access = await accessBy(script, patienceMs);
+  for (let request = 0; request < 3; request++)
+    assert.deepEqual(await access.credentials(), {
+      tls: { cert: 'C', key: 'K' },
+      headers: {},
+      agent: undefined,
+    });
+  assert.equal(await written('runs'), 'once\nonce\n');
+});
+
+test('output that is no ExecCredential is an error that does not quote it', async () => {
+  for (const output of ['sesame', '{}'])
+    await assert.rejects((await accessBy(`echo '${output}'`, patienceMs)).credentials(), {
+      message: 'no credentials: the exec plugin of the kubeconfig did not print an ExecCredential',
+    });
 });
 
 test('the standard input of a plugin is empty', async () => {

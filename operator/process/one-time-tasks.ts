@@ -8,7 +8,8 @@ import { ApiClient } from '../kube/api-client.ts';
 import { KubeClient } from '../kube/kube-client.ts';
 import { ListWatch, type ListWatchOptions } from '../kube/list-watch.ts';
 import { HttpsTransport } from '../os/https-transport.ts';
-import { KubeAccess, type KubeConfigChoice } from '../os/kube-config.ts';
+import { chooseAccess } from '../os/access-choice.ts';
+import type { KubeConfigChoice } from '../os/kube-config.ts';
 import type { UninstallDeps } from '../runtime/installation/uninstall-cleanup.ts';
 import { type Installation, installationsOf } from '../runtime/installation/installations.ts';
 import { isGone, KubeError, type KubeObject, type ResourceType } from '../runtime/kubernetes.ts';
@@ -28,7 +29,7 @@ export async function withKubernetes(
   given: Scope,
   task: (deps: UninstallDeps) => Promise<void>,
 ): Promise<void> {
-  const access = new KubeAccess({ file: given.file, context: given.context });
+  const access = await chooseAccess({ file: given.file, context: given.context });
   const transport = new HttpsTransport({ access, userAgent: `caudal-operator/${version}` });
   const clocks = { clock: systemClock, timers: systemTimers };
   const api = new ApiClient({ ...clocks, transport, metrics: new MetricRegistry(seriesMax) });

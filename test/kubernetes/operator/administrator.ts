@@ -7,7 +7,7 @@ import { systemTimers } from '../../../common/os/timers.ts';
 import { ApiClient } from '../../../operator/kube/api-client.ts';
 import { collectionPath, objectPath } from '../../../operator/kube/resource-path.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
-import { KubeAccess } from '../../../operator/os/kube-config.ts';
+import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import {
   keyOf,
   KubeError,
@@ -24,7 +24,7 @@ export function clientOf(kubeconfig: string): {
   readonly api: ApiClient;
   readonly transport: HttpsTransport;
 } {
-  const access = new KubeAccess({ file: kubeconfig, context: undefined });
+  const access = accessByKubeConfig({ file: kubeconfig, context: undefined });
   const transport = new HttpsTransport({ access, userAgent: 'administrator' });
   const api = new ApiClient({
     transport,

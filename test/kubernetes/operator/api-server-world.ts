@@ -13,7 +13,7 @@ import { silentLogger } from '../../../common/port/logger.ts';
 import { createBrokerClusterController } from '../../../operator/broker-cluster/controller.ts';
 import type { Pod, StatefulSet } from '../../../operator/broker-cluster/objects/objects.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
-import { KubeAccess } from '../../../operator/os/kube-config.ts';
+import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { OperatorProcess } from '../../../operator/process/operator-process.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import type { KubeObject, ResourceType } from '../../../operator/runtime/kubernetes.ts';
@@ -77,7 +77,7 @@ function podModel(): PodModel {
 }
 
 function startOperator(kubeconfig: string): void {
-  const access = new KubeAccess({ file: kubeconfig, context: undefined });
+  const access = accessByKubeConfig({ file: kubeconfig, context: undefined });
   transport = new HttpsTransport({ access, userAgent: 'caudal-operator' });
   const complain = (message: string, fields?: object): void => {
     complaints.push(`${message} ${JSON.stringify(fields)}`);

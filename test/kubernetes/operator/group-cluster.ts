@@ -18,7 +18,7 @@ import { BrokerAccess } from '../../../operator/kafka/broker-access.ts';
 import { ChangeFeed } from '../../../operator/kafka/change-feed.ts';
 import { BrokerGroupAdmin } from '../../../operator/kafka/group-admin.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
-import { KubeAccess } from '../../../operator/os/kube-config.ts';
+import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { OperatorProcess } from '../../../operator/process/operator-process.ts';
 import type { ConsumerGroup } from '../../../operator/runtime/resources.ts';
 import { patienceMs } from '../../support/patience.ts';
@@ -62,7 +62,7 @@ export class GroupCluster {
   }
 
   startOperator(): void {
-    const access = new KubeAccess({ file: this.#server.kubeconfig, context: undefined });
+    const access = accessByKubeConfig({ file: this.#server.kubeconfig, context: undefined });
     this.#transport = new HttpsTransport({ access, userAgent: 'caudal-operator/test' });
     const ports = { clock: systemClock, timers: systemTimers, random: systemRandom, logger: silentLogger };
     this.#operator = new OperatorProcess(

@@ -20,7 +20,7 @@ import { BrokerAccess } from '../../../operator/kafka/broker-access.ts';
 import { ChangeFeed } from '../../../operator/kafka/change-feed.ts';
 import { KafkaTopicAdmin } from '../../../operator/kafka/topic-admin.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
-import { KubeAccess } from '../../../operator/os/kube-config.ts';
+import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { OperatorProcess } from '../../../operator/process/operator-process.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import type { ResourceType } from '../../../operator/runtime/kubernetes.ts';
@@ -58,7 +58,7 @@ before(async () => {
   ]);
   await kubectl(server.kubeconfig, ['apply', '--server-side', '-f', 'crds']);
   await kubectl(server.kubeconfig, ['wait', '--for=condition=Established', 'crd', '--all', '--timeout=30s']);
-  const access = new KubeAccess({ file: server.kubeconfig, context: undefined });
+  const access = accessByKubeConfig({ file: server.kubeconfig, context: undefined });
   transport = new HttpsTransport({ access, userAgent: 'test' });
   const clocks = { clock: systemClock, timers: systemTimers, metrics: new MetricRegistry(1_000) };
   world = new KubeClient(new ApiClient({ ...clocks, transport, rate: { perSecond: 1_000, burst: 1_000 } }));
@@ -80,7 +80,7 @@ class Operator {
 
   /** `lease`: the name of its Lease, which identifies the installation. */
   constructor(namespace: string, lease: string = `operator-${namespace}`) {
-    const access = new KubeAccess({ file: server.kubeconfig, context: undefined });
+    const access = accessByKubeConfig({ file: server.kubeconfig, context: undefined });
     this.#transport = new HttpsTransport({ access, userAgent: 'caudal-operator/test' });
     const ports = { clock: systemClock, timers: systemTimers, random: systemRandom, logger: silentLogger };
     this.process = new OperatorProcess(

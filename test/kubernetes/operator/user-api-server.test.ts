@@ -11,7 +11,7 @@ import { BrokerAccess } from '../../../operator/kafka/broker-access.ts';
 import { KafkaUserAdmin } from '../../../operator/kafka/user-admin.ts';
 import { operatorCryptography } from '../../../operator/os/cryptography.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
-import { KubeAccess } from '../../../operator/os/kube-config.ts';
+import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { OperatorProcess } from '../../../operator/process/operator-process.ts';
 import { type Secret, textsOf } from '../../../operator/runtime/secrets.ts';
 import { createUserController } from '../../../operator/user/controller.ts';
@@ -24,7 +24,7 @@ import { clusterKey, startUserBroker } from '../../clients/operator/user-broker.
 
 /** Starts an operator with only the User controller. Returns the function that stops it. */
 function startOperator(kubeconfig: string): () => Promise<void> {
-  const access = new KubeAccess({ file: kubeconfig, context: undefined });
+  const access = accessByKubeConfig({ file: kubeconfig, context: undefined });
   const transport = new HttpsTransport({ access, userAgent: 'caudal-operator/test' });
   let brokers: BrokerAccess | undefined;
   const operator = new OperatorProcess(

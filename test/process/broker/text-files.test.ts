@@ -19,7 +19,7 @@ import { loadSettings } from '../../../broker/process/settings.ts';
 import { brokerArguments } from '../../../cli/commands/broker.ts';
 import { readCommandConfig } from '../../../cli/profile/command-config.ts';
 import { readProfiles } from '../../../cli/profile/profiles.ts';
-import { KubeAccess } from '../../../operator/os/kube-config.ts';
+import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { Authority } from '../../support/certificates.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { savedForms } from '../../support/saved-text.ts';
@@ -172,7 +172,7 @@ contexts:
 current-context: año
 `;
   const read = async (file: string | undefined): Promise<unknown> => {
-    const access = new KubeAccess({ file, context: 'año' });
+    const access = accessByKubeConfig({ file, context: 'año' });
     return [access.server.host, (await access.credentials()).headers['Authorization']];
   };
   const expected = ['127.0.0.1:1', 'Bearer sesame'];
@@ -185,7 +185,7 @@ current-context: año
 test('the error for an invalid kubeconfig does not quote its token', () => {
   const file = join(folder, 'invalid');
   writeFileSync(file, 'users:\n- user:\n    token: sesame\n\tname: me\n');
-  assert.throws(() => new KubeAccess({ file, context: undefined }), {
+  assert.throws(() => accessByKubeConfig({ file, context: undefined }), {
     name: 'KubeConfigError',
     message: /^(?!.*sesame).*\(4:1\)/s,
   });

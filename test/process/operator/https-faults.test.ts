@@ -17,7 +17,8 @@ import { KubeClient } from '../../../operator/kube/kube-client.ts';
 import { reflectorTimes } from '../../../operator/kube/reflector.ts';
 import { collectionPath } from '../../../operator/kube/resource-path.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
-import { KubeAccess, KubeConfigError } from '../../../operator/os/kube-config.ts';
+import { KubeConfigError } from '../../../operator/os/kube-access.ts';
+import { accessByKubeConfig } from '../../../operator/os/kube-config.ts';
 import { OperatorProcess } from '../../../operator/process/operator-process.ts';
 import type { KubeError } from '../../../operator/runtime/kubernetes.ts';
 import { configMaps, topics } from '../../../operator/runtime/resources.ts';
@@ -93,7 +94,7 @@ async function kubeconfig(name: string, { authority, url }: FileOptions = {}): P
 }
 
 async function transportTo(file: string): Promise<HttpsTransport> {
-  const access = new KubeAccess({ file: await Promise.resolve(file), context: undefined });
+  const access = accessByKubeConfig({ file: await Promise.resolve(file), context: undefined });
   return new HttpsTransport({ access, userAgent: 'test' });
 }
 
@@ -125,7 +126,7 @@ test('a server whose certificate has an unknown authority is reported as Unreach
 
 test('a kubeconfig with an http URL is rejected', async () => {
   const file = await kubeconfig('plain', { url: 'http://127.0.0.1:1' });
-  assert.throws(() => new KubeAccess({ file, context: undefined }), KubeConfigError);
+  assert.throws(() => accessByKubeConfig({ file, context: undefined }), KubeConfigError);
 });
 
 test('broken and missing responses become KubeErrors in time, and leave no connection open', async () => {
