@@ -140,6 +140,17 @@ test('output that is no ExecCredential is an error that does not quote it', asyn
     });
 });
 
+test('a user of OIDC sends its id token', async () => {
+  await accessBy('', patienceMs);
+  const file = join(folder, 'config');
+  const token = `e30.${Buffer.from('{"exp":32503680000}').toString('base64url')}.signature`;
+  const user = { 'auth-provider': { name: 'oidc', config: { 'id-token': token } } };
+  const config = JSON.parse(await readFile(file, 'utf8')) as object;
+  await writeFile(file, JSON.stringify({ ...config, users: [{ name: 'me', user }] }));
+  const { headers } = await accessByKubeConfig({ file, context: undefined }).credentials();
+  assert.equal(headers['Authorization'], `Bearer ${token}`);
+});
+
 test('the standard input of a plugin is empty', async () => {
   const access = await accessBy(`read answer; echo '${credential}'`, patienceMs);
   assert.equal((await access.credentials()).headers['Authorization'], 'Bearer sesame');
