@@ -3,7 +3,7 @@
 // input, output, signals and exit code. The files of this folder use only syntax that Node 12 can parse, so that it prints the message.
 'use strict';
 
-const { commandLine } = require('./runtime.cjs');
+const { commandLine, mayUseNodeInternals } = require('./runtime.cjs');
 
 const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'];
 
@@ -33,7 +33,8 @@ function runAsChild({ file, args, env }) {
 try {
   const command = commandLine(process.argv.slice(2));
   // Node 22.15 and later can replace this process.
-  if (process.execve) process.execve(command.file, [command.file, ...command.args], command.env);
+  if (mayUseNodeInternals() && process.execve)
+    process.execve(command.file, [command.file, ...command.args], command.env);
   else runAsChild(command);
 } catch (error) {
   fail(error);

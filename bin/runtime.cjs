@@ -13,6 +13,9 @@ const bundle = join(root, 'dist/caudal.js');
 const installedNode = join(root, 'runtime/node');
 const advice = 'Install Node 24.12 or newer, or set CAUDAL_NODE to the path of such a Node';
 
+/** See common/os/node-internals.ts. */
+const mayUseNodeInternals = () => process.env.CAUDAL_NODE_INTERNALS !== 'off';
+
 /** `version` is a text such as `24.12.0`. */
 function isAtLeast(version, major, minor) {
   const [foundMajor, foundMinor] = version.split('.').map(Number);
@@ -77,7 +80,7 @@ function environment() {
   delete env.CAUDAL_NODE;
   env.UV_THREADPOOL_SIZE = env.UV_THREADPOOL_SIZE || '12';
   env.MALLOC_ARENA_MAX = env.MALLOC_ARENA_MAX || '2';
-  if (!env.NODE_COMPILE_CACHE) {
+  if (mayUseNodeInternals() && !env.NODE_COMPILE_CACHE) {
     const folder = userFolder();
     if (folder !== undefined) env.NODE_COMPILE_CACHE = join(folder, 'code-cache');
   }
@@ -91,15 +94,20 @@ function commandLine(args) {
     throw new Error(
       `${root} has no build. Install the package from its tarball, or from git without --ignore-scripts. In a checkout, run \`make build\``,
     );
-  const memory =
-    args[0] === 'operator'
-      ? ['--max-semi-space-size=1', '--heap-growing-percent=30']
-      : ['--max-semi-space-size=4', '--max-old-space-size-percentage=60'];
+  const isOperator = args[0] === 'operator';
+  const memory = isOperator
+    ? ['--max-semi-space-size=1']
+    : ['--max-semi-space-size=4', '--max-old-space-size-percentage=60'];
+  const experimental = [
+    ...(isOperator ? ['--heap-growing-percent=30'] : []),
+    '--disable-warning=ExperimentalWarning',
+    '--enable-source-maps=false',
+  ];
   return {
     file: nodeFile(),
-    args: [...memory, '--disable-warning=ExperimentalWarning', '--enable-source-maps=false', bundle, ...args],
+    args: [...memory, ...(mayUseNodeInternals() ? experimental : []), bundle, ...args],
     env: environment(),
   };
 }
 
-module.exports = { commandLine, installNode, nodeFile };
+module.exports = { commandLine, installNode, mayUseNodeInternals, nodeFile };

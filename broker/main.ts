@@ -8,6 +8,7 @@ import type { KafkaImage } from './process/kafka-image.ts';
 import { requireIdentity, storedNodeId } from './log/files/log-dir.ts';
 import { nodeDisk } from './os/disk.ts';
 import { keepHeapSmall } from './os/heap.ts';
+import { mayUseNodeInternals } from '../common/os/node-internals.ts';
 import { watchSignals } from '../common/os/shutdown.ts';
 import type { Logger, LogLevel } from '../common/port/logger.ts';
 import { reportStartError } from './process/start-error.ts';
@@ -36,6 +37,7 @@ const exitMsMax = 100;
 export async function runBroker(given: BrokerArguments): Promise<void> {
   const level = logLevels.find((name) => name === process.env['CAUDAL_LOG_LEVEL']) ?? 'info';
   const logger = createLogger({ level });
+  if (!mayUseNodeInternals) logger.info('the private and experimental parts of Node are off');
   const ending = watchSignals();
   let running: BrokerProcess;
   try {

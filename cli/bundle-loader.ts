@@ -11,6 +11,7 @@ import { createRequire, getCompileCacheDir } from 'node:module';
 import { join } from 'node:path';
 import { debuglog } from 'node:util';
 import { Script } from 'node:vm';
+import { mayUseNodeInternals } from '../common/os/node-internals.ts';
 
 /** Each file is one function expression: see scripts/build.ts. */
 type CommonJsFile = (exports: object, require: (id: string) => unknown, filename: string) => void;
@@ -22,7 +23,7 @@ const storingStartsMax = 3;
 export class BundleLoader {
   readonly #folder: string;
   readonly #role: string;
-  readonly #cacheFolder = getCompileCacheDir();
+  readonly #cacheFolder = mayUseNodeInternals ? getCompileCacheDir() : undefined;
   readonly #requirePackage: NodeJS.Require;
   readonly #exports = new Map<string, object>();
   /** Scripts whose compiled code must be stored, by the path of their cache file. */

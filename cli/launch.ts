@@ -1,4 +1,5 @@
 /** Entry point of the built command, dist/caudal.js. It runs `main.ts` from the bundle. */
+import { nodeInternalsError } from '../common/os/node-internals.ts';
 import { BundleLoader } from './bundle-loader.ts';
 
 /** The build replaces it with the name of the file that has `main.ts`. */
@@ -17,11 +18,16 @@ function storeAtExit(exitCode: number): void {
   if (mayStore && exitCode === 0 && !(isBroker && process.argv.includes('--help'))) loader.storeCode();
 }
 
-/** On Node 20, bin/caudal.js stays as the parent. Its pipe closes only if it is killed, and that kill was meant for this process. */
+/** On Node 20, or without Node's internals, bin/caudal.js stays as the parent. Its pipe closes only if it is killed, and that kill was meant for this process. */
 function endWithEntry(fd: number): void {
   const { Socket } = process.getBuiltinModule('node:net');
   const end = (): void => void process.kill(process.pid, 'SIGKILL');
   new Socket({ fd, writable: false }).on('error', end).on('close', end).resume().unref();
+}
+
+if (nodeInternalsError !== undefined) {
+  process.stderr.write(`caudal: ${nodeInternalsError}\n`);
+  process.exit(2);
 }
 
 const entryFd = process.env['CAUDAL_ENTRY_FD'];

@@ -23,8 +23,8 @@ import { type KernelLocks, openKernelLocks } from './kernel-locks.ts';
 
 export interface LockOptions {
   readonly kernel?: KernelLocks;
-  /** Called if the folder was locked, but `.lock` has no lock of the kernel. */
-  readonly onFallback?: (reason: string) => void;
+  /** Called if the folder was locked, but `.lock` has no lock of the kernel. `folder` tells if the folder has one. */
+  readonly onFallback?: (reason: string, folder: 'locked' | 'unlocked') => void;
 }
 
 const attemptsMax = 8;
@@ -48,13 +48,13 @@ export function lockDirectory(directory: string, options: LockOptions = {}): Dir
   };
   let lock: DirectoryLock | undefined;
   try {
-    if (kernel.lockFolder(descriptors[0]!) === 'taken' || !createLockFile(path, mine, kernel))
-      return undefined;
+    const folder = kernel.lockFolder(descriptors[0]!);
+    if (folder === 'taken' || !createLockFile(path, mine, kernel)) return undefined;
     descriptors.push(fs.openSync(path, 'r+'));
     const result = kernel.lockFile(descriptors[1]!, 'exclusive');
     // Until now, a process on another machine could take the new file for that of a dead holder.
     if (result === 'taken' || tryRead(path) !== mine) return undefined;
-    if (result !== 'locked') onFallback?.(result.unsupported);
+    if (result !== 'locked') onFallback?.(result.unsupported, folder === 'locked' ? folder : 'unlocked');
     lock = { release };
     return lock;
   } finally {

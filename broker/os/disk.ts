@@ -18,7 +18,7 @@ import {
 import type { Logger } from '../../common/port/logger.ts';
 import { allocateAligned } from './aligned-memory.ts';
 import { deviceWaits } from './device-waits.ts';
-import { lockDirectory } from './directory-lock.ts';
+import { lockDirectory, type LockOptions } from './directory-lock.ts';
 import { withDiskErrors, diskErrorOf, callInThreadPool } from './disk-errors.ts';
 import { NodeDiskFile } from './disk-file.ts';
 
@@ -93,12 +93,17 @@ export const nodeDisk: Disk = {
   },
 };
 
+const lockWarnings = {
+  unlocked: 'the data folder has no kernel lock; a broker in another container could damage it',
+  locked: 'the lock of the data folder does not keep out Apache Kafka, or a broker on another machine',
+} as const;
+
 /** Like `nodeDisk`, but warns if it locks a folder without the kernel. */
 export const nodeDiskWith = (logger: Logger): Disk => ({
   ...nodeDisk,
   lockDirectory(directory: string): DirectoryLock | undefined {
-    const message = 'the data folder has no kernel lock; a broker in another container could damage it';
-    const onFallback = (reason: string): void => logger.warn(message, { directory, reason });
+    const onFallback: LockOptions['onFallback'] = (reason, folder) =>
+      logger.warn(lockWarnings[folder], { directory, reason });
     return withDiskErrors(directory, () => lockDirectory(directory, { onFallback }));
   },
 });

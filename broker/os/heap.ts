@@ -1,7 +1,7 @@
 // Keeps the memory of a broker process small. The flags of V8 are set here, after the start. On the command line, they would invalidate
 // the compiled code of Node's own modules, and each start would compile them again.
 
-import type * as Ffi from 'node:ffi';
+import { mayUseNodeInternals, nodeFfi } from '../../common/os/node-internals.ts';
 
 const firstCheckMs = 2_000;
 const checkMs = 5_000;
@@ -14,10 +14,10 @@ const collectedBytesMax = 48 << 20;
 /** Less growth of the resident memory is not worth a collection. */
 const grownBytesMin = 16 << 20;
 
-const setFlag = (flag: string): void => process.getBuiltinModule('node:v8').setFlagsFromString(flag);
 const residentBytes = (): number => process.memoryUsage.rss();
 
 export function keepHeapSmall(): void {
+  if (!mayUseNodeInternals) return;
   const startBytes = residentBytes();
   setTimeout(() => {
     // Code that is stored after a change of flags would not fit the next start.
@@ -71,7 +71,12 @@ function collect(): void {
   returnFreePages();
 }
 
+function setFlag(flag: string): void {
+  if (mayUseNodeInternals) process.getBuiltinModule('node:v8').setFlagsFromString(flag);
+}
+
 function collectGarbage(): void {
+  if (!mayUseNodeInternals) return;
   setFlag('--expose-gc');
   const gc = process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
   gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
@@ -80,8 +85,9 @@ function collectGarbage(): void {
 /** glibc keeps the pages of freed buffers that lie between used ones. Other C libraries do not have this function. */
 function returnFreePages(): void {
   try {
-    const ffi = process.getBuiltinModule('node:ffi') as typeof Ffi;
-    ffi.dlopen(null, { malloc_trim: { arguments: ['uint64'], return: 'int32' } }).functions.malloc_trim(0n);
+    nodeFfi()
+      ?.dlopen(null, { malloc_trim: { arguments: ['uint64'], return: 'int32' } })
+      .functions.malloc_trim(0n);
   } catch {
     // The pages stay with the process.
   }

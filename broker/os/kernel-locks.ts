@@ -1,8 +1,9 @@
 // Locks of the kernel, through `node:ffi`. They belong to an open descriptor, so they hold across containers and end with the process.
-// Child processes do not keep them: Node opens all files with O_CLOEXEC.
+// Child processes do not keep them: Node opens all files with O_CLOEXEC. Without `node:ffi`, the program `flock` locks the folder.
 
 import type * as Ffi from 'node:ffi';
 import { constants } from 'node:os';
+import { mayUseNodeInternals, nodeFfi } from '../../common/os/node-internals.ts';
 
 /** `taken`: another descriptor has the lock. An object tells why there is no lock. */
 export type LockResult = 'locked' | 'taken' | { readonly unsupported: string };
@@ -25,15 +26,28 @@ const lockedFrom = 4096n;
 const unsupportedErrors = ['ENOLCK', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EINVAL', 'EBADF', 'EPERM'] as const;
 
 export function openKernelLocks(): KernelLocks {
-  let unsupported = 'this Node has no node:ffi';
+  let unsupported = mayUseNodeInternals ? 'this Node has no node:ffi' : 'the internals of Node are off';
   try {
-    const ffi = process.getBuiltinModule('node:ffi') as typeof Ffi | undefined;
+    const ffi = nodeFfi();
     if (ffi !== undefined) return locksOf(ffi);
   } catch (error) {
     // The permissions of the process forbid it, or the system lacks a function.
     unsupported = String(error);
   }
-  return { lockFolder: () => ({ unsupported }), lockFile: () => ({ unsupported }) };
+  return {
+    lockFolder: (descriptor) => lockByProgram(descriptor) ?? { unsupported },
+    lockFile: () => ({ unsupported }),
+  };
+}
+
+/** The child shares the open descriptor, so its lock stays when it ends. Undefined if the program or the locks are missing. */
+function lockByProgram(descriptor: number): 'locked' | 'taken' | undefined {
+  const { spawnSync } = process.getBuiltinModule('node:child_process');
+  const { status } = spawnSync('flock', ['-x', '-n', '3'], {
+    stdio: ['ignore', 'ignore', 'ignore', descriptor],
+  });
+  if (status === 0) return 'locked';
+  return status === 1 ? 'taken' : undefined;
 }
 
 function locksOf(ffi: typeof Ffi): KernelLocks {

@@ -1,7 +1,7 @@
 // Linux's asynchronous I/O (io_submit), for one write at a time. Node has no API for it. It is the only way to wait for a write with a
 // timeout but without a second thread: the default seccomp profiles of containers forbid io_uring.
 
-import type * as Ffi from 'node:ffi';
+import { nodeFfi } from '../../common/os/node-internals.ts';
 
 /** A write that the kernel executes. */
 export interface KernelWrite {
@@ -28,7 +28,7 @@ const opcodeWrite = 1;
 /** Returns undefined if Node or the system does not allow it. */
 export function openLinuxAio(): KernelWrite | undefined {
   const calls = process.platform === 'linux' ? callsByArchitecture[process.arch] : undefined;
-  const ffi = calls && (process.getBuiltinModule('node:ffi') as typeof Ffi | undefined);
+  const ffi = calls && nodeFfi();
   if (calls === undefined || ffi === undefined) return undefined;
   const { syscall } = ffi.dlopen(null, {
     syscall: { arguments: ['int64', 'int64', 'int64', 'int64', 'int64', 'int64'], return: 'int64' },

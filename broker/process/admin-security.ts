@@ -9,6 +9,7 @@ import { ConfigError, type LoadedConfig } from '../config.ts';
 import { noConfigLayers } from '../core/config/effective-config.ts';
 import { listenerSettings } from '../core/config/listener-settings.ts';
 import { systemClock } from '../../common/os/clock.ts';
+import { mayUseNodeInternals } from '../../common/os/node-internals.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { AuditLog } from '../server/access/audit-log.ts';
 
@@ -32,6 +33,11 @@ async function handshakeOf(
 ): Promise<Handshake> {
   const { TlsContexts } = await import('../../common/os/tls/contexts.ts');
   const { acceptTls, detectTls, reasonOf } = await import('../../common/os/tls/handshake.ts');
+  const { ServerClassHandshakes } = await import('../../common/os/tls/server-class-handshake.ts');
+  const serverClass = new ServerClassHandshakes();
+  const accept: typeof serverClass.accept = mayUseNodeInternals
+    ? acceptTls
+    : (raw, handshake) => serverClass.accept(raw, handshake);
   // Probes have no certificate. So one is never required, and it is only requested if it can have a role.
   const settings = new Map(listenerSettings({ ...noConfigLayers, static: loaded.static }, listener));
   settings.set('ssl.client.auth', roles.size === 0 ? 'none' : 'requested');
@@ -44,7 +50,7 @@ async function handshakeOf(
     detectTls(raw, handshakeMs, (isTls) => {
       if (!isTls) return serve(raw.resume(), undefined);
       const { remoteAddress } = raw;
-      acceptTls(raw, {
+      accept(raw, {
         context: contexts.current(),
         timeoutMs: handshakeMs,
         onSecure: (socket, user) =>

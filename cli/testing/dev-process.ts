@@ -59,7 +59,7 @@ const brokerError = (message: string): Error => Object.assign(new Error(message)
 
 /** These variables are meant for the program under test. A broker would take them as its own settings, or load the hooks of the runner. */
 const foreignVariable =
-  /^(CAUDAL_(?!LOG_LEVEL$)|KAFKA_|OTEL_|ALLOW_PLAINTEXT_LISTENER$|NODE_OPTIONS$|NODE_TEST_)/;
+  /^(CAUDAL_(?!LOG_LEVEL$|NODE_INTERNALS$)|KAFKA_|OTEL_|ALLOW_PLAINTEXT_LISTENER$|NODE_OPTIONS$|NODE_TEST_)/;
 
 function spawnDev(flags: readonly string[]): ChildProcess {
   // The path is relative to the bundle in dist/.

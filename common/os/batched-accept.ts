@@ -1,8 +1,8 @@
 // Lets a server accept many connections in one turn of the event loop. Node accepts only one per turn. A busy broker has long turns,
 // so new clients would time out in the kernel's backlog, connect again, and make the backlog longer.
 
-import type * as Ffi from 'node:ffi';
 import { closeSync } from 'node:fs';
+import { nodeFfi } from './node-internals.ts';
 import type { SocketHandle } from './tcp-stream.ts';
 
 /** The part of Node's private server handle that this folder uses. */
@@ -57,13 +57,14 @@ export function acceptInBatches(handle: ServerHandle): void {
 function loadAcceptCall(): AcceptCall | undefined {
   if (process.platform !== 'linux') return undefined;
   try {
-    const ffi = process.getBuiltinModule('node:ffi') as typeof Ffi;
+    const ffi = nodeFfi();
+    if (ffi === undefined) return undefined;
     const { accept4 } = ffi.dlopen(null, {
       accept4: { arguments: ['int32', 'int64', 'int64', 'int32'], return: 'int32' },
     }).functions;
     return (listening) => accept4(listening, 0n, 0n, closeOnExec);
   } catch {
-    // This Node has no `node:ffi`, or the permissions of the process forbid it.
+    // The permissions of the process forbid it.
     return undefined;
   }
 }

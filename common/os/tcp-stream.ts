@@ -9,6 +9,7 @@
 import { writeSync, writevSync } from 'node:fs';
 import type net from 'node:net';
 import { withoutFirstBytes } from './byte-lists.ts';
+import { mayUseNodeInternals } from './node-internals.ts';
 import type { Stream, StreamHandler } from '../port/network.ts';
 
 /** The part of Node's private socket handle that this folder uses. */
@@ -20,7 +21,7 @@ export interface SocketHandle {
 }
 
 const handleOf = (socket: net.Socket): SocketHandle | null | undefined =>
-  (socket as { _handle?: SocketHandle | null })._handle;
+  mayUseNodeInternals ? (socket as { _handle?: SocketHandle | null })._handle : undefined;
 
 /** The kernel usually takes a write up to this size at once. For larger ones, the cost of Node's streams does not matter. */
 const smallWriteBytesMax = 65_536;
@@ -35,7 +36,7 @@ export class TcpStream implements Stream {
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localPort: number;
-  readonly #socket: net.Socket;
+  #socket: net.Socket;
   readonly #shared: Uint8Array;
   readonly #direct: boolean;
   /** Descriptor for small writes; -1 if they must go through the socket, as with TLS. */
@@ -63,6 +64,17 @@ export class TcpStream implements Stream {
     this.remoteAddress = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/i, '') ?? '';
     this.remotePort = socket.remotePort ?? 0;
     this.localPort = socket.localPort ?? 0;
+    this.#watch(socket);
+  }
+
+  /** Continues on a TLS socket that wraps the first socket. No bytes may have passed yet. */
+  continueOn(socket: net.Socket): void {
+    this.#socket = socket;
+    this.#watch(socket);
+    if (this.#paused) socket.pause();
+  }
+
+  #watch(socket: net.Socket): void {
     socket.on('error', (error) => {
       this.#error = error;
     });

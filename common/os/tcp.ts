@@ -2,8 +2,7 @@
 // share. Sharing is safe, because each read is delivered before the next one starts. So an idle stream needs no receive buffer.
 //
 // Node supports this (`onread`) only for outgoing sockets. So this file creates the accepted sockets itself, through the private
-// hook `_handle.onconnection`. If a future Node lacks the hook, `data` events and a copy are used. Both ways pass the same contract
-// tests.
+// hook `_handle.onconnection`. Without Node's internals, `data` events and a copy are used. Both ways pass the same contract tests.
 
 import net from 'node:net';
 import {
@@ -23,6 +22,7 @@ import {
 } from '../port/network.ts';
 import { acceptInBatches, type ServerHandle } from './batched-accept.ts';
 import { bind } from './bind.ts';
+import { mayUseNodeInternals } from './node-internals.ts';
 import { TcpStream, type SocketHandle } from './tcp-stream.ts';
 
 export interface TcpNetworkOptions {
@@ -30,7 +30,7 @@ export interface TcpNetworkOptions {
   readonly receiveBufferBytes?: number;
   /** Idle time before the first keep-alive probe. The kernel settings decide when the connection is closed. */
   readonly keepAliveDelayMs?: number;
-  /** False: receive by `data` events, as if the private hook were missing. */
+  /** False: work as without Node's internals (node-internals.ts). */
   readonly directReads?: boolean;
   /** Time that a client has for its TLS handshake. */
   readonly handshakeMs?: number;
@@ -62,9 +62,11 @@ const connectErrorTexts: Readonly<Partial<Record<ConnectErrorCode, string>>> = {
 export class TcpNetwork implements Network {
   readonly #options: TcpNetworkOptions;
   readonly #shared: Uint8Array;
+  readonly #directReads: boolean;
 
   constructor(options: TcpNetworkOptions = {}) {
     this.#options = options;
+    this.#directReads = mayUseNodeInternals && options.directReads !== false;
     this.#shared = new Uint8Array(options.receiveBufferBytes ?? 256 * 1024);
   }
 
@@ -92,8 +94,8 @@ export class TcpNetwork implements Network {
     const address = server.address();
     if (address === null || typeof address === 'string')
       throw new ListenError('other', `${host}:${port} has no address`);
-    const handle = (server as { _handle?: ServerHandle })._handle ?? {};
-    const direct = accept !== undefined && this.#options.directReads !== false && this.#hook(handle, accept);
+    const handle = handleOf(server);
+    const direct = accept !== undefined && this.#directReads && this.#hook(handle, accept);
     if (!direct) server.on('connection', onSocket);
     acceptInBatches(handle);
     return { host: address.address, port: address.port, close: () => closeServer(server, direct) };
@@ -103,7 +105,7 @@ export class TcpNetwork implements Network {
     target: ConnectTarget,
     open: (stream: Stream) => Handler,
   ): Promise<Handler> {
-    const { socket, adopt } = this.#directSocket();
+    const { socket, adopt } = this.#directReads ? this.#directSocket() : this.#copyingSocket();
     return dial(socket, target, () => {
       const stream = adopt();
       const handler = open(stream);
@@ -115,7 +117,7 @@ export class TcpNetwork implements Network {
   /** A process without TLS does not load its code. */
   async withTls(options: TlsOptions): Promise<TlsNetwork> {
     const { SecureTcpNetwork } = await import('./tls/secure-tcp.ts');
-    const { directReads = true, handshakeMs = 10_000 } = this.#options;
+    const { handshakeMs = 10_000 } = this.#options;
     return new SecureTcpNetwork(
       {
         listen: (host, port, onSocket) => this.#listen(host, port, onSocket),
@@ -124,7 +126,7 @@ export class TcpNetwork implements Network {
           return dial(socket, target, () => socket);
         },
         adopt: (socket, accept) => this.#adopt(socket, accept),
-        directReads,
+        directReads: this.#directReads,
         handshakeMs,
       },
       options,
@@ -175,14 +177,27 @@ export class TcpNetwork implements Network {
     return { socket, adopt };
   }
 
-  #adopt(socket: net.Socket, accept: Accept): void {
+  /** Like `#directSocket`, but the socket receives by `data` events. */
+  #copyingSocket(): { readonly socket: net.Socket; readonly adopt: () => TcpStream } {
+    const socket = this.#tuned(new net.Socket({ allowHalfOpen: true }));
+    return { socket, adopt: () => this.#copyingStream(socket) };
+  }
+
+  #copyingStream(socket: net.Socket): TcpStream {
     const stream = new TcpStream(socket, this.#shared, false);
-    if (!attach(stream, accept)) return;
     socket.on('data', (bytes) => {
       if (typeof bytes !== 'string') stream.onData(bytes);
     });
+    return stream;
+  }
+
+  #adopt(socket: net.Socket, accept: Accept): void {
+    attach(this.#copyingStream(socket), accept);
   }
 }
+
+const handleOf = (server: net.Server): ServerHandle =>
+  (mayUseNodeInternals ? (server as { _handle?: ServerHandle })._handle : undefined) ?? {};
 
 /** Connects `socket`, and resolves with the result of `onConnect`. Rejects with ConnectError. */
 function dial<T>(socket: net.Socket, target: ConnectTarget, onConnect: () => T): Promise<T> {
@@ -210,11 +225,10 @@ function dial<T>(socket: net.Socket, target: ConnectTarget, onConnect: () => T):
   return promise;
 }
 
-function attach(stream: TcpStream, accept: Accept): boolean {
+function attach(stream: TcpStream, accept: Accept): void {
   const handler = accept(stream);
   if (handler === undefined) stream.destroy();
   else stream.setHandler(handler);
-  return handler !== undefined;
 }
 
 /** If Node has created the sockets, `close` calls back only after all of them are closed. The port is free much earlier. */

@@ -11,6 +11,7 @@ import test from 'node:test';
 import { acceptsAnyError, withoutFixedSeed } from './tidy/assertions.ts';
 import { crowdedFolders, misplacedTests } from './tidy/folders.ts';
 import { importCycles, layers, layerViolations } from './tidy/layers.ts';
+import { unaskedNodeInternals } from './tidy/node-internals.ts';
 import { isOutsideLayers, isTypeScript, root, type SourceFile, trackedFiles } from './tidy/repository.ts';
 import * as shape from './tidy/shape.ts';
 import { blanked, importsOf } from './tidy/source-text.ts';
@@ -134,6 +135,19 @@ test('pure and portable code reaches the outside world only through ports, and u
   assertFinds(check, 'broker/os/x.ts', 'enum A { B }', 'Date.now(); const enumeration = {};');
   assertFinds(check, 'test/x.test.ts', 'test.only(f);', 'test(f);');
   assertClean(check);
+});
+
+test('code that uses a private or experimental part of Node asks if it may', () => {
+  const finds = (bad: string, good: string): void =>
+    assertFinds(unaskedNodeInternals, 'common/os/x.ts', bad, good);
+  const asking = 'const a = mayUseNodeInternals && socket._handle;\n';
+  finds(`${asking}const b = socket._handle;`, `${asking}// socket._handle`);
+  finds("process.getBuiltinModule('node:ffi');", "import type * as Ffi from 'node:ffi';");
+  finds('const { _listen2: listen } = server;', 'const { listen } = server;');
+  finds("socket.on('_tlsError', f);", "socket.on('error', f);");
+  finds('(socket as Private).ssl.verifyError();', "settings.get('listener.name.a.ssl.client.auth');");
+  finds('v8.setFlagsFromString(flag);', 'v8.getHeapStatistics();');
+  assertClean(unaskedNodeInternals);
 });
 
 test('no file has a mark of unfinished work', () => {

@@ -4,10 +4,11 @@
 // Invariant: settings or files that cannot be loaded never replace a context that works.
 
 import { constants, createHash, type X509Certificate } from 'node:crypto';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { WallMs } from '../../base/brand.ts';
 import type { SecuritySettings } from '../../base/security-protocol.ts';
 import { type CertificateInUse, TlsError, type TlsOptions } from '../../port/network.ts';
+import { mayUseNodeInternals } from '../node-internals.ts';
 import { algorithmOptions, unknownSuites } from './algorithms.ts';
 import { namesakesIn } from './namesakes.ts';
 import { parsePrincipalRules, type PrincipalRules } from './principal-rules.ts';
@@ -16,13 +17,15 @@ import { subjectName } from './subject-name.ts';
 
 export interface TlsContext {
   readonly secureContext: SecureContext;
+  /** The options of `secureContext`. */
+  readonly secureOptions: SecureContextOptions;
   readonly clientAuth: 'required' | 'requested' | 'none';
   readonly principalRules: PrincipalRules;
   readonly verifiesHost: boolean;
   /** The name that the certificate of a server must have. Undefined: the host of the connection. */
   readonly serverName: string | undefined;
   readonly certificates: readonly CertificateInUse[];
-  /** The trusted certificates that share their name with another one. */
+  /** The trusted certificates that share their name with another one. Empty without Node's internals: OpenSSL alone decides then. */
   readonly namesakes: readonly X509Certificate[];
 }
 
@@ -58,8 +61,10 @@ function loadContext(
   const algorithms = algorithmOptions(settings);
   const suites = unknownSuites(settings);
   if (suites.length > 0) logger?.warn('unknown cipher suites are ignored', { listener, suites });
-  const secureContext = about('the keystore or truststore cannot be used', () =>
-    createSecureContext({
+  const unusable = 'the keystore or truststore cannot be used';
+  const secureOptions = about(
+    unusable,
+    (): SecureContextOptions => ({
       ...algorithms,
       ...(!isServer && settings.get('ssl.protocol')?.trim() === 'TLSv1.2' && { maxVersion: 'TLSv1.2' }),
       ...(identity && {
@@ -76,13 +81,14 @@ function loadContext(
   );
   const rules = settingOf(settings, 'ssl.principal.mapping.rules') ?? 'DEFAULT';
   return {
-    secureContext,
+    secureContext: about(unusable, () => createSecureContext(secureOptions)),
+    secureOptions,
     clientAuth: isServer ? clientAuthOf(settings, trusted !== undefined) : 'none',
     principalRules: about('ssl.principal.mapping.rules', () => parsePrincipalRules(rules)),
     verifiesHost: settings.get('ssl.endpoint.identification.algorithm')?.trim() !== '',
     serverName: settingOf(settings, 'ssl.server.name'),
     certificates: [...inUse('keystore', identity?.chain), ...inUse('truststore', trusted)],
-    namesakes: namesakesIn(trusted ?? []),
+    namesakes: mayUseNodeInternals ? namesakesIn(trusted ?? []) : [],
   };
 }
 

@@ -3,7 +3,9 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, TLSSocket } from 'node:tls';
+import { assert } from '../../base/assert.ts';
 import { addressOf, ConnectError, type ConnectTarget } from '../../port/network.ts';
+import { mayUseNodeInternals } from '../node-internals.ts';
 import type { TlsContext } from './contexts.ts';
 import { hostNameError } from './host-name.ts';
 import { isTrustedBy, type PeerRole } from './namesakes.ts';
@@ -23,7 +25,10 @@ interface TlsHandle {
   onerror(error: Error & { library?: string }): void;
 }
 
-const handleOf = (socket: TLSSocket): TlsHandle => (socket as unknown as { ssl: TlsHandle }).ssl;
+function handleOf(socket: TLSSocket): TlsHandle {
+  assert(mayUseNodeInternals, 'the internals of Node are off');
+  return (socket as unknown as { ssl: TlsHandle }).ssl;
+}
 
 /** OpenSSL may have tried the wrong one of several authorities with one name. */
 const hasSignatureError = (socket: TLSSocket): boolean =>
@@ -36,6 +41,7 @@ function trustError(
   context: TlsContext,
   role: PeerRole,
 ): Error | null {
+  if (!mayUseNodeInternals) return socket.authorized ? null : new Error(String(socket.authorizationError));
   return hasSignatureError(socket) && isTrustedBy(context.namesakes, peer, role)
     ? null
     : handleOf(socket).verifyError();
@@ -56,7 +62,7 @@ function ignoreSignatureError(socket: TLSSocket): void {
 }
 
 /** Returns the name of the user; undefined for a client without a certificate. Throws if the client must be refused. */
-function userOf(socket: TLSSocket, context: TlsContext): string | undefined {
+export function userOf(socket: TLSSocket, context: TlsContext): string | undefined {
   const { clientAuth, principalRules } = context;
   const certificate = clientAuth === 'none' ? undefined : socket.getPeerX509Certificate();
   if (certificate === undefined) {
@@ -102,6 +108,7 @@ export interface ServerHandshake {
 
 /** If the handshake fails, the returned socket emits `error` and `close`. A client that has sent nothing causes no error. */
 export function acceptTls(raw: Socket, { context, timeoutMs, onSecure }: ServerHandshake): TLSSocket {
+  assert(mayUseNodeInternals, 'the internals of Node are off');
   const socket = new TLSSocket(raw, {
     isServer: true,
     secureContext: context.secureContext,

@@ -4,7 +4,7 @@
 // Node decrypts one record of 16 KB at a time. It normally allocates memory for each one. `receiveInto` avoids that.
 
 import type { Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { transitionOf } from '../../base/security-protocol.ts';
 import {
   type CertificateInUse,
@@ -16,9 +16,11 @@ import {
   type TlsNetwork,
   type TlsOptions,
 } from '../../port/network.ts';
+import { mayUseNodeInternals } from '../node-internals.ts';
 import { type SocketHandle, TcpStream } from '../tcp-stream.ts';
 import { TlsContexts } from './contexts.ts';
-import { acceptTls, connectTls, detectTls, isLost, reasonOf } from './handshake.ts';
+import { acceptTls, connectTls, detectTls, isLost, reasonOf, type ServerHandshake } from './handshake.ts';
+import { ServerClassHandshakes } from './server-class-handshake.ts';
 import { SlicedStream } from './sliced-stream.ts';
 
 /** Creates the sockets below TLS. */
@@ -27,7 +29,7 @@ export interface SocketSource {
   connect(target: ConnectTarget): Promise<Socket>;
   /** Serves an accepted socket without TLS. */
   adopt(socket: Socket, accept: (stream: Stream) => StreamHandler | undefined): void;
-  /** False: receive by `data` events, as if the private fields of Node were missing. */
+  /** False: accept by Node's server class, and receive by `data` events. Neither needs a private field of Node. */
   readonly directReads: boolean;
   /** Time that a client has for its handshake. */
   readonly handshakeMs: number;
@@ -41,6 +43,7 @@ const silentSocketsMax = 1024;
  * deliver the bytes.
  */
 function receiveInto(socket: TLSSocket, buffer: Uint8Array, onRead: (count: number) => boolean): void {
+  if (!mayUseNodeInternals) return;
   const fields = socket as unknown as Record<symbol, unknown> & { _handle?: SocketHandle | null };
   const [bufferField, callbackField] = ['kBuffer', 'kBufferCb'].map((name) =>
     Object.getOwnPropertySymbols(socket).find(({ description }) => description === name),
@@ -56,6 +59,7 @@ export class SecureTcpNetwork implements TlsNetwork {
   readonly #sockets: SocketSource;
   readonly #options: TlsOptions;
   readonly #contexts: TlsContexts;
+  readonly #serverClass: ServerClassHandshakes | undefined;
   /** All streams share it. That is safe, because each record is delivered or copied before the next one is decrypted. */
   readonly #record = new Uint8Array(recordBytesMax);
 
@@ -63,6 +67,7 @@ export class SecureTcpNetwork implements TlsNetwork {
   constructor(sockets: SocketSource, options: TlsOptions) {
     this.#sockets = sockets;
     this.#options = options;
+    this.#serverClass = sockets.directReads ? undefined : new ServerClassHandshakes();
     this.#contexts = new TlsContexts(options);
   }
 
@@ -107,15 +112,27 @@ export class SecureTcpNetwork implements TlsNetwork {
   #accept(raw: Socket, accept: (stream: Stream) => StreamHandler | undefined): void {
     const { listener, logger } = this.#options;
     let isSecure = false;
-    const socket = acceptTls(raw, {
+    const handshake: ServerHandshake = {
       context: this.#contexts.current(),
       timeoutMs: this.#sockets.handshakeMs,
-      onSecure: (_, user) => {
+      onSecure: (secured, user) => {
         isSecure = true;
-        handler?.onSecure?.(user, socket.getPeerX509Certificate()?.subjectAltName);
+        // Node's server class hands out its socket only now.
+        if (secured !== socket) {
+          stream.continueOn(secured);
+          this.#receive(secured, stream, () => true);
+          release?.();
+        }
+        handler?.onSecure?.(user, secured.getPeerX509Certificate()?.subjectAltName);
       },
-    });
-    const stream = this.#streamOf(socket, () => isSecure);
+    };
+    const socket = this.#serverClass?.accept(raw, handshake) ?? acceptTls(raw, handshake);
+    const stream = new TcpStream(socket, this.#record, false);
+    const sliced = new SlicedStream(stream);
+    // A write to `raw` would not be encrypted.
+    const release = socket === raw ? sliced.hold() : undefined;
+    if (release !== undefined) raw.once('close', release);
+    if (socket instanceof TLSSocket) this.#receive(socket, stream, () => isSecure);
     socket.once('error', (error) => {
       if (!isSecure && !isLost(error))
         logger?.warn('TLS handshake failed', {
@@ -124,7 +141,7 @@ export class SecureTcpNetwork implements TlsNetwork {
           remoteAddress: stream.remoteAddress,
         });
     });
-    const handler = accept(new SlicedStream(stream));
+    const handler = accept(sliced);
     if (handler === undefined) stream.destroy();
     else stream.setHandler(handler);
   }
@@ -143,15 +160,15 @@ export class SecureTcpNetwork implements TlsNetwork {
         throw error;
       },
     );
-    const stream = this.#streamOf(socket, () => true);
+    const stream = new TcpStream(socket, this.#record, false);
+    this.#receive(socket, stream, () => true);
     const handler = open(new SlicedStream(stream));
     stream.setHandler(handler);
     return handler;
   }
 
-  #streamOf(socket: TLSSocket, isSecure: () => boolean): TcpStream {
+  #receive(socket: TLSSocket, stream: TcpStream, isSecure: () => boolean): void {
     const record = this.#record;
-    const stream = new TcpStream(socket, record, false);
     const deliver = (bytes: Uint8Array): void => {
       if (isSecure()) stream.onData(bytes);
     };
@@ -163,6 +180,5 @@ export class SecureTcpNetwork implements TlsNetwork {
         // Node starts to read for the handshake even if the stream is paused.
         return !stream.isPaused;
       });
-    return stream;
   }
 }

@@ -16,6 +16,7 @@ export class SlicedStream implements Stream {
   #waitingBytes = 0;
   #isWriting = false;
   #isEnding = false;
+  #isHeld = false;
 
   constructor(inner: Stream) {
     this.#inner = inner;
@@ -33,10 +34,20 @@ export class SlicedStream implements Stream {
     this.#writeSlice();
   }
 
+  /** Keeps all writes back until the returned function is called. */
+  hold(): () => void {
+    this.#isHeld = true;
+    return () => {
+      this.#isHeld = false;
+      this.#writeSlice();
+    };
+  }
+
   #writeSlice(): void {
     if (this.#isWriting) return;
     const queue = this.#queue;
     if (queue.length === 0) return this.#isEnding ? this.#inner.end() : undefined;
+    if (this.#isHeld) return;
     const slice: Uint8Array[] = [];
     const callbacks: (() => void)[] = [];
     let room = sliceBytes;

@@ -127,4 +127,11 @@ template:
         {{- include "caudal.container" .root | nindent 8 }}
         args:
           {{- toYaml .args | nindent 10 }}
+        {{- /* Only this variable: another one may refer to a Secret that does not exist while a hook runs. */}}
+        {{- range .root.Values.extraEnv }}
+        {{- if eq .name "CAUDAL_NODE_INTERNALS" }}
+        env:
+          {{- list . | toYaml | nindent 10 }}
+        {{- end }}
+        {{- end }}
 {{- end }}

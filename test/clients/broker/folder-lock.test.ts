@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -91,9 +91,12 @@ test('a broker in another container gets the folder only after the first one was
   await assertRefused(own(brokerInContainer(dataDir)));
 });
 
-test('without node:ffi, a broker warns, and the lock file keeps other brokers out', async (context) => {
+test('without node:ffi and flock, a broker warns, and the lock file keeps other brokers out', async (context) => {
   const { dataDir, own } = await folderFor(context);
-  const broker = own(new BrokerCommand({ dataDir, env: { NODE_OPTIONS: '--no-experimental-ffi' } }));
+  // It ends like a program that cannot lock.
+  writeFileSync(join(dataDir, 'flock'), '#!/bin/sh\nexit 71\n', { mode: 0o755 });
+  const env = { NODE_OPTIONS: '--no-experimental-ffi', PATH: `${dataDir}:${process.env['PATH']}` };
+  const broker = own(new BrokerCommand({ dataDir, env }));
   await broker.untilReady();
   await assertRefused(own(new BrokerCommand({ dataDir })));
   await broker.end('SIGTERM');

@@ -17,5 +17,6 @@ const own = authority.issue('own');
 networkContract('tcp, direct reads', () => tcpHarness({ receiveBufferBytes: 64 * 1024 }));
 networkContract('tcp, data events', () => tcpHarness({ directReads: false }));
 networkContract('tls', () => tlsHarness({}, authority, own));
+networkContract('tls, without internals of Node', () => tlsHarness({ directReads: false }, authority, own));
 const seed = freshSeed();
 networkContract(`simulation, seed ${seed}`, () => simHarness(seed));

@@ -61,11 +61,17 @@ function startOf({ code, stdout, stderr }: Output): Start {
 
 test('both entries give Node the same flags, arguments and variables', async (context) => {
   const cwd = await withPrintingBundle(context);
-  const env = {
+  const common = {
     PATH: `${join(root, 'node_modules/.bin')}:/usr/bin:/bin`,
     NODE_COMPILE_CACHE: join(cwd, 'code'),
   };
-  for (const args of [['broker', 'two words', ''], ['operator']]) {
+  for (const [args, internals] of [
+    [['broker', 'two words', ''], ''],
+    [['operator'], 'on'],
+    [['broker'], 'off'],
+    [['operator'], 'off'],
+  ] as const) {
+    const env = { ...common, CAUDAL_NODE_INTERNALS: internals };
     const starts = [];
     for (const file of ['bin/caudal', 'bin/caudal.js']) {
       const start = startOf(await runCaudal({ words: [join(cwd, file)], cwd, env }, args));

@@ -734,6 +734,8 @@ spec:
                   fieldPath: metadata.namespace
             - name: NODE_OPTIONS
               value: --max-old-space-size=128
+            - name: CAUDAL_NODE_INTERNALS
+              value: "off"
           ports:
             - name: http
               containerPort: 8080
@@ -1879,6 +1881,9 @@ spec:
           args:
             - operator
             - install-crds
+          env:
+            - name: CAUDAL_NODE_INTERNALS
+              value: "off"
 ---
 # Source: caudal/templates/hook-image.yaml
 apiVersion: batch/v1
@@ -1949,6 +1954,9 @@ spec:
               memory: 128Mi
           args:
             - --version
+          env:
+            - name: CAUDAL_NODE_INTERNALS
+              value: "off"
 ---
 # Source: caudal/templates/hook-release.yaml
 apiVersion: batch/v1
@@ -2026,3 +2034,6 @@ spec:
             - --timeout=120s
             - --namespace=streams
             - --namespace=billing
+          env:
+            - name: CAUDAL_NODE_INTERNALS
+              value: "off"

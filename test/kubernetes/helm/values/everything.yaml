@@ -28,7 +28,7 @@ topologySpreadConstraints:
     whenUnsatisfiable: ScheduleAnyway
     labelSelector: { matchLabels: { app.kubernetes.io/component: operator } }
 priorityClassName: system-cluster-critical
-extraEnv: [{ name: NODE_OPTIONS, value: --max-old-space-size=128 }]
+extraEnv: [{ name: NODE_OPTIONS, value: --max-old-space-size=128 }, { name: CAUDAL_NODE_INTERNALS, value: "off" }]
 extraVolumes: [{ name: extra, emptyDir: {} }]
 extraVolumeMounts: [{ name: extra, mountPath: /extra }]
 networkPolicy:
