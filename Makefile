@@ -100,7 +100,7 @@ helm-golden: $(INSTALLED)
 
 ## conformance: runs all group scenarios with all clients, and writes the table in docs/clients.md
 conformance: build
-	CAUDAL_WRITE_TABLE=1 node --test test/clients/conformance/matrix.test.ts
+	CAUDAL_SCENARIO=. CAUDAL_WRITE_TABLE=1 node --test test/clients/conformance/matrix.test.ts
 
 ## conformance-cluster: runs them on three brokers, while one at a time is killed
 conformance-cluster: build
@@ -121,8 +121,13 @@ partitions: build
 	CAUDAL_PARTITIONS=load node --test test/clients/cluster/partition-count.test.ts
 	CAUDAL_PARTITIONS=bestEffort node --test test/clients/cluster/partition-count.test.ts
 
-.PHONY: installs
-## installs: tests `npm install -g` from git, and the package on Node 24.12 and Node 12
+.PHONY: installs variants
+## variants: also runs the variants that CI leaves out: each test runner with each client, Kafka Streams with both guarantees, all modes
+## of Testcontainers, and all quick rows of the benchmark
+variants: test-image bench-smoke
+	TEST_VARIANTS=all node scripts/run-tests.ts test/clients/testing/runners.test.ts test/clients/ecosystem/streams.test.ts
+
+## installs: tests `npm install -g` from git and from the tarball, and the package on Node 24.12 and Node 12
 installs: build
 	node --test test/process/package/long-installs.ts
 
@@ -139,7 +144,7 @@ bench-report: $(INSTALLED)
 	node bench/write-report.ts
 
 bench-smoke: build
-	node --test bench/smoke.test.ts
+	TEST_VARIANTS=all node --test bench/smoke.test.ts
 
 ## fuzz: sends five million invalid frames
 fuzz: build
@@ -150,6 +155,7 @@ fuzz: build
 chaos: chaos-cluster
 	CAUDAL_ROUNDS=2 node --test test/clients/cluster/faults.test.ts
 	CAUDAL_KILLS=300 node --test test/clients/chaos/kill.test.ts
+	CAUDAL_KILLS=50 node --test test/clients/groups/kill.test.ts
 	CAUDAL_RECOVERY_MB=2048 node --test test/process/chaos/recovery.test.ts
 	CAUDAL_MINUTES=30 node --test test/clients/cluster/transaction-chain.test.ts
 	CAUDAL_RECORDS=100000 node --test test/clients/cluster/franz-go.test.ts
@@ -215,7 +221,7 @@ undeploy: $(INSTALLED)
 
 ## test-image: runs the image by itself, under the Kafka modules of Testcontainers, and in compose files for Kafka's images
 test-image: $(INSTALLED)
-	node --test --test-concurrency=1 test/clients/image/*.test.ts
+	TEST_VARIANTS=all node --test --test-concurrency=1 test/clients/image/*.test.ts
 
 clean:
 	rm -rf dist build

@@ -1,7 +1,7 @@
 /**
  * `make bench-smoke`: runs the benchmark in a few seconds. It tests that the load tools check their arguments and the responses,
  * and that all quick experiments produce a complete report. It checks no performance, because other processes disturb a machine
- * that runs tests.
+ * that runs tests. `make test-all` runs only a few rows.
  */
 import assert from 'node:assert/strict';
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
@@ -25,6 +25,7 @@ import { type Options, parseOptions } from './options.ts';
 import type { MeasureResult } from './pair-runner.ts';
 import { renderReport } from './report.ts';
 import { Side } from './side.ts';
+import { runsAllVariants } from '../test/support/seed.ts';
 
 const tools: readonly LoadTool[] = [
   'produce',
@@ -138,12 +139,15 @@ suite('pairs', { skip: skipPairs, timeout: 600_000 }, () => {
     }
   });
 
-  test('one short pair of several rows gives a report with every figure', async () => {
-    await shortPair([1, 4, 8, 9, 14, 16], sides);
+  test('one short pair with Apache Kafka gives a report with every figure', async () => {
+    await shortPair(runsAllVariants ? [1, 4, 8, 9, 14, 16] : [1], sides);
   });
 
   test('rows that start their own brokers give a report with every figure', async () => {
-    await shortPair([22, 23, 24, 25, 26, 49, 76, 77, 78], { theirs: 'caudal', ours: 'caudal' });
+    await shortPair(runsAllVariants ? [22, 23, 24, 25, 26, 49, 76, 77, 78] : [22], {
+      theirs: 'caudal',
+      ours: 'caudal',
+    });
   });
 });
 
@@ -151,15 +155,16 @@ test('rows of clusters with three brokers give a report with every figure', {
   skip: skipTools,
   timeout: 600_000,
 }, async () => {
-  await shortPair([31, 34, 36, 38, 39], { theirs: 'caudal', ours: 'caudal' });
+  await shortPair(runsAllVariants ? [31, 34, 36, 38, 39] : [31], { theirs: 'caudal', ours: 'caudal' });
 });
 
-test('a row of transactions gives a report with every figure', {
-  skip: skipGo,
-  timeout: 600_000,
-}, async () => {
-  await shortPair([41], { theirs: 'caudal', ours: 'caudal' });
-});
+if (runsAllVariants)
+  test('a row of transactions gives a report with every figure', {
+    skip: skipGo,
+    timeout: 600_000,
+  }, async () => {
+    await shortPair([41], { theirs: 'caudal', ours: 'caudal' });
+  });
 
 test('the operator writes nothing in a steady state, and the operator rows give a report with every figure', {
   skip: skipOperator,

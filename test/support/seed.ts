@@ -12,3 +12,6 @@ export const seedOfRun = (fallback: number): number => countOfRun('CAUDAL_SEED',
 
 /** The number in the environment variable `name`, or `fallback`. */
 export const countOfRun = (name: string, fallback: number): number => Number(process.env[name] ?? fallback);
+
+/** True in `make variants`: tests then also run the variants that repeat a proof with another client, mode or row. */
+export const runsAllVariants: boolean = process.env['TEST_VARIANTS'] === 'all';

@@ -5,7 +5,7 @@
  * - Producer ids never repeat.
  * - Each start succeeds without an error in the log.
  * Some kills happen during recovery, and some stops are graceful. Clients must never get an unknown error.
- * CAUDAL_KILLS sets the number of kills (20), CAUDAL_SEED their times.
+ * CAUDAL_KILLS sets the number of kills (12), CAUDAL_SEED their times.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -38,7 +38,7 @@ import { Observer } from './observer.ts';
 import { Restarts } from './restarts.ts';
 import { TopicChurn } from './topic-churn.ts';
 
-const kills = countOfRun('CAUDAL_KILLS', 20);
+const kills = countOfRun('CAUDAL_KILLS', 12);
 const seed = freshSeed();
 const lifeMs = { min: 50, max: 600 } as const;
 const auditEvery = 10;

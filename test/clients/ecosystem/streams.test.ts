@@ -18,6 +18,7 @@ import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { committedRecords } from '../../process/transactions/committed-values.ts';
 import { Jvm, propertiesText } from './jvm.ts';
+import { runsAllVariants } from '../../support/seed.ts';
 
 const groupId = 'streams-wordcount';
 const input = 'streams-plaintext-input';
@@ -210,6 +211,9 @@ for (const each of ['at_least_once', 'exactly_once_v2'] as const)
       await write(lines(200, (line) => `all streams lead to kafka and kafka leads ${line % 7}`));
       await untilCounted(first);
     });
+
+    // The remaining tests prove the same with both guarantees.
+    if (each === 'at_least_once' && !runsAllVariants) return;
 
     test('the internal topics have the requested configurations', async () => {
       const repartitionConfigs = await configsOf(repartition);

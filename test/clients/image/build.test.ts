@@ -13,6 +13,7 @@ import { run } from '../../support/process.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import { buildArguments } from '../../../scripts/image.ts';
 import { engineWithImage, imageTimeoutMs } from './test-image.ts';
+import { runsAllVariants } from '../../support/seed.ts';
 
 const building = { cwd: root, timeoutMs: 600_000 };
 /** Docker's name, npm's name, and the field `e_machine` of an ELF file. */
@@ -51,7 +52,11 @@ suite('docker build', { skip, timeout: imageTimeoutMs }, () => {
     );
   });
 
-  for (const name of ['@antoniomuso/lz4-napi', '@napi-rs/snappy', '@node-rs/crc32'])
+  // Without this package, a broker would start, and only be slower.
+  for (const name of [
+    '@node-rs/crc32',
+    ...(runsAllVariants ? ['@antoniomuso/lz4-napi', '@napi-rs/snappy'] : []),
+  ])
     test(`the build fails without the native package of ${name}`, async () => {
       const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8');
       const removal = `rm -r /opt/caudal/node_modules/${name}-linux-*`;

@@ -1,4 +1,4 @@
-// `make installs`: `npm install -g` from git, and real Nodes at the limits of what the package accepts.
+// `make installs`: `npm install -g` from git and from the tarball, and real Nodes at the limits of what the package accepts.
 import assert from 'node:assert/strict';
 import { existsSync, lstatSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
@@ -9,7 +9,7 @@ import { cached } from '../../support/cache.ts';
 import { mustRun } from '../../support/process.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import { installFromGit } from './git-install.ts';
-import { npm } from './installed.ts';
+import { installedPackage, npm } from './installed.ts';
 import { assertWorks, folderFor, runCaudal } from './user.ts';
 
 const entry = join(root, 'bin/caudal.js');
@@ -50,4 +50,23 @@ test('`npm install -g GIT_URL` gives a working `caudal`, and no link to the remo
   assert.ok(lstatSync(join(prefix, 'lib/node_modules/caudal')).isDirectory());
   assert.ok(!existsSync(join(prefix, 'lib/node_modules/caudal/node_modules/rolldown')));
   await assertWorks(context, { words: [join(prefix, 'bin/caudal')], cwd, env });
+});
+
+test('`npm install -g --ignore-scripts` gives a working `caudal`, which needs npm only at its first start', async (context) => {
+  const cwd = await folderFor(context);
+  await npm(cwd, [
+    'install',
+    '--global',
+    '--ignore-scripts',
+    '--prefix',
+    cwd,
+    (await installedPackage()).tarball,
+  ]);
+  const words = [join(cwd, 'bin/caudal')] as const;
+  const first = await runCaudal({ words, cwd, env: { XDG_CACHE_HOME: cwd } }, ['--version']);
+  assert.equal(first.code, 0, first.stderr);
+  assert.match(first.stdout.toString(), /^[\d.]+\n$/);
+  const offline = { XDG_CACHE_HOME: cwd, npm_config_offline: 'true', npm_config_cache: join(cwd, 'empty') };
+  await assertWorks(context, { words, cwd, env: offline });
+  assert.ok(!existsSync(join(cwd, 'lib/node_modules/caudal/runtime')));
 });

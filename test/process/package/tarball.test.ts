@@ -11,7 +11,7 @@ import { test } from 'node:test';
 import { mustRun } from '../../support/process.ts';
 import { root, trackedFiles } from '../../rules/tidy/repository.ts';
 import { installedPackage, npm, userEnv } from './installed.ts';
-import { assertWorks, folderFor, runCaudal, started } from './user.ts';
+import { assertWorks, folderFor, started } from './user.ts';
 
 const installed = await installedPackage();
 const timeoutMs = 600_000;
@@ -128,16 +128,4 @@ test("`import 'caudal'` and `require('caudal')` find the test library", async ()
     timeoutMs,
   });
   assert.equal(stdout.toString(), 'function function\n');
-});
-
-test('`npm install -g --ignore-scripts` gives a working `caudal`, which needs npm only at its first start', async (context) => {
-  const cwd = await folderFor(context);
-  await npm(cwd, ['install', '--global', '--ignore-scripts', '--prefix', cwd, installed.tarball]);
-  const words = [join(cwd, 'bin/caudal')] as const;
-  const first = await runCaudal({ words, cwd, env: { XDG_CACHE_HOME: cwd } }, ['--version']);
-  assert.equal(first.code, 0, first.stderr);
-  assert.match(first.stdout.toString(), /^[\d.]+\n$/);
-  const offline = { XDG_CACHE_HOME: cwd, npm_config_offline: 'true', npm_config_cache: join(cwd, 'empty') };
-  await assertWorks(context, { words, cwd, env: offline });
-  assert.ok(!existsSync(join(cwd, 'lib/node_modules/caudal/runtime')));
 });

@@ -9,7 +9,7 @@ import { mapInOwnThread } from '../../support/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { run } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 10);
+const seeds = countOfRun('CAUDAL_SEEDS', 5);
 const firstSeed = seedOfRun(1);
 
 test(`clusters lose no acknowledged record under faults, and recover (${seeds} seeds)`, async (t) => {

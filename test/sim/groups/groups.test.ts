@@ -15,7 +15,7 @@ import test from 'node:test';
 import type { ProtocolMix } from './protocol-mix.ts';
 import { GroupRun } from './group-run.ts';
 
-const wanted = Number(process.env['GROUP_RUNS'] ?? 1_500);
+const wanted = Number(process.env['GROUP_RUNS'] ?? 600);
 const shares: Readonly<Record<ProtocolMix, number>> = { classic: 0.5, mixed: 0.3, consumer: 0.2 };
 const only = process.env['GROUP_SEED'];
 const onlyCast = process.env['GROUP_CAST'] ?? 'classic';

@@ -34,21 +34,21 @@ export const brokerSettings: Readonly<Record<string, string>> = {
 
 interface MatrixRun {
   readonly outcomes: Outcomes;
-  /** True if not every client runs every scenario. */
+  /** True if the environment leaves out a client or a scenario, or if a client is not installed. */
   readonly isPartial: boolean;
 }
 
 interface MatrixOptions {
   /** The fixture, once the tests run. */
   readonly fixture: () => AnyFixture;
-  /** Selects scenarios when the environment selects none. Default: all that the client supports. */
-  readonly isEveryday?: (column: Column, scenario: Scenario) => boolean;
+  /** Selects scenarios when the environment selects none. */
+  readonly isEveryday: (column: Column, scenario: Scenario) => boolean;
   /** Number of clients that run concurrently. Members poll and commit all the time, so too many of them overload a slow machine. */
   readonly clientsAtOnce: number;
 }
 
 export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> {
-  const { fixture, isEveryday = () => true, clientsAtOnce } = options;
+  const { fixture, isEveryday, clientsAtOnce } = options;
   const chosen = columns.filter(({ name }) => wantedColumns.test(name));
   const skips = new Map(
     await Promise.all(
@@ -80,6 +80,9 @@ export async function declareMatrix(options: MatrixOptions): Promise<MatrixRun> 
     }
   });
 
-  const isPartial = isSelected || [...skips.values()].some((skip) => skip !== false);
+  const isPartial =
+    chosen.length < columns.length ||
+    scenarios.some(({ title }) => !wantedScenarios.test(title)) ||
+    [...skips.values()].some((skip) => skip !== false);
   return { outcomes, isPartial };
 }

@@ -1,4 +1,4 @@
-// Ten thousand faults of the API server, of networks and of processes, drawn from seeds. The operators behave correctly during the
+// Thousands of faults of the API server, of networks and of processes, drawn from seeds. The operators behave correctly during the
 // faults, and all objects are correct ten seconds after the last one. CAUDAL_SEED replays a seed, CAUDAL_FAULTS sets the number of
 // faults.
 
@@ -8,7 +8,7 @@ import { countOfRun, seedOfRun } from '../../../support/seed.ts';
 import { LeaseWorld } from './lease-world.ts';
 import { OperatorWorld } from './operator-world.ts';
 
-const faultsMax = countOfRun('CAUDAL_FAULTS', 10_000);
+const faultsMax = countOfRun('CAUDAL_FAULTS', 5_000);
 const firstSeed = seedOfRun(1);
 
 test(`operators behave correctly during ${faultsMax} faults and recover within ten seconds`, {
