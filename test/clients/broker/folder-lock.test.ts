@@ -94,8 +94,9 @@ test('a broker in another container gets the folder only after the first one was
 test('without node:ffi and flock, a broker warns, and the lock file keeps other brokers out', async (context) => {
   const { dataDir, own } = await folderFor(context);
   // It ends like a program that cannot lock.
-  writeFileSync(join(dataDir, 'flock'), '#!/bin/sh\nexit 71\n', { mode: 0o755 });
-  const env = { NODE_OPTIONS: '--no-experimental-ffi', PATH: `${dataDir}:${process.env['PATH']}` };
+  const programs = (await folderFor(context)).dataDir;
+  writeFileSync(join(programs, 'flock'), '#!/bin/sh\nexit 71\n', { mode: 0o755 });
+  const env = { NODE_OPTIONS: '--no-experimental-ffi', PATH: `${programs}:${process.env['PATH']}` };
   const broker = own(new BrokerCommand({ dataDir, env }));
   await broker.untilReady();
   await assertRefused(own(new BrokerCommand({ dataDir })));

@@ -75,9 +75,9 @@ test('both entries give Node the same flags, arguments and variables', async (co
     const starts = [];
     for (const file of ['bin/caudal', 'bin/caudal.js']) {
       const start = startOf(await runCaudal({ words: [join(cwd, file)], cwd, env }, args));
-      // A shell sets the first ones, and drops those whose names it cannot use.
+      // A shell sets the first ones, and drops those whose names it cannot use. Only a child of the entry has its pipe.
       const variables = Object.entries(start.env).filter(
-        ([name]) => !/^(?:PWD|OLDPWD|SHLVL|_)$|\W/.test(name),
+        ([name]) => !/^(?:PWD|OLDPWD|SHLVL|_|CAUDAL_ENTRY_FD)$|\W/.test(name),
       );
       starts.push({ ...start, env: Object.fromEntries(variables) });
     }
