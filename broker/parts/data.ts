@@ -17,7 +17,9 @@ import { describeLogDirsRoute } from '../server/api/logs/describe-log-dirs.ts';
 import { describeProducersRoute } from '../server/api/logs/describe-producers.ts';
 import { listOffsetsRoute } from '../server/api/logs/list-offsets.ts';
 import { offsetForLeaderEpochRoute } from '../server/api/logs/offset-for-leader-epoch.ts';
-import { produceRoutes } from '../server/api/produce/produce.ts';
+import { appendFoldedRoute } from '../server/api/folds/append-folded.ts';
+import { FoldGate } from '../server/api/folds/fold-gate.ts';
+import { ProduceHandler, produceRoute } from '../server/api/produce/produce.ts';
 import { StrandedProducers } from '../server/api/produce/stranded-producers.ts';
 import { whenBrokersAreActive } from '../server/api/topics/active-brokers.ts';
 import { metadataRoute } from '../server/api/topics/metadata.ts';
@@ -100,21 +102,21 @@ function producerRoutes(
     requestBytesMax: limits.recompressedBytesMax,
   });
   const stranded = new StrandedProducers(brokerId, membership);
+  const produce = new ProduceHandler({
+    replicas,
+    appendPath,
+    validator,
+    recompression,
+    deadlines,
+    membership,
+    stranded,
+    clock,
+    observer,
+  });
+  const gate = new FoldGate({ produce, replicas, folds, crc32c, partitionVerifier });
   return [
-    ...produceRoutes({
-      folds,
-      crc32c,
-      replicas,
-      appendPath,
-      validator,
-      recompression,
-      partitionVerifier,
-      deadlines,
-      membership,
-      stranded,
-      clock,
-      observer,
-    }),
+    produceRoute(produce, gate),
+    appendFoldedRoute(gate.appendToTarget),
     whenBrokersAreActive(stranded.redirecting(metadataRoute(adminDependencies(context))), {
       metadata,
       deadlines,

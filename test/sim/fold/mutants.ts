@@ -147,7 +147,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a batch behind a refused one counts as out of order',
-    file: 'broker/server/api/produce/produce-append.ts',
+    file: 'broker/server/api/folds/fold-gate.ts',
     find: 'isBehind ? repeated : response',
     replace: 'response',
     expects: /a batch behind a refused one can be retried/,

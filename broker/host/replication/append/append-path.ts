@@ -167,7 +167,8 @@ export class AppendPath {
     const { producerId, producerEpoch, transactional } = batch;
     if (producers.isInTransaction(producerId, producerEpoch) === transactional) return undefined;
     const fault = transactional ? partition.verifications.check(batch, verification) : 'unverified';
-    // The state of a known producer has decided already. The lowest verified batch may be a retry that another log of a fold has.
+    // For a known producer, the check of its sequence has already passed, and that check decides. The verification may expect a lower
+    // sequence that will never be appended here: that of a retry whose first attempt is stored in another log.
     if (fault === 'out-of-order') return partition.producer(producerId) ? undefined : outOfOrder(batch, -1);
     return fault && { fault: 'transactional', message: 'the batch is not part of an open transaction' };
   }

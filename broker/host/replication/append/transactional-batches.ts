@@ -6,7 +6,6 @@
 //
 // Errors of the coordinator become errors that a producer of this version can handle.
 
-import { isClosed } from '../../../core/metadata/fold.ts';
 import type { PartitionVerifier } from '../../coordinator/partition-verifier.ts';
 import { PartitionLeader } from '../partition-leader.ts';
 import type { HostedTopic, ReplicaManager } from '../replica-manager.ts';
@@ -46,11 +45,12 @@ export function firstBatches(
   replicas: Pick<ReplicaManager, 'leaderOf'>,
   topic: HostedTopic | undefined,
   batches: readonly ProduceRequestPartitionData[],
+  gate: { isRedirected(topic: HostedTopic, partition: number): boolean },
 ): FirstBatch[] {
   const first: FirstBatch[] = [];
   for (const data of batches) {
-    // The leader of the target verifies a batch for a closed partition.
-    if (!isTransactional(data) || (topic !== undefined && isClosed(topic.image, data.index))) continue;
+    // A redirected batch is verified by the leader of the log that takes it.
+    if (!isTransactional(data) || (topic !== undefined && gate.isRedirected(topic, data.index))) continue;
     const partition = replicas.leaderOf(topic, data.index);
     if (!(partition instanceof PartitionLeader)) continue;
     const records = data.records as Uint8Array;

@@ -1,5 +1,5 @@
-// AppendFolded (key 1022), version 0. The leader of a closed partition passes a batch to the leader of its target. There it takes the way
-// of a Produce request in the version of the client, with these differences:
+// AppendFolded (key 1022), version 0. The leader of a closed partition passes a batch to the leader of its target. That leader handles it
+// like a Produce request in the version of the client, with these differences:
 //
 // - The batch gets the producer id of its lane, and a new checksum.
 // - The coordinator of its transaction is asked with the real producer id. It adds the target, also for an old client.
@@ -16,31 +16,26 @@ import {
   type AppendFoldedResponse,
   appendFoldedResponse,
 } from '../../../../common/protocol/generated/append-folded.ts';
-import type { ProduceRequest, ProduceResponse } from '../../../../common/protocol/generated/produce.ts';
 import type { RequestContext } from '../../request-context.ts';
-import type { FoldedBatch } from '../produce/produce-preparation.ts';
-import type { Answer } from '../../handler.ts';
+import type { AppendGate } from '../produce/append-gate.ts';
+import { partitionAnswer } from '../produce/delayed-produce.ts';
+import type { ProduceHandler } from '../produce/produce.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
 export interface AppendFoldedDependencies {
+  readonly produce: ProduceHandler;
   readonly replicas: ReplicaManager;
   readonly folds: Folds;
   readonly crc32c: Crc32c;
   readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
 }
 
-export type ProduceFolded = (
-  request: ProduceRequest,
-  context: RequestContext,
-  folded: FoldedBatch,
-) => Answer<ProduceResponse>;
-
 export type AppendToTarget = (
   request: AppendFoldedRequest,
   context: RequestContext,
 ) => Promise<AppendFoldedResponse>;
 
-/** It has no `access`: the leader of the source has checked the rights of the client. */
+/** The returned context has no `access`: the leader of the source has checked the rights of the client. */
 const asProduce = (context: RequestContext, apiVersion: number): RequestContext => ({
   apiKey: context.apiKey,
   apiVersion,
@@ -55,13 +50,34 @@ const asProduce = (context: RequestContext, apiVersion: number): RequestContext 
   onClose: (callback) => context.onClose(callback),
 });
 
-/** Hands the batch to `produce` before it returns, so batches keep their order. */
+/** The gate for one forwarded batch. It adds the conditions of the target to `clientGate`. */
+const targetGate = (
+  { folds, partitionVerifier }: AppendFoldedDependencies,
+  clientGate: AppendGate,
+  request: AppendFoldedRequest,
+): AppendGate => ({
+  isSecondHop: true,
+  isRedirected: (topic, partition) => clientGate.isRedirected(topic, partition),
+  mustWait: () => folds.work?.target.mustWait(request) ?? true,
+  untilReady: async () => (await folds.loaded()).target.untilReady(request),
+  verifier: () =>
+    folds.work!.target.admit(request) === undefined ? laneVerifier(partitionVerifier, request) : undefined,
+  intercept(produce, topic, leader, data) {
+    const refusal = folds.work!.target.admit(request);
+    return refusal === undefined
+      ? clientGate.intercept(produce, topic, leader, data)
+      : partitionAnswer(data.index, refusal, null);
+  },
+});
+
+/** Hands the batch to Produce before it returns, so batches keep their order. */
 export async function appendFolded(
-  { replicas, folds, crc32c, partitionVerifier }: AppendFoldedDependencies,
-  produce: ProduceFolded,
+  dependencies: AppendFoldedDependencies,
+  clientGate: AppendGate,
   received: AppendFoldedRequest,
   context: RequestContext,
 ): Promise<AppendFoldedResponse> {
+  const { replicas, crc32c, produce } = dependencies;
   const { topicId, transactionalId, acks, timeoutMs, batch } = received;
   const topic = replicas.topicById(topicId);
   if (topic === undefined) return appendFoldedResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
@@ -76,15 +92,10 @@ export async function appendFolded(
     handover: new Uint8Array(received.handover),
   };
   const partitionData = [{ index: request.target, records: request.batch }];
-  const response = await produce(
+  const response = await produce.handle(
     { transactionalId, acks, timeoutMs, topicData: [{ name: topic.name, topicId, partitionData }] },
     asProduce(context, request.produceVersion),
-    {
-      mustWait: folds.work?.target.mustWait(request) ?? true,
-      untilReady: async () => (await folds.loaded()).target.untilReady(request),
-      admit: () => folds.work!.target.admit(request),
-      verifier: laneVerifier(partitionVerifier, request),
-    },
+    targetGate(dependencies, clientGate, request),
   );
   const {
     errorCode: code,

@@ -4,7 +4,6 @@
 import { type MonotonicMs, monotonicAdd } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
-import type { AppendFoldedResponse } from '../../../../common/protocol/generated/append-folded.ts';
 import {
   type ProduceResponse,
   type ProduceResponsePartitionResponse,
@@ -17,6 +16,7 @@ import type { HostedTopic, ReplicaManager } from '../../../host/replication/repl
 import type { RequestDeadlines, Waiter } from '../../../host/replication/request-deadlines.ts';
 import type { RequestContext } from '../../request-context.ts';
 import { CurrentLeaders } from '../current-leaders.ts';
+import type { RedirectResult } from './append-gate.ts';
 import type { RefusedBatches } from './refused-batches.ts';
 import type { StrandedProducers } from './stranded-producers.ts';
 
@@ -145,10 +145,10 @@ export class DelayedProduce implements AckWaiter, Waiter {
     this.#settle();
   }
 
-  /** The leader of the target has answered for a closed partition. */
-  onForwarded(slot: number, response: AppendFoldedResponse): void {
+  /** The log that took a redirected batch has answered. */
+  onRedirected(slot: number, result: RedirectResult): void {
     if (this.#waiting === 0) return;
-    const { errorCode: code, errorMessage, baseOffset, logAppendTimeMs } = response;
+    const { errorCode: code, errorMessage, baseOffset, logAppendTimeMs } = result;
     Object.assign(this.#slots[slot]!, { errorCode: code, errorMessage, baseOffset, logAppendTimeMs });
     this.onAcknowledged(slot);
   }

@@ -1,10 +1,6 @@
 // Appends the batches of one Produce request, and builds its response with an error code for each partition.
 
-import { isClosed, isInFold, writerName } from '../../../core/metadata/fold.ts';
 import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
-import type { FoldingLeader } from '../../../host/fold/fold-context.ts';
-import type { FoldSource } from '../../../host/fold/fold-source.ts';
-import type { Folds } from '../../../host/fold/folds.ts';
 import {
   type AppendFault,
   type AppendPath,
@@ -25,21 +21,19 @@ import type {
 } from '../../../../common/protocol/generated/produce.ts';
 import { batchRecordsCount } from '../../../../common/protocol/record-batch.ts';
 import type { RequestContext } from '../../request-context.ts';
-import type { AppendToTarget } from '../folds/append-folded.ts';
-import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from './delayed-produce.ts';
 import {
-  type FoldedBatch,
-  type PreparedBatches,
-  recordsOf,
-  takesZstd,
-  topicOf,
-} from './produce-preparation.ts';
-import { type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
+  type AppendGate,
+  type PendingRedirect,
+  redirectTimeoutMs,
+  type RunningProduce,
+} from './append-gate.ts';
+import { DelayedProduce, type DelayedProduceDependencies, partitionAnswer } from './delayed-produce.ts';
+import { type PreparedBatches, recordsOf, takesZstd, topicOf } from './produce-preparation.ts';
+import { behindRefused, type RefusedBatches, sequenceOf, topicIdVersion } from './refused-batches.ts';
 import type { Answer } from '../../handler.ts';
 
 export interface AppendDependencies extends DelayedProduceDependencies {
   readonly appendPath: AppendPath;
-  readonly folds: Folds;
 }
 
 export interface PreparedRequest {
@@ -48,9 +42,7 @@ export interface PreparedRequest {
   readonly prepared: PreparedBatches;
   readonly sampling: BatchSampling;
   readonly refusedBatches: RefusedBatches;
-  /** Defined if the request comes from the leader of a closed partition, which tracks the refused batches of its client. */
-  readonly folded: FoldedBatch | undefined;
-  readonly appendFolded: AppendToTarget;
+  readonly gate: AppendGate;
 }
 
 const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
@@ -65,18 +57,14 @@ const codeOf: Record<AppendFault | BatchFault, ErrorCode> = {
   storage: errorCode.KAFKA_STORAGE_ERROR,
 };
 
-const behindRefused = 'an earlier batch of this partition was refused';
-const notFinal = 'the partition changes its log in a fold, and waits for a replica';
-/** Time for which a batch with acks=0 may wait for its target. */
-const unacknowledgedTimeoutMs = 30_000;
 const unverified = 'the transaction coordinator has not confirmed the partition';
 
-export class ProduceAppend {
+export class ProduceAppend implements RunningProduce {
   readonly #dependencies: AppendDependencies;
   readonly #input: PreparedRequest;
   readonly #response: ProduceResponse = { responses: [], throttleTimeMs: 0, nodeEndpoints: [] };
   readonly #delayed: DelayedProduce;
-  #hasForwarded = false;
+  #hasRedirected = false;
 
   constructor(dependencies: AppendDependencies, input: PreparedRequest) {
     this.#dependencies = dependencies;
@@ -85,19 +73,32 @@ export class ProduceAppend {
       this.#response,
       dependencies,
       input.context,
-      input.folded ? undefined : input.refusedBatches,
+      // On a second hop, the first partition tracks the refused batches of its client.
+      input.gate.isSecondHop ? undefined : input.refusedBatches,
     );
   }
 
+  get request(): ProduceRequest {
+    return this.#input.request;
+  }
+
+  get context(): RequestContext {
+    return this.#input.context;
+  }
+
+  get refusedBatches(): RefusedBatches {
+    return this.#input.refusedBatches;
+  }
+
   run(): Answer<ProduceResponse> {
-    const { request, context, refusedBatches, folded } = this.#input;
+    const { request, context, refusedBatches, gate } = this.#input;
     const response = this.#response;
     response.responses = request.topicData.map((topicData) => {
       const topic = topicOf(this.#dependencies.replicas, topicData, context);
       const missing = topic === undefined ? this.#missingCode(topicData) : errorCode.NONE;
       const partitionResponses = topicData.partitionData.map((data) => {
         const records = recordsOf(data);
-        const isOwn = folded === undefined && topic !== undefined && !isClosed(topic.image, data.index);
+        const isOwn = !gate.isSecondHop && topic !== undefined && !gate.isRedirected(topic, data.index);
         const leader = isOwn ? topic.replicas[data.index]?.leader : undefined;
         const repeated = leader && refusedBatches.errorFor(context, leader, records);
         if (repeated !== undefined)
@@ -106,7 +107,7 @@ export class ProduceAppend {
           topic === undefined
             ? this.#refused(undefined, data, partitionAnswer(data.index, missing, null))
             : this.#append(topic, data);
-        if (answer.errorCode === errorCode.NONE || folded !== undefined) return answer;
+        if (answer.errorCode === errorCode.NONE || gate.isSecondHop) return answer;
         const place = { topic: topicData.name, topicId: topicData.topicId, partition: data.index };
         refusedBatches.onRefused(context, place, sequenceOf(records), answer.errorCode);
         return answer;
@@ -114,8 +115,8 @@ export class ProduceAppend {
       return { name: topicData.name, topicId: topicData.topicId, partitionResponses };
     });
     if (request.acks !== 0) return this.#delayed.answer(request.timeoutMs);
-    if (!this.#hasForwarded) return closeAfterError(response, context);
-    return Promise.resolve(this.#delayed.answer(unacknowledgedTimeoutMs)).then((late) =>
+    if (!this.#hasRedirected) return closeAfterError(response, context);
+    return Promise.resolve(this.#delayed.answer(redirectTimeoutMs)).then((late) =>
       closeAfterError(late, context),
     );
   }
@@ -132,7 +133,7 @@ export class ProduceAppend {
   }
 
   #append(topic: HostedTopic, data: ProduceRequestPartitionData): ProduceResponsePartitionResponse {
-    const { request, context, prepared, sampling } = this.#input;
+    const { request, context, prepared, sampling, gate } = this.#input;
     const delayed = this.#delayed;
     const { appendPath, membership, observer, replicas } = this.#dependencies;
     const partition = replicas.leaderOf(topic, data.index);
@@ -144,11 +145,8 @@ export class ProduceAppend {
     // Only coordinators write to internal topics.
     if (isInternalTopic(topic.name))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.INVALID_TOPIC_EXCEPTION, null));
-    const { fold } = topic.image;
-    const refusal = this.#input.folded?.admit();
-    if (refusal !== undefined) return partitionAnswer(data.index, refusal, null);
-    const inFold = fold && this.#inFold({ topic, fold, leader: partition }, data);
-    if (inFold !== undefined) return inFold;
+    const intercepted = gate.intercept(this, topic, partition, data);
+    if (intercepted !== undefined) return intercepted;
     if (request.acks === -1 && partition.isUnderMinIsr(topic.config.minInsyncReplicas))
       return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, null));
     const records = recordsOf(data);
@@ -178,7 +176,7 @@ export class ProduceAppend {
       return this.#refused(topic, data, refused);
     }
     observer.onAppended(topic.name, changed?.receivedBytes ?? records.length, batchRecordsCount(records, 0));
-    // The log has its own copy. This one is released now, because the response may wait for a long time.
+    // The log has its own copy of a recompressed batch. The request releases its copy now, because the response may wait for a long time.
     if (changed !== undefined) data.records = null;
     const answer = partitionAnswer(data.index, errorCode.NONE, null);
     answer.baseOffset = result.baseOffset;
@@ -203,54 +201,20 @@ export class ProduceAppend {
     return this.#dependencies.membership.mayBeReplaced ? errorCode.NOT_LEADER_OR_FOLLOWER : code;
   }
 
-  /** Returns undefined if the partition takes the batch itself. */
-  #inFold(
-    partition: FoldingLeader,
+  refuse(
+    topic: HostedTopic,
     data: ProduceRequestPartitionData,
-  ): ProduceResponsePartitionResponse | undefined {
-    const { context } = this.#input;
-    const { topic } = partition;
-    if (!isInFold(topic.image, data.index)) return undefined;
-    const source = this.#dependencies.folds.work?.source;
-    if (source?.takesBatch(partition, context.connection) !== true)
-      return this.#refused(topic, data, partitionAnswer(data.index, errorCode.NOT_ENOUGH_REPLICAS, notFinal));
-    return isClosed(topic.image, data.index) ? this.#forward(source, partition, recordsOf(data)) : undefined;
+    code: ErrorCode,
+    message: string,
+  ): ProduceResponsePartitionResponse {
+    return this.#refused(topic, data, partitionAnswer(data.index, code, message));
   }
 
-  #forward(
-    source: FoldSource,
-    partition: FoldingLeader,
-    batch: Uint8Array,
-  ): ProduceResponsePartitionResponse {
-    const { request, context, refusedBatches, appendFolded } = this.#input;
-    const { leader } = partition;
-    const { log } = leader.stored;
-    const sequence = sequenceOf(batch);
+  awaitRedirect(leader: PartitionLeader, sequence: number): PendingRedirect {
     const answer = partitionAnswer(leader.partition, errorCode.NONE, null);
     const slot = this.#delayed.expect(answer, leader, sequence);
-    this.#hasForwarded = true;
-    const hasPredecessor: boolean = source.forward(partition, {
-      batch,
-      acks: request.acks,
-      timeoutMs: request.acks === 0 ? unacknowledgedTimeoutMs : request.timeoutMs,
-      transactionalId: request.transactionalId,
-      produceVersion: context.apiVersion,
-      connection: context.connection,
-      writer: writerName(context.clientId, context.connection.remoteAddress),
-      isBehindRefused: refusedBatches.isBehindRefused(context, log, sequence),
-      appendHere: (forwarded) => appendFolded(forwarded, context),
-      onResponse: (response) => {
-        refusedBatches.onRefused(context, log, sequence, response.errorCode);
-        const isBehind = hasPredecessor && response.errorCode === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
-        const repeated = {
-          ...response,
-          errorCode: errorCode.NOT_LEADER_OR_FOLLOWER,
-          errorMessage: behindRefused,
-        };
-        this.#delayed.onForwarded(slot, isBehind ? repeated : response);
-      },
-    });
-    return answer;
+    this.#hasRedirected = true;
+    return { answer, complete: (result) => this.#delayed.onRedirected(slot, result) };
   }
 
   #refused(

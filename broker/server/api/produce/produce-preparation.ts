@@ -2,12 +2,8 @@
 //
 // - Some batches must be recompressed in the `compression.type` of the topic, or decompressed and checked (`record-validator.ts`).
 // - The first batch of a transaction in a partition needs a confirmation of the coordinator (`transactional-batches.ts`).
-// - In a topic that folds, a batch may have to wait until it is certain which log takes it (`host/fold/fold-source.ts`).
+// - The gate may hold the request back (`append-gate.ts`).
 
-import { isClosed } from '../../../core/metadata/fold.ts';
-import type { PartitionVerifier } from '../../../host/coordinator/partition-verifier.ts';
-import type { WrittenPartition } from '../../../host/fold/fold-source.ts';
-import type { Folds } from '../../../host/fold/folds.ts';
 import type { AppendPath } from '../../../host/replication/append/append-path.ts';
 import { BatchSampling } from '../../../host/replication/append/batch-sampling.ts';
 import {
@@ -26,7 +22,6 @@ import {
   verifyBatches,
 } from '../../../host/replication/append/transactional-batches.ts';
 import type { CheckedRecords } from '../../../log/batch/record-check.ts';
-import type { ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import type {
   ProduceRequest,
   ProduceRequestPartitionData,
@@ -34,6 +29,7 @@ import type {
 } from '../../../../common/protocol/generated/produce.ts';
 import { batchHeaderBytes } from '../../../../common/protocol/record-batch.ts';
 import type { ConnectionInfo, RequestContext } from '../../request-context.ts';
+import type { AppendGate } from './append-gate.ts';
 import { topicIdVersion } from './refused-batches.ts';
 
 export interface PreparationDependencies {
@@ -41,17 +37,6 @@ export interface PreparationDependencies {
   readonly appendPath: AppendPath;
   readonly validator: RecordValidator;
   readonly recompression: Recompression;
-  readonly partitionVerifier: Pick<PartitionVerifier, 'ask'>;
-  readonly folds: Folds;
-}
-
-/** A request with one batch, which a closed partition has passed to its target (`append-folded.ts`). */
-export interface FoldedBatch {
-  readonly mustWait: boolean;
-  untilReady(): Promise<void>;
-  /** Returns the reason if the target must not take the batch now. */
-  admit(): ErrorCode | undefined;
-  readonly verifier: Pick<PartitionVerifier, 'ask'>;
 }
 
 /** Results of `RecordValidator.validate`, per partition of the request. */
@@ -112,17 +97,18 @@ export class ProducePreparation {
     this.#dependencies = dependencies;
   }
 
-  /** Returns undefined if the batches can be appended at once. `mustWait`: they cannot, whatever they need. */
+  /** Returns undefined if the batches can be appended at once. `isQueued`: an earlier request of the connection is still waiting. */
   plan(
     request: ProduceRequest,
     context: RequestContext,
-    mustWait: boolean,
-    folded?: FoldedBatch,
+    gate: AppendGate,
+    isQueued: boolean,
   ): Preparation | undefined {
-    const inOtherCodec = this.#batchesInOtherCodec(request, context);
-    const batches = inOtherCodec.length > 0 ? [] : this.#batchesToOpen(request, context);
-    const isReady = inOtherCodec.length + batches.length + this.#firstBatches(request, context).length === 0;
-    if (isReady && !mustWait && !(folded?.mustWait ?? this.#awaitsFold(request, context))) return undefined;
+    const inOtherCodec = this.#batchesInOtherCodec(request, context, gate);
+    const batches = inOtherCodec.length > 0 ? [] : this.#batchesToOpen(request, context, gate);
+    const isReady =
+      inOtherCodec.length + batches.length + this.#firstBatches(request, context, gate).length === 0;
+    if (isReady && !isQueued && !gate.mustWait(request, context)) return undefined;
     const prepared = { ...nothingToPrepare };
     return {
       prepared,
@@ -130,57 +116,32 @@ export class ProducePreparation {
         if (inOtherCodec.length > 0)
           prepared.recompressed = await this.#dependencies.recompression.replace(inOtherCodec);
         prepared.opened = await this.#open(
-          inOtherCodec.length > 0 ? this.#batchesToOpen(request, context) : batches,
+          inOtherCodec.length > 0 ? this.#batchesToOpen(request, context, gate) : batches,
         );
       },
       lastStep: async () => {
-        const { folds, partitionVerifier } = this.#dependencies;
-        if (folded !== undefined) await folded.untilReady();
-        else if (folds.isUsed)
-          await (await folds.loaded()).source.untilReady(
-            this.#partitionsOf(request, context),
-            context.connection,
-          );
-        if (folded?.admit() === undefined)
-          prepared.verified = await this.#verify(request, context, folded?.verifier ?? partitionVerifier);
+        const ready = gate.untilReady(request, context);
+        if (ready !== undefined) await ready;
+        const verifier = gate.verifier();
+        if (verifier === undefined) return;
+        prepared.verified = await verifyBatches(verifier, this.#firstBatches(request, context, gate), {
+          transactionalId: request.transactionalId ?? '',
+          version: context.apiVersion,
+        });
       },
     };
   }
 
-  #awaitsFold(request: ProduceRequest, context: RequestContext): boolean {
-    const { isUsed, work } = this.#dependencies.folds;
-    if (!isUsed) return false;
-    return this.#partitionsOf(request, context).some(
-      (one) => work?.source.mustWait(one, context.connection) ?? true,
-    );
-  }
-
-  /** Returns the partitions of topics that have folded. */
-  #partitionsOf({ topicData }: ProduceRequest, context: RequestContext): WrittenPartition[] {
-    return topicData.flatMap((data) => {
-      const topic = topicOf(this.#dependencies.replicas, data, context);
-      return topic?.image.fold === undefined ? [] : data.partitionData.map(({ index }) => ({ topic, index }));
-    });
-  }
-
-  #firstBatches({ transactionalId, topicData }: ProduceRequest, context: RequestContext): FirstBatch[] {
+  #firstBatches(
+    { transactionalId, topicData }: ProduceRequest,
+    context: RequestContext,
+    gate: AppendGate,
+  ): FirstBatch[] {
     if (transactionalId === null || transactionalId === '') return [];
     const { replicas } = this.#dependencies;
     return topicData.flatMap((data) =>
-      firstBatches(replicas, topicOf(replicas, data, context), data.partitionData),
+      firstBatches(replicas, topicOf(replicas, data, context), data.partitionData, gate),
     );
-  }
-
-  async #verify(
-    request: ProduceRequest,
-    context: RequestContext,
-    verifier: FoldedBatch['verifier'],
-  ): Promise<VerifiedBatches> {
-    const batches = this.#firstBatches(request, context);
-    return verifyBatches(verifier, batches, {
-      transactionalId: request.transactionalId ?? '',
-      version: context.apiVersion,
-    });
   }
 
   samplingOf({ connection }: RequestContext): BatchSampling {
@@ -192,14 +153,18 @@ export class ProducePreparation {
   }
 
   /** Returns the batches to recompress. Invalid batches are left out, since the append rejects them. */
-  #batchesInOtherCodec(request: ProduceRequest, context: RequestContext): BatchInOtherCodec[] {
+  #batchesInOtherCodec(
+    request: ProduceRequest,
+    context: RequestContext,
+    gate: AppendGate,
+  ): BatchInOtherCodec[] {
     const batches: BatchInOtherCodec[] = [];
     for (const topicData of request.topicData) {
       const topic = topicOf(this.#dependencies.replicas, topicData, context);
       if (topic === undefined || topic.config.compressionType === 'producer') continue;
       for (const data of topicData.partitionData) {
         const records = recordsOf(data);
-        if (!isInOtherCodec(topic.config, records) || isClosed(topic.image, data.index)) continue;
+        if (!isInOtherCodec(topic.config, records) || gate.isRedirected(topic, data.index)) continue;
         const refusal = this.#dependencies.appendPath.validate({
           topic,
           records,
@@ -211,7 +176,7 @@ export class ProducePreparation {
     return batches;
   }
 
-  #batchesToOpen(request: ProduceRequest, context: RequestContext): BatchToOpen[] {
+  #batchesToOpen(request: ProduceRequest, context: RequestContext, gate: AppendGate): BatchToOpen[] {
     const { validator } = this.#dependencies;
     const batches: BatchToOpen[] = [];
     for (const topicData of request.topicData)
@@ -220,7 +185,7 @@ export class ProducePreparation {
         if (records.length < batchHeaderBytes || validator.isCheckedInPlace(records)) continue;
         const topic = topicOf(this.#dependencies.replicas, topicData, context);
         if (topic === undefined) break;
-        if (isClosed(topic.image, data.index)) continue;
+        if (gate.isRedirected(topic, data.index)) continue;
         const batch = { topic, partition: data.index, records };
         const reason = validator.reasonToOpen(batch, this.samplingOf(context));
         if (reason !== undefined) batches.push({ topic, data, reason });

@@ -18,7 +18,9 @@ import {
   produceRequest,
   produceRequestTopicData,
 } from '../../../../common/protocol/generated/produce.ts';
-import { type ProduceDependencies, produceRoutes } from './produce.ts';
+import type { AppendGate } from './append-gate.ts';
+import { type ProduceDependencies, ProduceHandler, produceRoute } from './produce.ts';
+import type { AnyRoute } from '../../route.ts';
 
 interface Outcome {
   readonly code: number | undefined;
@@ -26,6 +28,18 @@ interface Outcome {
   readonly partition: PartitionLeader;
   readonly lost: readonly number[];
 }
+
+const openGate: AppendGate = {
+  isSecondHop: false,
+  isRedirected: () => false,
+  mustWait: () => false,
+  untilReady: () => undefined,
+  verifier: () => undefined,
+  intercept: () => undefined,
+};
+
+const routeOver = (dependencies: object): AnyRoute =>
+  produceRoute(new ProduceHandler(dependencies as ProduceDependencies), openGate);
 
 /** Writes a batch that nobody acknowledges within the timeout. */
 async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outcome> {
@@ -47,7 +61,6 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
     deadlines: new RequestDeadlines(clock, timers),
     membership: { mayBeReplaced },
     stranded: { onRefused: () => undefined },
-    folds: { isUsed: false },
     clock,
     observer: { onAppended: () => undefined, onLost: (_: string, code: number) => lost.push(code) },
   };
@@ -58,7 +71,7 @@ async function timedOut(timeoutMs: number, mayBeReplaced: boolean): Promise<Outc
       produceRequestTopicData({ name: 't', partitionData: [{ index: 0, records: timedBatch([1]) }] }),
     ],
   });
-  const [route] = produceRoutes(dependencies as unknown as ProduceDependencies);
+  const route = routeOver(dependencies);
   const began = timers.nowMs;
   const asked = ask(route, produceApi, request, 9);
   await timers.run();
@@ -86,7 +99,7 @@ for (const [acks, responses, state] of [
       },
     };
     const endpoint = new Endpoint({
-      routes: produceRoutes(dependencies as unknown as ProduceDependencies),
+      routes: [routeOver(dependencies)],
     });
     const { stream } = endpoint.connect();
     const body = produceRequest({ acks, topicData: [produceRequestTopicData({ name: 't' })] });

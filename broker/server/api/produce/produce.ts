@@ -11,7 +11,7 @@
 // - Requests of one connection overlap. They are appended in order, and their responses leave in order.
 // - Small requests that differ only in their batch are handled as one (`produce-repeats.ts`).
 // - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.
-// - A batch for a partition that a fold has closed is appended to its target. The response has the offset in the target.
+// - A gate may hold a request back, or redirect a batch to another log (`append-gate.ts`).
 
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -21,17 +21,11 @@ import {
   produceResponse,
 } from '../../../../common/protocol/generated/produce.ts';
 import type { RequestContext } from '../../request-context.ts';
-import {
-  appendFolded,
-  type AppendFoldedDependencies,
-  appendFoldedRoute,
-  type ProduceFolded,
-} from '../folds/append-folded.ts';
+import type { AppendGate } from './append-gate.ts';
 import { ConnectionOrder } from './connection-order.ts';
 import { partitionAnswer } from './delayed-produce.ts';
-import { type AppendDependencies, type PreparedRequest, ProduceAppend } from './produce-append.ts';
+import { type AppendDependencies, ProduceAppend } from './produce-append.ts';
 import {
-  type FoldedBatch,
   nothingToPrepare,
   type PreparationDependencies,
   type PreparedBatches,
@@ -43,33 +37,33 @@ import { RefusedBatches } from './refused-batches.ts';
 import type { Answer } from '../../handler.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export type ProduceDependencies = AppendDependencies & PreparationDependencies & AppendFoldedDependencies;
+export type ProduceDependencies = AppendDependencies & PreparationDependencies;
 
-class ProduceHandler {
+export class ProduceHandler {
   readonly #dependencies: ProduceDependencies;
   readonly #preparation: ProducePreparation;
   readonly #order = new ConnectionOrder();
-  /** A request of a client may wait for its earlier folded batches. So these must not wait behind it. */
-  readonly #foldedOrder = new ConnectionOrder();
+  /**
+   * A batch that is redirected within this broker keeps the connection of its client. A later request of that client may wait for the
+   * batch. In one common order, the batch could be queued behind that request, and each would wait for the other.
+   */
+  readonly #secondHopOrder = new ConnectionOrder();
   readonly #refusedBatches = new RefusedBatches();
-  readonly #produceFolded: ProduceFolded = (...given) => this.handle(...given);
-  readonly appendFolded: PreparedRequest['appendFolded'] = (request, context) =>
-    appendFolded(this.#dependencies, this.#produceFolded, request, context);
 
   constructor(dependencies: ProduceDependencies) {
     this.#dependencies = dependencies;
     this.#preparation = new ProducePreparation(dependencies);
   }
 
-  handle(request: ProduceRequest, context: RequestContext, folded?: FoldedBatch): Answer<ProduceResponse> {
+  handle(request: ProduceRequest, context: RequestContext, gate: AppendGate): Answer<ProduceResponse> {
     if (request.acks !== 1 && request.acks !== -1 && request.acks !== 0)
       return failure(request, errorCode.INVALID_REQUIRED_ACKS);
     const { connection } = context;
-    const order = folded === undefined ? this.#order : this.#foldedOrder;
-    const plan = this.#preparation.plan(request, context, order.isWaiting(connection), folded);
-    if (plan === undefined) return this.#append(request, context, nothingToPrepare, folded);
+    const order = gate.isSecondHop ? this.#secondHopOrder : this.#order;
+    const plan = this.#preparation.plan(request, context, gate, order.isWaiting(connection));
+    if (plan === undefined) return this.#append(request, context, nothingToPrepare, gate);
     const releaseRecords = holdRecords(request, context);
-    const append = (): Answer<ProduceResponse> => this.#append(request, context, plan.prepared, folded);
+    const append = (): Answer<ProduceResponse> => this.#append(request, context, plan.prepared, gate);
     return order.run(connection, plan.firstStep(), append, () => plan.lastStep()).finally(releaseRecords);
   }
 
@@ -77,16 +71,15 @@ class ProduceHandler {
     request: ProduceRequest,
     context: RequestContext,
     prepared: PreparedBatches,
-    folded: FoldedBatch | undefined,
+    gate: AppendGate,
   ): Answer<ProduceResponse> {
     return new ProduceAppend(this.#dependencies, {
       request,
       context,
       prepared,
-      folded,
+      gate,
       sampling: this.#preparation.samplingOf(context),
       refusedBatches: this.#refusedBatches,
-      appendFolded: this.appendFolded,
     }).run();
   }
 }
@@ -114,17 +107,13 @@ function failure(request: ProduceRequest, code: number): ProduceResponse {
   });
 }
 
-/** Returns the routes of Produce and AppendFolded. */
-export function produceRoutes(dependencies: ProduceDependencies): [AnyRoute, AnyRoute] {
-  const handler = new ProduceHandler(dependencies);
-  const produce = route(produceApi, {
+export const produceRoute = (handler: ProduceHandler, gate: AppendGate): AnyRoute =>
+  route(produceApi, {
     guard: (guards) => guards.produce,
     quota: { kind: 'produce' },
     isWrite: true,
     overlaps: true,
     repeats: produceRepeats,
-    handle: (request, context) => handler.handle(request, context),
+    handle: (request, context) => handler.handle(request, context, gate),
     failure: (request, code) => (request.acks === 0 ? undefined : failure(request, code)),
   });
-  return [produce, appendFoldedRoute(handler.appendFolded)];
-}

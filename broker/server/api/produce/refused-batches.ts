@@ -21,6 +21,8 @@ export const topicIdVersion = 13;
 const refusalsMax = 1_000;
 const batchesInFlightMax = 5;
 
+export const behindRefused = 'an earlier batch of this partition was refused';
+
 const temporaryCodes: ReadonlySet<number> = new Set([
   errorCode.NOT_LEADER_OR_FOLLOWER,
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -39,7 +41,7 @@ interface RefusedBatch {
   readonly code: ErrorCode;
   /** The lowest sequence that was refused. */
   readonly sequence: number;
-  /** After this number of batches, a gap is that of the producer. */
+  /** Number of later batches that may still get `code`. No more were in flight, so a gap after them is an error of the producer. */
   repeatsLeft: number;
 }
 
@@ -63,7 +65,7 @@ export class RefusedBatches {
     if (refusals.size > refusalsMax) refusals.delete(refusals.keys().next().value!);
   }
 
-  /** For a closed partition, where only the target knows if the batch would leave a gap. */
+  /** Replaces `errorFor` for a redirected batch: only the other log knows if the batch would leave a gap in the sequence. */
   isBehindRefused(context: RequestContext, place: ProducedPartition, sequence: number): boolean {
     const refusals = this.#byConnection.get(context.connection);
     const refused = refusals?.get(keyOf(context, place));

@@ -5,8 +5,9 @@
 // partitions of new clients, and only verify those of older clients: a partition that is not in the transaction gets
 // TRANSACTION_ABORTABLE.
 //
-// A leader that verifies a batch for a closed partition names its target, which is added then. Without a target, a closed partition gets
-// a temporary error: the leader knows an undo that this broker does not know yet, so this broker might send no marker.
+// In a fold, a leader that verifies a batch for a closed partition also names the target, and the coordinator adds the target.
+// A leader that names no target sees the partition as open. If this broker sees it as closed, its metadata lacks the undo of the fold, and
+// it might send no marker to the partition. So it answers with a temporary error until its metadata has caught up.
 //
 // Changes by version: v2 PRODUCER_FENCED · v3 flexible · v4 several transactions, verification · v5 TRANSACTION_ABORTABLE
 
