@@ -54,7 +54,7 @@ export function endpointPart(
     credentials: () => image().keyed,
     clusterId: () => storage.identity.clusterId,
     routes: served,
-    guard: authorizer?.brokerGuard,
+    guard: authorizer?.guard,
     admission: new PendingBytesAdmission({
       timers,
       pendingBytes: () => replicas.pendingBytes,

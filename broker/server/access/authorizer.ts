@@ -25,7 +25,6 @@ function guardOf({ guard }: AnyRoute): Guard<object, object> {
 
 export class Authorizer {
   readonly guard: RouteGuard = (route) => this.#guarded(route);
-  readonly brokerGuard: RouteGuard = this.guard;
   readonly #policy: AccessPolicy;
   readonly #cache: DecisionCache;
   readonly #audit: Audit;
