@@ -1,5 +1,4 @@
-// The feed that tells clients of the admin port which topics and groups have changed. It stops before the groups, so that their
-// unloading is not reported as a change.
+// The feed that tells clients of the admin port which topics and groups have changed.
 
 import { ChangeFeed } from '../host/changes/change-feed.ts';
 import { reportMetadataChanges } from '../host/changes/change-sources.ts';
