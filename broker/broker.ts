@@ -32,6 +32,7 @@ import { type GroupsPart, groupsPart } from './parts/groups.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { type ProtectionPart, protectionPart } from './parts/protection.ts';
+import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 
 export class Broker {
@@ -53,6 +54,7 @@ export class Broker {
   readonly groups: GroupsPart['groups'];
   readonly control: GroupsPart['control'];
   readonly rebalances: GroupsPart['rebalances'];
+  readonly shareStates: ShareStatePart['shareStates'];
   readonly transactions: TransactionsPart['transactions'];
   readonly protection: ProtectionPart['protection'];
   readonly sessions: DataPart['sessions'];
@@ -63,6 +65,7 @@ export class Broker {
   private constructor(context: BrokerContext) {
     const partitions = this.#add(partitionsPart(context));
     const { changes } = this.#add(changesPart(context));
+    const { shareStates } = this.#add(shareStatePart(context, partitions));
     const groups = this.#add(groupsPart(context, partitions, changes));
     const { transactions } = this.#add(transactionsPart(context, partitions, groups.groups));
     const { protection } = this.#add(protectionPart(context, partitions, groups));
@@ -86,6 +89,7 @@ export class Broker {
     this.groups = groups.groups;
     this.control = groups.control;
     this.rebalances = groups.rebalances;
+    this.shareStates = shareStates;
     this.transactions = transactions;
     this.protection = protection;
     this.sessions = sessions;

@@ -11,6 +11,8 @@ import { code, type GeneratedPage, table } from './generated-page.ts';
 function validText({ valid }: ConfigDefinition): string {
   if (valid === undefined) return '';
   if ('oneOf' in valid) return valid.oneOf.map(code).join(', ');
+  if ('format' in valid && valid.format === 'offset-reset')
+    return ['latest', 'earliest', 'by_duration:PnDTnHnMn.nS'].map(code).join(', ');
   if ('format' in valid) return code('*') + ' or partition:broker pairs';
   if ('bytesMax' in valid) return `at most ${valid.bytesMax} bytes`;
   const { min, max, or } = valid;

@@ -43,9 +43,9 @@ export interface ValidChoice {
   readonly anyCase?: boolean;
 }
 
-/** `*`, or partition:broker pairs. */
+/** `throttled-replicas`: `*`, or partition:broker pairs. `offset-reset`: see `offset-reset.ts`. */
 export interface ValidFormat {
-  readonly format: 'throttled-replicas';
+  readonly format: 'throttled-replicas' | 'offset-reset';
 }
 
 /** Free text with a maximum length in UTF-8 bytes. */

@@ -14,6 +14,7 @@ import { brokerProtectionConfigDefinitions } from './tables/broker-protection-co
 import { brokerQuotaConfigDefinitions } from './tables/broker-quota-configs.ts';
 import { brokerReplicationConfigDefinitions } from './tables/broker-replication-configs.ts';
 import { brokerSaslConfigDefinitions, idleSaslConfigDefinitions } from './tables/broker-sasl-configs.ts';
+import { brokerShareConfigDefinitions } from './tables/broker-share-configs.ts';
 import { brokerTlsConfigDefinitions, idleTlsConfigDefinitions } from './tables/broker-tls-configs.ts';
 import type {
   BrokerConfigDefinition,
@@ -33,6 +34,7 @@ export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
   TypedConfig<typeof brokerTlsConfigDefinitions> &
   TypedConfig<typeof brokerSaslConfigDefinitions> &
   TypedConfig<typeof brokerCoordinatorConfigDefinitions> &
+  TypedConfig<typeof brokerShareConfigDefinitions> &
   TypedConfig<typeof brokerControllerConfigDefinitions> &
   TypedConfig<typeof brokerQuotaConfigDefinitions> &
   TypedConfig<typeof brokerReplicationConfigDefinitions> &
@@ -63,6 +65,7 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
     ...brokerTlsConfigDefinitions,
     ...idleTlsConfigDefinitions,
     ...brokerCoordinatorConfigDefinitions,
+    ...brokerShareConfigDefinitions,
     ...brokerIdleConfigDefinitions,
     ...brokerProtectionConfigDefinitions,
     ...brokerControllerConfigDefinitions,

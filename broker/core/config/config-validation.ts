@@ -3,12 +3,19 @@
 
 import { superUsersIn } from './tables/broker-access-configs.ts';
 import type { ConfigDefinition } from './config-definition.ts';
-import { brokerConfigDefinition, brokerConfigs, groupConfigs, topicConfigs } from './config-tables.ts';
+import {
+  brokerConfigDefinition,
+  brokerConfigs,
+  fieldName,
+  groupConfigs,
+  topicConfigs,
+} from './config-tables.ts';
 import type { BrokerConfig } from './config-tables.ts';
 import { parseConfigValue } from './config-value.ts';
 import type { ConfigValues } from '../metadata/configs.ts';
 import type { BrokerConfigLayers } from './effective-config.ts';
 import { effectiveBrokerConfig, effectiveTopicConfig, ownGroupConfigs } from './effective-config.ts';
+import { type BoundedField, groupBounds } from './group-bounds.ts';
 import { advertisedProblem, parseListeners } from './listener-config.ts';
 import { nearestName } from './nearest-name.ts';
 
@@ -85,40 +92,26 @@ export function groupConfigsProblem(
     const problem = changed.has(name) ? groupConfigProblem(name, text) : undefined;
     if (problem !== undefined) return problem;
   }
-  const broker = effectiveBrokerConfig(layers);
+  const bounds = groupBounds(effectiveBrokerConfig(layers));
   const own = ownGroupConfigs(overrides);
-  const bounds: readonly (readonly [string, number | undefined, number, number])[] = [
-    [
-      'session.timeout',
-      own.consumerSessionTimeoutMs,
-      broker.groupConsumerMinSessionTimeoutMs,
-      broker.groupConsumerMaxSessionTimeoutMs,
-    ],
-    [
-      'heartbeat.interval',
-      own.consumerHeartbeatIntervalMs,
-      broker.groupConsumerMinHeartbeatIntervalMs,
-      broker.groupConsumerMaxHeartbeatIntervalMs,
-    ],
-    [
-      'assignment.interval',
-      own.consumerAssignmentIntervalMs,
-      broker.groupConsumerMinAssignmentIntervalMs,
-      broker.groupConsumerMaxAssignmentIntervalMs,
-    ],
-  ];
-  for (const [what, value, min, max] of bounds) {
-    if (value === undefined || !changed.has(`consumer.${what}.ms`)) continue;
-    if (value < min || value > max)
-      return `consumer.${what}.ms must be in the range ${min} to ${max} inclusive.`;
+  for (const name of changed) {
+    const field = fieldName(name) as BoundedField;
+    const value = own[field];
+    if (value === undefined || !Object.hasOwn(bounds, field)) continue;
+    const { min, max } = bounds[field];
+    if (value < min || value > max) return `${name} must be in the range ${min} to ${max} inclusive.`;
   }
-  if (!changed.has('consumer.session.timeout.ms') && !changed.has('consumer.heartbeat.interval.ms'))
-    return undefined;
-  const sessionMs = own.consumerSessionTimeoutMs ?? broker.groupConsumerSessionTimeoutMs;
-  const heartbeatMs = own.consumerHeartbeatIntervalMs ?? broker.groupConsumerHeartbeatIntervalMs;
-  return sessionMs > heartbeatMs
-    ? undefined
-    : 'consumer.session.timeout.ms must be greater than consumer.heartbeat.interval.ms';
+  const effective = (field: BoundedField): number => own[field] ?? bounds[field].fallback;
+  for (const type of ['consumer', 'share'] as const) {
+    const [session, heartbeat] = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`];
+    if (!changed.has(session) && !changed.has(heartbeat)) continue;
+    if (effective(`${type}SessionTimeoutMs`) <= effective(`${type}HeartbeatIntervalMs`))
+      return `${session} must be greater than ${heartbeat}`;
+  }
+  const deadLetters = 'errors.deadletterqueue.topic.name';
+  return changed.has(deadLetters) && own.errorsDeadletterqueueTopicName?.startsWith('__')
+    ? `${deadLetters}: DLQ topic name must not start with '__'`
+    : undefined;
 }
 
 /** Validates one configuration of a broker on its own. */

@@ -7,6 +7,7 @@
 
 import { assertNever } from '../../../common/base/assert.ts';
 import type { ConfigDefinition, ConfigType, ValidRange } from './config-definition.ts';
+import { parseOffsetReset } from './offset-reset.ts';
 
 export type ConfigValue = boolean | number | string | readonly string[] | null;
 
@@ -157,6 +158,9 @@ function boundProblem(definition: ConfigDefinition, parsed: ParsedConfig): Confi
   } else if (valid !== undefined && 'format' in valid && Array.isArray(value)) {
     why = throttledReplicasProblem(name, value);
     shown = `[${value.join(', ')}]`;
+  } else if (valid !== undefined && 'format' in valid && typeof value === 'string') {
+    if (parseOffsetReset(value) === undefined)
+      why = "The value must be either 'earliest', 'latest' or of the format 'by_duration:<PnDTnHnMn.nS.>'.";
   } else if (valid !== undefined && 'bytesMax' in valid && typeof value === 'string') {
     const bytes = utf8.encode(value).length;
     if (bytes > valid.bytesMax) {

@@ -198,6 +198,12 @@ export function groupConfigEntries(
   );
 }
 
+/** Returns the values of a group without own values, on a broker without own values. */
+export function defaultGroupConfigs(): GroupConfigs {
+  const defaults = new Map([...groupConfigs].map(([name, definition]) => [name, definition.default!]));
+  return ownGroupConfigs(defaults) as GroupConfigs;
+}
+
 /** Returns only the values that were set for the group. */
 export function ownGroupConfigs(values: ReadonlyMap<string, string>): Partial<GroupConfigs> {
   return ownValues(groupConfigs, values) as Partial<GroupConfigs>;

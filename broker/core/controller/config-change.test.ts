@@ -46,7 +46,7 @@ const cases: readonly (readonly [string, ConfigResource, Values, Values])[] = [
   ['an unknown choice', topic, { 'compression.type': 'brotli' }, retention],
   ['an unknown name', topic, { 'caudal.later': 'x' }, retention],
   ['a conflict', topic, { 'min.compaction.lag.ms': '9', 'max.compaction.lag.ms': '8' }, retention],
-  ['an unknown name of a group', group, { 'share.isolation.level': 'read_committed' }, interval],
+  ['an unknown name of a group', group, { 'streams.num.standby.replicas': '1' }, interval],
   ['a session above the limit of the broker', group, { 'consumer.session.timeout.ms': '900000' }, interval],
   ['a number out of range for all brokers', brokers, { 'log.segment.bytes': '14' }, { 'log.roll.ms': '9' }],
 ];

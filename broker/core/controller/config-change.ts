@@ -22,6 +22,7 @@ import {
   type ConfigResource,
   type ConfigValues,
 } from '../metadata/configs.ts';
+import { maxLevelOf, ownApisVersion, shareVersion } from '../metadata/features.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { topicNameProblem } from '../metadata/topic-name.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
@@ -235,7 +236,9 @@ function valuesError(
     return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
   }
   if (resource.type === configResourceType.group) {
-    const problem = groupConfigsProblem(after, view.configs.layers(view.image), before);
+    const problem =
+      groupConfigsProblem(after, view.configs.layers(view.image), before) ??
+      ownShareSettingProblem(view, before, after);
     return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
   }
   for (const name of new Set([...before.keys(), ...after.keys()])) {
@@ -259,6 +262,24 @@ function valuesError(
   return unknown.length > unknownConfigsMax && unknown.some((name) => !before.has(name))
     ? apiError('INVALID_CONFIG', `A broker may have at most ${unknownConfigsMax} unknown configurations.`)
     : undefined;
+}
+
+/** A leader that does not know these settings would ignore them, and deliver records too early or out of order. */
+function ownShareSettingProblem(
+  { image }: ControllerView,
+  before: ConfigValues,
+  after: ConfigValues,
+): string | undefined {
+  const name = after
+    .keys()
+    .find((one) => one.startsWith('caudal.share.') && after.get(one) !== before.get(one));
+  if (name === undefined) return undefined;
+  const other = image.brokers
+    .values()
+    .find(({ features }) => [ownApisVersion, shareVersion].some((one) => maxLevelOf(features, one) === 0));
+  return (
+    other && `${name} cannot be set while broker ${other.id} runs Apache Kafka or an older release of Caudal.`
+  );
 }
 
 function pushDifference(records: MetadataRecord[], { resource, before, after }: ResourceValues): void {

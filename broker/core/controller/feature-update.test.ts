@@ -108,7 +108,7 @@ const refusals: readonly (readonly [string, number, number, RegExp])[] = [
   ['metadata.version', 32, unsafeDowngrade, /Unsafe metadata downgrade is not supported/],
   ['eligible.leader.replicas.version', 0, safeDowngrade, /The active controller only supports versions 1$/],
   ['kraft.version', 0, safeDowngrade, /The active controller only supports versions 1$/],
-  ['share.version', 1, upgrade, /The active controller does not support this feature\.$/],
+  ['streams.version', 1, upgrade, /The active controller does not support this feature\.$/],
   ['group.version', -1, safeDowngrade, /cannot be less than 0/],
   ['group.version', 1, 9, /does not support the given upgrade type/],
 ];

@@ -19,6 +19,8 @@ export const metadataVersion = 'metadata.version';
 export const groupVersion = 'group.version';
 /** Level 1 has flexible fields in `__transaction_state`, level 2 a new producer epoch for each transaction (KIP-890). */
 export const transactionVersion = 'transaction.version';
+/** Level 1 has share groups (KIP-932), level 2 their dead letters (KIP-1191). */
+export const shareVersion = 'share.version';
 /** Level 1 keeps replicas that may lead although they are not in sync (KIP-966). */
 export const elrVersion = 'eligible.leader.replicas.version';
 /** Its level is in the control records of the quorum. */
@@ -38,6 +40,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
   range(metadataVersion, 7, 33),
   range(groupVersion, 0, 1),
   range(transactionVersion, 0, 2),
+  range(shareVersion, 0, 2),
   range(elrVersion, 0, 1),
   range(quorumVersion, 0, kRaftVersion),
 ];
@@ -74,6 +77,10 @@ export const transactionLevel = (features: FeaturesImage): number => features.ge
 
 export const hasConsumerProtocol = (features: FeaturesImage): boolean =>
   (features.get(groupVersion) ?? 0) >= 1;
+
+export const hasShareGroups = (features: FeaturesImage): boolean => (features.get(shareVersion) ?? 0) >= 1;
+
+export const hasDeadLetters = (features: FeaturesImage): boolean => (features.get(shareVersion) ?? 0) >= 2;
 
 const rangeOf = (ranges: readonly SupportedFeature[], name: string): SupportedFeature =>
   ranges.find((feature) => feature.name === name) ?? range(name, 0, 0);

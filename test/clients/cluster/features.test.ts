@@ -71,6 +71,7 @@ for (const [name, start] of Object.entries(fixtures)) {
         'group.version 0 1 1',
         ...(cluster.brokers.size === 1 ? [] : ['kraft.version 0 1 1']),
         'metadata.version 3.3-IV3 4.4-IV2 4.4-IV2',
+        'share.version 0 2 2',
         'transaction.version 0 2 2',
       ]);
       for (const id of cluster.brokers.keys()) {

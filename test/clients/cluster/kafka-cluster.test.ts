@@ -18,7 +18,7 @@ import { skipWithout } from '../../support/toolchain.ts';
 import { MixedCluster, payments } from './mixed-cluster.ts';
 
 const skip = await skipWithout('java');
-const missingFeatures = ['share.version', 'streams.version'];
+const missingFeatures = ['streams.version'];
 
 describe('a cluster of Apache Kafka', { skip }, () => {
   const cleanups: (() => Promise<void>)[] = [];
@@ -70,11 +70,11 @@ describe('a cluster of Apache Kafka', { skip }, () => {
   });
 
   test('a Caudal broker does not start if it lacks a feature of the cluster, and names it', async () => {
-    await cluster.run('features', 'upgrade --feature share.version=1');
+    await cluster.run('features', 'upgrade --feature streams.version=1');
     const caudal = await newBroker();
     cleanups.push(() => caudal.remove());
-    await assert.rejects(caudal.start(), /does not support finalized version 1 of share\.version/);
-    await cluster.run('features', 'disable --feature share.version');
+    await assert.rejects(caudal.start(), /does not support finalized version 1 of streams\.version/);
+    await cluster.run('features', 'disable --feature streams.version');
   });
 
   test('a Caudal node takes over partitions, groups, transactions and metadata, and the last Kafka node is removed', async () => {

@@ -271,6 +271,7 @@ test('ApiVersions reports the feature levels; group.version enables consumer gro
         ['eligible.leader.replicas.version', 1, 1],
         ['group.version', 1, 1],
         ['metadata.version', 33, 33],
+        ['share.version', 2, 2],
         ['transaction.version', 2, 2],
       ],
     );
@@ -280,6 +281,7 @@ test('ApiVersions reports the feature levels; group.version enables consumer gro
     const optional = [
       ['group.version', 0, 1],
       ['transaction.version', 0, 2],
+      ['share.version', 0, 2],
       ['eligible.leader.replicas.version', 0, 1],
     ];
     assert.deepEqual(supported, [['metadata.version', 7, 33], ...(version < 4 ? [] : optional)]);

@@ -188,7 +188,6 @@ export const topicConfigDefinitions = [
     importance: 'medium',
     documentation: 'Allows share groups to use this topic as a dead letter queue.',
     synonyms: [],
-    noEffect: 'share groups are not served',
   },
   {
     name: 'file.delete.delay.ms',

@@ -23,6 +23,7 @@ import {
   metadataVersion,
   ownApisVersion,
   quorumVersion,
+  shareVersion,
   registrationProblem,
   type SupportedFeature,
 } from '../../metadata/features.ts';
@@ -110,7 +111,8 @@ function returnOf(
 
 /**
  * A new cluster gets the highest levels that its first broker supports. So does one that is from a release without `metadata.version`, as
- * soon as all of its brokers support it. Later, only administrators change the levels.
+ * soon as all of its brokers support it. That one gets no share groups, because they would prevent a return to an older release.
+ * Later, only administrators change the levels.
  */
 function firstFeatureLevels(
   { image }: ControllerView,
@@ -122,6 +124,7 @@ function firstFeatureLevels(
     .filter(
       ({ name }) => ![quorumVersion, ownApisVersion, foldVersion].includes(name) && !image.features.has(name),
     )
+    .filter(({ name }) => name !== shareVersion || image.brokers.size === 0)
     .map(({ name, maxSupportedVersion }) => ({
       name,
       level: Math.min(maxSupportedVersion, ...others.map((other) => maxLevelOf(other.features, name))),

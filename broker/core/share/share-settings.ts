@@ -1,0 +1,62 @@
+// The effective settings of a share group: its own values within the bounds of the broker, or else the broker's values.
+//
+// Kafka does not start with broker values that contradict each other. Caudal accepts them, and limits their effect here.
+
+import { groupOverridesOf } from '../config/config-layers.ts';
+import type { BrokerConfig, GroupConfigs } from '../config/config-tables.ts';
+import { defaultGroupConfigs, ownGroupConfigs } from '../config/effective-config.ts';
+import { groupBounds } from '../config/group-bounds.ts';
+import { type AutoOffsetReset, parseOffsetReset } from '../config/offset-reset.ts';
+import { hasDeadLetters } from '../metadata/features.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+
+export interface ShareSettings {
+  readonly sessionTimeoutMs: number;
+  /** Less than the session timeout. */
+  readonly heartbeatIntervalMs: number;
+  readonly assignmentIntervalMs: number;
+  readonly recordLockDurationMs: number;
+  readonly deliveryCountLimit: number;
+  readonly partitionMaxRecordLocks: number;
+  readonly renewAcknowledgeEnable: boolean;
+  readonly isolationLevel: GroupConfigs['shareIsolationLevel'];
+  readonly autoOffsetReset: AutoOffsetReset;
+  /** Undefined if the group names no topic, or the level of `share.version` has no dead letters. */
+  readonly deadLetters: { readonly topicName: string; readonly copyRecord: boolean } | undefined;
+  /** The wait before the second delivery. 0: no wait. */
+  readonly backoffMs: number;
+  readonly backoffMaxMs: number;
+  readonly ordering: GroupConfigs['caudalShareOrdering'];
+}
+
+export function shareSettingsOf(broker: BrokerConfig, image: MetadataImage, groupId: string): ShareSettings {
+  const own = ownGroupConfigs(groupOverridesOf(image, groupId));
+  const group = { ...defaultGroupConfigs(), ...own };
+  const bounds = groupBounds(broker);
+  const bounded = (field: keyof typeof bounds): number => {
+    const { min, max, fallback } = bounds[field];
+    const value = own[field];
+    return value === undefined ? fallback : Math.min(Math.max(value, min), max);
+  };
+  const sessionTimeoutMs = bounded('shareSessionTimeoutMs');
+  const heartbeatMs = bounded('shareHeartbeatIntervalMs');
+  const topicName = group.errorsDeadletterqueueTopicName;
+  return {
+    sessionTimeoutMs,
+    heartbeatIntervalMs: heartbeatMs < sessionTimeoutMs ? heartbeatMs : Math.floor(sessionTimeoutMs / 3),
+    assignmentIntervalMs: bounded('shareAssignmentIntervalMs'),
+    recordLockDurationMs: bounded('shareRecordLockDurationMs'),
+    deliveryCountLimit: bounded('shareDeliveryCountLimit'),
+    partitionMaxRecordLocks: bounded('sharePartitionMaxRecordLocks'),
+    renewAcknowledgeEnable: group.shareRenewAcknowledgeEnable,
+    isolationLevel: group.shareIsolationLevel,
+    autoOffsetReset: parseOffsetReset(group.shareAutoOffsetReset)!,
+    deadLetters:
+      topicName !== '' && hasDeadLetters(image.features)
+        ? { topicName, copyRecord: group.errorsDeadletterqueueCopyRecordEnable }
+        : undefined,
+    backoffMs: group.caudalShareBackoffMs,
+    backoffMaxMs: Math.max(group.caudalShareBackoffMs, group.caudalShareBackoffMaxMs),
+    ordering: group.caudalShareOrdering,
+  };
+}
