@@ -1,13 +1,5 @@
-// All partition logs of one disk, and the write-ahead log that they share. One turn of the event loop:
-//
-//   1. Place batches in memory: `append` or `adopt`.
-//   2. `endOfTurn` copies them into the open write-ahead group and commits it. Then it writes each dirty log into the page cache,
-//      with one write for each log.
-//   3. Later the group is durable, and the listeners are called.
-//
-// If a write fails because the disk is full, only those batches fail. The next turn tries again, so the disk recovers once it has
-// space. Any other failed write, and every failed sync, takes the disk offline until a restart: after a failed sync, a later
-// successful one proves nothing.
+// All partition logs of one disk, and the write-ahead log that they share. The store adds, changes and drops logs. `log-writer.ts`
+// writes their batches, `log-truncator.ts` shortens them, and `disk-health.ts` tracks if the disk accepts writes.
 //
 // Only `drop` removes folders, after the deletion of that topic id was committed.
 
@@ -17,17 +9,18 @@ import type { Chunk } from '../../common/base/chunk.ts';
 import type { Crc32c } from '../../common/port/checksum.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
-import { DirtyLogs } from './dirty-logs.ts';
+import { DiskHealth, diskOffline, type DiskState, noSpaceForWal, stopping } from './disk-health.ts';
 import type { FilePool } from './segment/file-pool.ts';
-import { ensureFolder, type FolderContext, markAsDeleted, setAside } from './files/folder-changes.ts';
+import { type FolderContext, markAsDeleted, setAside } from './files/folder-changes.ts';
 import type { LogConfig } from './log-config.ts';
 import { LogTruncator } from './log-truncator.ts';
+import { LogWriter } from './log-writer.ts';
 import { partitionFolderName } from './files/partition-folder.ts';
 import { PartitionLog, type PartitionLogState, type PlacedBatch } from './partition-log.ts';
 import { ScheduledDeletions } from './scheduled-deletions.ts';
 import { StoredPartition } from './stored-partition.ts';
 import type { TailCache } from './read/tail-cache.ts';
-import { WalOverflowError, type WriteAheadLog } from './wal/write-ahead-log.ts';
+import type { WriteAheadLog } from './wal/write-ahead-log.ts';
 
 export interface LogStoreContext extends FolderContext {
   readonly files: FilePool;
@@ -36,8 +29,7 @@ export interface LogStoreContext extends FolderContext {
   readonly clock: Clock;
 }
 
-/** `full`: appends are rejected until the disk has space. `offline`: no writes until a restart. */
-export type DiskState = 'online' | 'full' | 'offline';
+export type { DiskState };
 
 export interface PartitionIdentity {
   readonly topic: string;
@@ -45,32 +37,18 @@ export interface PartitionIdentity {
   readonly partition: number;
 }
 
-/** File that tests if a full disk has space again, and its size. */
-const spaceTestName = '.space';
-const spaceTestBytes = 4 << 20;
-
-const noSpaceForWal = (directory: string): DiskError =>
-  new DiskError('no-space', directory, 'ENOSPC: no space left on device for another write-ahead file');
-
-const stopping = (directory: string): DiskError => new DiskError('io', directory, 'the broker stops');
-
 export class LogStore {
   readonly context: LogStoreContext;
   readonly wal: WriteAheadLog;
   readonly #partitions = new Map<string, StoredPartition>();
   readonly #byTopicId = new Map<string, StoredPartition>();
-  readonly #dirty = new DirtyLogs();
-  /** Total bytes written to segments of partitions with `flush.mode=durable`. */
-  durableBytes = 0;
+  readonly #health: DiskHealth;
+  readonly #writer: LogWriter;
   /** Requests a checkpoint soon, however little was written, because an operation waits for it. */
   checkpointAsked = false;
-  #state: DiskState = 'online';
   readonly #offlineWaiters = new Set<() => void>();
-  #isClosed = false;
   readonly truncator: LogTruncator = new LogTruncator(this);
   readonly deletions: ScheduledDeletions;
-  /** Why the state last changed. */
-  stateReason = '';
   /** Called when the disk goes offline, becomes full or has space again. */
   onStateChange: () => void = () => {};
   /** Called when a checkpoint may become due: after writes, and when an operation asks for one. */
@@ -80,14 +58,29 @@ export class LogStore {
     this.context = context;
     this.wal = wal;
     this.deletions = new ScheduledDeletions(context.disk);
+    this.#health = new DiskHealth(context, wal, {
+      onStateChange: () => this.onStateChange(),
+      onOffline: () => this.#onOffline(),
+    });
+    this.#writer = new LogWriter(this, this.#health);
   }
 
   get state(): DiskState {
-    return this.#state;
+    return this.#health.state;
+  }
+
+  /** Why the state last changed. */
+  get stateReason(): string {
+    return this.#health.reason;
+  }
+
+  /** Total bytes written to segments of partitions with `flush.mode=durable`. */
+  get durableBytes(): number {
+    return this.#writer.durableBytes;
   }
 
   get isClosed(): boolean {
-    return this.#isClosed;
+    return this.#health.isClosed;
   }
 
   partitions(): IterableIterator<StoredPartition> {
@@ -133,95 +126,20 @@ export class LogStore {
 
   /** The first write to a log creates its folder, which is slow. Beyond `newFoldersMax`, such logs wait: the result is then false. */
   endOfTurn(newFoldersMax: number = Infinity): boolean {
-    const dirty = this.#dirty.take(newFoldersMax);
-    const isComplete = this.#dirty.size === 0;
-    if (dirty.length === 0) return isComplete;
-    this.onActivity();
-    // All logs go into the write-ahead group first: the device then writes it while the segments are written.
-    for (const stored of dirty) stored.logged = this.#logAhead(stored);
-    this.wal.commit();
-    for (const stored of dirty) {
-      stored.dirty = false;
-      this.#write(stored);
-    }
-    for (const stored of dirty) {
-      if (stored.acksAfter === 'write') stored.listener.onProgress();
-      stored.listener.onWritten();
-    }
-    return isComplete;
-  }
-
-  /** Copies the pending batches into the write-ahead group. Returns false when they do not fit. */
-  #logAhead({ acksAfter, log, walClient }: StoredPartition): boolean {
-    if (acksAfter === 'checkpoint') this.durableBytes += log.pendingBytes;
-    if (acksAfter !== 'wal' || this.#state === 'offline' || this.#isClosed) return false;
-    if (!this.wal.hasRoom(log.pendingBytes, log.pendingBatches)) {
-      this.wal.growAgain();
-      return false;
-    }
-    if (this.wal.needsRelease(log.pendingBytes)) this.askForCheckpoint();
-    this.durableBytes += log.pendingBytes;
-    for (const run of log.pendingRuns()) this.wal.append(walClient!, run);
-    return true;
-  }
-
-  #write(stored: StoredPartition): void {
-    const { log } = stored;
-    const before = log.writtenOffset;
-    try {
-      if (this.#state === 'offline') throw new DiskError('io', log.directory, 'the disk is offline');
-      if (this.#isClosed) throw stopping(log.directory);
-      // Batches in a segment but not in the write-ahead log would leave a gap there.
-      if (stored.acksAfter === 'wal' && !stored.logged)
-        throw new WalOverflowError('too many bytes wait for the disk');
-      ensureFolder(this.context, log);
-      log.write();
-      stored.checkpointDue = true;
-      if (this.#state === 'full' && this.#hasSpace()) this.#setState('online', 'writes succeed again');
-    } catch (error) {
-      if (!(error instanceof DiskError) && !(error instanceof WalOverflowError)) throw error;
-      if (log.writtenOffset === before && log.logEndOffset > before) log.rollBackUnwritten();
-      if (error instanceof DiskError) this.onWriteFailure(error);
-      else if (this.wal.isStalled) this.onWriteFailure(noSpaceForWal(this.context.directory));
-      if (stored.logged) this.#truncateLogged(stored, before);
-      stored.listener.onRefused(before);
-    } finally {
-      log.release();
-    }
-  }
-
-  /** A write that succeeds proves little: on a full disk, small ones still fit into the last block of their file. */
-  #hasSpace(): boolean {
-    if (this.wal.isStalled) return false;
-    try {
-      const { freeBytes, totalBytes } = this.context.disk.space(this.context.directory);
-      return freeBytes >= Math.min(spaceTestBytes, totalBytes / 16);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      return false;
-    }
-  }
-
-  /**
-   * The write to the segment failed, but the batches are in the write-ahead group. They are truncated there, so that they are
-   * neither acknowledged nor replayed.
-   */
-  #truncateLogged(stored: StoredPartition, end: Offset): void {
-    if (this.#state === 'offline') return;
-    this.wal.truncate(stored.walClient!, end);
-    this.wal.commit();
+    return this.#writer.endOfTurn(newFoldersMax);
   }
 
   /** Changes the disk state after a failed write: `full` or `offline`. */
   onWriteFailure(error: DiskError): void {
-    if (error.code === 'no-space') this.#setState('full', error.message);
-    else this.goOffline(error);
+    this.#health.onWriteFailure(error);
   }
 
   /** Stops all writes to this disk until a restart. */
   goOffline(error: Error): void {
-    if (this.#state === 'offline') return;
-    this.#setState('offline', error.message);
+    this.#health.goOffline(error);
+  }
+
+  #onOffline(): void {
     for (const rejectOffline of this.#offlineWaiters) rejectOffline();
     this.#offlineWaiters.clear();
     for (const stored of this.#partitions.values()) stored.listener.onOffline();
@@ -231,36 +149,14 @@ export class LogStore {
    * Tests if a full disk has space again. A broker that leads no partitions might otherwise never write, and so never notice it. Never
    * rejects.
    */
-  async findSpace(): Promise<void> {
-    const { disk, directory } = this.context;
-    const path = `${directory}/${spaceTestName}`;
-    try {
-      (await disk.preallocate(path, spaceTestBytes)).close();
-      disk.remove(path);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      return this.onWriteFailure(error);
-    }
-    if (this.wal.isStalled) this.wal.growAgain();
-    else this.#setState('online', 'there is space again');
-  }
-
-  #setState(state: DiskState, reason: string): void {
-    if (this.#state === state || this.#state === 'offline') return;
-    this.#state = state;
-    this.context.logger[state === 'online' ? 'info' : 'error']('disk state changed', {
-      directory: this.context.directory,
-      state,
-      reason,
-    });
-    this.stateReason = reason;
-    this.onStateChange();
+  findSpace(): Promise<void> {
+    return this.#health.findSpace();
   }
 
   /** Rejects all further changes. Resolves when the write-ahead log is closed and all truncations have ended. */
   async close(): Promise<void> {
     this.endOfTurn();
-    this.#isClosed = true;
+    this.#health.isClosed = true;
     await this.wal.close();
     // These entries found no space. Their logs may be half changed, so the next start must recover.
     if (this.#offlineWaiters.size > 0) this.goOffline(noSpaceForWal(this.context.directory));
@@ -269,7 +165,7 @@ export class LogStore {
 
   /** Throws DiskError if the write-ahead log takes no entries. */
   requireWal(): void {
-    if (this.#isClosed) throw stopping(this.context.directory);
+    if (this.#health.isClosed) throw stopping(this.context.directory);
     if (this.wal.isStalled) throw noSpaceForWal(this.context.directory);
   }
 
@@ -281,14 +177,14 @@ export class LogStore {
     epoch: LeaderEpoch,
   ): PlacedBatch {
     const placed = stored.log.append(bytes, owner, epoch, this.context.clock.wall());
-    this.#dirty.add(stored);
+    this.#writer.dirty.add(stored);
     return placed;
   }
 
   /** Places a copy of the leader's batches in memory, with their offsets and leader epochs. */
   adopt(stored: StoredPartition, bytes: Uint8Array, owner: Chunk | undefined): void {
     const hasGap = stored.log.adopt(bytes, owner, this.context.clock.wall());
-    this.#dirty.add(stored);
+    this.#writer.dirty.add(stored);
     if (!hasGap) return;
     stored.skipOffsets();
     this.askForReturn(stored);
@@ -350,10 +246,9 @@ export class LogStore {
   untilLogged(add: (onDurable: () => void) => void): Promise<void> {
     return new Promise<void>((resolve, reject) => {
       // The write-ahead log does not call back when the disk fails.
-      const rejectOffline = (): void =>
-        reject(new DiskError('io', this.context.directory, 'the disk is offline'));
-      if (this.#state === 'offline') return rejectOffline();
-      if (this.#isClosed) return reject(stopping(this.context.directory));
+      const rejectOffline = (): void => reject(diskOffline(this.context.directory));
+      if (this.#health.state === 'offline') return rejectOffline();
+      if (this.#health.isClosed) return reject(stopping(this.context.directory));
       this.#offlineWaiters.add(rejectOffline);
       add(() => {
         this.#offlineWaiters.delete(rejectOffline);
@@ -369,15 +264,15 @@ export class LogStore {
    */
   drop(stored: StoredPartition, onDurable?: () => void, keepsFolder = false): void {
     // The next start compares the folders with the metadata.
-    if (this.#isClosed) return;
+    if (this.#health.isClosed) return;
     const { log } = stored;
     this.takeOutOfService(stored);
     if (stored.dirty) {
-      this.#dirty.remove(stored);
+      this.#writer.dirty.remove(stored);
       log.release();
     }
     log.tail.clear();
-    if (this.#state !== 'offline') {
+    if (this.#health.state !== 'offline') {
       this.wal.drop(stored.walClient!, onDurable);
       this.wal.commit();
     }

@@ -1,4 +1,5 @@
-// The replicas that this broker hosts, kept up to date with the metadata. Existing replicas get their new roles at once.
+// The replicas that this broker hosts, kept up to date with the metadata. Existing replicas get their new roles at once
+// (`replica-roles.ts`).
 //
 // Creating and dropping a log costs much more, so a large change does that over several turns. Until its turn, a new partition answers
 // NOT_LEADER_OR_FOLLOWER. The order is kept: the logs of a deleted topic are dropped before those of a new topic of its name are created.
@@ -6,10 +7,8 @@
 import { brokerId, type BrokerId, type Offset, type TopicId } from '../../../common/base/brand.ts';
 import type { Chunk } from '../../../common/base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
-import { startOffsetOf } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
-import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
-import { noLeader } from '../../core/metadata/partition-image.ts';
+import type { BrokersImage } from '../../core/metadata/brokers.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { replicaLimits } from '../../limits.ts';
@@ -19,21 +18,21 @@ import type { PlacedBatch } from '../../log/partition-log.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
-import { sleep, type Timers } from '../../../common/port/timers.ts';
+import type { Timers } from '../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { PartitionsOfTopic } from '../membership/broker-membership.ts';
 import type { ReadablePartition } from './read/delayed-fetch.ts';
 import type { CatchUpPace } from './follower/catch-up-pace.ts';
-import type { FollowerFetchers } from './follower/follower-fetchers.ts';
-import type { FollowerContext } from './follower/partition-follower.ts';
-import type { IsrProposals, LeaderContext, PartitionLeader } from './partition-leader.ts';
+import { FlushScheduler } from './flush-scheduler.ts';
+import type { PartitionLeader } from './partition-leader.ts';
 import { Replica } from './replica.ts';
+import { damageOf, type ReplicaDamage } from './replica-damage.ts';
+import { ReplicaRoles, type RolePeers } from './replica-roles.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import { SlicedWork } from './sliced-work.ts';
-import { StaleLogs } from './stale-logs.ts';
-import { SyncWindow } from './sync-window.ts';
+import { withheldFrom, withhold, type WithholdingTopic } from './withheld-records.ts';
 
-export interface HostedTopic {
+export interface HostedTopic extends WithholdingTopic {
   readonly name: string;
   readonly id: TopicId;
   config: TopicConfig;
@@ -41,8 +40,6 @@ export interface HostedTopic {
   readonly replicas: (Replica | undefined)[];
   /** The topic in the metadata. */
   image: TopicImage;
-  /** By partition: the first offset that an order barrier withholds. It also applies to replicas that arrive later. */
-  withheld?: Map<number, number>;
 }
 
 /** The answer to a client that asks for a partition which this broker does not lead. */
@@ -55,27 +52,11 @@ const unknownPartition: NotServed = { errorCode: errorCode.UNKNOWN_TOPIC_OR_PART
 const ledElsewhere: NotServed = { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, message: null };
 
 /** The parts that replicate partitions between brokers. */
-export interface ReplicationPeers {
-  readonly proposals: IsrProposals;
-  readonly fetchers: FollowerFetchers;
+export interface ReplicationPeers extends RolePeers {
   /** The rate of this broker for followers that catch up. */
   readonly leaderThrottle: ReplicationThrottle;
   readonly catchUp: CatchUpPace;
-  readonly brokers: () => BrokersImage;
-  /**
-   * True once the metadata has the registration of this process. Before, this broker must not lead: the previous process may have
-   * sent records to followers and then lost them. The registration begins new leader epochs.
-   */
-  readonly isRegistered: () => boolean;
 }
-
-const fullDiskRetryMs = 1_000;
-
-const noProposals: IsrProposals = {
-  watch: () => undefined,
-  forget: () => undefined,
-  propose: () => undefined,
-};
 
 export interface ReplicaManagerOptions {
   readonly brokerId: number;
@@ -98,16 +79,12 @@ export class ReplicaManager {
   readonly #brokerId: BrokerId;
   readonly #byName = new Map<string, HostedTopic>();
   readonly #byId = new Map<TopicId, HostedTopic>();
-  readonly #leaderContext: LeaderContext;
-  readonly #followerContext: FollowerContext;
+  readonly #roles: ReplicaRoles;
+  readonly #flushes: FlushScheduler;
   /** Partitions that leave this broker, until their drop entry in the write-ahead log is durable. */
   readonly #leaving = new Set<string>();
   /** Creates and drops logs. */
   readonly #logChanges: SlicedWork;
-  readonly #staleLogs: StaleLogs;
-  #flushScheduled = false;
-  #unflushedBytes = 0;
-  readonly #window: SyncWindow;
   /** Called when this broker may have become the leader of a partition some time after the metadata said so. */
   onLateLeader: (topic: HostedTopic) => void = () => {};
   /** Called when a follower has taken over the log start offset of its leader. */
@@ -116,24 +93,18 @@ export class ReplicaManager {
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
     this.#brokerId = brokerId(options.brokerId);
-    this.#staleLogs = new StaleLogs(this.#brokerId);
-    const { store, peers, logger } = options;
-    this.#leaderContext = {
+    const { store, timers, peers, logger } = options;
+    this.#logChanges = new SlicedWork(timers, replicaLimits.logChangesPerTurn);
+    this.#flushes = new FlushScheduler(store, timers);
+    this.#roles = new ReplicaRoles({
       brokerId: this.#brokerId,
-      clock: store.context.clock,
-      brokers: peers?.brokers ?? (() => emptyBrokers),
-      proposals: peers?.proposals ?? noProposals,
-    };
-    this.#logChanges = new SlicedWork(options.timers, replicaLimits.logChangesPerTurn);
-    const scheduleFlush = (): void => this.scheduleFlush();
-    this.#window = new SyncWindow(options.timers, store.context.clock, scheduleFlush);
-    this.#followerContext = {
       store,
-      crc32c: store.context.crc32c,
+      timers,
+      peers,
       logger,
-      scheduleFlush,
+      scheduleFlush: () => this.scheduleFlush(),
       onStartMoved: (stored) => this.onStartFollowed(stored),
-    };
+    });
   }
 
   get store(): LogStore {
@@ -147,7 +118,7 @@ export class ReplicaManager {
 
   /** The registered brokers; empty if the cluster has only this one. */
   get brokers(): BrokersImage {
-    return this.#leaderContext.brokers();
+    return this.#roles.brokers;
   }
 
   topicByName(name: string): HostedTopic | undefined {
@@ -196,47 +167,23 @@ export class ReplicaManager {
     const placed = this.store.append(partition.stored, batch, owner, partition.leaderEpoch);
     partition.fetches.onPlaced(placed.nextOffset, batch.length);
     this.#options.peers?.catchUp.onProduced(batch.length);
-    this.#unflushedBytes += batch.length;
-    this.#window.onAppend(log.config.caudalPerformance ?? 0, batch.length);
+    this.#flushes.onAppend(log.config.caudalPerformance ?? 0, batch.length);
     return placed;
   }
 
   /** Consumers get no records from this offset on. Infinity releases all. */
   withhold(topic: HostedTopic, partition: number, from: number): void {
-    (topic.withheld ??= new Map()).set(partition, from);
-    const fetches = topic.replicas[partition]?.fetches;
-    if (fetches === undefined || fetches.withheldFrom === from) return;
-    fetches.withheldFrom = from;
-    fetches.wake();
+    withhold(topic, partition, from);
   }
 
   /** Schedules one write at the end of this turn, for everything that was appended in it. */
   scheduleFlush(): void {
-    if (this.#flushScheduled) return;
-    this.#flushScheduled = true;
-    this.#options.timers.atEndOfTurn(this.#flushWhenWritable);
-  }
-
-  readonly #flushWhenWritable = (): void => {
-    const busy = this.store.context.disk.untilWritable();
-    if (busy === undefined) this.#flush();
-    else void busy.then(() => this.#flush());
-  };
-
-  #flush(): void {
-    this.#flushScheduled = false;
-    const bytes = this.#unflushedBytes;
-    this.#unflushedBytes = 0;
-    this.#window.onFlush();
-    if (this.store.endOfTurn(replicaLimits.newFoldersPerTurn)) return;
-    // All bytes count until the last of them is written, so that producers cannot fill the memory meanwhile.
-    this.#unflushedBytes += bytes;
-    this.scheduleFlush();
+    this.#flushes.schedule();
   }
 
   /** Appended bytes that wait for the disk. */
   get pendingBytes(): number {
-    return this.#unflushedBytes + this.store.wal.pendingBytes();
+    return this.#flushes.pendingBytes;
   }
 
   /** Creates all partitions of an image, at start-up. */
@@ -345,7 +292,7 @@ export class ReplicaManager {
       stored,
       isOnlyReplica ? stored.acknowledgeableOffset : knownCommitted(stored),
     );
-    replica.fetches.withheldFrom = topic.withheld?.get(index) ?? Infinity;
+    replica.fetches.withheldFrom = withheldFrom(topic, index);
     replica.onRewritten = () => {
       if (topic.replicas[index] !== replica) return;
       this.#applyRole(topic, index);
@@ -354,56 +301,16 @@ export class ReplicaManager {
     return replica;
   }
 
-  /** Makes this broker leader or follower of a partition, as the metadata says. */
   #applyRole(topic: HostedTopic, index: number): void {
     const replica = topic.replicas[index];
-    const image = topic.image.partitions[index]!;
-    if (replica === undefined) return;
-    const { peers } = this.#options;
-    const { follower } = replica;
-    if (peers?.isRegistered() === false || image.leader === noLeader) replica.resign();
-    else if (this.#staleLogs.mustRestart(replica, topic.image)) this.#skipToStart(topic, replica);
-    else if (image.leader !== this.#brokerId) {
-      const started = replica.follow(image, this.#followerContext);
-      if (started !== undefined) peers?.fetchers.start(started);
-    } else if (replica.isRewriting) replica.resign();
-    else {
-      if (replica.stored.acksAfter === 'checkpoint') this.store.endCopy(replica.stored);
-      if (image.leaderRecoveryState === 1 && replica.leader?.leaderEpoch !== image.leaderEpoch)
-        this.#warnOfUncleanElection(replica.stored);
-      replica.lead(image, topic, this.#leaderContext).onProgress();
-    }
-    if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
-  }
-
-  /** Empties the log. An index that a fold has removed continues at its old end. The replica has no role until then. */
-  #skipToStart(topic: HostedTopic, replica: Replica): void {
-    replica.resign();
-    if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;
-    const start = startOffsetOf(topic.image, replica.partition) as Offset;
-    void replica.rewrite(async () => {
-      try {
-        await this.store.truncator.restartAt(replica.stored, start);
-        replica.advanceHighWatermark(start);
-      } catch (error) {
-        if (!(error instanceof DiskError)) throw error;
-        await sleep(this.#options.timers, fullDiskRetryMs);
-      }
-    });
-  }
-
-  #warnOfUncleanElection({ log: { name: partition, logEndOffset } }: StoredPartition): void {
-    this.#options.logger.warn('unclean leader election: committed records may be lost', {
-      partition,
-      logEndOffset,
-    });
+    if (replica !== undefined) this.#roles.apply(replica, topic);
   }
 
   /** Deletes the copy of a partition that was moved to other brokers. The partition may return later. */
   #leave(topic: HostedTopic, index: number, replica: Replica): void {
     const key = `${topic.id}/${index}`;
     this.#leaving.add(key);
-    this.#end(replica);
+    this.#roles.end(replica);
     const { stored } = replica;
     // A damaged copy stays as a stray folder: the others may be damaged too, in other places.
     this.#logChanges.run(() =>
@@ -421,27 +328,25 @@ export class ReplicaManager {
   }
 
   /**
-   * Damaged replicas that the cluster counts on, although others are in sync. Once it no longer does, they are replaced by new ones, which
-   * copy all records from their leaders.
+   * Damaged replicas that the controller must remove from the ISR and the ELR. They are then replaced by new ones, which copy all
+   * records from their leaders.
    */
   damagedReplicas(): readonly PartitionsOfTopic[] {
     return Array.from(this.#byName.values(), (topic) => ({
       topicId: topic.id,
-      partitions: [...topic.replicas.keys()].filter((index) => this.#damageOf(topic, index) === 'counted-on'),
+      partitions: [...topic.replicas.keys()].filter(
+        (index) => this.#damageOf(topic, index) === 'in-isr-or-elr',
+      ),
     })).filter(({ partitions }) => partitions.length > 0);
   }
 
-  /** `lasting`: no other replica is in sync, so this one must stay as it is. */
-  #damageOf(topic: HostedTopic, index: number): 'none' | 'lasting' | 'counted-on' | 'replaceable' {
+  /** Undefined if the replica is not damaged. */
+  #damageOf(topic: HostedTopic, index: number): ReplicaDamage | undefined {
     const log = topic.replicas[index]?.stored.log;
     const isDamaged = log
       ? log.isDamaged
       : this.#options.damaged.size > 0 && this.#options.damaged.has(`${topic.name}-${index}`);
-    if (!isDamaged) return 'none';
-    const { replicas, isr, eligibleLeaderReplicas, leader } = topic.image.partitions[index]!;
-    if (!replicas.includes(this.#brokerId) || isr.every((id) => id === this.#brokerId)) return 'lasting';
-    if ([...isr, ...eligibleLeaderReplicas].includes(this.#brokerId)) return 'counted-on';
-    return leader === noLeader ? 'lasting' : 'replaceable';
+    return isDamaged ? damageOf(topic.image.partitions[index]!, this.#brokerId) : undefined;
   }
 
   #renew(topic: HostedTopic, index: number): void {
@@ -460,12 +365,6 @@ export class ReplicaManager {
     );
   }
 
-  #end(replica: Replica): void {
-    const { follower } = replica;
-    replica.resign();
-    if (follower !== undefined) this.#options.peers?.fetchers.stop(follower);
-  }
-
   #remove(id: TopicId, image: TopicImage, keepsFolders: boolean): void {
     const topic = this.#byId.get(id);
     this.#byId.delete(id);
@@ -474,7 +373,7 @@ export class ReplicaManager {
       if (replica === undefined) continue;
       this.#logChanges.run(() => {
         this.store.drop(replica.stored, undefined, keepsFolders);
-        this.#end(replica);
+        this.#roles.end(replica);
       });
     }
   }

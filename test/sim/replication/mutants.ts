@@ -63,7 +63,7 @@ export const mutants: readonly PlantedBug[] = [
   },
   {
     name: 'a restarted leader continues its old leader epoch',
-    file: `${host}/replica-manager.ts`,
+    file: `${host}/replica-roles.ts`,
     find: 'peers?.isRegistered() === false || ',
     replace: '',
     expects: /two processes lead/,

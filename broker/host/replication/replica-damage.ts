@@ -1,0 +1,19 @@
+// Decides if a damaged replica may be replaced by a new one, which copies all records from the leader.
+
+import type { BrokerId } from '../../../common/base/brand.ts';
+import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
+
+/**
+ * - `irreplaceable`: the replica stays as it is. No other replica can supply the records, or the partition has left this broker.
+ * - `in-isr-or-elr`: other replicas are in sync, but this one could still be elected. The controller must remove it first.
+ * - `replaceable`: the cluster does not need this replica.
+ */
+export type ReplicaDamage = 'irreplaceable' | 'in-isr-or-elr' | 'replaceable';
+
+/** The replica of the broker `self` is damaged. */
+export function damageOf(partition: PartitionImage, self: BrokerId): ReplicaDamage {
+  const { replicas, isr, eligibleLeaderReplicas, leader } = partition;
+  if (!replicas.includes(self) || isr.every((id) => id === self)) return 'irreplaceable';
+  if (isr.includes(self) || eligibleLeaderReplicas.includes(self)) return 'in-isr-or-elr';
+  return leader === noLeader ? 'irreplaceable' : 'replaceable';
+}

@@ -1,0 +1,121 @@
+// Makes each replica of this broker a leader or a follower, as the metadata says, and starts and stops the fetches of followers.
+
+import type { BrokerId, Offset } from '../../../common/base/brand.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import { sleep, type Timers } from '../../../common/port/timers.ts';
+import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
+import { startOffsetOf } from '../../core/metadata/fold.ts';
+import { noLeader } from '../../core/metadata/partition-image.ts';
+import type { TopicImage } from '../../core/metadata/topics.ts';
+import type { StoredPartition } from '../../log/stored-partition.ts';
+import type { FollowerFetchers } from './follower/follower-fetchers.ts';
+import type { FollowerContext } from './follower/partition-follower.ts';
+import type { ConfiguredTopic, IsrProposals, LeaderContext } from './partition-leader.ts';
+import type { Replica } from './replica.ts';
+import { StaleLogs } from './stale-logs.ts';
+
+/** The parts that connect leaders and followers with other brokers. */
+export interface RolePeers {
+  readonly proposals: IsrProposals;
+  readonly fetchers: FollowerFetchers;
+  readonly brokers: () => BrokersImage;
+  /**
+   * True once the metadata has the registration of this process. Before, this broker must not lead: the previous process may have
+   * sent records to followers and then lost them. The registration begins new leader epochs.
+   */
+  readonly isRegistered: () => boolean;
+}
+
+export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c'> {
+  readonly brokerId: BrokerId;
+  readonly timers: Timers;
+  /** Undefined if the cluster has only this broker. */
+  readonly peers: RolePeers | undefined;
+}
+
+interface AssignedTopic extends ConfiguredTopic {
+  readonly image: TopicImage;
+}
+
+const fullDiskRetryMs = 1_000;
+
+const noProposals: IsrProposals = {
+  watch: () => undefined,
+  forget: () => undefined,
+  propose: () => undefined,
+};
+
+export class ReplicaRoles {
+  readonly #options: ReplicaRolesOptions;
+  readonly #leaderContext: LeaderContext;
+  readonly #followerContext: FollowerContext;
+  readonly #staleLogs: StaleLogs;
+
+  constructor(options: ReplicaRolesOptions) {
+    const { brokerId, store, peers, logger, scheduleFlush, onStartMoved } = options;
+    this.#options = options;
+    this.#staleLogs = new StaleLogs(brokerId);
+    this.#leaderContext = {
+      brokerId,
+      clock: store.context.clock,
+      brokers: peers?.brokers ?? (() => emptyBrokers),
+      proposals: peers?.proposals ?? noProposals,
+    };
+    this.#followerContext = { store, crc32c: store.context.crc32c, logger, scheduleFlush, onStartMoved };
+  }
+
+  /** The registered brokers; empty if the cluster has only this one. */
+  get brokers(): BrokersImage {
+    return this.#leaderContext.brokers();
+  }
+
+  /** Gives the replica its role. A leader keeps `topic`, to read later changes of it. */
+  apply(replica: Replica, topic: AssignedTopic): void {
+    const image = topic.image.partitions[replica.partition]!;
+    const { brokerId, store, peers } = this.#options;
+    const { follower } = replica;
+    if (peers?.isRegistered() === false || image.leader === noLeader) replica.resign();
+    else if (this.#staleLogs.mustRestart(replica, topic.image)) this.#skipToStart(topic, replica);
+    else if (image.leader !== brokerId) {
+      const started = replica.follow(image, this.#followerContext);
+      if (started !== undefined) peers?.fetchers.start(started);
+    } else if (replica.isRewriting) replica.resign();
+    else {
+      if (replica.stored.acksAfter === 'checkpoint') store.endCopy(replica.stored);
+      if (image.leaderRecoveryState === 1 && replica.leader?.leaderEpoch !== image.leaderEpoch)
+        this.#warnOfUncleanElection(replica.stored);
+      replica.lead(image, topic, this.#leaderContext).onProgress();
+    }
+    if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
+  }
+
+  /** Empties the log. An index that a fold has removed continues at its old end. The replica has no role until then. */
+  #skipToStart(topic: AssignedTopic, replica: Replica): void {
+    replica.resign();
+    if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;
+    const start = startOffsetOf(topic.image, replica.partition) as Offset;
+    void replica.rewrite(async () => {
+      try {
+        await this.#options.store.truncator.restartAt(replica.stored, start);
+        replica.advanceHighWatermark(start);
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        await sleep(this.#options.timers, fullDiskRetryMs);
+      }
+    });
+  }
+
+  #warnOfUncleanElection({ log: { name: partition, logEndOffset } }: StoredPartition): void {
+    this.#options.logger.warn('unclean leader election: committed records may be lost', {
+      partition,
+      logEndOffset,
+    });
+  }
+
+  /** Ends the role of a replica that leaves this broker. */
+  end(replica: Replica): void {
+    const { follower } = replica;
+    replica.resign();
+    if (follower !== undefined) this.#options.peers?.fetchers.stop(follower);
+  }
+}

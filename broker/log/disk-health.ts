@@ -1,0 +1,107 @@
+// Tracks if a disk accepts writes.
+//
+// If a write fails because the disk is full, only that write fails. Later ones try again, so the disk recovers once it has space. Any
+// other failed write, and every failed sync, takes the disk offline until a restart: after a failed sync, a later successful one
+// proves nothing.
+
+import { DiskError } from '../../common/port/disk.ts';
+import type { FolderContext } from './files/folder-changes.ts';
+import type { WriteAheadLog } from './wal/write-ahead-log.ts';
+
+/** `full`: appends are rejected until the disk has space. `offline`: no writes until a restart. */
+export type DiskState = 'online' | 'full' | 'offline';
+
+export interface DiskListener {
+  onStateChange(): void;
+  /** Called once, after `onStateChange`. */
+  onOffline(): void;
+}
+
+/** File that tests if a full disk has space again, and its size. */
+const spaceTestName = '.space';
+const spaceTestBytes = 4 << 20;
+
+export const noSpaceForWal = (directory: string): DiskError =>
+  new DiskError('no-space', directory, 'ENOSPC: no space left on device for another write-ahead file');
+
+export const diskOffline = (directory: string): DiskError =>
+  new DiskError('io', directory, 'the disk is offline');
+
+export const stopping = (directory: string): DiskError => new DiskError('io', directory, 'the broker stops');
+
+export class DiskHealth {
+  readonly #context: FolderContext;
+  readonly #wal: WriteAheadLog;
+  readonly #listener: DiskListener;
+  #state: DiskState = 'online';
+  /** Why the state last changed. */
+  reason = '';
+  /** The broker stops. All further writes are rejected. */
+  isClosed = false;
+
+  constructor(context: FolderContext, wal: WriteAheadLog, listener: DiskListener) {
+    this.#context = context;
+    this.#wal = wal;
+    this.#listener = listener;
+  }
+
+  get state(): DiskState {
+    return this.#state;
+  }
+
+  /** Throws DiskError if the disk is offline or the broker stops. */
+  requireWritable(directory: string): void {
+    if (this.#state === 'offline') throw diskOffline(directory);
+    if (this.isClosed) throw stopping(directory);
+  }
+
+  onWriteSuccess(): void {
+    if (this.#state === 'full' && this.#hasSpace()) this.#setState('online', 'writes succeed again');
+  }
+
+  /** A write that succeeds proves little: on a full disk, small ones still fit into the last block of their file. */
+  #hasSpace(): boolean {
+    if (this.#wal.isStalled) return false;
+    try {
+      const { freeBytes, totalBytes } = this.#context.disk.space(this.#context.directory);
+      return freeBytes >= Math.min(spaceTestBytes, totalBytes / 16);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return false;
+    }
+  }
+
+  onWriteFailure(error: DiskError): void {
+    if (error.code === 'no-space') this.#setState('full', error.message);
+    else this.goOffline(error);
+  }
+
+  goOffline(error: Error): void {
+    if (this.#state === 'offline') return;
+    this.#setState('offline', error.message);
+    this.#listener.onOffline();
+  }
+
+  async findSpace(): Promise<void> {
+    const { disk, directory } = this.#context;
+    const path = `${directory}/${spaceTestName}`;
+    try {
+      (await disk.preallocate(path, spaceTestBytes)).close();
+      disk.remove(path);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return this.onWriteFailure(error);
+    }
+    if (this.#wal.isStalled) this.#wal.growAgain();
+    else this.#setState('online', 'there is space again');
+  }
+
+  #setState(state: DiskState, reason: string): void {
+    if (this.#state === state || this.#state === 'offline') return;
+    this.#state = state;
+    const { logger, directory } = this.#context;
+    logger[state === 'online' ? 'info' : 'error']('disk state changed', { directory, state, reason });
+    this.reason = reason;
+    this.#listener.onStateChange();
+  }
+}

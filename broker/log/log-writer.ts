@@ -1,0 +1,106 @@
+// Writes the batches that the logs of one disk have in memory. One turn of the event loop:
+//
+//   1. `LogStore` places batches in memory, and adds their logs to `dirty`.
+//   2. `endOfTurn` copies the batches into the open write-ahead group and commits it. Then it writes each dirty log into the page
+//      cache, with one write for each log.
+//   3. Later the group is durable, and the listeners are called.
+//
+// If the write of a log fails, its batches of this turn are rolled back. Other logs are not affected.
+
+import type { Offset } from '../../common/base/brand.ts';
+import { DiskError } from '../../common/port/disk.ts';
+import { DirtyLogs } from './dirty-logs.ts';
+import { type DiskHealth, noSpaceForWal } from './disk-health.ts';
+import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
+import type { StoredPartition } from './stored-partition.ts';
+import { WalOverflowError, type WriteAheadLog } from './wal/write-ahead-log.ts';
+
+/** The parts of `LogStore` that the writer uses. */
+interface WrittenStore {
+  readonly context: FolderContext;
+  readonly wal: WriteAheadLog;
+  onActivity(): void;
+  askForCheckpoint(): void;
+}
+
+export class LogWriter {
+  readonly #store: WrittenStore;
+  readonly #wal: WriteAheadLog;
+  readonly #health: DiskHealth;
+  readonly dirty: DirtyLogs = new DirtyLogs();
+  durableBytes = 0;
+
+  constructor(store: WrittenStore, health: DiskHealth) {
+    this.#store = store;
+    this.#wal = store.wal;
+    this.#health = health;
+  }
+
+  /** Returns false if logs still wait, because more than `newFoldersMax` of them need a folder. */
+  endOfTurn(newFoldersMax: number): boolean {
+    const dirty = this.dirty.take(newFoldersMax);
+    const isComplete = this.dirty.size === 0;
+    if (dirty.length === 0) return isComplete;
+    this.#store.onActivity();
+    // All logs go into the write-ahead group first: the device then writes it while the segments are written.
+    for (const stored of dirty) stored.logged = this.#logAhead(stored);
+    this.#wal.commit();
+    for (const stored of dirty) {
+      stored.dirty = false;
+      this.#write(stored);
+    }
+    for (const stored of dirty) {
+      if (stored.acksAfter === 'write') stored.listener.onProgress();
+      stored.listener.onWritten();
+    }
+    return isComplete;
+  }
+
+  /** Copies the pending batches into the write-ahead group. Returns false when they do not fit. */
+  #logAhead({ acksAfter, log, walClient }: StoredPartition): boolean {
+    if (acksAfter === 'checkpoint') this.durableBytes += log.pendingBytes;
+    if (acksAfter !== 'wal' || this.#health.state === 'offline' || this.#health.isClosed) return false;
+    if (!this.#wal.hasRoom(log.pendingBytes, log.pendingBatches)) {
+      this.#wal.growAgain();
+      return false;
+    }
+    if (this.#wal.needsRelease(log.pendingBytes)) this.#store.askForCheckpoint();
+    this.durableBytes += log.pendingBytes;
+    for (const run of log.pendingRuns()) this.#wal.append(walClient!, run);
+    return true;
+  }
+
+  #write(stored: StoredPartition): void {
+    const { log } = stored;
+    const before = log.writtenOffset;
+    try {
+      this.#health.requireWritable(log.directory);
+      // Batches in a segment but not in the write-ahead log would leave a gap there.
+      if (stored.acksAfter === 'wal' && !stored.logged)
+        throw new WalOverflowError('too many bytes wait for the disk');
+      ensureFolder(this.#store.context, log);
+      log.write();
+      stored.checkpointDue = true;
+      this.#health.onWriteSuccess();
+    } catch (error) {
+      if (!(error instanceof DiskError) && !(error instanceof WalOverflowError)) throw error;
+      if (log.writtenOffset === before && log.logEndOffset > before) log.rollBackUnwritten();
+      if (error instanceof DiskError) this.#health.onWriteFailure(error);
+      else if (this.#wal.isStalled) this.#health.onWriteFailure(noSpaceForWal(this.#store.context.directory));
+      if (stored.logged) this.#truncateLogged(stored, before);
+      stored.listener.onRefused(before);
+    } finally {
+      log.release();
+    }
+  }
+
+  /**
+   * The write to the segment failed, but the batches are in the write-ahead group. They are truncated there, so that they are
+   * neither acknowledged nor replayed.
+   */
+  #truncateLogged(stored: StoredPartition, end: Offset): void {
+    if (this.#health.state === 'offline') return;
+    this.#wal.truncate(stored.walClient!, end);
+    this.#wal.commit();
+  }
+}
