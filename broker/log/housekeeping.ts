@@ -10,7 +10,7 @@ import type { PartitionLog } from './partition-log.ts';
 import { expiredSegments, type RetentionFacts } from './retention.ts';
 import { sealedSegments } from './segment/sealed-segments.ts';
 import type { Segment } from './segment/segment.ts';
-import { firstTime, retentionTime } from './segment/segment-age.ts';
+import { boundFirstTimestamp, retentionTime } from './segment/segment-age.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
 export interface HousekeepingLimits {
@@ -186,8 +186,9 @@ export class Housekeeping {
 
   /** Loads the indexes of segments from an earlier run, to learn their newest timestamp. */
   async #learnTimes(log: PartitionLog, now: number): Promise<void> {
+    boundFirstTimestamp(log.active, now);
     // The active segment is read only when its first record has expired; otherwise not all of its records can have.
-    const isOld = isExpired(log, firstTime(log.active, now), now);
+    const isOld = isExpired(log, log.active.firstTimestamp, now);
     for (const segment of isOld ? log.segments.slice() : log.segments.slice(0, -1)) {
       if (segment.knownMaxTimestamp !== undefined && (segment.sealed || segment === log.active)) continue;
       if (!(await this.#hasIndexes(log, segment))) continue;

@@ -30,7 +30,7 @@ import {
 import type { CorruptLogError } from './corrupt-log.ts';
 import { type LogConfig, segmentAgeMax } from './log-config.ts';
 import { type AppendedBatch, type MaxTimestamp, Segment, type SegmentContext } from './segment/segment.ts';
-import { activeAge } from './segment/segment-age.ts';
+import { activeAge, boundFirstTimes } from './segment/segment-age.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 
 export interface PartitionLogOptions {
@@ -315,9 +315,9 @@ export class PartitionLog {
     if (segment.size + bytes === 0) return false;
     if (segment.size + bytes + batch.length > this.config.segmentBytes) return true;
     if (batch.lastOffset - segment.baseOffset > relativeOffsetMax) return true;
-    return (
-      segment.size > 0 && activeAge(segment, batch.time, batch.now) >= segmentAgeMax(this.config, segment)
-    );
+    if (segment.size === 0) return false;
+    if (batch.now !== undefined) boundFirstTimes(segment, batch.now);
+    return activeAge(segment, batch.time, batch.now) >= segmentAgeMax(this.config, segment);
   }
 
   #writeRun(segment: Segment, batches: readonly PendingBatch[]): void {

@@ -7,7 +7,7 @@ import type { LogStore } from '../log-store.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { sealedSegments } from '../segment/sealed-segments.ts';
 import type { Segment } from '../segment/segment.ts';
-import { firstTime } from '../segment/segment-age.ts';
+import { boundFirstTimestamp } from '../segment/segment-age.ts';
 import type { StoredPartition } from '../stored-partition.ts';
 import type { CleaningFacts } from './cleaning-plan.ts';
 
@@ -40,8 +40,7 @@ export async function learnTimes(log: PartitionLog, now: number): Promise<void> 
       await segment.timedIndexes(indexIntervalBytes);
     if (maxCompactionLagMs < noLagMs && segment.firstTimestamp < 0 && !log.closed)
       await learnFirstTimestamp(segment, log);
-    // Corrects a first timestamp that is dated ahead, for the plan.
-    if (!segment.removed && !log.closed) firstTime(segment, now);
+    if (!segment.removed && !log.closed) boundFirstTimestamp(segment, now);
   }
 }
 
@@ -67,7 +66,8 @@ export function rollOverdue(
   const { log } = stored;
   const { active, config } = log;
   if (!isCompacted(config) || active.size === 0 || active.firstTimestamp < 0) return;
-  if (now - firstTime(active, now) < config.maxCompactionLagMs || log.writtenOffset > stableOffset) return;
+  boundFirstTimestamp(active, now);
+  if (now - active.firstTimestamp < config.maxCompactionLagMs || log.writtenOffset > stableOffset) return;
   store.endOfTurn();
   log.roll();
   stored.checkpointDue = true;

@@ -67,14 +67,19 @@ export interface CleanerStatistics extends CleaningCounts {
   lastMapUtilization: number;
 }
 
+/** Why the cleaner skips a log. */
+export interface Uncleanable {
+  readonly reason: string;
+  /** The limit that a batch exceeds when it is decompressed. With a higher limit, the log is cleaned again. */
+  readonly exceededBytes?: number;
+}
+
 /** The recovery segment of a log as if a checkpoint had just run: recovery would scan no sealed segment. */
 const beyondAllSegments = Number.POSITIVE_INFINITY;
 
 export class LogCleaner {
   readonly #options: LogCleanerOptions;
-  readonly #uncleanable = new Map<StoredPartition, string>();
-  /** Uncleanable logs with the limit that one of their batches exceeds. */
-  readonly #exceededLimits = new WeakMap<StoredPartition, number>();
+  readonly #uncleanable = new Map<StoredPartition, Uncleanable>();
   readonly statistics: CleanerStatistics = {
     cleanings: 0,
     failures: 0,
@@ -99,7 +104,7 @@ export class LogCleaner {
   }
 
   /** Logs that are skipped because a cleaning failed, with the reason. */
-  uncleanable(): ReadonlyMap<StoredPartition, string> {
+  uncleanable(): ReadonlyMap<StoredPartition, Uncleanable> {
     for (const stored of this.#uncleanable.keys()) if (stored.log.closed) this.#uncleanable.delete(stored);
     return this.#uncleanable;
   }
@@ -138,10 +143,8 @@ export class LogCleaner {
     let bestRatio = 0;
     for (const stored of this.#options.store.partitions()) {
       if (this.#mustStop) return undefined;
-      if (storedBytesMax(stored.log.config) > (this.#exceededLimits.get(stored) ?? Infinity)) {
-        this.#exceededLimits.delete(stored);
-        this.#uncleanable.delete(stored);
-      }
+      const exceededBytes = this.#uncleanable.get(stored)?.exceededBytes ?? Infinity;
+      if (storedBytesMax(stored.log.config) > exceededBytes) this.#uncleanable.delete(stored);
       if (done.has(stored) || this.#uncleanable.has(stored) || !isCompacted(stored.log.config)) continue;
       if (!(await this.#guarded(stored, () => this.#prepare(stored)))) continue;
       const range = this.#dueRange(stored, beyondAllSegments);
@@ -173,15 +176,15 @@ export class LogCleaner {
   }
 
   /**
-   * Runs a checkpoint if recovery would still scan a part of the due range. Returns undefined if the log is not due.
+   * Runs a checkpoint if recovery would still scan a part of the due range.
    * Busy logs roll new segments during each checkpoint. If each candidate did this, a selection would take one checkpoint per log.
    */
-  async #checkpointedRange(stored: StoredPartition): Promise<CleaningRange | undefined> {
+  async #isDueAfterCheckpoint(stored: StoredPartition): Promise<boolean> {
     const range = this.#dueRange(stored, stored.recoverySegment);
-    if (range?.end === this.#dueRange(stored, beyondAllSegments)?.end) return range;
+    if (range?.end === this.#dueRange(stored, beyondAllSegments)?.end) return range !== undefined;
     stored.checkpointDue = true;
     await this.#options.checkpoint();
-    return this.#dueRange(stored, stored.recoverySegment);
+    return this.#dueRange(stored, stored.recoverySegment) !== undefined;
   }
 
   /** Runs `work` on a log and handles its errors. Returns false after an error. */
@@ -194,13 +197,12 @@ export class LogCleaner {
       this.statistics.failures++;
       if (error instanceof CorruptLogError) {
         stored.log.quarantine(error);
-        this.#takeOutOfService(stored, error.message);
+        this.#takeOutOfService(stored, { reason: error.message });
       } else if (error instanceof DecompressionError) {
-        this.#exceededLimits.set(stored, storedBytesMax(stored.log.config));
-        this.#takeOutOfService(
-          stored,
-          `a batch is too large (${error.message}): raise max.decompressed.message.bytes`,
-        );
+        this.#takeOutOfService(stored, {
+          reason: `a batch is too large (${error.message}): raise max.decompressed.message.bytes`,
+          exceededBytes: storedBytesMax(stored.log.config),
+        });
       } else if (!(error instanceof DiskError)) throw error;
       else if (error.code !== 'no-space') store.onWriteFailure(error);
       else
@@ -212,15 +214,18 @@ export class LogCleaner {
     }
   }
 
-  #takeOutOfService(stored: StoredPartition, reason: string): void {
-    this.#uncleanable.set(stored, reason);
+  #takeOutOfService(stored: StoredPartition, uncleanable: Uncleanable): void {
+    const { reason } = uncleanable;
+    this.#uncleanable.set(stored, uncleanable);
     this.#options.store.context.logger.error('log cannot be compacted', { log: stored.log.name, reason });
   }
 
   /** Cleans one log. Returns false when nothing could be cleaned. */
   async #clean(stored: StoredPartition): Promise<boolean> {
+    if (!(await this.#isDueAfterCheckpoint(stored)) || this.#mustStop) return false;
     const limits = (await this.#options.otherReplicas?.removalLimits(stored)) ?? noRemovalLimits;
-    const range = await this.#checkpointedRange(stored);
+    // The log may have been truncated while the other replicas answered.
+    const range = this.#dueRange(stored, stored.recoverySegment);
     if (range === undefined || this.#mustStop) return false;
     const { store } = this.#options;
     const { log } = stored;

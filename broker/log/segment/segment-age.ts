@@ -5,15 +5,26 @@ import type { LogConfig } from '../log-config.ts';
 import type { Segment } from './segment.ts';
 
 /**
- * Returns the time from the first batch of the active segment until `time`, or until `now` by the broker's clock, whichever is longer.
- * Returns 0 if neither is known. Throws DiskError.
+ * Replaces a first timestamp that is after `now` by the last write: it was read from the file, or the clock has gone back. Call it before
+ * `firstTimestamp` is used. The segment keeps the result, so that it ages from then on. Throws DiskError.
  */
-export function activeAge(segment: Segment, time: number, now: number | undefined): number {
-  const first = firstTime(segment, now ?? Infinity);
-  const byRecords = first < 0 ? 0 : time - first;
-  if (now === undefined) return byRecords;
+export function boundFirstTimestamp(segment: Segment, now: number): void {
+  if (segment.firstTimestamp > now) segment.firstTimestamp = Math.min(segment.lastWriteTime, now);
+}
+
+/** Bounds both times from which `activeAge` counts. Throws DiskError. */
+export function boundFirstTimes(segment: Segment, now: number): void {
+  boundFirstTimestamp(segment, now);
   segment.firstWriteTime = Math.min(segment.firstWriteTime ?? now, now);
-  return Math.max(byRecords, now - segment.firstWriteTime);
+}
+
+/**
+ * Returns the time from the first batch of the active segment until `time`, or until `now` by the broker's clock, whichever is longer.
+ * Returns 0 if neither is known.
+ */
+export function activeAge({ firstTimestamp, firstWriteTime }: Segment, time: number, now: number | undefined): number {
+  const byRecords = firstTimestamp < 0 ? 0 : time - firstTimestamp;
+  return now === undefined ? byRecords : Math.max(byRecords, now - (firstWriteTime ?? now));
 }
 
 /**
@@ -28,13 +39,4 @@ export function retentionTime(
   if (newest === undefined || segment.size === 0) return newest;
   // The leader has accepted the timestamp, so an even earlier write means that the clock of this broker was wrong.
   return Math.min(newest, Math.max(segment.lastWriteTime, newest - messageTimestampAfterMaxMs));
-}
-
-/**
- * Returns the timestamp of the first batch; -1 if it is unknown. One that is after `now` is replaced by the last write: it was read from
- * the file, or the clock has gone back. Throws DiskError.
- */
-export function firstTime(segment: Segment, now: number): number {
-  if (segment.firstTimestamp > now) segment.firstTimestamp = Math.min(segment.lastWriteTime, now);
-  return segment.firstTimestamp;
 }
