@@ -1,6 +1,7 @@
 // Returns the records of a batch as bytes, decompressed if necessary, with a size limit.
 
 import { storageLimits } from '../../limits.ts';
+import { decompressedBytesDefault } from '../../../common/base/decompression-limit.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import { batchCodec } from '../../../common/protocol/record-batch.ts';
 import { batchPayload } from '../../../common/protocol/record.ts';
@@ -15,15 +16,12 @@ export interface BatchSlice {
 
 type SizeLimits = Pick<LogConfig, 'maxDecompressedMessageBytes' | 'maxMessageBytes'>;
 
-/** The default of `max.decompressed.message.bytes`. */
-const defaultBytesMax = 16 << 20;
-
 /**
- * The limit for requests of clients, several of which may be decompressed at once. A batch that is allowed uncompressed is also allowed
- * compressed, unless the user has lowered the limit.
+ * The limit for requests of clients, several of which may be decompressed at once. A value below the default is a strict limit. From
+ * the default upwards, a batch that is allowed uncompressed is also allowed compressed. Only the value counts, not who has set it.
  */
 export function requestBytesMax({ maxDecompressedMessageBytes, maxMessageBytes }: SizeLimits): number {
-  if (maxDecompressedMessageBytes < defaultBytesMax) return maxDecompressedMessageBytes;
+  if (maxDecompressedMessageBytes < decompressedBytesDefault) return maxDecompressedMessageBytes;
   return Math.max(
     maxDecompressedMessageBytes,
     Math.min(maxMessageBytes, storageLimits.storedPayloadBytesMax),

@@ -1,6 +1,8 @@
 // Broker configurations for logs. Most of them are defaults for topics. Names, types, defaults and bounds are Kafka's. `scope`
 // tells if a value can be changed while the broker runs, for one broker or for the whole cluster.
 
+import { decompressedBytesDefault } from '../../../../common/base/decompression-limit.ts';
+
 export const brokerLogConfigDefinitions = [
   {
     name: 'log.flush.mode',
@@ -361,7 +363,7 @@ export const brokerLogConfigDefinitions = [
   {
     name: 'max.decompressed.message.bytes',
     type: 'int',
-    default: '16777216',
+    default: `${decompressedBytesDefault}` as string,
     valid: { min: 1, max: 2147483639 },
     importance: 'medium',
     scope: 'cluster-wide',

@@ -3,6 +3,7 @@
 //
 // Defaults that differ from Kafka's: `retention.ms` is two weeks, and `max.decompressed.message.bytes` is 16 MiB instead of 2 GiB.
 
+import { decompressedBytesDefault } from '../../../../common/base/decompression-limit.ts';
 import { performanceNames } from '../../../../common/base/performance-level.ts';
 
 export const topicConfigDefinitions = [
@@ -292,7 +293,7 @@ export const topicConfigDefinitions = [
   {
     name: 'max.decompressed.message.bytes',
     type: 'int',
-    default: '16777216',
+    default: `${decompressedBytesDefault}` as string,
     valid: { min: 1, max: 2147483639 },
     importance: 'medium',
     documentation:
