@@ -4,6 +4,7 @@
 //
 // The order matters: segments and folders first, then the checkpoint files, then the release.
 
+import { assert } from '../../common/base/assert.ts';
 import { offset as toOffset, type Offset, type PartitionId, type TopicId } from '../../common/base/brand.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import { abortedChecksums } from './recovery/aborted-transactions.ts';
@@ -214,6 +215,7 @@ export class Checkpointer {
   #setRecoveryPoint({ stored, aborted, ...mark }: Mark, snapshot: number): void {
     const { log } = stored;
     const { offset } = mark;
+    assert(offset <= log.writtenOffset, 'a checkpoint covers only written records');
     stored.snapshotOffset = snapshot;
     log.recoveryPoint = offset;
     this.#points.set(stored, {

@@ -116,9 +116,11 @@ export class LogStore {
       state,
     );
     const stored = new StoredPartition(log, config.flushMode === 'durable');
-    stored.walClient = this.wal.client(topicId, partition as PartitionId, (offset) =>
-      stored.advanceDurable(offset),
-    );
+    stored.walClient = this.wal.client(topicId, partition as PartitionId, (offset) => {
+      // The write-ahead log may still complete a group whose write to the segment has taken the disk offline.
+      assert(offset <= log.writtenOffset || this.state === 'offline', 'durable records are in their segment');
+      stored.advanceDurable(offset);
+    });
     this.#partitions.set(name, stored);
     this.#byTopicId.set(`${topicId}/${partition}`, stored);
     return stored;
@@ -176,6 +178,7 @@ export class LogStore {
     owner: Chunk | undefined,
     epoch: LeaderEpoch,
   ): PlacedBatch {
+    assert(!this.truncator.isTruncating(stored), 'no batch is appended during a truncation');
     const placed = stored.log.append(bytes, owner, epoch, this.context.clock.wall());
     this.#writer.dirty.add(stored);
     return placed;
@@ -183,6 +186,7 @@ export class LogStore {
 
   /** Places a copy of the leader's batches in memory, with their offsets and leader epochs. */
   adopt(stored: StoredPartition, bytes: Uint8Array, owner: Chunk | undefined): void {
+    assert(!this.truncator.isTruncating(stored), 'no batch is copied during a truncation');
     const hasGap = stored.log.adopt(bytes, owner, this.context.clock.wall());
     this.#writer.dirty.add(stored);
     if (!hasGap) return;

@@ -1,6 +1,7 @@
 // Truncates the logs of followers so that a crash at any step is safe. An entry in the write-ahead log must be durable first, and only
 // then do the files change (`truncation.ts`). Until the truncation ends, no checkpoint covers the log or releases that entry.
 
+import { assert } from '../../common/base/assert.ts';
 import type { Offset } from '../../common/base/brand.ts';
 import type { Clock } from '../../common/port/clock.ts';
 import { DiskError } from '../../common/port/disk.ts';
@@ -105,6 +106,7 @@ export class LogTruncator {
 
   /** Checkpoints do not cover `stored` until `work` ends. */
   async #run(stored: StoredPartition, work: () => Promise<void>): Promise<void> {
+    assert(!this.#running.has(stored), 'a log has one truncation at a time');
     const { promise: ended, resolve: onEnd } = Promise.withResolvers<void>();
     this.#running.set(stored, { mark: this.#store.wal.mark(), ended });
     try {
@@ -114,6 +116,8 @@ export class LogTruncator {
       if (error instanceof DiskError && !stored.log.closed) this.#store.onWriteFailure(error);
       throw error;
     } finally {
+      // A failure may have come after the log was shortened.
+      stored.durableOffset = Math.min(stored.durableOffset, stored.log.logEndOffset) as Offset;
       this.#running.delete(stored);
       onEnd();
     }

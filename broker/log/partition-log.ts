@@ -29,7 +29,8 @@ import {
 } from '../../common/protocol/record-batch.ts';
 import type { CorruptLogError } from './corrupt-log.ts';
 import { type LogConfig, segmentAgeMax } from './log-config.ts';
-import { type AppendedBatch, type MaxTimestamp, Segment, type SegmentContext } from './segment/segment.ts';
+import { type PendingBatch, runsOf } from './pending-batch.ts';
+import { type MaxTimestamp, Segment, type SegmentContext } from './segment/segment.ts';
 import { activeAge, boundFirstTimes } from './segment/segment-age.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
 
@@ -59,34 +60,10 @@ export interface PlacedBatch {
   readonly logAppendTime: number;
 }
 
-interface PendingBatch extends AppendedBatch {
-  readonly slice: TailSlice;
-  /** Timestamp that decides when to roll: the newest of the records, but not later than `now`. -1 when both are unknown. */
-  readonly time: number;
-  readonly now: WallMs | undefined;
-}
-
 /** The indexes store offsets relative to the segment, in 31 bits. */
 const relativeOffsetMax = 0x7fffffff;
 /** Maximum number of damaged positions that are kept per log. */
 const quarantinedMax = 64;
-
-/** Joins batches that are adjacent in memory into one byte range each. The ranges are valid until `release`. */
-function runsOf(batches: readonly PendingBatch[]): Uint8Array[] {
-  const runs: Uint8Array[] = [];
-  let at = 0;
-  while (at < batches.length) {
-    const first = batches[at]!;
-    let last = first;
-    for (at++; at < batches.length; at++) {
-      const batch = batches[at]!;
-      if (batch.slice.held !== first.slice.held || batch.slice.start !== last.slice.end) break;
-      last = batch;
-    }
-    runs.push(first.slice.held.chunk.bytes.subarray(first.slice.start, last.slice.end));
-  }
-  return runs;
-}
 
 export class PartitionLog {
   readonly topic: string;
@@ -246,6 +223,7 @@ export class PartitionLog {
     held.chunk.retain();
     const baseOffset = batchBaseOffset(memory, start) as Offset;
     const lastOffset = batchLastOffset(memory, start);
+    assert(lastOffset >= baseOffset, 'a batch covers at least one offset');
     this.#assignEpoch(batchLeaderEpoch(memory, start), baseOffset);
     const aborted = applyToProducers(this.producers, memory, start);
     const maxTimestamp = batchNewestTime(memory, start);
@@ -257,6 +235,7 @@ export class PartitionLog {
   }
 
   #assignEpoch(epoch: number, startOffset: Offset): void {
+    assert(startOffset >= this.logEndOffset, 'a leader epoch begins after all earlier records');
     if (this.epochs.assign(epoch as LeaderEpoch, startOffset)) this.epochsDirty = true;
   }
 
@@ -278,6 +257,7 @@ export class PartitionLog {
     const nextOffsetBefore = active.nextOffset;
     try {
       this.#write(pending);
+      assert(this.active.nextOffset === this.logEndOffset, 'the active segment ends where the log ends');
       this.writtenOffset = this.logEndOffset;
       this.producers.keep();
     } catch (error) {
@@ -323,7 +303,8 @@ export class PartitionLog {
   #writeRun(segment: Segment, batches: readonly PendingBatch[]): void {
     // The first write creates the file.
     if (segment.size === 0) this.namesDirty = true;
-    const { time, now } = batches[0]!;
+    const { time, now, lastOffset } = batches[0]!;
+    assert(lastOffset >= segment.nextOffset, 'a segment grows only at its end');
     const isFirst = segment.firstTimestamp < 0 && time >= 0;
     segment.append(runsOf(batches), batches, this.config.indexIntervalBytes, now);
     if (isFirst) segment.firstTimestamp = time;
@@ -331,6 +312,7 @@ export class PartitionLog {
 
   #roll(baseOffset: Offset): Segment {
     const old = this.active;
+    assert(baseOffset >= old.nextOffset, 'segments do not overlap');
     if (old.isLoaded) old.seal();
     else old.removeIndexes();
     this.namesDirty = true;
@@ -442,6 +424,7 @@ export class PartitionLog {
    */
   replaceSegments(inputs: readonly Segment[], output: Segment): string[] {
     assert(this.hasSealed(inputs), 'only sealed segments of this log can be replaced');
+    assert(output.baseOffset === inputs[0]!.baseOffset, 'a cleaned segment begins where its inputs begin');
     this.namesDirty = true;
     this.#segments.splice(this.#segments.indexOf(inputs[0]!), inputs.length, output);
     this.tail.dropBelow(output.nextOffset);
@@ -460,6 +443,8 @@ export class PartitionLog {
 
   /** Truncates segment `index` at `position`, and removes all later segments. The log then ends at `offset`. */
   truncateAt(index: number, position: number, offset: Offset, newest?: MaxTimestamp): string[] {
+    assert(index >= 0 && index < this.#segments.length, 'the truncated segment is in the log');
+    assert(offset <= this.logEndOffset, 'a truncation does not extend the log');
     const dropped = this.#segments.splice(index + 1);
     this.#segments[index]!.truncate(position, offset, newest);
     this.#setEnd(offset);

@@ -14,6 +14,7 @@
 // Progress of a rebalance and deadlines are records that are not stored. A new coordinator starts without them: members join again,
 // with the generation and the ids from the log.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { TopicId, WallMs } from '../../../common/base/brand.ts';
 import { Deadlines } from '../../../common/base/deadlines.ts';
 import type { ReplicatedMachine } from '../../../common/base/machine.ts';
@@ -207,6 +208,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     return handlers[name](this.#view, command, now);
   }
 
+  /** A replayed log may be compacted, or written by Kafka. So the assertions hold for stored records in any order. */
   apply(record: GroupRecord): void {
     if (isConsumerRecord(record)) return this.#applyConsumer(record);
     switch (record.type) {
@@ -221,6 +223,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
       case 'GroupMetadata':
         return this.#applyGroup(record);
       case 'GroupProgress':
+        assert(!this.#consumers.has(record.group.groupId), 'a consumer group has no classic state');
         this.#groups.set(record.group.groupId, record.group);
         return;
       case 'Deadline':
@@ -279,6 +282,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   #applyConsumer(record: ConsumerRecord): void {
     const { groupId } = record.key;
     const before = this.#consumers.get(groupId);
+    assert(before === undefined || !this.#groups.has(groupId), 'a group has one type');
     const after = withRecord(before, record);
     if (after !== undefined) {
       this.#consumers.set(groupId, after);
@@ -294,6 +298,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
 
   #deleteConsumerGroup(groupId: string): void {
     if (!this.#consumers.delete(groupId)) return;
+    assert(!this.#stored.has(groupId), 'a consumer group has no classic record');
     this.#checks.delete(groupId);
     this.#deadlines.removeAll(groupId);
   }

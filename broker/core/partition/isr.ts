@@ -1,6 +1,7 @@
 // The in-sync replicas of a partition, as its leader knows them. The controller decides about changes, and its response may be lost.
 // So from the proposal until the partition epoch has changed, a replica counts if it is in the committed or in the proposed ISR.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { BrokerId, Offset } from '../../../common/base/brand.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';
 import type { FollowerProgress } from './follower-progress.ts';
@@ -36,6 +37,7 @@ export class InSyncReplicas {
 
   /** One proposal at a time: the next one needs the partition epoch that results from this one. */
   propose(isr: readonly BrokerId[]): void {
+    assert(this.#proposed === undefined, 'a leader has one ISR proposal at a time');
     this.#proposed = isr;
   }
 

@@ -3,6 +3,7 @@
 // A record is committed once a majority of the voters has it on the disk, and a record of this epoch as well. Without the second
 // condition, a later leader could still replace the record (Raft, section 5.4.2).
 
+import { assert } from '../../../common/base/assert.ts';
 import type { LeaderEpoch, MonotonicMs, Offset } from '../../../common/base/brand.ts';
 import { isSameReplica, type ReplicaKey, type Voter, type VoterSet } from './voter-set.ts';
 
@@ -58,6 +59,7 @@ export class Leadership {
     offset: Offset,
     { now, endOffset }: { readonly now: MonotonicMs; readonly endOffset: Offset },
   ): void {
+    assert(offset <= endOffset, 'a replica that is ahead of the leader has diverged, and does not count');
     const before = this.progressOf(replica);
     let caughtUpAt = before?.caughtUpAt;
     if (offset >= endOffset) caughtUpAt = now;

@@ -1,5 +1,6 @@
 // Offsets and epochs of the metadata log, as elections and replication need them. The host reports each change of the log here.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { LeaderEpoch, Offset } from '../../../common/base/brand.ts';
 import type { LeaderEpochs } from '../../../common/base/leader-epochs.ts';
 
@@ -59,15 +60,18 @@ export class LogPosition {
 
   /** A batch was written at the end of the log. */
   appended(epoch: LeaderEpoch, endOffset: Offset): void {
+    assert(endOffset >= this.#endOffset, 'an append does not shorten the metadata log');
     this.#epochs.assign(epoch, this.#endOffset);
     this.#endOffset = endOffset;
   }
 
   flushed(offset: Offset): void {
+    assert(offset <= this.#endOffset, 'only written metadata is flushed');
     if (offset > this.#flushedOffset) this.#flushedOffset = offset;
   }
 
   truncated(endOffset: Offset): void {
+    assert(endOffset <= this.#endOffset, 'a truncation does not extend the metadata log');
     this.#epochs.truncateFromEnd(endOffset);
     this.#endOffset = endOffset;
     if (this.#flushedOffset > endOffset) this.#flushedOffset = endOffset;
@@ -75,6 +79,7 @@ export class LogPosition {
 
   /** A snapshot replaced the records below `startOffset`. */
   trimmed(startOffset: Offset): void {
+    assert(startOffset <= this.#endOffset, 'the metadata log starts at or before its end');
     this.#startEpoch = this.epochBefore(startOffset);
     this.#epochs.truncateFromStart(startOffset);
     this.#startOffset = startOffset;

@@ -101,6 +101,10 @@ export class RaftNode {
   #goneLeader: GoneLeader | undefined;
 
   constructor(options: RaftOptions) {
+    assert(
+      options.ballot.epoch >= options.log.lastEpoch,
+      'a node starts in the last epoch of its log, or later',
+    );
     this.#options = options;
     this.#ballot = options.ballot;
   }
@@ -184,6 +188,13 @@ export class RaftNode {
 
   // Elections
 
+  #setBallot(next: Ballot): void {
+    const { epoch, votedFor } = this.#ballot;
+    assert(next.epoch >= epoch, 'the epoch of a node never decreases');
+    assert(next.epoch > epoch || votedFor === undefined, 'a vote is final in its epoch');
+    this.#ballot = next;
+  }
+
   /** Forgets the leader, and looks for one. A voter stands for election later, unless it hears of a leader. */
   #detach(now: MonotonicMs, electionInMs: number = this.#randomElectionDelay()): void {
     this.#role = { kind: 'unattached' };
@@ -198,6 +209,7 @@ export class RaftNode {
   }
 
   #follow(leaderId: number, now: MonotonicMs): void {
+    assert(leaderId !== this.#options.self.id, 'a node does not follow itself');
     this.#role = { kind: 'follower', leaderId, hasFetched: false };
     this.#deadline = monotonicAdd(now, this.#options.timeouts.fetchMs);
     this.#sentFetch = undefined;
@@ -207,6 +219,8 @@ export class RaftNode {
 
   /** Asks for pre-votes. */
   #stand(now: MonotonicMs): void {
+    assert(this.#mayStand, 'an observer does not stand for election');
+    assert(this.#appliedFetch === undefined, 'no fetch changes the log of a candidate');
     const formerLeader = this.#role.kind === 'follower' ? this.#role.leaderId : undefined;
     const votes = this.#newVotes();
     this.#role = { kind: 'prospective', votes, ...(formerLeader === undefined ? {} : { formerLeader }) };
@@ -221,9 +235,10 @@ export class RaftNode {
   }
 
   #becomeCandidate(now: MonotonicMs): void {
+    assert(this.#role.kind === 'prospective' && this.#role.votes.isWon, 'a candidate has won its pre-vote');
     const { self } = this.#options;
     const votes = this.#newVotes();
-    this.#ballot = { epoch: leaderEpoch(this.epoch + 1), votedFor: self };
+    this.#setBallot({ epoch: leaderEpoch(this.epoch + 1), votedFor: self });
     this.#role = { kind: 'candidate', votes };
     this.#askForVotes(now, false);
     if (votes.isWon) this.#lead(now);
@@ -245,6 +260,11 @@ export class RaftNode {
   #lead(now: MonotonicMs): void {
     const { self, log } = this.#options;
     const { epoch } = this;
+    const role = this.#role;
+    assert(role.kind === 'candidate' && role.votes.isWon, 'only an elected candidate leads');
+    const { votedFor } = this.#ballot;
+    assert(votedFor !== undefined && isSameReplica(votedFor, self), 'a leader has voted for itself');
+    assert(this.#appliedFetch === undefined, 'no fetch changes the log of a leader');
     const leadership = new Leadership({ epoch, startOffset: log.endOffset, self, now });
     this.#role = { kind: 'leader', leadership };
     this.#fetchAt = never;
@@ -281,7 +301,7 @@ export class RaftNode {
     this.#learn({ epoch: request.epoch, leaderId: undefined }, now);
     const isGranted = this.#grants(request);
     if (isGranted && !request.isPreVote && this.#ballot.votedFor === undefined) {
-      this.#ballot = { epoch: this.epoch, votedFor: request.candidate };
+      this.#setBallot({ epoch: this.epoch, votedFor: request.candidate });
       this.#detach(now);
     }
     return { epoch: this.epoch, leaderId: this.leaderId, isGranted };
@@ -320,7 +340,7 @@ export class RaftNode {
       (this.#goneLeader?.epoch === epoch && this.#goneLeader.leaderId === leaderId) ||
       (this.#role.kind === 'prospective' && this.#role.formerLeader === leaderId);
     const isNewLeader = leaderId !== undefined && !isGone && (isNewEpoch || this.leaderId === undefined);
-    if (isNewEpoch) this.#ballot = { epoch, votedFor: undefined };
+    if (isNewEpoch) this.#setBallot({ epoch, votedFor: undefined });
     if (isNewLeader) this.#follow(leaderId, now);
     else if (isNewEpoch) this.#detach(now);
     return isNewEpoch || isNewLeader;
@@ -391,6 +411,8 @@ export class RaftNode {
 
   #commit(leadership: Leadership, now: MonotonicMs): void {
     const { log, voters } = this.#options;
+    assert(leadership === this.leadership, 'only the current leader commits');
+    assert(leadership.epoch === this.epoch, 'a leadership ends with its epoch');
     const committed = leadership.committed(voters.latest, log.flushedOffset);
     if (committed === undefined) return;
     this.#isCaughtUp = true;
@@ -400,6 +422,7 @@ export class RaftNode {
   }
 
   #advance(highWatermark: Offset): void {
+    assert(highWatermark <= this.#options.log.endOffset, 'the high watermark is within the metadata log');
     if (this.#highWatermark !== undefined && highWatermark <= this.#highWatermark) return;
     this.#highWatermark = highWatermark;
     this.#options.voters.committed(highWatermark);
@@ -449,6 +472,7 @@ export class RaftNode {
   #sendFetch(): void {
     const { self, log } = this.#options;
     if (this.#sentFetch !== undefined || log.flushedOffset < log.endOffset) return;
+    assert(this.role === 'follower' || this.role === 'unattached', 'leaders and candidates do not fetch');
     const { epoch, leaderId } = this;
     const offset = log.endOffset;
     const lastEpoch = log.epochBefore(offset);

@@ -1,6 +1,7 @@
 // Background work of the coordinator: aborts transactions after their timeout, and removes transactional ids that were not used for
 // `transactional.id.expiration.ms`.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
 import { prepareAbort, isOpen, noProducerId } from './transaction.ts';
 import { recordOf, type TxnDecision, type TxnView } from './txn-view.ts';
@@ -9,11 +10,13 @@ import { recordOf, type TxnDecision, type TxnView } from './txn-view.ts';
 export function decideExpiry(view: TxnView, _: undefined, now: WallMs): TxnDecision<void> {
   const next = view.deadlines.next();
   if (next === undefined || next.at > now) return { records: [], response: undefined };
+  const expired = view.transactions.get(next.owner);
+  assert(expired?.state === 'Ongoing', 'only an ongoing transaction has a deadline');
   const version = view.config.transactionVersion();
   // If the epochs are used up, the producer gets its next id with its next EndTxn or InitProducerId.
   const end = { version, freshProducerId: noProducerId, now };
   return {
-    records: [recordOf(prepareAbort(view.transactions.get(next.owner)!, end))],
+    records: [recordOf(prepareAbort(expired, end))],
     response: undefined,
   };
 }

@@ -6,6 +6,7 @@
 //
 // After a restart or a move, the next coordinator continues from the log.
 
+import { assert } from '../../../common/base/assert.ts';
 import { Deadlines } from '../../../common/base/deadlines.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
 import type { ReplicatedMachine } from '../../../common/base/machine.ts';
@@ -20,6 +21,8 @@ import {
 import type { TransactionRecord } from './transaction-records.ts';
 import {
   complete,
+  isCommit,
+  isOpen,
   isPrepared,
   type Producer,
   type TransactionTopic,
@@ -95,6 +98,18 @@ function decideMarkersWritten(
   return { records: isCurrent ? [recordOf(complete(before, now))] : [], response: undefined };
 }
 
+/** Checks a decision of this coordinator. `apply` cannot do that: a compacted log skips states. Null: no such transactional id. */
+function assertTransition(before: Transaction | null, after: Transaction | null): void {
+  if (before === null || before === after || !isOpen(before)) return;
+  if (before.state === 'Ongoing')
+    return assert(
+      after !== null && isOpen(after),
+      'an ongoing transaction ends only by a commit or an abort',
+    );
+  const completed = isCommit(before) ? 'CompleteCommit' : 'CompleteAbort';
+  assert(after?.state === completed, 'the result of a transaction is final');
+}
+
 /** The only deadline of a transactional id: the timeout of its open transaction. */
 const timeout = 'timeout';
 
@@ -112,10 +127,17 @@ export class TxnMachine implements ReplicatedMachine<TxnCommands, TransactionRec
     command: TxnCommands[Name]['command'],
     now: WallMs,
   ): TxnDecision<TxnCommands[Name]['response']> {
-    return handlers[name](this.#view, command, now);
+    const decision = handlers[name](this.#view, command, now);
+    for (const { transactionalId, transaction } of decision.records)
+      assertTransition(this.#transactions.get(transactionalId) ?? null, transaction);
+    return decision;
   }
 
   apply({ transactionalId, transaction }: TransactionRecord): void {
+    assert(
+      transaction === null || transaction.transactionalId === transactionalId,
+      'a transaction is stored under its own id',
+    );
     const before = this.#transactions.get(transactionalId);
     if (transaction === null) this.#transactions.delete(transactionalId);
     else this.#transactions.set(transactionalId, transaction);

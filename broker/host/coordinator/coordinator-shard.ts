@@ -14,6 +14,7 @@
 // If the disk rejects records that were already appended, the machine is ahead of its log. It is dropped, all pending requests get
 // NOT_COORDINATOR, and the log is loaded again.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { Offset, WallMs } from '../../../common/base/brand.ts';
 import type { AnswerToken, CommandTable, Decision, ReplicatedMachine } from '../../../common/base/machine.ts';
 import type { LogStore } from '../../log/log-store.ts';
@@ -157,6 +158,7 @@ export abstract class CoordinatorShard<
     const { logger, clock, readPath } = this.#dependencies;
     const { log } = this.partition.stored;
     if (this.#state === 'closed') return;
+    assert(this.#machine === undefined, 'an active shard is not loaded again');
     this.#state = 'loading';
     const began = clock.monotonic();
     const machine = this.newMachine();
@@ -169,6 +171,7 @@ export abstract class CoordinatorShard<
     }
     // The leader may have changed during the load, or the topic was deleted.
     if ((this.#state as ShardState) === 'closed' || log.closed) return;
+    assert(this.#state === 'loading', 'a shard has one load at a time');
     // Comes first: an earlier jump of the clock must not shift the deadlines of this machine.
     const now = this.#dependencies.time.now();
     this.#machine = machine;
@@ -198,7 +201,8 @@ export abstract class CoordinatorShard<
       return;
     }
     const now = this.#dependencies.time.now();
-    const decision = this.#machine!.decide(name, command, now);
+    assert(this.#machine !== undefined, 'an active shard has a machine');
+    const decision = this.#machine.decide(name, command, now);
     const failure = this.#store(name, decision, now, asked !== undefined);
     if (failure !== undefined) {
       asked?.sink(new CoordinatorRefusal(failure) as never);
@@ -230,6 +234,7 @@ export abstract class CoordinatorShard<
         return errorCode.COORDINATOR_NOT_AVAILABLE;
       if (batches.some((batch) => batch.length > batchBytesMax)) return errorCode.UNKNOWN_SERVER_ERROR;
     }
+    assert(this.#state === 'active', 'only an active shard applies and appends records');
     this.apply(this.#machine!, name, records);
     for (const batch of batches) {
       const placed = store.append(partition.stored, batch, undefined, partition.leaderEpoch);

@@ -1,6 +1,7 @@
 // The shards of a coordinator on this broker: one for each partition of its internal topic that this broker leads. They follow the
 // metadata. The hash of a group id or transactional id selects the partition.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { TimerHandle, Timers } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
@@ -73,6 +74,7 @@ export class CoordinatorShards<OneShard extends Shard> {
     }
     for (const [index, replica] of replicas.entries()) {
       if (replica?.leader === undefined || this.#shards.has(index)) continue;
+      assert(!replica.leader.hasEnded, 'a shard belongs to the current leader epoch');
       const shard = shardFor(replica.leader);
       this.#shards.set(index, shard);
       void shard.load();

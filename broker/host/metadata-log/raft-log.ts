@@ -167,6 +167,7 @@ export class RaftLog {
   append(bytes: Uint8Array, onWritten?: () => void): Promise<void> {
     return this.#exclusively(async () => {
       assert(batchBaseOffset(bytes, 0) === this.endOffset, 'a batch does not continue the metadata log');
+      assert(this.position.flushedOffset === this.endOffset, 'each append of metadata follows a sync');
       if (batchBytes(bytes, 0) < bytes.length) await this.#durable.openTail(this.endOffset);
       this.#write(bytes);
       for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
@@ -405,6 +406,7 @@ export class RaftLog {
     start: Offset = snapshot.endOffset,
     isRead: (name: string) => boolean = () => false,
   ): Promise<void> {
+    assert(start <= snapshot.endOffset, 'only records that a snapshot contains are deleted');
     this.position.trimmed(start);
     // A segment ends where the next one begins.
     const covered = this.#segments.filter((_, index) => (this.#segments[index + 1] ?? Infinity) <= start);

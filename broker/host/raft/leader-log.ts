@@ -1,5 +1,6 @@
 // The metadata log as the controller writes it, during one leadership of the quorum.
 
+import { assert } from '../../../common/base/assert.ts';
 import { offset, type Offset } from '../../../common/base/brand.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import type { Leadership } from '../../core/raft/leadership.ts';
@@ -53,6 +54,7 @@ export class LeaderLog implements CommitLog {
       if (isTaken) throw new MetadataLogError('offset-taken', `offset ${at} was taken`, error);
       throw error;
     }
+    assert((node.raft.highWatermark ?? 0) >= at + records.length, 'only committed metadata is published');
     onCommitted(offset(at + records.length));
   }
 

@@ -260,6 +260,7 @@ export class QuorumNode {
   async #take(request: RaftFetchRequest, { response, records }: FetchedMetadata): Promise<boolean> {
     const { log, voters, ports } = this.#options;
     if (!this.raft.isCurrentFetch(request)) return false;
+    assert(this.raft.role === 'follower', 'only a follower writes fetched metadata');
     if (response.kind === 'diverging') {
       const end = log.position.truncationPoint(response.lastEpoch, response.endOffset);
       assert(end >= (this.raft.highWatermark ?? 0), 'committed metadata differs from that of the leader');
@@ -343,6 +344,7 @@ export class QuorumNode {
       // A sole voter leads before its ballot is durable. After a power cut, it would use this epoch again.
       await this.#saving;
       if (this.raft.leadership !== leadership) return false;
+      assert(this.#ballot.epoch === leadership.epoch, 'a leader stores its ballot before its records');
       const baseOffset = log.endOffset;
       const bytes = encode({ baseOffset, epoch: leadership.epoch, timestamp: ports.clock.wall() });
       if (bytes === undefined) return false;

@@ -109,6 +109,8 @@ export class PartitionLeader {
     this.#context = context;
     this.leaderEpoch = image.leaderEpoch;
     this.#epochStart = replica.stored.log.logEndOffset;
+    // So new records, and with them new transactions, are above the high watermark and the last stable offset.
+    assert(replica.highWatermark <= this.#epochStart, 'a leader appends only above the high watermark');
     this.#image = image;
     this.isr = new InSyncReplicas(image);
     this.#setFollowers();
@@ -258,6 +260,7 @@ export class PartitionLeader {
 
   /** The partition has changed within this leader epoch. */
   onImage(image: PartitionImage): void {
+    assert(image.leaderEpoch === this.leaderEpoch && !this.#hasEnded, 'a leader serves one leader epoch');
     this.#image = image;
     this.isr.commit(image);
     this.#setFollowers();
@@ -407,6 +410,7 @@ export class PartitionLeader {
   }
 
   end(): void {
+    assert(!this.#hasEnded, 'a leader epoch ends once');
     this.#hasEnded = true;
     if (this.#followers.length > 0) this.#context.proposals.forget(this);
     this.refuseAll('leader');

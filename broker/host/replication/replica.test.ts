@@ -48,6 +48,18 @@ test('a new leader epoch rejects pending producers and keeps the high watermark'
   assert.deepEqual(answers.given.slice(2), ['2 acknowledged', '3 refused: leader']);
 });
 
+test('a new leader does not count offsets as committed whose records its disk rejected', () => {
+  const { fixture, replica } = ledReplica();
+  replica.resign();
+  // As a follower, the replica learned that offset 2 is committed. Then its disk rejected that record.
+  replica.stored.highWatermark = 3 as Offset;
+  const leader = lead(replica, 2);
+  const answers = new Answers();
+  fixture.append(timedBatch([3]));
+  leader.awaitAck(3 as Offset, answers, 0);
+  assert.deepEqual([replica.highWatermark, answers.given], [2, []]);
+});
+
 test('a change of the in-sync replicas keeps the leader of the same epoch', () => {
   const { replica } = ledReplica();
   const { leader } = replica;

@@ -2,8 +2,9 @@
  * The copy of a partition on this broker. It exists as long as this broker hosts the log, whichever broker is the leader. It has one
  * role for each leader epoch: `leader` (`partition-leader.ts`) or `follower` (`partition-follower.ts`), or none if no broker leads.
  *
- * Every in-sync replica has all records below `highWatermark`, which never decreases while the log does not get shorter.
+ * Every in-sync replica has all records below `highWatermark`. It decreases only if this log has lost some of them.
  */
+import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import type { PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { PartitionListener, StoredPartition } from '../../log/stored-partition.ts';
@@ -72,8 +73,13 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
       this.#leader.onImage(image);
       return this.#leader;
     }
+    assert(!this.isRewriting, 'a replica does not lead while its log gets shorter');
     this.resign();
-    this.stored.log.beginEpoch(image.leaderEpoch);
+    const { log } = this.stored;
+    // A follower learns of commits before it has written their records, and its disk may reject them. After an unclean election, new
+    // records at these offsets must not count as committed.
+    this.stored.highWatermark = Math.min(this.highWatermark, log.writtenOffset) as Offset;
+    log.beginEpoch(image.leaderEpoch);
     this.#leader = new PartitionLeader(this, image, topic, context);
     return this.#leader;
   }
@@ -99,14 +105,18 @@ export class Replica implements PartitionListener, LedReplica, FollowingReplica 
 
   advanceHighWatermark(offset: Offset): boolean {
     if (offset <= this.highWatermark) return false;
+    const { log } = this.stored;
+    assert(offset <= log.logEndOffset || this.offline || log.closed, 'the high watermark is within the log');
     this.stored.highWatermark = offset;
-    this.stored.log.producers.transactions.onCommitted(offset);
+    log.producers.transactions.onCommitted(offset);
     this.fetches.onCommitted(offset);
     return true;
   }
 
   /** Runs work that shortens the log. The replica has no leader meanwhile, since nothing may be appended. */
   async rewrite(work: () => Promise<void>): Promise<void> {
+    assert(this.#leader === undefined, 'the log of a leader does not get shorter');
+    assert(!this.isRewriting, 'a replica has one rewrite at a time');
     this.isRewriting = true;
     try {
       await work();

@@ -319,7 +319,8 @@ async function startWriteAhead(opening: Opening, truncated: ReadonlySet<StoredPa
   }
   for (const stored of store.partitions()) {
     const { log, acksAfter } = stored;
-    stored.durableOffset = resumes && acksAfter === 'write' ? log.recoveryPoint : log.writtenOffset;
+    const synced = Math.min(log.recoveryPoint, log.writtenOffset) as Offset;
+    stored.durableOffset = resumes && acksAfter === 'write' ? synced : log.writtenOffset;
   }
 }
 

@@ -22,7 +22,11 @@ export function boundFirstTimes(segment: Segment, now: number): void {
  * Returns the time from the first batch of the active segment until `time`, or until `now` by the broker's clock, whichever is longer.
  * Returns 0 if neither is known.
  */
-export function activeAge({ firstTimestamp, firstWriteTime }: Segment, time: number, now: number | undefined): number {
+export function activeAge(
+  { firstTimestamp, firstWriteTime }: Segment,
+  time: number,
+  now: number | undefined,
+): number {
   const byRecords = firstTimestamp < 0 ? 0 : time - firstTimestamp;
   return now === undefined ? byRecords : Math.max(byRecords, now - (firstWriteTime ?? now));
 }

@@ -154,6 +154,7 @@ export class WalGroup {
     const tableStart = this.#payloadEnd;
     const end = tableStart + this.#tableEnd;
     const groupBytes = this.paddedBytes;
+    assert(groupBytes <= this.capacity, 'a group fits into its memory');
     this.#bytes.set(this.#table.subarray(0, this.#tableEnd), tableStart);
     this.#bytes.fill(0, end, groupBytes);
     const header: WalHeader = {

@@ -307,6 +307,7 @@ export class WriteAheadLog {
     mark: number,
   ): void {
     if (this.#state !== 'open') return;
+    assert(mark <= this.#controls, 'a checkpoint covers only existing entries');
     this.#ring.release((client) => recoveryPoint(client.topicId, client.partition), mark);
     this.#growth.released();
     this.#pump();
@@ -354,7 +355,8 @@ export class WriteAheadLog {
     const used = this.#open.usedBytes;
     if (!this.#open.control(client, kind, entry.at, number)) {
       this.#seal(0);
-      this.#open.control(client, kind, entry.at, number);
+      const fits = this.#open.control(client, kind, entry.at, number);
+      assert(fits, 'an empty group has room for an entry');
       this.#pendingBytes += this.#open.usedBytes;
     } else this.#pendingBytes += this.#open.usedBytes - used;
     if (entry.onDurable !== undefined) this.#open.callbacks.push(entry.onDurable);
@@ -385,6 +387,7 @@ export class WriteAheadLog {
       this.#commitAsked = false;
       return this.#notifyIdle();
     }
+    assert(!group.isEmpty, 'a queued group has entries');
     const placement = this.#ring.place(group.paddedBytes);
     if (placement === 'write') this.#ring.pin(group);
     this.#growth.early(placement === 'wait' ? group.paddedBytes : 0);
@@ -402,11 +405,17 @@ export class WriteAheadLog {
 
   #onWritten(group: WalGroup | undefined): void {
     this.#inFlight = false;
-    if (this.#state === 'failed') return this.#notifyIdle();
+    // After a failure elsewhere, `close` does not wait for this write.
+    if (this.#state === 'failed' || this.#state === 'closed') return this.#notifyIdle();
     this.#reporting = group;
     if (group !== undefined) {
-      this.#queue.shift();
+      const oldest = this.#queue.shift();
+      assert(oldest === group, 'groups become durable in their order');
       this.#pendingBytes -= group.usedBytes;
+      assert(
+        this.#queue.length > 0 || this.#pendingBytes === this.#open.usedBytes,
+        'the pending bytes are those of the pending groups',
+      );
       this.#removeRetired();
     }
     // Starts the next write first, so that the device is busy while the clients of this group are notified.
@@ -426,7 +435,12 @@ export class WriteAheadLog {
 
   #writeGroup(group: WalGroup): Promise<void> {
     const ring = this.#ring;
-    const active = ring.active as WalFile;
+    const { active } = ring;
+    assert(active !== undefined, 'a group is placed before it is written');
+    assert(
+      group.isEmpty || active.position + group.paddedBytes <= active.size,
+      'entries end within their file',
+    );
     const header = { generation: active.generation, firstLive: ring.firstLive };
     const bytes = group.seal(
       { ...header, sequence: this.#sequence + 1, ringId: this.#ringId },

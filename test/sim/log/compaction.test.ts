@@ -263,7 +263,10 @@ test('a batch that is too large to decompress is no damage, and compaction resum
   await fixture.append(await packedBatchOf([huge], compressionCodec.zstd));
   await write(fixture, 'a=1');
   assert.equal(await fixture.clean(), 0);
-  assert.match(fixture.cleaner.uncleanable().get(fixture.stored)!.reason, /raise max\.decompressed\.message\.bytes/);
+  assert.match(
+    fixture.cleaner.uncleanable().get(fixture.stored)!.reason,
+    /raise max\.decompressed\.message\.bytes/,
+  );
   assert.equal(fixture.log.quarantined.size, 0);
   fixture.opened.store.configure(fixture.stored, {
     ...fixture.config,

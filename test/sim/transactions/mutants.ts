@@ -23,7 +23,7 @@ export const mutants: readonly PlantedBug[] = [
     file: 'broker/core/txn/producer-init.ts',
     find: "if (before.state === 'Ongoing') {",
     replace: 'if (before === null) {',
-    expects: /not within \d+ ms: an open transaction ends/,
+    expects: /an ongoing transaction ends only by a commit or an abort/,
     words: ['rivalProducers'],
   },
   {
