@@ -1,7 +1,7 @@
 // Returns the records of a batch as bytes, decompressed if necessary, with a size limit.
 
 import { storageLimits } from '../../limits.ts';
-import { decompressedBytesDefault } from '../../../common/base/decompression-limit.ts';
+import { decompressedBytesDefault } from '../../../common/protocol/decompression-limit.ts';
 import type { Compression } from '../../../common/port/compression.ts';
 import { batchCodec } from '../../../common/protocol/record-batch.ts';
 import { batchPayload } from '../../../common/protocol/record.ts';

@@ -1,7 +1,7 @@
 // Broker configurations for logs. Most of them are defaults for topics. Names, types, defaults and bounds are Kafka's. `scope`
 // tells if a value can be changed while the broker runs, for one broker or for the whole cluster.
 
-import { decompressedBytesDefault } from '../../../../common/base/decompression-limit.ts';
+import { decompressedBytesDefault } from '../../../../common/protocol/decompression-limit.ts';
 
 export const brokerLogConfigDefinitions = [
   {

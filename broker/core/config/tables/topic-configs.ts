@@ -3,7 +3,7 @@
 //
 // Defaults that differ from Kafka's: `retention.ms` is two weeks, and `max.decompressed.message.bytes` is 16 MiB instead of 2 GiB.
 
-import { decompressedBytesDefault } from '../../../../common/base/decompression-limit.ts';
+import { decompressedBytesDefault } from '../../../../common/protocol/decompression-limit.ts';
 import { performanceNames } from '../../../../common/base/performance-level.ts';
 
 export const topicConfigDefinitions = [
