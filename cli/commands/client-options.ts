@@ -1,6 +1,7 @@
 /** Common options of all commands that connect to a cluster, and the client that these options configure. */
 import { Command, Option } from 'commander';
 
+import type { SecuritySettings } from '../../common/base/security-protocol.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type OutputForm, outputForms } from '../terminal/render.ts';
 import {
@@ -54,7 +55,7 @@ export const newClientCommand = (name: string, summary: string): Command =>
 /** Runs `work` with a client for the cluster. Always closes the client at the end. */
 export async function withCluster<T>(
   options: ClientOptions,
-  work: (cluster: Cluster) => Promise<T>,
+  work: (cluster: Cluster, settings: SecuritySettings) => Promise<T>,
 ): Promise<T> {
   const [{ Cluster: Client }, { systemClientPorts }, { securePorts }] = await Promise.all([
     import('../../client/cluster.ts'),
@@ -70,7 +71,7 @@ export async function withCluster<T>(
     retryTimeoutMs: options.timeout,
   });
   try {
-    return await work(cluster);
+    return await work(cluster, settings);
   } finally {
     cluster.close();
   }

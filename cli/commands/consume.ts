@@ -12,6 +12,7 @@ import {
 import { parseStartPosition, type StartPosition } from '../consume/start-position.ts';
 import { addClientOptions, type ClientOptions, withCluster } from './client-options.ts';
 import { parseInteger } from './parsers.ts';
+import { addRegistryOptions, openRegistry, type RegistryOptions } from './registry-options.ts';
 
 const partitionMax = 100_000;
 
@@ -61,14 +62,17 @@ export function consumeCommand(): Command {
     )
     .option('--raw', 'do not escape control characters of records on a terminal', false)
     .option('--read-committed', 'skip records of open and aborted transactions', false);
+  addRegistryOptions(command).option('--no-schema-registry', 'print the bytes of records that have a schema');
   return addClientOptions(command).action(
     async (
       topic: string,
-      options: ClientOptions & ConsumeOptions & { readonly output?: 'text' | 'json' },
+      options: ClientOptions & RegistryOptions & ConsumeOptions & { readonly output?: 'text' | 'json' },
     ) => {
       const { runConsume } = await import('../consume/consume.ts');
       const format = options.output === 'json' ? jsonFormat : options.format;
-      await withCluster(options, (cluster) => runConsume(cluster, topic, { ...options, format }));
+      await withCluster(options, async (cluster, settings) =>
+        runConsume(cluster, topic, { ...options, format, registry: await openRegistry(options, settings) }),
+      );
     },
   );
 }

@@ -7,6 +7,7 @@ import type { Acks } from '../../client/produce-request.ts';
 import type { ProduceOptions } from '../produce/produce.ts';
 import { addClientOptions, type ClientOptions, withCluster } from './client-options.ts';
 import { parseInteger } from './parsers.ts';
+import { addRegistryOptions, openRegistry, type RegistryOptions } from './registry-options.ts';
 
 const partitionMax = 100_000;
 
@@ -34,6 +35,25 @@ function parseDelimiter(text: string): string {
     throw new InvalidArgumentError('It must have at least one character, and no line feed.');
   }
   return delimiter;
+}
+
+function addSchemaOptions(command: Command): void {
+  for (const part of ['key', 'value']) {
+    command
+      .option(
+        `--${part}-subject <name>`,
+        `encode each ${part} from JSON with the latest schema of this subject`,
+      )
+      .addOption(
+        new Option(`--${part}-schema-id <id>`, `encode each ${part} from JSON with this schema`)
+          .argParser(parseInteger({ min: 1, max: 2 ** 31 - 1 }))
+          .conflicts(`${part}Subject`),
+      )
+      .option(
+        `--${part}-message <name>`,
+        `full name of the Protobuf message of each ${part} (default: the first)`,
+      );
+  }
 }
 
 export function produceCommand(): Command {
@@ -73,8 +93,13 @@ export function produceCommand(): Command {
         .choices(['text', 'json'])
         .default('text'),
     );
-  return addClientOptions(command).action(async (topic: string, options: ClientOptions & ProduceOptions) => {
-    const { runProduce } = await import('../produce/produce.ts');
-    await withCluster(options, (cluster) => runProduce(cluster, topic, options));
-  });
+  addSchemaOptions(addRegistryOptions(command));
+  return addClientOptions(command).action(
+    async (topic: string, options: ClientOptions & RegistryOptions & ProduceOptions) => {
+      const { runProduce } = await import('../produce/produce.ts');
+      await withCluster(options, async (cluster, settings) =>
+        runProduce(cluster, topic, { ...options, registry: await openRegistry(options, settings) }),
+      );
+    },
+  );
 }

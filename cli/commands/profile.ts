@@ -3,6 +3,7 @@ import { Command } from 'commander';
 
 import { addOutputOption, type OutputOptions } from './client-options.ts';
 import { bootstrapOption, clusterAccess, type ClusterChoice, commandConfigOption } from './cluster-choice.ts';
+import { addRegistryOptions, type RegistryOptions } from './registry-options.ts';
 
 const named = (verb: string, summary: string): Command =>
   new Command(verb).description(summary).argument('<name>', 'name of the profile');
@@ -11,16 +12,17 @@ export function profileCommand(): Command {
   return new Command('profile')
     .description('keep the addresses of clusters, with the identity and the certificates for each')
     .addCommand(
-      named('create', 'store a profile; the first one becomes the current profile')
+      addRegistryOptions(named('create', 'store a profile; the first one becomes the current profile'))
         .addOption(bootstrapOption('bootstrap.servers of the file'))
         .addOption(commandConfigOption())
-        .action(async (name: string, options: ClusterChoice) => {
+        .action(async (name: string, options: ClusterChoice & RegistryOptions) => {
           const { createCommand } = await import('../profile/create.ts');
           // A new profile takes nothing from the current one.
           const { bootstrapServer: bootstrap, commandConfig } = options;
           await createCommand(
             name,
             commandConfig === undefined ? { bootstrap, given: new Map() } : await clusterAccess(options),
+            options,
           );
         }),
     )

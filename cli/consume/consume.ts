@@ -4,12 +4,14 @@
  */
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import { nodeCompression } from '../../common/os/compression.ts';
+import type { SchemaRegistry } from '../../common/schemas/registry.ts';
 import { openBatch } from '../../client/batch-decoder.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type ConsumedBatch, Consumer, type PartitionRange } from '../../client/consumer.ts';
 import { interruption } from '../terminal/interruption.ts';
 import { Output } from '../terminal/output.ts';
 import { countText, startProgress } from '../terminal/progress.ts';
+import { recordDecoder } from './decoded-record.ts';
 import { chosenPartitions, rangesOf } from './ranges.ts';
 import type { RecordFormat } from './record-format.ts';
 import type { StartPosition } from './start-position.ts';
@@ -27,6 +29,7 @@ export interface ConsumeOptions {
   /** Prints control characters also to a terminal. */
   readonly raw: boolean;
   readonly readCommitted: boolean;
+  readonly registry?: SchemaRegistry | undefined;
   /** Milliseconds. */
   readonly timeout: number;
 }
@@ -70,17 +73,19 @@ async function print(
   const expected = expectedRecords(ranges, options.max);
   const max = options.max ?? Infinity;
   const escapes = process.stdout.isTTY && !options.raw;
+  const decode = options.registry === undefined ? undefined : recordDecoder(options.registry);
   let printed = 0;
   try {
     for await (const consumed of untilAborted(consumer.batches(ranges), stop.signal)) {
       const name = `${topic}-${consumed.partition}`;
       for (const record of await openBatch(consumed.batch, name, nodeCompression)) {
         if (record.offset < consumed.start || record.offset >= consumed.end) continue;
-        for (const part of options.format({ topic, partition: consumed.partition, record, escapes })) {
+        const placed = { topic, partition: consumed.partition, record, escapes };
+        for (const part of options.format(decode === undefined ? placed : await decode(placed))) {
           const drained = output.write(part);
           if (drained !== undefined) await drained;
         }
-        if (++printed >= max) return;
+        if (++printed >= max || stop.signal.aborted) return;
       }
       await output.flush();
       progress.update(() => progressText(printed, expected));

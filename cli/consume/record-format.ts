@@ -6,10 +6,13 @@
  *
  * Keys and values are printed unchanged, byte for byte, except to a terminal. JSON cannot contain bytes that are not UTF-8, so they
  * are encoded as base64 in a different field (`keyBase64`, `valueBase64`).
+ *
+ * A part that a schema has decoded is printed as its JSON text. The JSON format keeps the bytes, and has more fields for that text.
  */
 import { withLongs } from '../../common/base/long.ts';
 import { printableJson, printableLines } from '../../common/base/printable.ts';
 import { exactTimestamp, type KafkaRecord } from '../../common/protocol/record.ts';
+import type { DecodedPart } from '../../common/schemas/registry.ts';
 
 export interface PlacedRecord {
   readonly topic: string;
@@ -17,6 +20,7 @@ export interface PlacedRecord {
   readonly record: KafkaRecord;
   /** Escapes the control characters of the record, which a terminal would obey. */
   readonly escapes?: boolean;
+  readonly decoded?: Readonly<Record<'key' | 'value', DecodedPart>>;
 }
 
 /** Returns the output for a record, as parts that are printed in order. */
@@ -34,7 +38,13 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const shown = ({ escapes }: PlacedRecord, bytes: Uint8Array | null): string | Uint8Array =>
   escapes === true ? printableLines(Buffer.from(bytes ?? none).toString()) : (bytes ?? none);
 
-export const valueFormat: RecordFormat = (placed) => [shown(placed, placed.record.value), lineEnd];
+function shownPart(placed: PlacedRecord, part: 'key' | 'value'): string | Uint8Array {
+  const decoded = placed.decoded?.[part];
+  if (decoded?.kind !== 'decoded') return shown(placed, placed.record[part]);
+  return placed.escapes === true ? printableJson(decoded.json) : decoded.json;
+}
+
+export const valueFormat: RecordFormat = (placed) => [shownPart(placed, 'value'), lineEnd];
 
 /** Decodes UTF-8. Returns undefined for invalid bytes. */
 function textOf(bytes: Uint8Array): string | undefined {
@@ -51,7 +61,14 @@ function jsonField(name: string, bytes: Uint8Array | null): Record<string, strin
   return text === undefined ? { [`${name}Base64`]: Buffer.from(bytes).toString('base64') } : { [name]: text };
 }
 
-export const jsonFormat: RecordFormat = ({ topic, partition, record, escapes }) => {
+/** Returns text, because the decoded JSON must not be parsed: that would round its numbers. */
+function schemaFields(name: string, part: DecodedPart | undefined): string {
+  if (part === undefined || part.kind === 'plain') return '';
+  if (part.kind === 'failed') return `,"${name}Error":${JSON.stringify(part.reason)}`;
+  return `,"${name}Schema":${JSON.stringify(part.schema)},"${name}Decoded":${part.json}`;
+}
+
+export const jsonFormat: RecordFormat = ({ topic, partition, record, escapes, decoded }) => {
   const envelope = {
     topic,
     partition,
@@ -61,7 +78,8 @@ export const jsonFormat: RecordFormat = ({ topic, partition, record, escapes }) 
     ...jsonField('value', record.value),
     headers: record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) })),
   };
-  const json = `${JSON.stringify(envelope, record.largeTimestamp === undefined ? undefined : withLongs)}\n`;
+  const plain = JSON.stringify(envelope, record.largeTimestamp === undefined ? undefined : withLongs);
+  const json = `${plain.slice(0, -1)}${schemaFields('key', decoded?.key)}${schemaFields('value', decoded?.value)}}\n`;
   return [escapes === true ? printableJson(json) : json];
 };
 
@@ -71,8 +89,8 @@ const fields: Readonly<Record<string, Part>> = {
   t: ({ topic }) => topic,
   p: ({ partition }) => String(partition),
   o: ({ record }) => String(record.offset),
-  k: (placed) => shown(placed, placed.record.key),
-  s: (placed) => shown(placed, placed.record.value),
+  k: (placed) => shownPart(placed, 'key'),
+  s: (placed) => shownPart(placed, 'value'),
   T: ({ record }) => String(exactTimestamp(record)),
   K: ({ record }) => String(record.key?.length ?? -1),
   S: ({ record }) => String(record.value?.length ?? -1),

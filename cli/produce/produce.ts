@@ -8,6 +8,8 @@ import type { Readable } from 'node:stream';
 import { nodeCrc32c } from '../../common/os/checksum.ts';
 import type { CompressionName } from '../../common/port/compression.ts';
 import type { RecordHeader } from '../../common/protocol/record.ts';
+import { SchemaError } from '../../common/schemas/codec.ts';
+import type { SchemaRegistry } from '../../common/schemas/registry.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { Acks } from '../../client/produce-request.ts';
 import { Producer } from '../../client/producer.ts';
@@ -16,10 +18,12 @@ import { interruption } from '../terminal/interruption.ts';
 import { bytesText, countText, startProgress } from '../terminal/progress.ts';
 import { LineCutter } from './lines.ts';
 import { Partitioner } from './partitioner.ts';
+import { type EncodingOptions, type RecordEncoder, recordEncoder } from './record-encoder.ts';
 import { type LineOptions, recordOf } from './record-maker.ts';
 import { LineCleaner, withoutUtf16 } from './windows-text.ts';
 
-export interface ProduceOptions {
+export interface ProduceOptions extends EncodingOptions {
+  readonly registry?: SchemaRegistry | undefined;
   /** Undefined: reads stdin. */
   readonly file?: string;
   readonly key?: string;
@@ -41,6 +45,7 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   const { acks, compression: codec, autoCreate, partition, file } = options;
   // Open the file before any request to the cluster. If the file does not exist, the topic must not be created.
   const input = file === undefined ? process.stdin : (await open(file)).createReadStream();
+  const encode = await recordEncoder(options.registry, options);
   const compression =
     codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
   const producer = await Producer.open(cluster, topic, {
@@ -57,7 +62,7 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   if (file === undefined && process.stdin.isTTY) {
     process.stderr.write('Type one record per line. Ctrl-D ends the input.\n');
   }
-  await writeLines(producer, input, options);
+  await writeLines(producer, input, options, encode);
   if (options.output === 'json') {
     process.stdout.write(`${JSON.stringify({ topic, records: producer.delivered })}\n`);
   }
@@ -74,7 +79,12 @@ function formOf(options: ProduceOptions): LineOptions {
   };
 }
 
-async function writeLines(producer: Producer, input: Readable, options: ProduceOptions): Promise<void> {
+async function writeLines(
+  producer: Producer,
+  input: Readable,
+  options: ProduceOptions,
+  encode: RecordEncoder | undefined,
+): Promise<void> {
   const form = formOf(options);
   const cutter = new LineCutter();
   const cleaner = options.raw ? undefined : new LineCleaner();
@@ -87,7 +97,8 @@ async function writeLines(producer: Producer, input: Readable, options: ProduceO
       const line = cleaner?.clean(read) ?? read;
       // An empty file from Windows has a byte order mark, but no line.
       if (isLast && line.length === 0) continue;
-      const record = recordOf(line, form, Date.now());
+      const plain = recordOf(line, form, Date.now());
+      const record = encode?.(plain) ?? plain;
       const partition = options.partition ?? partitioner.partitionOf(record.key, line.length);
       const space = producer.send(partition, record);
       if (space !== undefined) await space;
@@ -104,6 +115,10 @@ async function writeLines(producer: Producer, input: Readable, options: ProduceO
     }
     await sendAll(cutter.end(), true);
     await producer.flush();
+  } catch (error) {
+    // The lines before an invalid one are delivered, so that the user can continue at that line.
+    if (error instanceof SchemaError) await producer.flush();
+    throw error;
   } finally {
     progress.end();
     stop.release();

@@ -42,7 +42,15 @@ const names: ReadonlySet<string> = new Set([
   ...kafkaNames.trim().split(/\s+/),
   'ssl.keystore.key.location',
   'ssl.server.name',
+  // Settings of Confluent's serializers.
+  'schema.registry.url',
+  'basic.auth.credentials.source',
+  'basic.auth.user.info',
+  'bearer.auth.credentials.source',
+  'bearer.auth.token',
 ]);
 
 export const isClientSetting = (name: string): boolean =>
-  names.has(name) || /^config\.providers\..+\.(class$|param\.)/.test(name);
+  names.has(name) ||
+  names.has(/^schema\.registry\.((?:ssl|basic|bearer)\..+)/.exec(name)?.[1] ?? '') ||
+  /^config\.providers\..+\.(class$|param\.)/.test(name);

@@ -9,6 +9,7 @@ import { ConfigProviders } from '../../common/os/config-providers.ts';
 import { addressOf } from '../../common/port/network.ts';
 import { securePorts } from '../../client/secure-ports.ts';
 import type { ClusterAccess } from '../commands/cluster-choice.ts';
+import { openRegistry, type RegistryOptions, registrySettingsOf } from '../commands/registry-options.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 import { readProfiles, writeProfiles } from './profiles.ts';
 import { providedSettings } from './provided-settings.ts';
@@ -16,10 +17,11 @@ import { providedSettings } from './provided-settings.ts';
 export async function createCommand(
   name: string,
   { bootstrap, given }: Pick<ClusterAccess, 'bootstrap' | 'given'>,
+  registry: RegistryOptions,
 ): Promise<void> {
   if (!/^[\w.-]+$/.test(name))
     throw new UsageError('the name of a profile has letters, digits, dot, _ and -');
-  const settings = new Map(given);
+  const settings = new Map([...given, ...registrySettingsOf(registry)]);
   if (bootstrap === undefined)
     throw new UsageError('a profile needs --bootstrap-server, or bootstrap.servers in --command-config');
   settings.set('bootstrap.servers', bootstrap.map(addressOf).join());
@@ -30,6 +32,7 @@ export async function createCommand(
   }
   // Loads the stores and the login, so that a mistake is reported now.
   await securePorts(systemClientPorts(), providedSettings(settings));
+  if (settings.has('schema.registry.url')) await openRegistry({}, providedSettings(settings));
   const profiles = await readProfiles();
   if (profiles.byName.has(name))
     throw new CommandError(`profile ${name} exists already; see \`caudal profile delete\``);

@@ -4,7 +4,8 @@ import { ConfigProviders, ProviderError } from '../../common/os/config-providers
 import { SettingsError } from '../../client/errors.ts';
 
 /** The settings that the command uses. Others may name files that only a Java program has. */
-const used = /^(ssl\.|sasl\.|security\.protocol$|bootstrap\.servers$)/;
+const used =
+  /^(ssl\.|sasl\.|schema\.registry\.|basic\.auth\.|bearer\.auth\.|security\.protocol$|bootstrap\.servers$)/;
 
 /** Throws SettingsError. */
 export function providedSettings(settings: SecuritySettings): SecuritySettings {

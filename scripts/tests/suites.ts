@@ -60,6 +60,7 @@ export const suites: readonly Suite[] = [
       'test/*/cli/{topic,records}.test.ts',
     ],
   },
+  { name: 'schemas', files: about('schemas'), quick: ['test/process/schemas/*.test.ts'] },
   { name: 'node internals', files: about('node-internals'), quick: 'all' },
   { name: 'package', files: about('package'), quick: [] },
   { name: 'testing', files: about('testing'), quick: ['test/process/testing/one-broker.test.ts'] },

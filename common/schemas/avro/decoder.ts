@@ -1,0 +1,102 @@
+/**
+ * Converts Avro's binary encoding to JSON text. Bytes are base64. A union of null and one type is its plain value. Other unions are
+ * `{"type name": value}`, so that encoding selects the same branch again.
+ */
+import { SchemaError } from '../codec.ts';
+import { shortFloat, strictText } from '../exact-json.ts';
+import { ValueBudget } from '../limits.ts';
+import { VarintReader } from '../varint.ts';
+import type { AvroType } from './schema.ts';
+
+function floatText(value: number): string {
+  if (!Number.isFinite(value)) return `"${value}"`;
+  return Object.is(value, -0) ? '-0.0' : `${value}`;
+}
+
+class AvroDecoder {
+  readonly #reader: VarintReader;
+  readonly #budget = new ValueBudget();
+
+  constructor(reader: VarintReader) {
+    this.#reader = reader;
+  }
+
+  value(type: AvroType, depth: number): string {
+    const reader = this.#reader;
+    const { logical } = type;
+    this.#budget.spend(depth);
+    switch (type.kind) {
+      case 'null':
+        return 'null';
+      case 'boolean':
+        return this.#chosen(['false', 'true'], reader.take(1)[0]!, type);
+      case 'int':
+      case 'long': {
+        const value = type.kind === 'int' ? reader.int() : reader.long();
+        return logical?.base === 'integer' ? this.#counted(logical.text(BigInt(value))) : `${value}`;
+      }
+      case 'float':
+        return floatText(shortFloat(reader.take(4).readFloatLE()));
+      case 'double':
+        return floatText(reader.take(8).readDoubleLE());
+      case 'string':
+        return JSON.stringify(strictText(reader.sized()));
+      case 'bytes':
+      case 'fixed': {
+        const bytes = type.kind === 'fixed' ? reader.take(type.size) : reader.sized();
+        return logical?.base === 'bytes'
+          ? this.#counted(logical.text(bytes))
+          : `"${bytes.toString('base64')}"`;
+      }
+      case 'enum':
+        return this.#quoted(this.#chosen(type.symbols, reader.int(), type));
+      case 'array':
+        return `[${this.#blocks(() => this.value(type.items, depth + 1))}]`;
+      case 'map':
+        return `{${this.#blocks(() => `${JSON.stringify(strictText(reader.sized()))}:${this.value(type.items, depth + 1)}`)}}`;
+      case 'union': {
+        const branch = this.#chosen(type.branches, reader.int(), type);
+        const text = this.value(branch, depth + 1);
+        return type.isOptional || branch.kind === 'null' ? text : `{${this.#quoted(branch.name)}:${text}}`;
+      }
+      case 'record': {
+        const fields: string[] = [];
+        for (const [name, field] of type.fields)
+          fields.push(`${this.#quoted(name)}:${this.value(field.type, depth + 1)}`);
+        return `{${fields.join()}}`;
+      }
+    }
+  }
+
+  #counted(text: string): string {
+    this.#budget.spend(0, text.length);
+    return text;
+  }
+
+  #quoted(name: string): string {
+    return this.#counted(JSON.stringify(name));
+  }
+
+  #chosen<T>(choices: readonly T[], index: number, type: AvroType): T {
+    const choice = choices[index];
+    if (choice === undefined) throw new SchemaError(`${type.name} has no value with the index ${index}`);
+    return choice;
+  }
+
+  #blocks(item: () => string): string {
+    const items: string[] = [];
+    for (let count = this.#reader.int(); count !== 0; count = this.#reader.int()) {
+      // The size of the block follows a negative count.
+      if (count < 0) this.#reader.long();
+      for (let left = Math.abs(count); left > 0; left--) items.push(item());
+    }
+    return items.join();
+  }
+}
+
+export function decodeAvro(type: AvroType, payload: Uint8Array): string {
+  const reader = new VarintReader(payload);
+  const json = new AvroDecoder(reader).value(type, 0);
+  if (reader.left > 0) throw new SchemaError(`${reader.left} bytes follow its end`);
+  return json;
+}

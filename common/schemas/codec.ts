@@ -1,0 +1,57 @@
+/** The types that the three formats and the users of the registry share. */
+
+export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
+
+/**
+ * - `invalid`: the record, the JSON text or the schema is wrong, or exceeds a limit
+ * - `unknown`: the registry has no such subject, version or id
+ * - `unavailable`: the registry is down, rejects the credentials, or is no registry
+ * - `settings`: the address, the credentials or the certificates cannot be used
+ */
+export type SchemaErrorKind = 'invalid' | 'unknown' | 'unavailable' | 'settings';
+
+const messageLengthMax = 500;
+
+/** The message may quote a record or a schema, but never credentials. */
+export class SchemaError extends Error {
+  override readonly name = 'SchemaError';
+  readonly kind: SchemaErrorKind;
+
+  constructor(message: string, kind: SchemaErrorKind = 'invalid') {
+    super(message.length > messageLengthMax ? `${message.slice(0, messageLengthMax)}…` : message);
+    this.kind = kind;
+  }
+}
+
+/** Runs code on untrusted input. Libraries report such input with any class of error, also with a stack overflow. */
+export function checked<T>(subject: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw new SchemaError(`${subject}: ${(error as Error).message}`);
+  }
+}
+
+/** A schema, with the name by which another schema refers to it. */
+export interface SchemaSource {
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface Codec {
+  /** The full name of the Avro type or the Protobuf message, or the title of the JSON Schema. */
+  readonly name: string | undefined;
+  /** Returns JSON text of one line. */
+  decode(payload: Uint8Array): string;
+  encode(json: string): Uint8Array;
+}
+
+export interface CompiledSchema {
+  /** The full names of the messages of a Protobuf schema, each with its message indexes. Empty for other formats. */
+  readonly messages: ReadonlyMap<string, readonly number[]>;
+  /** Only Protobuf uses the indexes. */
+  codec(indexes: readonly number[]): Codec;
+}
+
+/** A reference comes after those that it refers to. */
+export type SchemaCompiler = (text: string, references: readonly SchemaSource[]) => CompiledSchema;

@@ -1,0 +1,48 @@
+/** Records and schemas are untrusted. These limits bound the time and the memory that one of them can take. */
+import { createContext, Script } from 'node:vm';
+
+import { SchemaError } from './codec.ts';
+
+const mebibyte = 1024 * 1024;
+
+/** For a key or a value, and for the JSON text that is encoded. */
+export const payloadBytesMax: number = 8 * mebibyte;
+/** For one response of the registry, and for a schema together with its references. */
+export const schemaBytesMax: number = 4 * mebibyte;
+export const referencesMax = 200;
+export const depthMax = 100;
+/** For the digits of a decimal, and for its scale. */
+export const digitsMax = 1000;
+
+const valueCost = 16;
+const costMax = 32 * mebibyte;
+
+/** Limits the values of one record. Its size cannot do that: five bytes of Avro declare a billion nulls. */
+export class ValueBudget {
+  #left = costMax;
+
+  /** `characters` counts the text that comes from the schema, such as the name of a field. */
+  spend(depth: number, characters = 0): void {
+    if (depth > depthMax) throw new SchemaError(`it is nested deeper than ${depthMax} levels`);
+    this.#left -= valueCost + characters;
+    if (this.#left < 0) throw new SchemaError('it has too many values');
+  }
+}
+
+const timeLimitMs = 2000;
+let sandbox: { readonly context: { work?: unknown }; readonly call: Script } | undefined;
+
+/** Interrupts synchronous work that takes too long, also inside a regular expression. The script is constant. */
+export function inTime<T>(work: () => T): T {
+  sandbox ??= { context: createContext({}), call: new Script('work()') };
+  const { context, call } = sandbox;
+  context.work = work;
+  try {
+    return call.runInContext(context, { timeout: timeLimitMs }) as T;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    throw new SchemaError(`the check took more than ${timeLimitMs / 1000} s`);
+  } finally {
+    context.work = undefined;
+  }
+}

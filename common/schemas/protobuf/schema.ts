@@ -1,0 +1,108 @@
+/**
+ * Loads a Protobuf schema with its imports. An import is a reference of the registry or a built-in file; no file is ever read.
+ * protobufjs builds code from a schema. So each name must be an identifier, and defaults are removed, before any type is resolved.
+ */
+import protobuf, { type Namespace, type ReflectionObject, type Root, type Type } from 'protobufjs';
+import descriptor from 'protobufjs/ext/descriptor.js';
+
+import { SchemaError, type SchemaSource } from '../codec.ts';
+import { builtInFile } from './built-in.ts';
+
+const identifier = /^[A-Za-z_]\w*$/;
+
+function checkName(name: string): void {
+  if (!identifier.test(name) || name === '__proto__')
+    throw new SchemaError(`the name ${JSON.stringify(name)} is not allowed`);
+}
+
+function makeSafe(object: ReflectionObject): void {
+  if (!(object instanceof protobuf.Root)) checkName(object.name);
+  if (object instanceof protobuf.Enum) for (const name of Object.keys(object.values)) checkName(name);
+  if (object instanceof protobuf.Field) {
+    for (const part of object.type.replace(/^\./, '').split('.')) checkName(part);
+    delete object.options?.['default'];
+  }
+  if (object instanceof protobuf.Type)
+    for (const part of [...object.fieldsArray, ...object.oneofsArray]) makeSafe(part);
+  if (object instanceof protobuf.Namespace) for (const nested of object.nestedArray) makeSafe(nested);
+}
+
+interface ProtoFile {
+  readonly packageName: string;
+  readonly imports: readonly string[];
+  /** Has only the content of this file. */
+  readonly content: Namespace;
+}
+
+interface FileDescriptor {
+  readonly package: string;
+  readonly dependency: string[];
+  readonly syntax: string;
+  readonly messageType: object[];
+  readonly enumType: object[];
+}
+
+/** Confluent's clients register a FileDescriptorProto in base64. Its registry converts that to text, but not every registry does. */
+function fileOfDescriptor(base64: string): ProtoFile {
+  const file = descriptor.FileDescriptorProto.decode(
+    Buffer.from(base64, 'base64'),
+  ) as unknown as FileDescriptor;
+  const content = new protobuf.Root();
+  const edition = file.syntax === 'editions' ? '2023' : file.syntax || 'proto2';
+  for (const message of file.messageType) content.add(protobuf.Type.fromDescriptor(message, edition));
+  for (const values of file.enumType) content.add(protobuf.Enum.fromDescriptor(values, edition));
+  return { packageName: file.package, imports: file.dependency, content };
+}
+
+function fileOf(text: string): ProtoFile {
+  if (/^[\w+/]+=*$/.test(text)) return fileOfDescriptor(text);
+  const {
+    root,
+    package: packageName = '',
+    imports = [],
+    weakImports = [],
+  } = protobuf.parse(text, { keepCase: true });
+  const content = packageName === '' ? root : root.define(packageName);
+  return { packageName, imports: [...imports, ...weakImports], content };
+}
+
+/** Adds the built-in types that the root lacks. Some of these files repeat the types that they import. */
+function addMissing(root: Root, json: protobuf.INamespace): void {
+  const namespace = root.define('google.protobuf');
+  const types = (json.nested!['google'] as protobuf.INamespace).nested?.['protobuf'] as protobuf.INamespace;
+  const missing = Object.entries(types.nested ?? {}).filter(([name]) => namespace.get(name) === null);
+  namespace.addJSON(Object.fromEntries(missing));
+}
+
+/** Returns the top-level messages of the schema, in their order. */
+export function loadProtobuf(text: string, references: readonly SchemaSource[]): readonly Type[] {
+  const root = new protobuf.Root();
+  const loaded = new Set<string>();
+  const add = (source: string): readonly ReflectionObject[] => {
+    const { packageName, imports, content } = fileOf(source);
+    for (const path of imports) {
+      if (loaded.has(path)) continue;
+      loaded.add(path);
+      // An import that is not found matters only if a field has one of its types.
+      const file = builtInFile(path) ?? references.find(({ name }) => name === path)?.text;
+      if (typeof file === 'string') add(file);
+      else if (file !== undefined) addMissing(root, file);
+    }
+    const namespace = packageName === '' ? root : root.define(packageName);
+    // Services and custom options are not part of a record, and may need files that are not there.
+    const objects = content.nestedArray.filter(
+      (object) =>
+        !(object instanceof protobuf.Service) &&
+        !(object instanceof protobuf.Field && /^\.?google\.protobuf\./.test(object.extend ?? '')),
+    );
+    for (const object of objects) {
+      makeSafe(object);
+      namespace.add(object);
+    }
+    for (const part of packageName === '' ? [] : packageName.split('.')) checkName(part);
+    return objects;
+  };
+  const messages = add(text).filter((object) => object instanceof protobuf.Type);
+  root.resolveAll();
+  return messages;
+}

@@ -1,0 +1,141 @@
+/**
+ * Decodes and encodes keys and values through a Confluent-compatible schema registry. This is the interface of the folder.
+ * JSON is always text here, because `JSON.parse` would round 64-bit integers and long decimals.
+ */
+import type { SecuritySettings } from '../base/security-protocol.ts';
+import { checked, SchemaError, type SchemaType } from './codec.ts';
+import { payloadBytesMax } from './limits.ts';
+import { fetchVersion, loadSchema, type RegisteredSchema } from './registered-schema.ts';
+import { RegistryHttp, type RegistryTiming } from './registry-http.ts';
+import { SchemaCache } from './schema-cache.ts';
+import { markOf, prefixOf, readIndexes, type RecordPart, type SchemaMark } from './wire-format.ts';
+
+/** A record names its schema by `id` or by `guid`. */
+export interface SchemaLabel {
+  readonly id?: number;
+  readonly guid?: string;
+  readonly type: SchemaType;
+  readonly name?: string;
+}
+
+export type DecodedPart =
+  /** The bytes do not name a schema. */
+  | { readonly kind: 'plain' }
+  | { readonly kind: 'decoded'; readonly json: string; readonly schema: SchemaLabel }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+/** Without `version`, a subject means its latest version. Without `message`, a Protobuf schema means its first message. */
+export type SchemaChoice = (
+  | { readonly id: number }
+  | { readonly subject: string; readonly version?: number | undefined }
+) & { readonly message?: string | undefined };
+
+export interface ChosenSchema extends SchemaLabel {
+  readonly id: number;
+  /** Only for a subject. */
+  readonly version?: number;
+  /** The schema as the registry has it. */
+  readonly text: string;
+  /** The full names of the messages of a Protobuf schema. */
+  readonly messages: readonly string[];
+  /** Returns a key or a value, with the schema id in front. Throws SchemaError. */
+  encode(json: string): Uint8Array;
+}
+
+const defaultTiming: RegistryTiming = { timeoutMs: 5000, retryAfterMs: 10_000, now: () => performance.now() };
+
+function checkSize(bytes: number): void {
+  if (bytes > payloadBytesMax)
+    throw new SchemaError(`it has ${bytes} bytes, and the limit is ${payloadBytesMax}`);
+}
+
+function decodeWith({ type, compiled }: RegisteredSchema, mark: SchemaMark, bytes: Uint8Array): DecodedPart {
+  const { indexes, rest } = type === 'PROTOBUF' ? readIndexes(mark.rest) : { indexes: [], rest: mark.rest };
+  const codec = compiled.codec(indexes);
+  const payload = mark.isInHeader ? bytes : rest;
+  checkSize(payload.length);
+  const schema = {
+    ...(typeof mark.id === 'number' ? { id: mark.id } : { guid: mark.id }),
+    type,
+    ...(codec.name === undefined ? {} : { name: codec.name }),
+  };
+  return { kind: 'decoded', json: codec.decode(payload), schema };
+}
+
+function indexesOf({ type, compiled }: RegisteredSchema, message: string | undefined): readonly number[] {
+  if (message === undefined) return type === 'PROTOBUF' ? [0] : [];
+  if (type !== 'PROTOBUF') throw new SchemaError('only a Protobuf schema has messages');
+  const indexes = compiled.messages.get(message);
+  if (indexes !== undefined) return indexes;
+  throw new SchemaError(
+    `the schema has no message ${message}; it has ${[...compiled.messages.keys()].join(', ')}`,
+  );
+}
+
+/** It keeps no connection and no timer, so it needs no closing. */
+export class SchemaRegistry {
+  readonly #http: RegistryHttp;
+  readonly #schemas: SchemaCache<RegisteredSchema>;
+
+  /** Takes the settings of Confluent's clients, such as `schema.registry.url`. Sends no request. Throws SchemaError. */
+  constructor(settings: SecuritySettings, timing: Partial<RegistryTiming> = {}) {
+    this.#http = new RegistryHttp(settings, { ...defaultTiming, ...timing });
+    this.#schemas = new SchemaCache({ ...defaultTiming, ...timing });
+  }
+
+  /** The address, without credentials. */
+  get url(): string {
+    return this.#http.url;
+  }
+
+  /** A bad record, a bad schema and a registry that is down give a reason, not a rejection. */
+  async decode(bytes: Uint8Array | null, place: RecordPart): Promise<DecodedPart> {
+    try {
+      const mark = bytes === null ? undefined : markOf(bytes, place);
+      if (bytes === null || mark === undefined) return { kind: 'plain' };
+      const schema = await this.#load(mark.id);
+      return checked(`cannot decode with schema ${mark.id}`, () => decodeWith(schema, mark, bytes));
+    } catch (error) {
+      if (error instanceof SchemaError) return { kind: 'failed', reason: error.message };
+      throw error;
+    }
+  }
+
+  /** Returns a schema, to show it or to encode with it. Rejects with SchemaError. */
+  async schema(choice: SchemaChoice): Promise<ChosenSchema> {
+    const { id, version } =
+      'id' in choice
+        ? { id: choice.id, version: undefined }
+        : await fetchVersion(this.#http, choice.subject, choice.version);
+    if (id === undefined)
+      throw new SchemaError('the response of the schema registry has no schema id', 'unavailable');
+    const schema = await this.#load(id);
+    const indexes = indexesOf(schema, choice.message);
+    const codec = schema.compiled.codec(indexes);
+    const prefix = prefixOf(id, indexes);
+    return {
+      id,
+      type: schema.type,
+      ...(codec.name === undefined ? {} : { name: codec.name }),
+      ...(version === undefined ? {} : { version }),
+      text: schema.text,
+      messages: [...schema.compiled.messages.keys()],
+      encode: (json) =>
+        checked(`cannot encode with schema ${id}`, () => {
+          checkSize(Buffer.byteLength(json));
+          return Buffer.concat([prefix, codec.encode(json)]);
+        }),
+    };
+  }
+
+  /** Returns the names in order. Rejects with SchemaError. */
+  async subjects(): Promise<string[]> {
+    const json = await this.#http.get('subjects', 'list of subjects');
+    if (Array.isArray(json) && json.every((name) => typeof name === 'string')) return json.sort();
+    throw new SchemaError('the response of the schema registry is not a list of subjects', 'unavailable');
+  }
+
+  #load(id: number | string): Promise<RegisteredSchema> {
+    return this.#schemas.get(id, () => loadSchema(this.#http, id));
+  }
+}
