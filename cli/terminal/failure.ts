@@ -4,7 +4,6 @@
  */
 import { printable } from '../../common/base/printable.ts';
 import { errorCode, errorName } from '../../common/protocol/error-codes.ts';
-import { SchemaError } from '../../common/schemas/codec.ts';
 import {
   ApiError,
   ConnectionError,
@@ -74,7 +73,8 @@ function explainApi(error: ApiError): string {
 export function explain(error: unknown): string | undefined {
   if (error instanceof UsageError || error instanceof CommandError || error instanceof SettingsError)
     return error.message;
-  if (error instanceof SchemaError) return oneLine(error.message);
+  // An import of this class would add a file to the start of every broker.
+  if (error instanceof Error && error.name === 'SchemaError') return oneLine(error.message);
   if (error instanceof ApiError) return oneLine(explainApi(error));
   if (error instanceof ConnectionError) {
     if (error.reason === 'insecure')

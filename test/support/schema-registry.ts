@@ -13,7 +13,11 @@ export interface TestSchema {
   readonly schema: string;
   /** Default: AVRO. */
   readonly schemaType?: string;
-  readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[];
+  readonly references?: readonly {
+    readonly name: string;
+    readonly subject: string;
+    readonly version: number;
+  }[];
 }
 
 interface SubjectVersion extends TestSchema {
@@ -61,7 +65,13 @@ export class TestRegistry {
     const versions = this.#versions.filter((one) => one.subject === subject);
     const known = versions.find((one) => one.schema === schema.schema);
     if (known !== undefined) return known;
-    const added = { ...schema, id: this.#versions.length + 1, guid: randomUUID(), subject, version: versions.length + 1 };
+    const added = {
+      ...schema,
+      id: this.#versions.length + 1,
+      guid: randomUUID(),
+      subject,
+      version: versions.length + 1,
+    };
     this.#versions.push(added);
     return added;
   }
@@ -71,7 +81,9 @@ export class TestRegistry {
     this.requests.push(path);
     if (this.fault !== undefined) return this.fault(response);
     const send = (status: number, body: unknown): void =>
-      void response.writeHead(status, { 'content-type': 'application/vnd.schemaregistry.v1+json' }).end(JSON.stringify(body));
+      void response
+        .writeHead(status, { 'content-type': 'application/vnd.schemaregistry.v1+json' })
+        .end(JSON.stringify(body));
     if (this.authorization !== undefined && request.headers.authorization !== this.authorization)
       return send(401, { error_code: 401, message: 'Unauthorized' });
     const posted = request.method === 'POST' ? ((await json(request)) as TestSchema) : undefined;
@@ -88,7 +100,9 @@ export class TestRegistry {
     if (name === undefined) return [...new Set(this.#versions.map(({ subject }) => subject))];
     const versions = this.#versions.filter(({ subject }) => subject === name);
     if (posted === undefined) return versions.at(version === 'latest' ? -1 : Number(version) - 1);
-    return third === 'versions' ? this.#register(name, posted) : versions.find(({ schema }) => schema === posted.schema);
+    return third === 'versions'
+      ? this.#register(name, posted)
+      : versions.find(({ schema }) => schema === posted.schema);
   }
 }
 

@@ -1,11 +1,9 @@
 /** The three formats: exact numbers, logical types, references, and records and schemas that try to exhaust time or memory. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import fc from 'fast-check';
 
 import { largeVarlongBytes } from '../../../common/base/long.ts';
 import { type ChosenSchema, SchemaRegistry } from '../../../common/schemas/registry.ts';
-import { assertProperty } from '../../support/property.ts';
 import { TestRegistry, type TestSchema, withSchemaId } from '../../support/schema-registry.ts';
 
 let server: TestRegistry;
@@ -31,17 +29,26 @@ const record = (name: string, fields: Readonly<Record<string, unknown>>): object
 /** Returns the JSON text, or the reason. */
 async function decoded(bytes: Uint8Array): Promise<string> {
   const result = await registry.decode(bytes, { part: 'value', headers: [] });
-  return result.kind === 'decoded' ? result.json : result.kind === 'failed' ? `failed: ${result.reason}` : 'plain';
+  return result.kind === 'decoded'
+    ? result.json
+    : result.kind === 'failed'
+      ? `failed: ${result.reason}`
+      : 'plain';
 }
 const schemaOf = (id: number): Promise<ChosenSchema> => registry.schema({ id });
-const roundTrip = async (id: number, json: string): Promise<string> => decoded((await schemaOf(id)).encode(json));
+const roundTrip = async (id: number, json: string): Promise<string> =>
+  decoded((await schemaOf(id)).encode(json));
 const refuses = (id: number, json: string, message: RegExp): Promise<void> =>
   assert.rejects(roundTrip(id, json), { name: 'SchemaError', message });
 const fails = async (id: number, payload: Uint8Array | number[] | string, reason: RegExp): Promise<void> =>
   assert.match(await decoded(withSchemaId(id, payload)), new RegExp(`^failed: .*${reason.source}`));
 
 describe('Avro', () => {
-  const logical = (type: string, logicalType: string, more?: object): object => ({ type, logicalType, ...more });
+  const logical = (type: string, logicalType: string, more?: object): object => ({
+    type,
+    logicalType,
+    ...more,
+  });
   const money = logical('bytes', 'decimal', { precision: 38, scale: 2 });
 
   test('each type has a readable form that is encoded to the same value', async () => {
@@ -91,30 +98,39 @@ describe('Avro', () => {
     await refuses(id, '{}', /list: it is missing/);
     await refuses(avro(money), '0.001', /2 decimal places/);
     await refuses(avro(logical('int', 'date')), '"2023-02-30"', /form "1970-01-01"/);
-    await refuses(avro(logical('long', 'timestamp-millis')), '"2023-01-01T00:00:00.0001Z"', /3 decimal places/);
+    await refuses(
+      avro(logical('long', 'timestamp-millis')),
+      '"2023-01-01T00:00:00.0001Z"',
+      /3 decimal places/,
+    );
   });
 
   test('huge counts and lengths, endless recursion and extra bytes give a reason', async () => {
     const huge = largeVarlongBytes(2 ** 31 - 1);
     await fails(avro({ type: 'array', items: 'null' }), huge, /too many values/);
-    await fails(avro({ type: 'array', items: record('R', { ['a'.repeat(100_000)]: 'null' }) }), huge, /too many values/);
+    await fails(
+      avro({ type: 'array', items: record('R', { ['a'.repeat(100_000)]: 'null' }) }),
+      huge,
+      /too many values/,
+    );
     await fails(avro('string'), huge, /ends too early/);
     await fails(avro('string'), [1], /negative/);
     await fails(avro('long'), Buffer.alloc(11, 255), /more than 64 bits/);
     await fails(avro(record('Loop', { next: 'Loop' })), [], /deeper than 100/);
     await fails(avro('int'), [2, 2], /1 bytes follow/);
     await fails(avro('bytes'), Buffer.alloc(9 * 2 ** 20), /the limit is 8388608/);
-    await fails(server.register('avro', { schema: `${'['.repeat(1e5)}${']'.repeat(1e5)}` }), [], /is invalid/);
+    await fails(
+      server.register('avro', { schema: `${'['.repeat(1e5)}${']'.repeat(1e5)}` }),
+      [],
+      /is invalid/,
+    );
   });
 
-  test('each long is decoded as it was encoded', async () => {
+  test('longs around each power of two are decoded as they were encoded', async () => {
     const schema = await schemaOf(avro('long'));
-    await assertProperty(
-      fc.asyncProperty(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), fc.nat(63), async (long, shift) => {
-        const text = `${long >> BigInt(shift)}`;
-        assert.equal(await decoded(schema.encode(text)), text);
-      }),
-    );
+    for (let bits = 0n; bits < 63n; bits++)
+      for (const long of [2n ** bits - 1n, 2n ** bits, 2n ** bits + 1n, -(2n ** bits), -(2n ** bits) - 1n])
+        assert.equal(await decoded(schema.encode(`${long}`)), `${long}`);
   });
 });
 
@@ -137,7 +153,8 @@ describe('Protobuf', () => {
   });
 
   test("Google's and Confluent's types need no reference, and are readable", async () => {
-    const files = 'google/protobuf/timestamp google/protobuf/struct google/protobuf/descriptor google/type/datetime confluent/type/decimal confluent/meta';
+    const files =
+      'google/protobuf/timestamp google/protobuf/struct google/protobuf/descriptor google/type/datetime confluent/type/decimal confluent/meta';
     const id = proto(`${files.replaceAll(/\S+/g, 'import "$&.proto";')}
       extend google.protobuf.FieldOptions { string note = 5000; }
       message M { google.protobuf.Timestamp at = 1; google.protobuf.Struct any = 2; google.type.DateTime local = 3;
@@ -160,7 +177,10 @@ describe('Protobuf', () => {
 
   test('imports come only from references, which may form a cycle', async () => {
     const references = ['a', 'b'].map((name) => ({ name: `${name}.proto`, subject: name, version: 1 }));
-    for (const [name, body] of [['a', 'import "b.proto"; message A { B b = 1; }'], ['b', 'import "a.proto"; message B { A a = 1; }']])
+    for (const [name, body] of [
+      ['a', 'import "b.proto"; message A { B b = 1; }'],
+      ['b', 'import "a.proto"; message B { A a = 1; }'],
+    ])
       server.register(name!, { schemaType: 'PROTOBUF', schema: `syntax = "proto3"; ${body}`, references });
     const id = proto('import "a.proto"; message M { A a = 1; }', { references });
     assert.equal(await roundTrip(id, '{"a":{"b":{"a":{}}}}'), '{"a":{"b":{"a":{}}}}');
@@ -182,7 +202,8 @@ describe('Protobuf', () => {
     await fails(id, `\0${'\n\0'.repeat(100_000)}`, /too many values/);
     await fails(id, [0, 0x12, 0xff, 0xff, 0xff, 0x7f], /out of range/);
     let nested: number[] = [];
-    for (let level = 0; level < 200; level++) nested = [0x0a, (nested.length & 127) | 128, nested.length >> 7, ...nested];
+    for (let level = 0; level < 200; level++)
+      nested = [0x0a, (nested.length & 127) | 128, nested.length >> 7, ...nested];
     await fails(id, [0, ...nested], /deeper than 100/);
     await fails(proto(`${'message M {'.repeat(10_000)}${'}'.repeat(10_000)}`), [0], /depth/);
   });

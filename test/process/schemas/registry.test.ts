@@ -19,7 +19,10 @@ beforeEach(async () => {
 afterEach(() => server.stop());
 
 const client = (settings: Record<string, string> = {}, timeoutMs = patienceMs): SchemaRegistry =>
-  new SchemaRegistry(new Map(Object.entries({ 'schema.registry.url': server.url, ...settings })), { timeoutMs, now: () => nowMs });
+  new SchemaRegistry(new Map(Object.entries({ 'schema.registry.url': server.url, ...settings })), {
+    timeoutMs,
+    now: () => nowMs,
+  });
 
 /** Decodes the number 1. Returns its JSON text, or the reason. */
 async function read(registry: SchemaRegistry, id = 1): Promise<string> {
@@ -117,9 +120,13 @@ test('subjects may have any name, and mean their latest version', async () => {
 test('a password or a token is sent, and is in no error', async () => {
   server.authorization = `Basic ${btoa('ann:p@ss')}`;
   assert.equal(await read(client({ 'basic.auth.user.info': 'ann:p@ss' })), '1');
-  const withUser = (userInfo: string): SchemaRegistry => client({ 'schema.registry.url': server.url.replace('//', `//${userInfo}@`) });
+  const withUser = (userInfo: string): SchemaRegistry =>
+    client({ 'schema.registry.url': server.url.replace('//', `//${userInfo}@`) });
   assert.equal(await read(withUser('ann:p%40ss')), '1');
-  assert.equal(await read(withUser('ann:wrong')), `the schema registry ${server.url} is not available: it needs other credentials (HTTP 401)`);
+  assert.equal(
+    await read(withUser('ann:wrong')),
+    `the schema registry ${server.url} is not available: it needs other credentials (HTTP 401)`,
+  );
   server.authorization = 'Bearer token';
   assert.equal(await read(client({ 'bearer.auth.token': 'token' })), '1');
   assert.throws(() => client({ 'schema.registry.url': 'ann:secret@host' }), {
@@ -130,7 +137,11 @@ test('a password or a token is sent, and is in no error', async () => {
 
 test('the credentials of a profile are not sent to another address that an option names', async () => {
   server.authorization = 'Bearer token';
-  const profile = (url: string): Map<string, string> => new Map([['schema.registry.url', url], ['bearer.auth.token', 'token']]);
+  const profile = (url: string): Map<string, string> =>
+    new Map([
+      ['schema.registry.url', url],
+      ['bearer.auth.token', 'token'],
+    ]);
   const options = { schemaRegistry: server.url };
   assert.equal(await read((await openRegistry(options, profile(`${server.url}/`)))!), '1');
   assert.match(await read((await openRegistry(options, profile(`${server.url}/other`)))!), /HTTP 401/);
@@ -141,7 +152,10 @@ test('a registry with TLS needs its authority', async (t) => {
   t.after(() => removeFolder(folder));
   const authority = Authority.create(folder, 'authority');
   const { keyFile, certificateFile } = authority.issue('registry');
-  const secured = await TestRegistry.start({ key: readFileSync(keyFile), cert: readFileSync(certificateFile) });
+  const secured = await TestRegistry.start({
+    key: readFileSync(keyFile),
+    cert: readFileSync(certificateFile),
+  });
   t.after(() => secured.stop());
   secured.register('numbers', { schema: '"int"' });
   assert.match(await read(client({ 'schema.registry.url': secured.url })), /certificate/);
