@@ -1,3 +1,4 @@
+/** The command line points from the names of Kafka's tools to `caudal kafka-tool`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 

@@ -1,4 +1,4 @@
-// Knows when the device is busy, and keeps the event loop from waiting for it.
+// Tracks when the device is busy, and keeps the event loop from waiting for it.
 //
 // A write into the page cache changes the times of its file. That blocks while the journal of the file system writes this file's inode
 // to the device. A sync makes the journal do that, and a stalled device never ends it. So at such times, a thread first changes the

@@ -1,4 +1,4 @@
-// A start warns of settings that are kept but do not have their full effect, such as values that another release has stored.
+// Warns at the start about settings that are kept but do not have their full effect, such as values that another release has stored.
 
 import { isAssignor } from '../core/group/assignors/assignors.ts';
 import type { BrokerConfig } from '../core/config/config-tables.ts';

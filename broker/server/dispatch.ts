@@ -3,7 +3,7 @@
 //
 // Unsupported versions:
 //   ApiVersions, unknown version        response in version 0, so that each client can read the supported range (KIP-511)
-//   Produce 0-2                         response in its old format (api/produce-legacy.ts)
+//   Produce 0-2                         response in its old format (api/produce/produce-legacy.ts)
 //   others that the codec can decode    UNSUPPORTED_VERSION
 //   others                              the connection is closed, since no response format is known
 

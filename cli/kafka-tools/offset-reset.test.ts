@@ -1,3 +1,4 @@
+/** The CSV that `--export` of an offset reset writes, and its warnings. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 

@@ -1,5 +1,5 @@
-// A topic that Kafka Streams uses folds only with an approval that names the application. Its stores and joins belong to a partition, so
-// keys that move lose their state.
+// Rejects the fold of a topic that Kafka Streams uses, unless the request approves each such application. Their state stores and joins
+// belong to a partition, so keys that move lose their state.
 
 import { apiError, type ApiError } from '../../core/controller/api-error.ts';
 import type { FoldPartitionsRequest } from '../../../common/protocol/generated/fold-partitions.ts';

@@ -81,8 +81,8 @@ export class TopicBarrier {
     }
     // The brokers close partitions by themselves. But producers need time to notice more partitions.
     const phase = this.#topic.image.fold?.phase;
-    const isSettled = to < from ? phase !== 'prepare' && phase !== 'fold' : passedMs >= timeoutMs / 2;
-    const mayEnd = this.#decides && isSettled;
+    const isChangeComplete = to < from ? phase !== 'prepare' && phase !== 'fold' : passedMs >= timeoutMs / 2;
+    const mayEnd = this.#decides && isChangeComplete;
     const highWatermarks = new Map<number, number>();
     for (const [partition, held] of this.#held) {
       const highWatermark = this.#topic.replicas[partition]?.highWatermark ?? 0;

@@ -1,4 +1,4 @@
-// All metrics of a broker, in tables: name, type, help and labels. Code that updates a metric imports its definition from this
+// The basic metrics of a broker: name, type, help and labels. Code that updates a metric imports its definition from this
 // file.
 //
 // `kafka_*` names are those that existing dashboards and alerts for Kafka use (from the JMX exporter and kafka_exporter).

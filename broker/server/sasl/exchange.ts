@@ -1,4 +1,4 @@
-// The server side of a SASL mechanism: it judges the messages of one login.
+// The server side of a SASL mechanism: it verifies the messages of one login.
 
 export interface AcceptedLogin {
   readonly kind: 'accepted';

@@ -36,7 +36,7 @@ export class Costs {
       exceeded.push(line, ...largest.map(([source, part]) => `${String(part).padStart(12)}  ${source}`));
     }
     const message = [
-      'over budget (see "Budgets" in CONTRIBUTING.md)',
+      'over budget (see "Budgets" in docs/internals/testing.md)',
       ...exceeded,
       'within budget',
       ...others,

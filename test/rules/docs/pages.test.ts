@@ -1,5 +1,5 @@
 /**
- * Documentation pages only mention existing files and sections, the import table in ARCHITECTURE.md equals the one that the tests enforce, and
+ * Documentation pages only mention existing files and sections, the map in ARCHITECTURE.md has the folders of the import table, and
  * `make test` covers the claims of docs/internals/claims.md.
  */
 import assert from 'node:assert/strict';
@@ -17,15 +17,6 @@ const pages = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encod
   .split('\0')
   .filter((path) => path !== '' && existsSync(join(root, path)));
 
-/** Short names in ARCHITECTURE.md that stand for several rows of the import table. */
-const groups: Readonly<Record<string, readonly string[]>> = {
-  ground: ['common/base', 'common/port', 'common/protocol'],
-  core: layers.map(({ path }) => path).filter((path) => path.startsWith('broker/core/')),
-};
-
-/** Rows of the import table. Their folders may not exist yet. */
-const mayBeMissing: ReadonlySet<string> = new Set(layers.map(({ path }) => path));
-
 const withoutCodeBlocks = (text: string): string => text.replace(/```[\s\S]*?```/g, '');
 
 /** Returns all paths in backticks that start with a top-level folder of the repository. */
@@ -42,7 +33,7 @@ test('all files and folders that pages mention exist', async () => {
   assert.deepEqual(namedPaths('`broker/x.ts` `broker/*.ts` `a/b` bin/caudal'), ['broker/x.ts']);
   for (const page of pages) {
     const named = namedPaths(await readFile(join(root, page), 'utf8'));
-    const missing = named.filter((path) => !existsSync(join(root, path)) && !mayBeMissing.has(path));
+    const missing = named.filter((path) => !existsSync(join(root, path)));
     assert.deepEqual(missing, [], page);
   }
 });
@@ -73,16 +64,12 @@ test('each link to a section of a page leads to a heading', async () => {
   assert.deepEqual(dead, []);
 });
 
-test('ARCHITECTURE.md has the import table of test/rules/tidy/layers.ts', async () => {
+test('the map in ARCHITECTURE.md names each folder of the import table with its colour, and no other', async () => {
   const architecture = await readFile(join(root, 'ARCHITECTURE.md'), 'utf8');
-  for (const { path, colour, mayImport } of layers) {
-    const row = architecture.split('\n').find((line) => line.startsWith(`| \`${path}\` | ${colour} |`));
-    assert.ok(row !== undefined, `no row for ${path}, ${colour}`);
-    const listed = [...row.split('|')[3]!.matchAll(/`([^`]+)`/g)].flatMap(
-      ([, name]) => groups[name!] ?? [name!],
-    );
-    assert.deepEqual(listed.toSorted(), [...mayImport].toSorted(), path);
-  }
+  const mapped = [...architecture.matchAll(/^\| (`[^|]+) \| (pure|portable|real) \|/gm)].flatMap(
+    ([, folders, colour]) => Array.from(folders!.matchAll(/`([^`]+)`/g), ([, path]) => `${path!}: ${colour!}`),
+  );
+  assert.deepEqual(mapped.toSorted(), layers.map(({ path, colour }) => `${path}: ${colour}`).toSorted());
 });
 
 test('make test runs a test for each claim that needs no Kubernetes', async () => {

@@ -1,5 +1,5 @@
 /**
- * The folders that each folder may import: the table of ARCHITECTURE.md as code. A change here is a change of the design. A folder
+ * The folders that each folder may import. ARCHITECTURE.md describes them. A change here is a change of the design. A folder
  * may always import itself. Only folders with the colour `real` may import `node:` modules and npm packages.
  */
 import { posix } from 'node:path';
@@ -14,7 +14,7 @@ export interface Layer {
   readonly mayImport: readonly string[];
 }
 
-/** Short names for several rows. ARCHITECTURE.md uses them too. */
+/** Short names for several rows. */
 export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> = {
   ground: ['common/base', 'common/port', 'common/protocol', 'common/peer', 'common/admin-api'],
   core: ['metadata', 'config', 'raft', 'controller', 'balance', 'partition', 'group', 'txn'].map(

@@ -1,4 +1,5 @@
-// FetchFolded (key 1025), version 0. The target of a compacted partition reads its committed records, to copy them.
+// FetchFolded (key 1025), version 0. In the fold of a compacted topic, the leader of a target reads the committed records of a source,
+// to copy its keys.
 
 import type { Folds } from '../../../host/fold/folds.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';

@@ -1,5 +1,5 @@
-// FoldPartitions (key 1020), version 0. Reduces the partitions of a topic to a divisor. The count from before undoes a running fold.
-// CreatePartitions never does this: programs send it with an old count and rely on its error.
+// FoldPartitions (key 1020), version 0. Reduces the partitions of a topic to a divisor. During a fold, the old number of partitions undoes it.
+// CreatePartitions never reduces partitions: programs send it with an old count and rely on its error.
 // The fold of a topic that Kafka Streams uses needs `approvedGroups`. Otherwise the error is POLICY_VIOLATION.
 
 import { approvalProblem } from '../../../host/protection/fold-approval.ts';

@@ -1,5 +1,5 @@
 // The topics of OffsetCommit and TxnOffsetCommit, which have the same form. Unknown topics and partitions get an error, and the offsets
-// of the others are committed. A commit for a partition that a fold has retired succeeds without effect.
+// of the others are committed. A commit for a partition that a fold has hidden or removed succeeds without effect.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Long } from '../../../../common/base/long.ts';

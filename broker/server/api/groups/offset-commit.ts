@@ -1,4 +1,4 @@
-// OffsetCommit (key 8), versions 2-10. `core/group/offset-commit.ts` has the rules.
+// OffsetCommit (key 8), versions 2-10. `core/group/offsets/offset-commit.ts` has the rules.
 //
 // Up to version 9, requests name topics. Their offsets are stored with the current topic id, so that a later topic with the same
 // name does not inherit them. From version 10 on, requests have topic ids. An empty group id is allowed here, as in Kafka: some

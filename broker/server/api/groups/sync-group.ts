@@ -1,5 +1,5 @@
-// SyncGroup (key 14), versions 0-5. The response waits for the assignment from the group leader. `core/group/classic-sync.ts` has
-// the rules.
+// SyncGroup (key 14), versions 0-5. The response waits for the assignment from the group leader.
+// `core/group/classic/classic-sync.ts` has the rules.
 //
 // Changes by version: v1 throttle time · v3 static members · v4 flexible · v5 check of protocol type and name
 

@@ -1,5 +1,5 @@
 // TxnOffsetCommit (key 28), versions 0-6: commits offsets of a group as part of a transaction. They are pending until the marker of the
-// transaction. `core/group/offset-commit.ts` has the rules for members.
+// transaction. `core/group/offsets/offset-commit.ts` has the rules for members.
 //
 // The first offsets of a transaction need a confirmation of its coordinator, like the first records of a partition (KIP-890). Up to
 // version 4, the producer calls AddOffsetsToTxn first. From version 5 on, the confirmation also adds the group to the transaction.
