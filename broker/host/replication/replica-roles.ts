@@ -89,7 +89,7 @@ export class ReplicaRoles {
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
   }
 
-  /** Empties the log. An index that a fold has removed continues at its old end. The replica has no role until then. */
+  /** Empties the log. A partition that a fold had removed continues at its old end offset. The replica has no role until then. */
   #skipToStart(topic: AssignedTopic, replica: Replica): void {
     replica.resign();
     if (replica.isRewriting || replica.offline || replica.stored.log.closed) return;

@@ -1,6 +1,5 @@
 // A guard checks access before the handler of an API runs. It passes on only the parts of a request that the client may ask for, and
-// removes from the
-// response what the client may not know. It calls the handler synchronously, so the order of requests stays the same.
+// removes from the response what the client may not know. It calls the handler synchronously, so the order of requests stays the same.
 //
 // This file has the parts from which guards are built.
 
