@@ -67,7 +67,8 @@ test('each link to a section of a page leads to a heading', async () => {
 test('the map in ARCHITECTURE.md names each folder of the import table with its colour, and no other', async () => {
   const architecture = await readFile(join(root, 'ARCHITECTURE.md'), 'utf8');
   const mapped = [...architecture.matchAll(/^\| (`[^|]+) \| (pure|portable|real) \|/gm)].flatMap(
-    ([, folders, colour]) => Array.from(folders!.matchAll(/`([^`]+)`/g), ([, path]) => `${path!}: ${colour!}`),
+    ([, folders, colour]) =>
+      Array.from(folders!.matchAll(/`([^`]+)`/g), ([, path]) => `${path!}: ${colour!}`),
   );
   assert.deepEqual(mapped.toSorted(), layers.map(({ path, colour }) => `${path}: ${colour}`).toSorted());
 });

@@ -17,7 +17,7 @@ export interface Layer {
 /** Short names for several rows. */
 export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> = {
   ground: ['common/base', 'common/port', 'common/protocol', 'common/peer', 'common/admin-api'],
-  core: ['metadata', 'config', 'raft', 'controller', 'balance', 'partition', 'group', 'txn'].map(
+  core: ['metadata', 'config', 'raft', 'controller', 'balance', 'partition', 'group', 'txn', 'share'].map(
     (name) => `broker/core/${name}`,
   ),
 };
