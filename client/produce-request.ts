@@ -36,6 +36,8 @@ export interface ProduceTarget {
   readonly leaderId: number;
   readonly route: TopicRoute;
   readonly acks: Acks;
+  /** Only for batches of a transaction. */
+  readonly transactionalId?: string | undefined;
 }
 
 /** Never rejects with a KafkaClientError: the error is in the result of each batch. */
@@ -55,7 +57,7 @@ export async function sendProduce(
     produceRequestPartitionData({ index: partition, records: bytes }),
   );
   const request = produceRequest({
-    transactionalId: null,
+    transactionalId: target.transactionalId ?? null,
     acks,
     timeoutMs: brokerTimeoutMs,
     topicData: [produceRequestTopicData({ name: topic, topicId: route.topicId, partitionData })],

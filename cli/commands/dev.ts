@@ -27,6 +27,7 @@ export function devCommand(): Command {
     .option('-s, --set <key=value>', 'a broker setting by its Kafka name, repeatable', collectPairs)
     .option('--user <name=password>', 'require a SASL login, and create this user; repeatable', collectPairs)
     .option('--tls', 'require TLS, with a generated certificate authority', false)
+    .option('--demo', 'add sample topics with history, live traffic, and groups that lag')
     .option('--control', 'read requests as JSON lines from stdin, and stop when it is closed', false)
     .option('--timeout <duration>', 'fail if a start or a request takes longer', parseDurationMs)
     .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))

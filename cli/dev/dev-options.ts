@@ -15,6 +15,9 @@ export interface DevOptions {
   readonly user?: ReadonlyMap<string, string>;
   readonly tls: boolean;
   readonly control: boolean;
+  readonly console?: boolean;
+  readonly consolePort?: number;
+  readonly demo?: boolean;
   /** In milliseconds. */
   readonly timeout?: number;
   readonly output: 'text' | 'json';

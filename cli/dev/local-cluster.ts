@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { CommandError } from '../terminal/failure.ts';
+import { CommandError, printMessage } from '../terminal/failure.ts';
 import { planBrokers } from './broker-plan.ts';
 import { type DevOptions, topicsOf } from './dev-options.ts';
 import { type BrokerFailure, LocalBroker } from './local-broker.ts';
@@ -67,6 +67,12 @@ export class LocalCluster {
       timeoutMs: options.timeout ?? requestTimeoutMs,
       signal,
     });
+    if (options.demo === true)
+      await (await import('./demo/demo.ts')).startDemo({
+        bootstrap: plans.map(({ internal }) => internal),
+        signal,
+        onProblem: (message) => printMessage(`a client of the demo has failed, and tries again: ${message}`),
+      });
   }
 
   /** Stops the broker if it runs, and starts it with the same data and addresses. */
