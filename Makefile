@@ -4,7 +4,7 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 SHELL := /bin/bash
 DATA ?= ./data
 INSTALLED := node_modules/.package-lock.json
-SOURCES := $(shell find common broker client operator cli -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
+SOURCES := $(shell find common broker client operator console cli \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.svg' \) -not -name '*.test.ts' 2>/dev/null)
 
 .PHONY: add-release flink partitions faults folds worlds hours run cluster test test-rest test-all repeat kubernetes e2e e2e-all suite build lint format generate bench bench-report bench-smoke fuzz chaos chaos-cluster cuts conformance conformance-cluster conformance-security logins golden helm-golden image example-image test-image deploy undeploy clean
 .DEFAULT_GOAL := build
@@ -13,7 +13,7 @@ $(INSTALLED): package-lock.json package.json
 	npm ci --loglevel=error
 	@touch $@
 
-dist/caudal.js: $(INSTALLED) $(SOURCES) scripts/build.ts
+dist/caudal.js: $(INSTALLED) $(SOURCES) scripts/build.ts scripts/build-console.ts
 	node scripts/build.ts
 
 ## build: installs the packages and bundles the command; then run bin/caudal
@@ -71,6 +71,7 @@ lint: $(INSTALLED)
 	node scripts/reference-docs.ts --check
 	node bench/write-report.ts --check
 	tsc -p .
+	tsc -p console/web
 	oxlint --type-aware
 	biome format
 

@@ -8,6 +8,7 @@ import { aclCommand } from './commands/acl.ts';
 import { brokerCommand, type RunBroker } from './commands/broker.ts';
 import { clusterCommand } from './commands/cluster.ts';
 import { completionCommand } from './commands/completion.ts';
+import { consoleCommand } from './commands/console.ts';
 import { consumeCommand } from './commands/consume.ts';
 import { devCommand } from './commands/dev.ts';
 import { featureCommand } from './commands/feature.ts';
@@ -37,6 +38,7 @@ export interface Runs {
 const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   broker: (runs) => brokerCommand(runs.broker),
   dev: devCommand,
+  console: consoleCommand,
   topic: topicCommand,
   group: groupCommand,
   transaction: transactionCommand,

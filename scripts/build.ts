@@ -9,6 +9,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { basename, join, relative } from 'node:path';
 import { build, type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'rolldown';
 
+import { buildConsole } from './build-console.ts';
 import { buildTesting } from './build-testing.ts';
 
 const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
@@ -51,8 +52,8 @@ const lazyChildProcess: Plugin = {
 
 const commandEntry = join(process.cwd(), 'cli/main.ts');
 const brokerEntry = join(process.cwd(), 'broker/main.ts');
-/** What only the broker, the operator or a command without a cluster needs. */
-const notForClients = /\/(?:broker\/main|broker\/offline\/[^/]+|operator\/main)\.ts$/;
+/** What only the broker, the operator, the console or a command without a cluster needs. */
+const notForClients = /\/(?:broker\/main|broker\/offline\/[^/]+|(?:operator|console)\/main)\.ts$/;
 
 /**
  * Returns the file of a module that every broker loads at its start. There are two such files: one for the modules that commands
@@ -121,8 +122,9 @@ await build({
   output: { file: 'dist/caudal.js', format: 'cjs', strict: true, comments: false },
 });
 await buildTesting();
+const pageChunks = await buildConsole('dist/console');
 writeFileSync('dist/package.json', '{ "type": "commonjs" }\n');
-writeFileSync('dist/LICENSES.txt', licencesOf(chunks));
+writeFileSync('dist/LICENSES.txt', licencesOf([...chunks, ...pageChunks]));
 writeFileSync('dist/modules.json', JSON.stringify(modulesOf(chunks)));
 
 /** The source files in each file of the bundle, with the number of bytes that they have there. */

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { layerOf } from '../test/rules/tidy/layers.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const mapped = /^(common|broker|client|operator|cli|scripts|bench|test|examples)\/.*\.ts$/;
+const mapped = /^(common|broker|client|operator|console|cli|scripts|bench|test|examples)\/.*\.tsx?$/;
 const leftOut = /\.test\.ts$|\.contract\.ts$|\/generated\/|\/vectors\//;
 
 /** Returns the first sentence of the header. */

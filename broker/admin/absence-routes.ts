@@ -5,7 +5,7 @@ import { type Static, Type } from 'typebox';
 
 import { AbsenceRefusal, absenceReasons } from '../../common/admin-api/absence-control.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
-import { problemResponse, sendProblem, unavailableResponse } from './problem.ts';
+import { problemResponse, sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 const paramsSchema = Type.Object({ broker: Type.Integer({ minimum: 0, description: 'ID of the broker.' }) });
 

@@ -5,7 +5,7 @@ import type { FastifyInstance } from 'fastify';
 import { type Static, Type } from 'typebox';
 
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
-import { sendProblem, unavailableResponse } from './problem.ts';
+import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 /** Maximum wait of a request. */
 export const changesTimeoutMsMax = 60_000;

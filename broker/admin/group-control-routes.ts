@@ -10,7 +10,7 @@ import {
   type ControlRefusalKind,
   type ResetRequest,
 } from '../../common/admin-api/group-control.ts';
-import { problemResponse, sendProblem, unavailableResponse } from './problem.ts';
+import { problemResponse, sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 /** Enough for about 10,000 partitions with their names. */
 const resetBodyBytesMax = 1024 * 1024;

@@ -11,7 +11,7 @@ import { groupsAskedMax } from '../limits.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import type { GroupStatusView } from '../../common/admin-api/group-status.ts';
 import { nextTurn } from './next-turn.ts';
-import { sendProblem, unavailableResponse } from './problem.ts';
+import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 const optional = (description: string): Type.TOptional<Type.TInteger> =>
   Type.Optional(Type.Integer({ description }));

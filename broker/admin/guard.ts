@@ -12,7 +12,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { anonymous, principalText } from '../../common/base/principal.ts';
 import type { AuditEvent } from '../../common/port/audit.ts';
 import type { AdminCaller, AdminRole, AdminSecurity, SecureConnection } from './callers.ts';
-import { sendProblem } from './problem.ts';
+import { sendProblem } from '../../common/http/problem.ts';
 
 const openRoutes: ReadonlySet<string> = new Set(['/livez', '/readyz', '/metrics']);
 /** It uses POST for its large body, but changes nothing. */

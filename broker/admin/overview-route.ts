@@ -4,7 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
-import { sendProblem, unavailableResponse } from './problem.ts';
+import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 const brokerSchema = Type.Object({
   id: Type.Integer(),

@@ -6,7 +6,7 @@ import { type Static, Type } from 'typebox';
 
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import type { SafetyView } from '../../common/admin-api/safety-view.ts';
-import { sendProblem, unavailableResponse } from './problem.ts';
+import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 const problemsSchema = Type.Array(
   Type.Object({

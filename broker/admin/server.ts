@@ -9,7 +9,7 @@ import type { FastifyError, FastifyInstance } from 'fastify';
 import { fastify } from 'fastify';
 
 import type { Logger } from '../../common/port/logger.ts';
-import { problem, problemContentType, problemSchema } from './problem.ts';
+import { problem, problemContentType, problemSchema } from '../../common/http/problem.ts';
 import { registerAbsenceRoutes } from './absence-routes.ts';
 import { type AdminSecurity, type Handshake, loopbackOnly } from './callers.ts';
 import { changesTimeoutMsMax, registerChangesRoutes } from './changes-routes.ts';

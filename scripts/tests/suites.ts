@@ -12,7 +12,7 @@ interface Suite {
   readonly together?: number;
 }
 
-const unitFolders = 'common,broker,client,operator,cli,scripts,bench';
+const unitFolders = 'common,broker,client,operator,console,cli,scripts,bench';
 
 /** The folders of test/sim that run brokers, or their state machines, under faults. */
 const worlds =
@@ -62,6 +62,7 @@ export const suites: readonly Suite[] = [
   },
   { name: 'schemas', files: about('schemas'), quick: ['test/process/schemas/*.test.ts'] },
   { name: 'node internals', files: about('node-internals'), quick: 'all' },
+  { name: 'console', files: about('console'), quick: ['test/process/console/safety.test.ts'] },
   { name: 'package', files: about('package'), quick: [] },
   { name: 'testing', files: about('testing'), quick: ['test/process/testing/one-broker.test.ts'] },
   { name: 'tls', files: about('tls'), quick: ['test/process/tls/listener.test.ts'] },

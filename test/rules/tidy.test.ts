@@ -301,7 +301,18 @@ test('functions have at most 70 lines and four parameters', () => {
     rmSync(folder, { recursive: true });
   }
   assert.deepEqual(
-    lintSizes(['common', 'broker', 'client', 'operator', 'cli', 'scripts', 'test', 'bench', 'examples']),
+    lintSizes([
+      'common',
+      'broker',
+      'client',
+      'operator',
+      'console',
+      'cli',
+      'scripts',
+      'test',
+      'bench',
+      'examples',
+    ]),
     [],
   );
 });

@@ -29,6 +29,7 @@ const lateCode: readonly string[] = [
   'common/os/tls/',
   'broker/server/access/',
   'operator/',
+  'console/',
 ];
 
 /** A start loads no other packages than these: the parser of the command line, and the logger with its dependencies. */

@@ -23,7 +23,7 @@ const withoutCodeBlocks = (text: string): string => text.replace(/```[\s\S]*?```
 function namedPaths(text: string): string[] {
   const spans = [...withoutCodeBlocks(text).matchAll(/`([^`\n]+)`/g)].map((match) => match[1]!);
   return spans.filter((span) =>
-    /^(?:common|broker|client|operator|cli|crds|helm|scripts|test|bench|docs|bin|examples)\/[\w./-]*$/.test(
+    /^(?:common|broker|client|operator|console|cli|crds|helm|scripts|test|bench|docs|bin|examples)\/[\w./-]*$/.test(
       span,
     ),
   );

@@ -37,6 +37,7 @@ const common: readonly Layer[] = [
   ...rows('portable', ['common/base', 'common/port', 'common/protocol'], 'common/peer'),
   ...rows('real', ['common/base', 'common/port'], 'common/os', 'common/telemetry'),
   ...rows('real', ['common/base', 'common/os'], 'common/schemas'),
+  ...rows('real', [], 'common/http'),
 ];
 
 const broker: readonly Layer[] = [
@@ -88,11 +89,19 @@ export const layers: readonly Layer[] = [
   ...broker,
   ...rows('portable', ground, 'client'),
   ...operator,
+  ...rows('real', [], 'console/api'),
+  ...rows('real', ['console/api'], 'console/web'),
+  ...rows('real', ['common', 'client', 'console/api'], 'console/server'),
+  ...rows('real', ['common', 'client', 'console/server'], 'console/main.ts'),
   // `caudal dev` issues the certificates of its brokers.
   ...rows('real', ['common', 'client', 'cli', 'operator/os'], 'cli/dev'),
   // `caudal/testing` runs in the test process of a user, and users copy the examples. So both load no other code of Caudal.
   ...rows('real', [], 'cli/testing', 'examples'),
-  ...rows('real', ['common', 'client', 'broker/main.ts', 'broker/offline', 'operator/main.ts'], 'cli'),
+  ...rows(
+    'real',
+    ['common', 'client', 'broker/main.ts', 'broker/offline', 'operator/main.ts', 'console/main.ts'],
+    'cli',
+  ),
 ];
 
 function isBelow(path: string, folder: string): boolean {
@@ -120,8 +129,7 @@ export function layerViolations({ path, text }: SourceFile): string[] {
       continue;
     }
     const target = resolveImport(path, name);
-    if (!name.endsWith('.ts') && !name.endsWith('.json'))
-      violations.push(`${path}: ${name} has no file extension`);
+    if (!/\.(?:tsx?|json)$/.test(name)) violations.push(`${path}: ${name} has no file extension`);
     const allowed = [layer.path, ...layer.mayImport];
     if (!allowed.some((folder) => isBelow(target, folder)))
       violations.push(`${path}: ${layer.path} may not import ${target}`);

@@ -27,7 +27,7 @@ export function trackedFiles(): SourceFile[] {
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
 }
 
-export const isTypeScript = (path: string): boolean => path.endsWith('.ts');
+export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
 export const isGenerated = (path: string): boolean => path.startsWith('common/protocol/generated/');
 export const isTest = (path: string): boolean => path.endsWith('.test.ts');
 /** Tests, benchmarks and scripts may import anything. */

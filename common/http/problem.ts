@@ -1,4 +1,4 @@
-// Errors of the admin endpoint as problem details (RFC 9457).
+// Errors of the admin endpoint and of the console as problem details (RFC 9457).
 
 import { STATUS_CODES } from 'node:http';
 

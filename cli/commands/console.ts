@@ -1,0 +1,108 @@
+/** `caudal console`: parses the command line. console/main.ts does the rest. */
+import { Command, InvalidArgumentError, Option } from 'commander';
+
+import type { ConsoleArguments } from '../../console/main.ts';
+import { UsageError } from '../terminal/failure.ts';
+import { addClientOptions, type ClientOptions } from './client-options.ts';
+import { bootstrapOfEnvironment, clusterAccess, defaultBootstrap } from './cluster-choice.ts';
+import { listenAddress, parseEndpoints } from './parsers.ts';
+
+interface Flags extends ClientOptions {
+  readonly listen: string;
+  readonly allowWrites?: boolean;
+  readonly readOnly?: boolean;
+  readonly pathPrefix?: string;
+  readonly publicUrl?: URL;
+  readonly allowedHosts?: readonly string[];
+  readonly output: 'text' | 'json';
+}
+
+const variableOf = (flag: string): string => `CAUDAL_CONSOLE_${flag.toUpperCase().replaceAll('-', '_')}`;
+
+/** The prefix becomes part of HTML and of a cookie, so it has only harmless characters. */
+function parsePrefix(text: string): string {
+  const prefix = text.replace(/\/$/, '');
+  if (!/^(?:\/[\w~-][\w.~-]*)*$/.test(prefix))
+    throw new InvalidArgumentError('It must be a path such as /kafka.');
+  return prefix;
+}
+
+function parsePublicUrl(text: string): URL {
+  const url = URL.parse(text);
+  if (url === null || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname)
+    throw new InvalidArgumentError('It must be a URL such as https://tools.example.com/kafka.');
+  parsePrefix(url.pathname);
+  return url;
+}
+
+function parseHosts(text: string): readonly string[] {
+  const hosts = text.toLowerCase().match(/[^\s,]+/g) ?? [];
+  if (hosts.some((host) => !/^[\w.-]+(?::\d+)?$/.test(host)))
+    throw new InvalidArgumentError('It must be a list of host names, such as console.example.com.');
+  return hosts;
+}
+
+/** Commander would take any value of the variable as true, even `false`. */
+function isSet(flag: string, given: boolean | undefined): boolean {
+  const value = process.env[variableOf(flag)] ?? '';
+  if (!['', 'true', 'false'].includes(value))
+    throw new UsageError(`${variableOf(flag)} must be true or false`);
+  return given ?? value === 'true';
+}
+
+async function consoleArguments(flags: Flags): Promise<ConsoleArguments> {
+  const { listen, publicUrl } = flags;
+  const at = listenAddress('--listen', listen).lastIndexOf(':');
+  const prefixOfUrl = publicUrl === undefined ? undefined : parsePrefix(publicUrl.pathname);
+  if (prefixOfUrl && prefixOfUrl !== (flags.pathPrefix ?? prefixOfUrl))
+    throw new UsageError('--path-prefix differs from the path of --public-url');
+  const { bootstrap, settings } = await clusterAccess(flags);
+  return {
+    bootstrap: bootstrap ?? bootstrapOfEnvironment() ?? parseEndpoints(defaultBootstrap),
+    settings,
+    timeoutMs: flags.timeout,
+    listen: {
+      host: listen.slice(0, at).replace(/^\[|\]$/g, '') || '0.0.0.0',
+      port: Number(listen.slice(at + 1)),
+    },
+    allowWrites: isSet('allow-writes', flags.allowWrites),
+    readOnly: isSet('read-only', flags.readOnly),
+    pathPrefix: flags.pathPrefix ?? prefixOfUrl ?? '',
+    publicUrl,
+    allowedHosts: flags.allowedHosts ?? [],
+  };
+}
+
+export function consoleCommand(): Command {
+  const command = addClientOptions(
+    new Command('console').description('serve the web console and its HTTP API for a cluster'),
+  )
+    .option('--listen <host:port>', 'address of the console; port 0 selects a free port', '127.0.0.1:8080')
+    .option('--path-prefix <path>', 'path of the console behind a reverse proxy', parsePrefix)
+    .option(
+      '--public-url <url>',
+      'URL of the console behind a reverse proxy; its path is the prefix',
+      parsePublicUrl,
+    )
+    .option(
+      '--allowed-hosts <host,...>',
+      'further host names by which browsers reach the console',
+      parseHosts,
+    );
+  for (const option of command.options)
+    if (option.name() !== 'bootstrap-server') option.env(variableOf(option.name()));
+  const toggle = (flag: string, text: string): Option =>
+    new Option(`--${flag}`, `${text} (env: ${variableOf(flag)}=true)`);
+  return command
+    .addOption(
+      toggle('allow-writes', 'accept changes from other machines, although the cluster has no sign-in'),
+    )
+    .addOption(toggle('read-only', 'refuse all changes, even with --allow-writes'))
+    .addOption(
+      new Option('-o, --output <form>', 'format of the ready line').choices(['text', 'json']).default('text'),
+    )
+    .action(async (flags: Flags) => {
+      const given = await consoleArguments(flags);
+      await (await import('../../console/main.ts')).runConsole(given, flags.output);
+    });
+}

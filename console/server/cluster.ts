@@ -1,0 +1,24 @@
+/** The route that names the cluster. */
+import { describeCluster } from '../../client/admin/cluster-description.ts';
+import type { Cluster } from '../../client/cluster.ts';
+import { describeNodeApi } from '../../common/protocol/generated/describe-node.ts';
+import { clusterSchema } from '../api/cluster.ts';
+import type { Routes } from './http/routes.ts';
+
+export const isCaudal = async (cluster: Cluster): Promise<boolean> =>
+  (await cluster.any()).serves(describeNodeApi);
+
+export function clusterRoutes(routes: Routes): void {
+  routes.json({
+    method: 'GET',
+    path: '/cluster',
+    operationId: 'getCluster',
+    summary: 'Identify the cluster',
+    writes: false,
+    response: clusterSchema,
+    handle: async ({ cluster }) => ({
+      clusterId: (await describeCluster(cluster)).clusterId,
+      isCaudal: await isCaudal(cluster),
+    }),
+  });
+}

@@ -1,0 +1,237 @@
+/**
+ * The only way for a resource to add routes. Before a handler runs, the caller has an identity and is within its limits, and a
+ * read-only console has refused the routes that write. A handler reaches the cluster only as the caller.
+ */
+import { once } from 'node:events';
+
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+
+import type { Cluster } from '../../../client/cluster.ts';
+import { problem, problemContentType } from '../../../common/http/problem.ts';
+import type { Logger } from '../../../common/port/logger.ts';
+import { nameOf } from '../../api/names.ts';
+import type { Schema } from '../../api/schema.ts';
+import type { Identity } from '../identity/identity.ts';
+import { streamsMax, streamsPerIdentityMax } from '../limits.ts';
+import { type ConsoleOptions, readOnlyReason } from '../options.ts';
+import { HttpError, problemOf } from './errors.ts';
+
+export interface Call<P, Q, B> {
+  readonly params: P;
+  readonly query: Q;
+  readonly body: B;
+  readonly headers: FastifyRequest['headers'];
+  readonly cluster: Cluster;
+  readonly identity: Identity;
+  /** Aborted when the caller leaves or its identity ends, and after the response. */
+  readonly signal: AbortSignal;
+}
+
+export interface Operation<P, Q, B> {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** Below /api/v1, such as `/topics/:topic`. */
+  readonly path: string;
+  readonly operationId: string;
+  readonly summary: string;
+  readonly description?: string;
+  /** True if it can change the cluster. */
+  readonly writes: boolean;
+  readonly params?: Schema<P>;
+  readonly query?: Schema<Q>;
+  readonly body?: Schema<B>;
+  readonly bodyBytesMax?: number;
+}
+
+interface JsonRoute<P, Q, B, R> extends Operation<P, Q, B> {
+  /** Without it, the status is 204. */
+  readonly response?: Schema<R>;
+  readonly status?: 200 | 201 | 202;
+  handle(call: Call<P, Q, B>): Promise<NoInfer<R>>;
+}
+
+interface StreamRoute<P, Q, B, R> extends Operation<P, Q, B> {
+  readonly line: Schema<R>;
+  handle(call: Call<P, Q, B>): AsyncIterable<NoInfer<R>>;
+}
+
+type Chunks = AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>;
+
+export interface Download {
+  readonly fileName: string;
+  readonly contentType: string;
+  readonly chunks: Chunks;
+}
+
+interface DownloadRoute<P, Q, B> extends Operation<P, Q, B> {
+  readonly contentTypes: readonly string[];
+  handle(call: Call<P, Q, B>): Promise<Download>;
+}
+
+export const problemResponses: object = {
+  default: { description: 'An error.', content: { [problemContentType]: { schema: { $ref: 'Problem#' } } } },
+};
+
+const ndjson = 'application/x-ndjson';
+
+export interface RouteContext {
+  readonly options: ConsoleOptions;
+  readonly logger: Logger;
+  /** Rejects with HttpError. */
+  identify(request: FastifyRequest): Promise<Identity>;
+}
+
+export class Routes {
+  readonly options: ConsoleOptions;
+  readonly logger: Logger;
+  readonly #app: FastifyInstance;
+  readonly #context: RouteContext;
+  /** The caller of each open stream. */
+  readonly #streams = new Map<FastifyReply, Identity>();
+
+  constructor(app: FastifyInstance, context: RouteContext) {
+    this.#app = app;
+    this.#context = context;
+    this.options = context.options;
+    this.logger = context.logger;
+  }
+
+  json<P, Q, B, R = void>(route: JsonRoute<P, Q, B, R>): void {
+    const status = route.response === undefined ? 204 : (route.status ?? 200);
+    const responses = { [status]: { description: 'Success.', ...(route.response ?? { type: 'null' }) } };
+    this.#add(route, responses, async (call, reply) => {
+      const result = await route.handle(call);
+      await reply.code(status).send(result);
+    });
+  }
+
+  /** One JSON value per line. An error before the first line is a normal error response. A later one is the last line: `{"problem":…}`. */
+  stream<P, Q, B, R>(route: StreamRoute<P, Q, B, R>): void {
+    const description = 'One JSON value per line. After an error, the last line is {"problem": Problem}.';
+    const responses = { 200: { description, content: { [ndjson]: { schema: route.line } } } };
+    this.#add(route, responses, async (call, reply) => {
+      const lines = async function* (): AsyncIterable<string> {
+        for await (const line of route.handle(call)) yield `${JSON.stringify(line)}\n`;
+      };
+      this.#admit(call.identity, reply);
+      await this.#pour(reply, call.signal, { 'content-type': ndjson }, lines()).catch((error: unknown) => {
+        if (!reply.sent) throw error;
+        const found = problemOf(error, this.logger);
+        const last = { problem: { ...problem(found.status, found.detail, reply.request.url), ...found } };
+        reply.raw.end(`${JSON.stringify(last)}\n`);
+      });
+    });
+  }
+
+  /** A file. An error after its first byte breaks the connection, so that a part never looks like the whole. */
+  download<P, Q, B>(route: DownloadRoute<P, Q, B>): void {
+    const content = Object.fromEntries(
+      route.contentTypes.map((type) => [type, { schema: { type: 'string' } }]),
+    );
+    this.#add(route, { 200: { description: 'A file.', content } }, async (call, reply) => {
+      this.#admit(call.identity, reply);
+      const { fileName, contentType, chunks } = await route.handle(call);
+      const headers = {
+        'content-type': contentType,
+        'content-disposition': `attachment; filename="${fileName.replace(/[^\w.-]/g, '_')}"`,
+      };
+      await this.#pour(reply, call.signal, headers, chunks).catch((error: unknown) => {
+        if (!reply.sent) throw error;
+        this.logger.warn('download failed', { detail: problemOf(error, this.logger).detail });
+        reply.raw.destroy();
+      });
+    });
+  }
+
+  #admit(identity: Identity, reply: FastifyReply): void {
+    const own = [...this.#streams.values()].filter((caller) => caller === identity).length;
+    if (own >= streamsPerIdentityMax || this.#streams.size >= streamsMax) {
+      const limit = `${streamsPerIdentityMax} for one user and ${streamsMax} in all`;
+      throw new HttpError(429, `Too many streams are open. The limit is ${limit}.`, 1000);
+    }
+    this.#streams.set(reply, identity);
+  }
+
+  /** Takes the next chunk only when the caller has read the ones before it. */
+  async #pour(
+    reply: FastifyReply,
+    signal: AbortSignal,
+    headers: Record<string, string>,
+    chunks: Chunks,
+  ): Promise<void> {
+    const { raw } = reply;
+    const begin = (): void => {
+      if (reply.sent) return;
+      // The last header stops nginx from collecting the stream.
+      const all = { ...reply.getHeaders(), ...headers, 'x-accel-buffering': 'no' };
+      reply.hijack();
+      raw.writeHead(200, all as Record<string, string>);
+    };
+    try {
+      for await (const chunk of chunks) {
+        signal.throwIfAborted();
+        begin();
+        if (!raw.write(chunk)) await once(raw, 'drain', { signal });
+      }
+      signal.throwIfAborted();
+    } catch (error) {
+      throw signal.aborted ? new HttpError(401, 'The session has ended.') : error;
+    }
+    begin();
+    raw.end();
+  }
+
+  #add<P, Q, B>(
+    route: Operation<P, Q, B>,
+    responses: object,
+    answer: (call: Call<P, Q, B>, reply: FastifyReply) => Promise<void>,
+  ): void {
+    const { method, path, operationId, summary, description, params, query, body, bodyBytesMax } = route;
+    const parts = Object.entries({ description, params, querystring: query, body });
+    const callers = new WeakMap<FastifyRequest, Identity>();
+    this.#app.route({
+      method,
+      url: path,
+      ...(bodyBytesMax === undefined ? {} : { bodyLimit: bodyBytesMax }),
+      schema: {
+        operationId,
+        summary,
+        tags: [path.split('/')[1]!],
+        ...Object.fromEntries(parts.filter(([, value]) => value !== undefined)),
+        response: { ...responses, ...problemResponses },
+      },
+      // This runs before the body is read.
+      onRequest: async (request) => {
+        callers.set(request, await this.#context.identify(request));
+        const reason = route.writes ? readOnlyReason(this.options) : undefined;
+        if (reason !== undefined) throw new HttpError(403, `The console is read-only. ${reason}`);
+        const names = request.params as Record<string, string>;
+        for (const [key, segment] of Object.entries(names)) names[key] = nameOf(segment);
+      },
+      handler: async (request, reply) => {
+        const identity = callers.get(request)!;
+        const left = new AbortController();
+        const abort = (): void => left.abort();
+        if (reply.raw.destroyed) abort();
+        reply.raw.once('close', abort);
+        identity.ended.addEventListener('abort', abort, { signal: left.signal });
+        const { params, query, body, headers } = request;
+        const call = {
+          params,
+          query,
+          body,
+          headers,
+          identity,
+          cluster: identity.cluster,
+          signal: left.signal,
+        };
+        try {
+          await answer(call as Call<P, Q, B>, reply);
+        } finally {
+          this.#streams.delete(reply);
+          if (route.writes)
+            this.logger.info('change requested', { user: identity.user, operationId, params });
+        }
+      },
+    });
+  }
+}

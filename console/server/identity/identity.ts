@@ -1,0 +1,35 @@
+/** A Kafka identity with its client. What the console has learned with these rights is kept here, so no other identity sees it. */
+import { setMaxListeners } from 'node:events';
+
+import type { Cluster } from '../../../client/cluster.ts';
+
+export class Identity {
+  /** Undefined on a cluster without sign-in, where all callers share one identity. */
+  readonly user: string | undefined;
+  readonly cluster: Cluster;
+  /** Creates another client with these rights, for long fetches that would delay other requests. The caller closes it. */
+  readonly newCluster: () => Cluster;
+  readonly #end = new AbortController();
+  /** Timers and loops of a state must stop at this signal. */
+  readonly ended: AbortSignal = this.#end.signal;
+  readonly #states = new Map<unknown, unknown>();
+
+  constructor(user: string | undefined, newCluster: () => Cluster) {
+    this.user = user;
+    this.newCluster = newCluster;
+    this.cluster = newCluster();
+    // Each open request listens.
+    setMaxListeners(0, this.ended);
+  }
+
+  /** Calls `create` once for this identity, and then returns that result. The function is the key, so it must be a constant. */
+  state<T>(create: (identity: Identity) => T): T {
+    if (!this.#states.has(create)) this.#states.set(create, create(this));
+    return this.#states.get(create) as T;
+  }
+
+  close(): void {
+    this.#end.abort();
+    this.cluster.close();
+  }
+}

@@ -1,0 +1,119 @@
+/** Creates the Kafka clients of the console. Addresses and TLS come only from the configuration, and credentials only from callers. */
+import { Cluster } from '../../../client/cluster.ts';
+import { ConnectionError, KafkaClientError } from '../../../client/errors.ts';
+import { securePorts } from '../../../client/secure-ports.ts';
+import type { ClientPorts } from '../../../client/ports.ts';
+import { systemClientPorts } from '../../../common/os/client-ports.ts';
+import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
+import type { Cryptography } from '../../../common/port/cryptography.ts';
+import { saslHandshakeApi, saslHandshakeRequest } from '../../../common/protocol/generated/sasl-handshake.ts';
+import type { Credentials, SignInMechanism } from '../../api/session.ts';
+import { HttpError } from '../http/errors.ts';
+import { connectTimeoutMs, retryTimeoutMs } from '../limits.ts';
+import type { ConsoleOptions } from '../options.ts';
+import { Identity } from './identity.ts';
+
+const strongestFirst: readonly SignInMechanism[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN', 'OAUTHBEARER'];
+
+/** A failed TLS handshake has the same reason, but is no fault of the caller. */
+export const isRefusedLogin = (error: unknown): boolean =>
+  error instanceof ConnectionError &&
+  error.reason === 'insecure' &&
+  error.message.startsWith('cannot log in');
+
+/** The subject of a JWT. It is only shown, and only after a broker has accepted the token. */
+function subjectOf(token: string): string {
+  try {
+    const { sub } = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()) as {
+      sub?: unknown;
+    };
+    return typeof sub === 'string' ? sub : 'token';
+  } catch {
+    return 'token';
+  }
+}
+
+export class KafkaAccess {
+  readonly #options: ConsoleOptions;
+  /** With TLS if the listener has it, and without a login. */
+  readonly #ports: ClientPorts;
+  #offered: readonly string[] | undefined;
+
+  private constructor(options: ConsoleOptions, ports: ClientPorts) {
+    this.#options = options;
+    this.#ports = ports;
+  }
+
+  /** Connects to nothing. Rejects with SettingsError. */
+  static async create(options: ConsoleOptions): Promise<KafkaAccess> {
+    const protocol = (options.settings.get('security.protocol') ?? 'PLAINTEXT').replace(/^\s*SASL_/i, '');
+    const settings = new Map(options.settings).set('security.protocol', protocol);
+    return new KafkaAccess(options, await securePorts(systemClientPorts(), settings));
+  }
+
+  anonymous(): Identity {
+    return new Identity(undefined, () => this.#client(this.#ports));
+  }
+
+  /** The mechanisms of the listener, with the configured one first. All mechanisms while no broker has answered. */
+  async mechanisms(): Promise<readonly SignInMechanism[]> {
+    this.#offered ??= await this.#askForMechanisms();
+    const configured = this.#options.settings.get('sasl.mechanism')?.trim().toUpperCase();
+    return strongestFirst
+      .filter((name) => this.#offered?.includes(name) ?? true)
+      .sort((left, right) => Number(right === configured) - Number(left === configured));
+  }
+
+  /** No broker has seen the credentials yet. Rejects with HttpError. */
+  async identityOf(credentials: Credentials): Promise<Identity> {
+    const { username = '', password = '', token } = credentials;
+    const fits = (name: SignInMechanism): boolean =>
+      (name === 'OAUTHBEARER') === (token !== undefined) && name === (credentials.mechanism ?? name);
+    const offered = await this.mechanisms();
+    const mechanism = offered.find(fits);
+    if (mechanism === undefined) throw new HttpError(400, `The cluster offers only ${offered.join(', ')}.`);
+    // Control characters separate the fields of SASL messages.
+    if ((token === undefined ? [username, password] : [token]).some((text) => !/^\P{Cc}+$/u.test(text)))
+      throw new HttpError(400, 'Give a username and a password, or a token, without control characters.');
+    const settings = new Map([
+      // `#ports` has TLS already.
+      ['security.protocol', 'SASL_PLAINTEXT'],
+      ['sasl.mechanism', mechanism],
+      ['sasl.jaas.config', jaasLine(mechanism, token === undefined ? { username, password } : {})],
+      // The login wants a source of tokens. The port below replaces it, so nothing is read.
+      ['sasl.oauthbearer.token.endpoint.url', 'file:'],
+    ]);
+    const system = systemClientPorts().cryptography;
+    const cryptography: Cryptography = {
+      ...system,
+      tokens: async () => ({ ...(await system.tokens()), source: () => () => Promise.resolve(token ?? '') }),
+    };
+    const ports = await securePorts({ ...this.#ports, cryptography }, settings);
+    return new Identity(token === undefined ? username : subjectOf(token), () => this.#client(ports));
+  }
+
+  async #askForMechanisms(): Promise<readonly string[] | undefined> {
+    const cluster = this.#client(this.#ports);
+    try {
+      const request = saslHandshakeRequest({ mechanism: 'SCRAM-SHA-512' });
+      const { mechanisms } = await (await cluster.any()).request(saslHandshakeApi, request);
+      return mechanisms.length === 0 ? undefined : mechanisms;
+    } catch (error) {
+      if (error instanceof KafkaClientError) return undefined;
+      throw error;
+    } finally {
+      cluster.close();
+    }
+  }
+
+  #client(ports: ClientPorts): Cluster {
+    const { bootstrap, timeoutMs } = this.#options;
+    return new Cluster(ports, {
+      bootstrap,
+      clientId: 'caudal-console',
+      connectTimeoutMs: Math.min(timeoutMs, connectTimeoutMs),
+      requestTimeoutMs: timeoutMs,
+      retryTimeoutMs: Math.min(timeoutMs, retryTimeoutMs),
+    });
+  }
+}

@@ -1,0 +1,63 @@
+/** The life of sessions, with a given time and a cluster that only checks a password. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import type { Cluster } from '../../../client/cluster.ts';
+import { ConnectionError } from '../../../client/errors.ts';
+import * as limits from '../limits.ts';
+import { Identity } from './identity.ts';
+import { Sessions } from './sessions.ts';
+
+function setUp() {
+  const world = { nowMs: 0, password: 'old', isDown: false };
+  const logIn = async (password: string | undefined): Promise<void> => {
+    if (world.isDown) throw new ConnectionError('broker', 'closed', 'closed');
+    if (password !== world.password)
+      throw new ConnectionError('broker', 'insecure', 'cannot log in to broker');
+  };
+  const client = (password?: string) => ({ any: () => logIn(password), close() {} }) as unknown as Cluster;
+  const sessions = new Sessions(
+    { identityOf: async ({ username, password }) => new Identity(username, () => client(password)) },
+    () => world.nowMs,
+  );
+  const signIn = (username = 'ann') => sessions.signIn({ username, password: 'old' }, 'here');
+  return { world, sessions, signIn };
+}
+
+test('a changed password ends a session, and a cluster that is down does not', async () => {
+  const { world, sessions, signIn } = setUp();
+  const { id, identity } = await signIn();
+  Object.assign(world, { isDown: true, nowMs: 2 * limits.verificationMs });
+  assert.equal((await sessions.byId(id))?.identity, identity);
+  Object.assign(world, { isDown: false, password: 'new', nowMs: 4 * limits.verificationMs });
+  assert.equal(await sessions.byId(id), undefined);
+  assert.ok(identity.ended.aborted);
+});
+
+test('a session ends after its lifetime, and earlier without requests', async () => {
+  const { world, sessions, signIn } = setUp();
+  const [used, idle] = [await signIn('ann'), await signIn('bob')];
+  for (; world.nowMs < limits.sessionLifetimeMs; world.nowMs += limits.identityIdleMs) {
+    sessions.sweep();
+    assert.ok(await sessions.byId(used.id));
+  }
+  assert.ok(idle.identity.ended.aborted);
+  assert.equal(await sessions.byId(used.id), undefined);
+});
+
+test('the sessions of a user share their state, and other users do not see it', async () => {
+  const { signIn } = setUp();
+  const create = (): object => ({});
+  const state = (await signIn()).identity.state(create);
+  assert.equal((await signIn()).identity.state(create), state);
+  assert.notEqual((await signIn('bob')).identity.state(create), state);
+});
+
+test('identities and their sessions are limited', async () => {
+  const { sessions, signIn } = setUp();
+  const first = await signIn();
+  for (let count = 0; count < limits.sessionsPerIdentityMax; count++) await signIn();
+  assert.equal(await sessions.byId(first.id), undefined);
+  for (let count = 1; count < limits.identitiesMax; count++) await signIn(`user-${count}`);
+  await assert.rejects(signIn('late'), { status: 503 });
+});

@@ -1,0 +1,41 @@
+/** All limits of the console, each with what happens when it is reached. */
+
+/** A larger body gets 413. Routes that take records set their own limit. */
+export const bodyBytesMax: number = 1024 * 1024;
+/** A longer name in a path gets 414. The longest group id fits, with each byte percent-encoded. */
+export const pathParameterLengthMax: number = 3 * 32_767;
+export const headerBytesMax: number = 128 * 1024;
+/** Time in which a request must have arrived whole. */
+export const requestTimeoutMs = 60_000;
+/** Further connections are closed at once. */
+export const connectionsMax = 1024;
+
+/** Requests of one identity, or of one address without an identity. More get 429. */
+export const requestsPerSecond = 200;
+export const requestBurst = 500;
+
+/** Streams and downloads that are open at once. More get 429. */
+export const streamsMax = 64;
+export const streamsPerIdentityMax = 16;
+
+/** Each identity has its own connections to the brokers. A further one gets 503. */
+export const identitiesMax = 200;
+/** A further sign-in ends the oldest session of this identity. */
+export const sessionsPerIdentityMax = 20;
+export const sessionLifetimeMs: number = 12 * 3_600_000;
+/** An identity without requests is forgotten after this time, with its sessions. */
+export const identityIdleMs = 3_600_000;
+/** The brokers check credentials again after this time. So a changed password or an expired token ends its sessions. */
+export const verificationMs = 60_000;
+
+/** Failed sign-ins without a delay, for one name from one address, and for one address. Then the delay doubles, and attempts get 429. */
+export const freeFailuresPerName = 3;
+export const freeFailuresPerAddress = 30;
+export const signInDelayMsMax = 60_000;
+export const failureMemoryMs: number = 15 * 60_000;
+/** Callers in the tables of rates and of failed sign-ins. The oldest entry makes room. */
+export const trackedCallersMax = 10_000;
+
+export const connectTimeoutMs = 5_000;
+/** Retries are short: a page shows what it has, and asks again. */
+export const retryTimeoutMs = 3_000;

@@ -1,0 +1,37 @@
+/** The configuration of a console, and the rules that follow from it. */
+import { isIPv4 } from 'node:net';
+
+import type { SecuritySettings } from '../../common/base/security-protocol.ts';
+import type { Endpoint } from '../../common/port/network.ts';
+
+export interface ConsoleOptions {
+  readonly bootstrap: readonly Endpoint[];
+  /** As in a client.properties. Its SASL credentials are never used. */
+  readonly settings: SecuritySettings;
+  readonly timeoutMs: number;
+  readonly listen: Endpoint;
+  readonly allowWrites: boolean;
+  readonly readOnly: boolean;
+  /** Empty, or like `/kafka`. */
+  readonly pathPrefix: string;
+  readonly publicUrl: URL | undefined;
+  /** In lower case; each may have a port. */
+  readonly allowedHosts: readonly string[];
+}
+
+export const needsSignIn = ({ settings }: ConsoleOptions): boolean =>
+  /^\s*SASL_/i.test(settings.get('security.protocol') ?? '');
+
+const isLoopback = (host: string): boolean =>
+  host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
+
+/** True if other machines can reach the console, directly or through a proxy. */
+export const isExposed = ({ listen, publicUrl, allowedHosts }: ConsoleOptions): boolean =>
+  !isLoopback(listen.host) || publicUrl !== undefined || allowedHosts.length > 0;
+
+/** Undefined if the console accepts changes. */
+export function readOnlyReason(options: ConsoleOptions): string | undefined {
+  if (options.readOnly) return 'The console was started with --read-only.';
+  if (options.allowWrites || needsSignIn(options) || !isExposed(options)) return undefined;
+  return 'Other machines can reach this console, and the cluster has no sign-in. Start the console with --allow-writes to accept changes.';
+}

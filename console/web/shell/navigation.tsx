@@ -1,0 +1,95 @@
+/** The side bar: the cluster, the sections, the user and the theme. On a narrow screen it is a menu. */
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+
+import type { ClusterSummary } from '../../api/cluster.ts';
+import { apiUrl, request, signedOutEvent } from '../data/api.ts';
+import { type Polled, useSession } from '../data/hooks.ts';
+import { Button } from '../ui/controls.tsx';
+import { Icon, type IconName, Logo } from '../ui/icons.tsx';
+import { Badge } from '../ui/layout.tsx';
+import { toast } from '../ui/toasts.tsx';
+import { Link, type Page, type Section, useLocation } from './router.tsx';
+import { ThemeSwitch } from './theme.tsx';
+
+const sections: readonly (readonly [Section, string, IconName])[] = [
+  ['Overview', '/', 'overview'],
+  ['Topics', '/topics', 'topic'],
+  ['Groups', '/groups', 'group'],
+  ['Brokers', '/brokers', 'broker'],
+  ['Access', '/access', 'lock'],
+];
+
+function signOut(): void {
+  request('/session', { method: 'DELETE' }).then(
+    () => dispatchEvent(new Event(signedOutEvent)),
+    (error: Error) => toast(error.message, 'bad'),
+  );
+}
+
+interface NavigationProps {
+  readonly pages: readonly Page[];
+  readonly section: Section | undefined;
+  readonly cluster: Polled<ClusterSummary>;
+}
+
+export function Navigation({ pages, section, cluster }: NavigationProps): JSX.Element {
+  const { user, readOnly, readOnlyReason } = useSession();
+  const [isOpen, setOpen] = useState(false);
+  useEffect(() => setOpen(false), [useLocation().path]);
+  return (
+    <header class={isOpen ? 'side open' : 'side'}>
+      <div class="side-top">
+        <Logo />
+        <Button
+          kind="quiet"
+          icon={isOpen ? 'close' : 'menu'}
+          label="Menu"
+          expanded={isOpen}
+          onClick={() => setOpen(!isOpen)}
+        />
+      </div>
+      <div class="side-cluster">
+        <div class="row spread">
+          <span class="muted">{cluster.data?.isCaudal === false ? 'Kafka cluster' : 'Cluster'}</span>
+          {cluster.error ? (
+            <Badge tone="bad">No answer</Badge>
+          ) : (
+            cluster.data && <Badge tone="good">Connected</Badge>
+          )}
+        </div>
+        <code title={cluster.data?.clusterId}>{cluster.data?.clusterId ?? '–'}</code>
+      </div>
+      <nav aria-label="Sections">
+        {sections
+          .filter(([, to]) => pages.some((page) => page.path === to))
+          .map(([name, to, icon]) => (
+            <Link key={name} to={to} current={name === section}>
+              <Icon name={icon} />
+              {name}
+            </Link>
+          ))}
+      </nav>
+      <div class="side-foot">
+        {readOnly && (
+          <details class="read-only">
+            <summary>Read-only</summary>
+            {readOnlyReason}
+          </details>
+        )}
+        {user !== undefined && (
+          <div class="row spread">
+            <strong class="side-user" title={user}>
+              {user}
+            </strong>
+            <Button kind="quiet" icon="exit" label="Sign out" onClick={signOut} />
+          </div>
+        )}
+        <div class="row spread">
+          <ThemeSwitch />
+          <a href={apiUrl('/openapi.json')}>HTTP API</a>
+        </div>
+      </div>
+    </header>
+  );
+}

@@ -1,0 +1,101 @@
+/** Lines over time, drawn by uPlot in the colours of the theme. */
+import type { JSX } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import UPlot from 'uplot';
+
+import { formatTime } from './format.ts';
+
+interface ChartProps {
+  readonly label: string;
+  readonly timesMs: readonly number[];
+  /** `null` is a gap. */
+  readonly series: readonly { readonly label: string; readonly values: readonly (number | null)[] }[];
+  readonly format: (value: number) => string;
+  readonly height?: number;
+}
+
+/** A canvas knows no CSS variables, so this resolves one to `rgb(…)`. */
+export function colourOf(variable: string): string {
+  const probe = document.body.appendChild(document.createElement('span'));
+  probe.style.color = `var(${variable})`;
+  const { color } = getComputedStyle(probe);
+  probe.remove();
+  return color;
+}
+
+function optionsOf({ series, format, height = 200 }: ChartProps, element: HTMLElement): UPlot.Options {
+  const axis = {
+    stroke: () => colourOf('--muted'),
+    font: `11px ${getComputedStyle(element).fontFamily}`,
+    ticks: { show: false },
+  };
+  const clock = (times: number[], stepMs: number): string[] =>
+    times.map((ms) =>
+      formatTime(ms).slice(...(stepMs >= 86_400_000 ? [5, 10] : [11, stepMs < 60_000 ? 19 : 16])),
+    );
+  return {
+    width: element.clientWidth,
+    height,
+    ms: 1,
+    cursor: { y: false, drag: { x: false, y: false } },
+    scales: { y: { range: (_, _min, max) => [0, max * 1.1 || 1] } },
+    axes: [
+      {
+        ...axis,
+        size: 28,
+        space: 90,
+        grid: { show: false },
+        values: (...[, times, , , stepMs]) => clock(times, stepMs),
+      },
+      {
+        ...axis,
+        size: 84,
+        grid: { stroke: () => colourOf('--line'), width: 1 },
+        values: (_, ticks) => ticks.map((tick) => format(tick)),
+      },
+    ],
+    series: [
+      { label: 'Time', value: (_, ms) => formatTime(ms) },
+      ...series.map(({ label }, at): UPlot.Series => {
+        const stroke = (): string => colourOf(`--series-${(at % 5) + 1}`);
+        const fill = (): string => stroke().replace(')', ', 0.08)');
+        return {
+          label,
+          stroke,
+          fill,
+          width: 1.5,
+          points: { show: false },
+          value: (_, value) => (value === null ? '–' : format(value)),
+        };
+      }),
+    ],
+  };
+}
+
+export function Chart(props: ChartProps): JSX.Element {
+  const { label, timesMs, series } = props;
+  const element = useRef<HTMLDivElement>(null);
+  const plot = useRef<UPlot | null>(null);
+  const data = [timesMs, ...series.map(({ values }) => values)] as UPlot.AlignedData;
+  useLayoutEffect(() => {
+    const parent = element.current!;
+    const chart = new UPlot(optionsOf(props, parent), data, parent);
+    plot.current = chart;
+    const redraw = (): void => chart.setSize({ width: parent.clientWidth, height: chart.height });
+    // A change of the size inside the observer's own call would be reported as an error.
+    const sizes = new ResizeObserver(() => requestAnimationFrame(redraw));
+    const themes = new MutationObserver(redraw);
+    const system = matchMedia('(prefers-color-scheme: dark)');
+    sizes.observe(parent);
+    themes.observe(document.documentElement, { attributeFilter: ['data-theme'] });
+    system.addEventListener('change', redraw);
+    return () => {
+      sizes.disconnect();
+      themes.disconnect();
+      system.removeEventListener('change', redraw);
+      chart.destroy();
+    };
+  }, [JSON.stringify(series.map((one) => one.label)), props.height]);
+  useLayoutEffect(() => plot.current?.setData(data), [timesMs, series]);
+  return <div ref={element} class="chart" role="img" aria-label={label} />;
+}

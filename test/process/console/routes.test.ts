@@ -1,0 +1,135 @@
+/** What the server does for the routes of all resources: errors, names, the read-only rule, streams and their limits. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { after, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { Type } from 'typebox';
+
+import { ApiError } from '../../../client/errors.ts';
+import type { Problem } from '../../../common/http/problem.ts';
+import { createLogger } from '../../../common/telemetry/logs.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { segmentOf } from '../../../console/api/names.ts';
+import { schema } from '../../../console/api/schema.ts';
+import type { Routes } from '../../../console/server/http/routes.ts';
+import { KafkaAccess } from '../../../console/server/identity/kafka-access.ts';
+import { bodyBytesMax, streamsPerIdentityMax } from '../../../console/server/limits.ts';
+import { type ConsoleOptions, readOnlyReason } from '../../../console/server/options.ts';
+import { buildServer } from '../../../console/server/server.ts';
+
+const options: ConsoleOptions = {
+  bootstrap: [],
+  settings: new Map(),
+  timeoutMs: 1000,
+  listen: { host: '127.0.0.1', port: 0 },
+  allowWrites: false,
+  readOnly: true,
+  pathPrefix: '',
+  publicUrl: undefined,
+  allowedHosts: [],
+};
+const named = schema(Type.Object({ name: Type.String() }));
+const denied = new ApiError(errorCode.TOPIC_AUTHORIZATION_FAILED, 'orders');
+const ends: Promise<void>[] = [];
+let floodLines = 0;
+
+function addRoutes(routes: Routes): void {
+  const read = (path: string) =>
+    ({ method: 'GET', path, operationId: path, summary: path, writes: false }) as const;
+  routes.json({
+    ...read('/echo/:name'),
+    params: named,
+    response: named,
+    handle: async ({ params }) => params,
+  });
+  routes.json({ ...read('/ask'), method: 'POST', body: named, handle: async () => undefined });
+  routes.json({ ...read('/change'), method: 'POST', writes: true, handle: () => assert.fail('it ran') });
+  routes.stream({
+    ...read('/stream/:name'),
+    params: named,
+    line: named,
+    async *handle({ params, signal }) {
+      if (params.name === 'early') throw denied;
+      const end = Promise.withResolvers<void>();
+      ends.push(end.promise);
+      try {
+        yield params;
+        if (params.name === 'late') throw denied;
+        for (; params.name === 'flood' && floodLines < 1000; floodLines++)
+          yield { name: 'x'.repeat(100_000) };
+        await once(signal, 'abort');
+      } finally {
+        end.resolve();
+      }
+    },
+  });
+  routes.download({
+    ...read('/file/:name'),
+    params: named,
+    contentTypes: ['text/csv'],
+    handle: async ({ params }) => ({ fileName: params.name, contentType: 'text/csv', chunks: ['a', 'b'] }),
+  });
+}
+
+const app = await buildServer(options, {
+  access: await KafkaAccess.create(options),
+  logger: createLogger({ level: 'error' }),
+  resources: [addRoutes],
+  pageFolder: 'dist/console',
+});
+const api = `${await app.listen({ ...options.listen })}/api/v1`;
+after(() => app.close());
+
+test('an open cluster is read-only on another address, unless writes are allowed', () => {
+  const exposed = { ...options, readOnly: false, listen: { host: '0.0.0.0', port: 0 } };
+  assert.match(readOnlyReason(exposed)!, /--allow-writes/);
+  assert.equal(readOnlyReason({ ...exposed, allowWrites: true }), undefined);
+  assert.match(readOnlyReason({ ...options, allowWrites: true })!, /--read-only/);
+});
+
+test('a read-only console refuses only the routes that write, and a large body gets its limit', async () => {
+  const post = (path: string, name: string): Promise<Response> =>
+    fetch(api + path, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ name }),
+    });
+  assert.equal((await post('/change', '')).status, 403);
+  assert.equal((await post('/ask', '')).status, 204);
+  const large = await app.inject({
+    method: 'POST',
+    url: '/api/v1/ask',
+    body: { name: 'x'.repeat(bodyBytesMax) },
+  });
+  assert.equal(large.json<Problem>().detail, `The body has more than ${bodyBytesMax} bytes.`);
+});
+
+test('every name survives the path, and stays text in a header', async () => {
+  for (const name of ['', '.', '..', '~', '~..', '~a', 'a/b', '100%', '%2F', 'a b?#;', '<b>é</b>'])
+    assert.deepEqual(await (await fetch(`${api}/echo/${segmentOf(name)}`)).json(), { name });
+  const file = await fetch(`${api}/file/${segmentOf('a"\r\n.csv')}`);
+  assert.equal(file.headers.get('content-disposition'), 'attachment; filename="a___.csv"');
+  assert.equal(await file.text(), 'ab');
+});
+
+test('a Kafka error is the status of a stream before its first line, and its last line afterwards', async () => {
+  const early = await fetch(`${api}/stream/early`);
+  assert.equal(early.status, 403);
+  assert.equal(((await early.json()) as Problem).kafkaErrorCode, 'TOPIC_AUTHORIZATION_FAILED');
+  const late = await fetch(`${api}/stream/late`);
+  assert.equal(late.headers.get('x-content-type-options'), 'nosniff');
+  assert.match(await late.text(), /^\{"name":"late"\}\n\{"problem":.*"status":403.*\}\n$/);
+});
+
+test('a stream waits for a slow reader, streams are limited, and they end when their caller leaves', async () => {
+  const leave = new AbortController();
+  const responses = [await fetch(`${api}/stream/flood`, leave)];
+  while (responses.length < streamsPerIdentityMax) responses.push(await fetch(`${api}/stream/idle`, leave));
+  assert.ok(responses.every(({ ok }) => ok));
+  assert.equal((await fetch(`${api}/stream/idle`)).status, 429);
+  assert.ok(floodLines < 500, `${floodLines} lines`);
+  leave.abort();
+  await Promise.all(ends);
+  await setImmediate();
+  assert.equal((await fetch(`${api}/stream/late`)).status, 200);
+});
