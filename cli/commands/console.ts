@@ -74,9 +74,7 @@ async function consoleArguments(flags: Flags): Promise<ConsoleArguments> {
 }
 
 export function consoleCommand(): Command {
-  const command = addClientOptions(
-    new Command('console').description('serve the web console and its HTTP API for a cluster'),
-  )
+  const { options } = addClientOptions(new Command())
     .option('--listen <host:port>', 'address of the console; port 0 selects a free port', '127.0.0.1:8080')
     .option('--path-prefix <path>', 'path of the console behind a reverse proxy', parsePrefix)
     .option(
@@ -89,8 +87,10 @@ export function consoleCommand(): Command {
       'further host names by which browsers reach the console',
       parseHosts,
     );
-  for (const option of command.options)
-    if (option.name() !== 'bootstrap-server') option.env(variableOf(option.name()));
+  const command = new Command('console').description('serve the web console and its HTTP API for a cluster');
+  // An option must have its variable before it is added. The bootstrap servers have theirs already.
+  for (const option of options)
+    command.addOption(option.name() === 'bootstrap-server' ? option : option.env(variableOf(option.name())));
   const toggle = (flag: string, text: string): Option =>
     new Option(`--${flag}`, `${text} (env: ${variableOf(flag)}=true)`);
   return command

@@ -1,12 +1,12 @@
 /** The route that names the cluster. */
 import { describeCluster } from '../../client/admin/cluster-description.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { describeNodeApi } from '../../common/protocol/generated/describe-node.ts';
+import { describeTopicReadersApi } from '../../common/protocol/generated/describe-topic-readers.ts';
 import { clusterSchema } from '../api/cluster.ts';
 import type { Routes } from './http/routes.ts';
 
 export const isCaudal = async (cluster: Cluster): Promise<boolean> =>
-  (await cluster.any()).serves(describeNodeApi);
+  (await cluster.any()).serves(describeTopicReadersApi);
 
 export function clusterRoutes(routes: Routes): void {
   routes.json({

@@ -20,6 +20,7 @@ test('the delay after failed sign-ins doubles, and successful ones do not count'
   for (let count = 0; count < 3; count++) attempts.begin('here', 'ann', 0);
   assert.throws(() => attempts.begin('here', 'ann', 0), { retryAfterMs: 2000 });
   attempts.begin('there', 'ann', 0);
+  attempts.begin('here', 'ann', 2000)();
   attempts.begin('here', 'ann', 2000);
   assert.throws(() => attempts.begin('here', 'ann', 2000), { retryAfterMs: 4000 });
 });

@@ -24,7 +24,7 @@ export class RequestRates {
 }
 
 export class SignInAttempts {
-  readonly #failures = new Map<string, { count: number; readonly atMs: number }>();
+  readonly #failures = new Map<string, { count: number; atMs: number }>();
 
   /**
    * Counts an attempt as failed before its result is known, so parallel attempts gain nothing. The returned function takes that
@@ -36,10 +36,10 @@ export class SignInAttempts {
       { key: address, free: limits.freeFailuresPerAddress },
     ].map(({ key, free }) => {
       const { count = 0, atMs = 0 } = this.#failures.get(key) ?? {};
-      if (nowMs - atMs > limits.failureMemoryMs) return { key, count: 0 };
+      if (nowMs - atMs > limits.failureMemoryMs) return { key, count: 0, atMs };
       const delayMs = count < free ? 0 : Math.min(limits.signInDelayMsMax, 2000 * 2 ** (count - free));
       const waitMs = atMs + delayMs - nowMs;
-      if (waitMs <= 0) return { key, count };
+      if (waitMs <= 0) return { key, count, atMs };
       throw new HttpError(
         429,
         `Too many failed sign-ins. Try again in ${Math.ceil(waitMs / 1000)} s.`,
@@ -48,9 +48,11 @@ export class SignInAttempts {
     });
     for (const { key, count } of entries) remember(this.#failures, key, { count: count + 1, atMs: nowMs });
     return () => {
-      for (const { key } of entries) {
+      for (const { key, atMs } of entries) {
         const entry = this.#failures.get(key);
-        if (entry !== undefined && --entry.count <= 0) this.#failures.delete(key);
+        if (entry === undefined) continue;
+        if (entry.atMs === nowMs) entry.atMs = atMs;
+        if (--entry.count <= 0) this.#failures.delete(key);
       }
     };
   }

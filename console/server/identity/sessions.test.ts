@@ -53,6 +53,14 @@ test('the sessions of a user share their state, and other users do not see it', 
   assert.notEqual((await signIn('bob')).identity.state(create), state);
 });
 
+test('a slowed caller cannot tell the right password of a signed-in user from a wrong one', async () => {
+  const { sessions, signIn } = setUp();
+  await signIn();
+  const guess = (password: string) => sessions.byCredentials({ username: 'ann', password }, 'there');
+  for (const password of ['a', 'b', 'c']) await assert.rejects(guess(password), { status: 401 });
+  for (const password of ['d', 'old']) await assert.rejects(guess(password), { status: 429 });
+});
+
 test('identities and their sessions are limited', async () => {
   const { sessions, signIn } = setUp();
   const first = await signIn();

@@ -55,8 +55,11 @@ export class Sessions {
   /** For credentials that come with each request. */
   async byCredentials(credentials: Credentials, address: string): Promise<Caller> {
     const known = this.#entries.get(this.#keyOf(credentials));
-    if (known !== undefined && !(await this.#isValid(known))) throw refusal();
-    return { identity: (known ?? (await this.#logIn(credentials, address))).identity };
+    if (known === undefined) return { identity: (await this.#logIn(credentials, address)).identity };
+    // Otherwise a slowed caller could go on guessing: only the right password would be answered.
+    this.#beginAttempt(known.identity, address)();
+    if (!(await this.#isValid(known))) throw refusal();
+    return { identity: known.identity };
   }
 
   /** Undefined if the session has ended. */
@@ -104,6 +107,10 @@ export class Sessions {
     return createHmac('sha256', this.#secret).update(text).digest('base64');
   }
 
+  #beginAttempt({ user = '' }: Identity, address: string): () => void {
+    return this.#attempts.begin(address, user.slice(0, 256), this.#now());
+  }
+
   /** Parallel requests with the same credentials are one attempt. */
   #logIn(credentials: Credentials, address: string): Promise<Entry> {
     const key = this.#keyOf(credentials);
@@ -116,7 +123,7 @@ export class Sessions {
 
   async #attempt(key: string, credentials: Credentials, address: string): Promise<Entry> {
     const identity = await this.#access.identityOf(credentials);
-    const forgive = this.#attempts.begin(address, identity.user?.slice(0, 256) ?? '', this.#now());
+    const forgive = this.#beginAttempt(identity, address);
     try {
       await verify(identity);
     } catch (error) {

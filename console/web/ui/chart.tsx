@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import UPlot from 'uplot';
 
-import { formatTime } from './format.ts';
+import { formatByteRate, formatBytes, formatTime } from './format.ts';
 
 interface ChartProps {
   readonly label: string;
@@ -23,6 +23,19 @@ export function colourOf(variable: string): string {
   return color;
 }
 
+/** Series 0 is the time. */
+const markerColour = (_: UPlot, at: number): string => `var(--series-${((at - 1) % 5) + 1})`;
+
+const binarySteps = Array.from({ length: 60 }, (_, at) => 2 ** at);
+
+/** Without a cursor, the legend shows the newest values. */
+const legendValue =
+  (format: (value: number) => string): UPlot.Series.Value =>
+  (chart, _, series, at) => {
+    const value = chart.data[series]?.[at ?? chart.data[0].length - 1];
+    return value == null ? '–' : format(value);
+  };
+
 function optionsOf({ series, format, height = 200 }: ChartProps, element: HTMLElement): UPlot.Options {
   const axis = {
     stroke: () => colourOf('--muted'),
@@ -37,6 +50,7 @@ function optionsOf({ series, format, height = 200 }: ChartProps, element: HTMLEl
     width: element.clientWidth,
     height,
     ms: 1,
+    legend: { markers: { stroke: markerColour, fill: markerColour } },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: { y: { range: (_, _min, max) => [0, max * 1.1 || 1] } },
     axes: [
@@ -50,12 +64,13 @@ function optionsOf({ series, format, height = 200 }: ChartProps, element: HTMLEl
       {
         ...axis,
         size: 84,
+        ...(format === formatBytes || format === formatByteRate ? { incrs: binarySteps } : {}),
         grid: { stroke: () => colourOf('--line'), width: 1 },
         values: (_, ticks) => ticks.map((tick) => format(tick)),
       },
     ],
     series: [
-      { label: 'Time', value: (_, ms) => formatTime(ms) },
+      { label: 'Time', value: legendValue(formatTime) },
       ...series.map(({ label }, at): UPlot.Series => {
         const stroke = (): string => colourOf(`--series-${(at % 5) + 1}`);
         const fill = (): string => stroke().replace(')', ', 0.08)');
@@ -65,7 +80,7 @@ function optionsOf({ series, format, height = 200 }: ChartProps, element: HTMLEl
           fill,
           width: 1.5,
           points: { show: false },
-          value: (_, value) => (value === null ? '–' : format(value)),
+          value: legendValue(format),
         };
       }),
     ],

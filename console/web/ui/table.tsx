@@ -45,7 +45,8 @@ const collator = new Intl.Collator('en', { numeric: true });
 function sorted<R>(rows: readonly R[], valueOf: (row: R) => SortValue, sign: number): readonly R[] {
   const compare = (left: SortValue, right: SortValue): number => {
     if (left == null || right == null) return Number(left == null) - Number(right == null);
-    if (typeof left === 'string') return sign * collator.compare(left, String(right));
+    if (typeof left === 'string' || typeof right === 'string')
+      return sign * collator.compare(String(left), String(right));
     return sign * (Number(left > right) - Number(left < right));
   };
   return rows
@@ -80,6 +81,63 @@ function Heading<R>({
         column.title
       )}
     </th>
+  );
+}
+
+function Grid<R>({
+  label,
+  rows,
+  columns,
+  rowKey,
+  order,
+  onSort,
+}: TableProps<R> & { order: string; onSort: (order: string) => void }): JSX.Element {
+  return (
+    <div class="table-scroll" tabIndex={0} role="group" aria-label={label}>
+      <table aria-label={label}>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <Heading key={column.id} column={column} order={order} onSort={onSort} />
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row) => (
+            <tr key={rowKey(row)}>
+              {columns.map((column) => (
+                <td key={column.id} class={classOf(column)}>
+                  {column.cell(row)}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function Pager({
+  page,
+  size,
+  total,
+  onChange,
+}: {
+  page: number;
+  size: number;
+  total: number;
+  onChange: (page: number) => void;
+}): JSX.Element {
+  const last = Math.min(total, page * size);
+  return (
+    <div class="table-foot row end">
+      <span class="muted">
+        {formatCount((page - 1) * size + 1)}–{formatCount(last)} of {formatCount(total)}
+      </span>
+      <Button icon="left" label="Previous page" disabled={page === 1} onClick={() => onChange(page - 1)} />
+      <Button icon="right" label="Next page" disabled={last === total} onClick={() => onChange(page + 1)} />
+    </div>
   );
 }
 
@@ -126,53 +184,10 @@ export function Table<R>(props: TableProps<R>): JSX.Element {
         </Empty>
       )}
       {found.length > 0 && (
-        <div class="table-scroll" tabIndex={0} role="group" aria-label={label}>
-          <table aria-label={label}>
-            <thead>
-              <tr>
-                {columns.map((column) => (
-                  <Heading
-                    key={column.id}
-                    column={column}
-                    order={order}
-                    onSort={(next) => change('sort', next)}
-                  />
-                ))}
-              </tr>
-            </thead>
-            <tbody>
-              {shown.map((row) => (
-                <tr key={props.rowKey(row)}>
-                  {columns.map((column) => (
-                    <td key={column.id} class={classOf(column)}>
-                      {column.cell(row)}
-                    </td>
-                  ))}
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Grid {...props} rows={shown} order={order} onSort={(next) => change('sort', next)} />
       )}
       {lastPage > 1 && (
-        <div class="table-foot row end">
-          <span class="muted">
-            {formatCount((page - 1) * pageSize + 1)}–{formatCount((page - 1) * pageSize + shown.length)} of{' '}
-            {formatCount(found.length)}
-          </span>
-          <Button
-            icon="left"
-            label="Previous page"
-            disabled={page === 1}
-            onClick={() => change('page', page - 1)}
-          />
-          <Button
-            icon="right"
-            label="Next page"
-            disabled={page === lastPage}
-            onClick={() => change('page', page + 1)}
-          />
-        </div>
+        <Pager page={page} size={pageSize} total={found.length} onChange={(next) => change('page', next)} />
       )}
     </div>
   );

@@ -37,7 +37,7 @@ const chunks = await buildConsole(folder, 'test/clients/console/gallery.tsx');
 after(async () => {
   await browser.close();
   proxy.close().closeAllConnections();
-  await running.stop().finally(() => Promise.all([secured.remove(), removeFolder(folder)]));
+  await Promise.all([running.stop(), secured.remove(), removeFolder(folder)]);
 });
 
 async function signIn(page: Page, password = 'ann-secret'): Promise<void> {
@@ -99,7 +99,10 @@ test('the components are accessible, names stay text, and a table keeps its stat
   assert.equal(page.url(), `${url}topics/~..?q=orders-99&sort=-end&page=2`);
   await page.reload();
   await page.getByText('6–10 of 111').waitFor();
-  assert.match(await page.getByRole('row').nth(1).innerText(), /^orders-9994\b.*1,152,921,504,606,856,970$/s);
+  assert.match(
+    await page.getByRole('table', { name: 'Topics' }).getByRole('row').nth(1).innerText(),
+    /^orders-9994\b.*1,152,921,504,606,856,970$/s,
+  );
 });
 
 test('a confirmation needs the name and works by keyboard; a stopped cluster is reported; an ended session asks again', async (context) => {

@@ -18,9 +18,7 @@ const [open, guarded] = await Promise.all([
   startConsole(broker),
   startConsole(secured.broker, { args: secured.args, env: { CAUDAL_CONSOLE_PUBLIC_URL: publicUrl } }),
 ]);
-after(() =>
-  Promise.all([open.stop(), guarded.stop()]).finally(() => Promise.all([broker.remove(), secured.remove()])),
-);
+after(() => Promise.all([open.stop(), guarded.stop(), broker.remove(), secured.remove()]));
 
 async function statusWithHost(url: string, host: string): Promise<number | undefined> {
   const [response] = (await once(get(url, { headers: { host }, agent: false }), 'response')) as [
@@ -41,6 +39,16 @@ test('the console serves while the cluster is down, says so, and finds it later'
   await open.until(() => open.err.some((line) => line.includes('the cluster does not answer')));
   await broker.start();
   assert.equal((await open.json<ClusterSummary>('/cluster')).isCaudal, true);
+});
+
+test('the ready line has the address and the mode', () => {
+  assert.deepEqual(JSON.parse(guarded.out[0]!), {
+    event: 'ready',
+    url: guarded.url,
+    readOnly: false,
+    signInRequired: true,
+  });
+  assert.match(guarded.url, /^http:\/\/127\.0\.0\.1:\d+\/kafka\/$/);
 });
 
 test('unknown hosts and other origins are refused', async () => {
@@ -78,7 +86,8 @@ test('the page has a strict policy, and its assets are compressed and cacheable'
 test('a console behind a proxy is read-only on an open cluster, also if the variable for writes is false', async () => {
   const env = { CAUDAL_CONSOLE_ALLOWED_HOSTS: 'console.example.com', CAUDAL_CONSOLE_ALLOW_WRITES: 'false' };
   const exposed = await startConsole(broker, { env });
-  const session = await exposed.json<Session>('/session').finally(() => exposed.stop());
+  const session = await exposed.json<Session>('/session');
+  await exposed.stop();
   assert.match(session.readOnlyReason!, /--allow-writes/);
   for (const other of [open, guarded]) assert.equal((await other.json<Session>('/session')).readOnly, false);
 });

@@ -8,6 +8,8 @@ import { patienceMs } from '../patience.ts';
 
 export interface ConsoleStart {
   readonly args?: readonly string[];
+  /** The `caudal` command of another build. */
+  readonly program?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -75,10 +77,10 @@ export class ConsoleProcess extends CommandProcess {
 
 export async function startConsole(
   peer: { readonly bootstrap: string },
-  { args = [], env }: ConsoleStart = {},
+  { args = [], env, program = [caudalCommand] }: ConsoleStart = {},
 ): Promise<ConsoleProcess> {
   const words = ['console', '-b', peer.bootstrap, '--listen', '127.0.0.1:0', '-o', 'json', ...args];
-  const child = spawn(caudalCommand, words, {
+  const child = spawn(program[0]!, [...program.slice(1), ...words], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...brokerEnvironment(), ...env },
   });

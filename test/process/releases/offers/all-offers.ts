@@ -6,7 +6,7 @@ import { commandOffers } from './commands.ts';
 import { chartOffers, metricOffers, resourceOffers } from './files.ts';
 import { compact, type NamedOffer, type Offers } from './offer.ts';
 import { jsonOffers } from './outputs.ts';
-import { adminOffers, apiOffers } from './routes.ts';
+import { adminOffers, apiOffers, consoleOffers } from './routes.ts';
 import { settingOffers } from './settings.ts';
 
 async function offersOfBroker({ program }: Build, known: Offers): Promise<readonly NamedOffer[]> {
@@ -35,6 +35,7 @@ async function offersOfBroker({ program }: Build, known: Offers): Promise<readon
     await broker.start();
     return [
       ...(await adminOffers(broker.admin)),
+      ...(known.has('flag caudal console --listen') ? await consoleOffers(broker) : []),
       ...(await apiOffers('broker', broker.bootstrap)),
       ...(controller === undefined ? [] : await apiOffers('controller', controller)),
       ...(await jsonOffers(broker, known)),

@@ -14,6 +14,7 @@ import { outputOffers, schemaOfSample } from './schemas.ts';
 export const notSampled: Readonly<Record<string, string>> = {
   'cluster watch': 'it does not end, and prints what `cluster status` prints',
   'broker drain': 'it needs a second broker',
+  console: 'it does not end; test/process/console/safety.test.ts checks the fields of its line',
   dev: 'it does not end; test/process/cli/dev.test.ts checks the fields of its line',
   'topic elect-leader': 'it needs a partition that has lost its in-sync replicas',
 };

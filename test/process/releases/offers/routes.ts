@@ -1,5 +1,7 @@
 /** The routes of a running broker: the admin endpoint by its OpenAPI document, and the versions of the Kafka APIs by ApiVersions. */
 import { apiVersionsApi, apiVersionsRequest } from '../../../../common/protocol/generated/api-versions.ts';
+import type { CaudalPeer } from '../../../support/caudal.ts';
+import { startConsole } from '../../../support/console/console.ts';
 import { ownClient } from '../../../support/own-client.ts';
 import { patienceMs } from '../../../support/patience.ts';
 import type { NamedOffer } from './offer.ts';
@@ -46,6 +48,16 @@ export const offersOfOpenApi = (document: OpenApi): readonly NamedOffer[] =>
 
 export async function adminOffers(admin: string): Promise<readonly NamedOffer[]> {
   return offersOfOpenApi((await (await fetch(`http://${admin}/openapi.json`)).json()) as OpenApi);
+}
+
+export async function consoleOffers(broker: CaudalPeer): Promise<readonly NamedOffer[]> {
+  const running = await startConsole(broker, { program: broker.program });
+  try {
+    const offers = offersOfOpenApi(await running.json<OpenApi>('/openapi.json'));
+    return offers.map(([name, offer]) => [name.replace('route ', 'route console '), offer]);
+  } finally {
+    await running.stop();
+  }
 }
 
 export async function apiOffers(
