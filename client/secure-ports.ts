@@ -8,10 +8,9 @@ import { SaslSettingsError } from '../common/peer/sasl/mechanisms.ts';
 import { secureNetwork, type SecurityPorts } from '../common/peer/secure-network.ts';
 import { TlsError } from '../common/port/network.ts';
 import { SettingsError } from './errors.ts';
-import type { ClientPorts } from './ports.ts';
 
 /** Rejects with SettingsError. */
-export async function securePorts(ports: SecurityPorts, settings: SecuritySettings): Promise<ClientPorts> {
+export async function securePorts(ports: SecurityPorts, settings: SecuritySettings): Promise<SecurityPorts> {
   const protocol = parseSecurityProtocol(settings.get('security.protocol') ?? 'PLAINTEXT');
   if (protocol === undefined)
     throw new SettingsError(`security.protocol must be one of ${securityProtocols.join(', ')}`);

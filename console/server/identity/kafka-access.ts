@@ -5,6 +5,7 @@ import { securePorts } from '../../../client/secure-ports.ts';
 import type { ClientPorts } from '../../../client/ports.ts';
 import { systemClientPorts } from '../../../common/os/client-ports.ts';
 import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
+import type { SecurityPorts } from '../../../common/peer/secure-network.ts';
 import type { Cryptography } from '../../../common/port/cryptography.ts';
 import { saslHandshakeApi, saslHandshakeRequest } from '../../../common/protocol/generated/sasl-handshake.ts';
 import type { Credentials, SignInMechanism } from '../../api/session.ts';
@@ -36,10 +37,10 @@ function subjectOf(token: string): string {
 export class KafkaAccess {
   readonly #options: ConsoleOptions;
   /** With TLS if the listener has it, and without a login. */
-  readonly #ports: ClientPorts;
+  readonly #ports: SecurityPorts;
   #offered: readonly string[] | undefined;
 
-  private constructor(options: ConsoleOptions, ports: ClientPorts) {
+  private constructor(options: ConsoleOptions, ports: SecurityPorts) {
     this.#options = options;
     this.#ports = ports;
   }
@@ -83,7 +84,7 @@ export class KafkaAccess {
       // The login wants a source of tokens. The port below replaces it, so nothing is read.
       ['sasl.oauthbearer.token.endpoint.url', 'file:'],
     ]);
-    const system = systemClientPorts().cryptography;
+    const system = this.#ports.cryptography;
     const cryptography: Cryptography = {
       ...system,
       tokens: async () => ({ ...(await system.tokens()), source: () => () => Promise.resolve(token ?? '') }),
