@@ -1,7 +1,7 @@
 // Partitions that are out of service because durable records are missing. The keys are folder names, the values are reasons.
 //
-// Each checkpoint keeps the end of their records. Otherwise a later start would mistake the remaining records for the whole log. If other
-// brokers have all records, `replace` makes room for a new copy.
+// Each checkpoint stores the offset at which such a log should end. Otherwise a later start would mistake the remaining records for the
+// whole log. If other brokers have all records, `replace` moves the damaged folder aside, so that the partition can be copied again.
 
 import type { Checkpointer } from './checkpointer.ts';
 import { setAside } from './files/folder-changes.ts';

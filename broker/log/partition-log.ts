@@ -367,7 +367,7 @@ export class PartitionLog {
     try {
       for (const segment of rolled) segment.markDeleted();
       if (active.size !== mark.size) active.truncate(mark.size, mark.nextOffset);
-      else if (mark.triedWrite) active.cutTo(mark.size);
+      else if (mark.triedWrite) active.undoAppend(mark.size);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       active.forgetBeyond(mark.size, mark.nextOffset);

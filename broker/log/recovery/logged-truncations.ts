@@ -4,7 +4,7 @@
 import { walKey } from '../wal/wal-history.ts';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 
-interface Cut {
+interface Truncation {
   /** Number of the group with the entry. */
   readonly group: number;
   /** The log was truncated here; 0 for a deletion. */
@@ -14,30 +14,30 @@ interface Cut {
 export class LoggedTruncations {
   /** The highest log start offset in the file. */
   startOffset = 0;
-  readonly #cuts: Cut[] = [];
-  /** For each cut, the lowest offset of it and all later ones. */
+  readonly #truncations: Truncation[] = [];
+  /** For each truncation, the lowest offset of it and all later ones. */
   #limits: number[] | undefined;
   #passed = 0;
 
-  add(cut: Cut): void {
-    this.#cuts.push(cut);
-    this.startOffset = Math.min(this.startOffset, cut.offset);
+  add(truncation: Truncation): void {
+    this.#truncations.push(truncation);
+    this.startOffset = Math.min(this.startOffset, truncation.offset);
   }
 
   /** The lowest offset at which the log was truncated after `group`, by default at any time; Infinity if it was not. */
   lowestAfter(group = -1): number {
-    return this.#cuts.reduce(
-      (lowest, cut) => (cut.group > group ? Math.min(lowest, cut.offset) : lowest),
+    return this.#truncations.reduce(
+      (lowest, truncation) => (truncation.group > group ? Math.min(lowest, truncation.offset) : lowest),
       Infinity,
     );
   }
 
-  /** Called when the replay reaches the next cut. */
+  /** Called when the replay reaches the next truncation. */
   pass(): void {
     this.#passed++;
   }
 
-  /** Entries of the replay at or above this offset are invalid, because a later cut has removed their records. */
+  /** Entries of the replay at or above this offset are invalid, because a later truncation has removed their records. */
   get limit(): number {
     this.#limits ??= this.#lowestFromEach();
     return this.#limits[this.#passed] ?? Infinity;
@@ -45,23 +45,24 @@ export class LoggedTruncations {
 
   #lowestFromEach(): number[] {
     let lowest = Infinity;
-    return this.#cuts
+    return this.#truncations
       .toReversed()
       .map(({ offset }) => (lowest = Math.min(lowest, offset)))
       .toReversed();
   }
 }
 
-/** Reads the cuts of all partitions. The keys are those of `walKey`. Rejects with WalDamagedError and DiskError. */
-export async function readLoggedCuts(wal: WriteAheadLog): Promise<Map<string, LoggedTruncations>> {
+/** Reads the truncations of all partitions. The keys are those of `walKey`. Rejects with WalDamagedError and DiskError. */
+export async function readLoggedTruncations(wal: WriteAheadLog): Promise<Map<string, LoggedTruncations>> {
   const found = new Map<string, LoggedTruncations>();
   for await (const entry of wal.history.aroundControls()) {
     if (entry.kind === 'append') continue;
     const key = walKey(entry.topicId, entry.partition);
-    const cuts = found.get(key) ?? new LoggedTruncations();
-    found.set(key, cuts);
-    if (entry.kind === 'start-offset') cuts.startOffset = Math.max(cuts.startOffset, entry.offset);
-    else cuts.add({ group: entry.group, offset: entry.kind === 'truncate' ? entry.offset : 0 });
+    const truncations = found.get(key) ?? new LoggedTruncations();
+    found.set(key, truncations);
+    if (entry.kind === 'start-offset')
+      truncations.startOffset = Math.max(truncations.startOffset, entry.offset);
+    else truncations.add({ group: entry.group, offset: entry.kind === 'truncate' ? entry.offset : 0 });
   }
   return found;
 }

@@ -56,7 +56,7 @@ export interface OpenedPartition extends PartitionLogState {
   readonly point: RecoveryPoint | undefined;
   readonly scanned: ScannedTail;
   /** Bytes that were truncated from the end. */
-  readonly cutBytes: number;
+  readonly truncatedBytes: number;
   /** The log differs from its last checkpoint. */
   readonly changed: boolean;
 }
@@ -70,7 +70,7 @@ interface Recovery {
   readonly scanned: ScannedTail;
   /** The producer state is complete up to this offset. */
   producersFrom: number;
-  cutBytes: number;
+  truncatedBytes: number;
   /** Files were renamed or removed. */
   namesChanged: boolean;
 }
@@ -240,7 +240,7 @@ async function scanSegment(
     throw new DamagedLogError(
       `${segment.logPath} at byte ${position}: ${end.reason}; offsets from ${nextOffset} to ${durableOffset} were durable`,
     );
-  recovery.cutBytes += segment.size - position;
+  recovery.truncatedBytes += segment.size - position;
   segment.truncate(position, nextOffset);
   return false;
 }
@@ -290,7 +290,7 @@ function dropLater(recovery: Recovery, segments: Segment[], index: number, durab
   for (const later of segments.splice(index + 1)) {
     if (later.baseOffset < durableOffset)
       throw new DamagedLogError(`${later.logPath} was durable, but the segment before it ends early`);
-    recovery.cutBytes += later.size;
+    recovery.truncatedBytes += later.size;
     // Also for an empty segment: its file must not reappear when the log has grown past it.
     recovery.namesChanged = true;
     later.markDeleted();
@@ -423,7 +423,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     producers: new ProducerState(),
     scanned: new ScannedTail(),
     producersFrom: -1,
-    cutBytes: 0,
+    truncatedBytes: 0,
     namesChanged,
   };
   const active = segments.at(-1)!;
@@ -451,13 +451,16 @@ function restartAt(recovery: Recovery, segments: readonly Segment[], start: numb
   return [new Segment(recovery.options.context, start, 0, start)];
 }
 
-function isAsCheckpointed({ options, scanned, cutBytes }: Recovery, segments: readonly Segment[]): boolean {
+function isAsCheckpointed(
+  { options, scanned, truncatedBytes }: Recovery,
+  segments: readonly Segment[],
+): boolean {
   const { point } = options;
   const active = segments.at(-1)!;
   return (
     point !== undefined &&
     scanned.count === 0 &&
-    cutBytes === 0 &&
+    truncatedBytes === 0 &&
     active.baseOffset === point.segment &&
     active.size === point.position
   );
@@ -478,7 +481,7 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
     epochs: recovery.epochs,
     producers: recovery.producers,
     scanned: recovery.scanned,
-    cutBytes: recovery.cutBytes,
+    truncatedBytes: recovery.truncatedBytes,
     changed: recovery.namesChanged || !isAsCheckpointed(recovery, segments),
   };
 }

@@ -10,7 +10,7 @@ import { readTextIfAny, replaceFile } from '../files/atomic-file.ts';
 import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
 import { Checkpointer, logStartCheckpointName, recoveryPointCheckpointName } from '../checkpointer.ts';
 import type { LogConfig } from '../log-config.ts';
-import { type LoggedTruncations, readLoggedCuts } from './logged-truncations.ts';
+import { type LoggedTruncations, readLoggedTruncations } from './logged-truncations.ts';
 import { LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
 import { readOffsetCheckpoint } from '../files/offset-checkpoint.ts';
 import { processInParallel } from '../parallel-work.ts';
@@ -83,13 +83,13 @@ interface Opening {
   readonly recoveryOffsets: ReadonlyMap<string, Offset>;
   readonly startOffsets: ReadonlyMap<string, Offset>;
   /** The keys are those of `walKey`. */
-  readonly cuts: ReadonlyMap<string, LoggedTruncations>;
+  readonly truncations: ReadonlyMap<string, LoggedTruncations>;
   readonly reads: RecoveryReads;
   readonly scanned: Map<StoredPartition, ScannedTail>;
   /** The last checkpoint of each log. A log that ends earlier has lost records. */
   readonly pointOf: Map<StoredPartition, RecoveryPoint>;
   /** Logs whose torn tail was truncated. */
-  readonly cutTails: Set<StoredPartition>;
+  readonly truncatedTails: Set<StoredPartition>;
   /** Folders of unknown partitions by name, with their topic id if it is known. */
   readonly strays: Map<string, TopicId | undefined>;
   /** Partitions in the write-ahead log that the cluster does not place on this broker, without a deletion after their entries. */
@@ -116,8 +116,8 @@ function optionsFor(
   const named = opening.points.get(name);
   const point = named?.topicId === identity.topicId ? named : undefined;
   const { foreign } = opening.options;
-  const cuts = opening.cuts.get(walKey(identity.topicId, identity.partition));
-  const truncatedTo = cuts?.lowestAfter(point?.walGroup) ?? Infinity;
+  const truncations = opening.truncations.get(walKey(identity.topicId, identity.partition));
+  const truncatedTo = truncations?.lowestAfter(point?.walGroup) ?? Infinity;
   const startOffset = (foreign ? opening.startOffsets.get(name) : point?.logStartOffset) ?? 0;
   return {
     context: { disk, files, crc32c, directory: `${directory}/${name}` },
@@ -128,7 +128,7 @@ function optionsFor(
     truncatedTo,
     isLogged: flushMode === 'durable',
     recoveryOffset: foreign ? opening.recoveryOffsets.get(name) : undefined,
-    logStartOffset: Math.max(Math.min(startOffset, truncatedTo), cuts?.startOffset ?? 0),
+    logStartOffset: Math.max(Math.min(startOffset, truncatedTo), truncations?.startOffset ?? 0),
   };
 }
 
@@ -164,14 +164,14 @@ async function openFolder(opening: Opening, name: string): Promise<void> {
 
 /** The offsets that were durable, as the checkpoints say. */
 function durableRange(
-  { points, recoveryOffsets, cuts }: Opening,
+  { points, recoveryOffsets, truncations }: Opening,
   { topic, topicId, partition }: PartitionIdentity,
 ): Pick<Damage, 'start' | 'end'> {
   const name = `${topic}-${partition}`;
   const point = points.get(name);
   const own = point?.topicId === topicId ? point : undefined;
-  const cut = cuts.get(walKey(topicId, partition))?.lowestAfter(own?.walGroup) ?? Infinity;
-  const end = Math.min(own?.offset ?? recoveryOffsets.get(name) ?? 0, cut);
+  const truncatedTo = truncations.get(walKey(topicId, partition))?.lowestAfter(own?.walGroup) ?? Infinity;
+  const end = Math.min(own?.offset ?? recoveryOffsets.get(name) ?? 0, truncatedTo);
   return { start: Math.min(own?.logStartOffset ?? 0, end), end };
 }
 
@@ -196,11 +196,11 @@ function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder)
   stored.log.metadataSynced = opening.wasClean || (point?.offset ?? 0) > 0;
   stored.log.epochsDirty = opened.changed;
   opening.scanned.set(stored, opened.scanned);
-  if (opened.cutBytes === 0) return;
-  opening.cutTails.add(stored);
+  if (opened.truncatedBytes === 0) return;
+  opening.truncatedTails.add(stored);
   opening.options.context.logger.warn('log tail truncated', {
     partition: stored.log.name,
-    bytes: opened.cutBytes,
+    bytes: opened.truncatedBytes,
     logEndOffset: stored.log.logEndOffset,
   });
 }
@@ -223,7 +223,7 @@ function targetOf(opening: Opening, entry: WalEntry): ReplayTarget | undefined {
   return {
     stored,
     scanned: opening.scanned.get(stored) ?? new ScannedTail(),
-    cuts: opening.cuts.get(walKey(topicId, partition)),
+    truncations: opening.truncations.get(walKey(topicId, partition)),
   };
 }
 
@@ -325,9 +325,9 @@ async function startWriteAhead(opening: Opening, truncated: ReadonlySet<StoredPa
 }
 
 /** True if another recovery would restore this log as it is: all its records were synced or are in the write-ahead log. */
-function isRecoverable({ store, cutTails }: Opening, stored: StoredPartition): boolean {
+function isRecoverable({ store, truncatedTails }: Opening, stored: StoredPartition): boolean {
   const { log, acksAfter } = stored;
-  if (cutTails.has(stored)) return false;
+  if (truncatedTails.has(stored)) return false;
   const end = Math.max(log.recoveryPoint, store.wal.history.endOf(log.topicId, log.partition));
   return acksAfter === 'write' || log.writtenOffset <= end;
 }
@@ -357,11 +357,11 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     points: readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c),
     recoveryOffsets: foreignOffsets(recoveryPointCheckpointName),
     startOffsets: foreignOffsets(logStartCheckpointName),
-    cuts: await readLoggedCuts(wal),
+    truncations: await readLoggedTruncations(wal),
     reads: new RecoveryReads(context.clock),
     scanned: new Map(),
     pointOf: new Map(),
-    cutTails: new Set(),
+    truncatedTails: new Set(),
     strays: new Map(),
     unknown: new Map(),
     damaged: new DamagedPartitions(store, checkpointer),

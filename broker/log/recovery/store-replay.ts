@@ -33,7 +33,7 @@ import type { WalAppendEntry, WalDropEntry, WalEntry } from '../wal/wal-format.t
 export interface ReplayTarget {
   readonly stored: StoredPartition;
   readonly scanned: ScannedTail;
-  readonly cuts: LoggedTruncations | undefined;
+  readonly truncations: LoggedTruncations | undefined;
 }
 
 export interface ReplayCallbacks {
@@ -89,8 +89,8 @@ export class StoreReplay {
 
   /** Returns true if the log may have batches that are not written yet. */
   async #apply(target: ReplayTarget, entry: WalEntry): Promise<boolean> {
-    const { stored, cuts } = target;
-    if (entry.kind === 'truncate' || entry.kind === 'drop') cuts?.pass();
+    const { stored, truncations } = target;
+    if (entry.kind === 'truncate' || entry.kind === 'drop') truncations?.pass();
     if (entry.kind === 'drop') return false;
     if (entry.kind === 'append') {
       await this.#append(target, entry);
@@ -100,7 +100,7 @@ export class StoreReplay {
     this.#flush(stored.log);
     stored.checkpointDue = true;
     if (entry.kind === 'start-offset')
-      this.#advanceStart(stored.log, Math.min(entry.offset, cuts?.limit ?? Infinity) as Offset);
+      this.#advanceStart(stored.log, Math.min(entry.offset, truncations?.limit ?? Infinity) as Offset);
     return false;
   }
 
@@ -125,9 +125,9 @@ export class StoreReplay {
   }
 
   async #append(target: ReplayTarget, { bytes }: WalAppendEntry): Promise<void> {
-    const { stored, scanned, cuts } = target;
+    const { stored, scanned, truncations } = target;
     const { log } = stored;
-    const limit = cuts?.limit ?? Infinity;
+    const limit = truncations?.limit ?? Infinity;
     for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
       const baseOffset = batchBaseOffset(bytes, at);
       if (baseOffset >= limit) return;

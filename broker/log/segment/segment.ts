@@ -168,7 +168,7 @@ export class Segment {
   }
 
   /** Truncates the file to `size` after an append that failed halfway. Throws DiskError. */
-  cutTo(size: number): void {
+  undoAppend(size: number): void {
     this.#context.files.use(this.logPath).truncate(size);
     this.syncedBytes = Math.min(this.syncedBytes, size) - 1;
   }

@@ -131,7 +131,7 @@ export class WalGroup {
   }
 
   /** The client's log was truncated to `end`: lowers its acknowledged offset and its pin. */
-  cut(client: WalClient, end: number): void {
+  truncate(client: WalClient, end: number): void {
     const slot = this.clients.indexOf(client);
     if (slot < 0) return;
     if ((this.acks[slot] as number) > end) this.acks[slot] = end;

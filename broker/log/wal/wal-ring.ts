@@ -137,7 +137,7 @@ export class WalRing {
     }
   }
 
-  cut(client: WalClient, end: number): void {
+  truncate(client: WalClient, end: number): void {
     for (const file of this.live) {
       const pin = file.pins.get(client);
       if (pin !== undefined && pin > end) file.pins.set(client, end);

@@ -214,8 +214,8 @@ export class WriteAheadLog {
   /** Records that the partition's log was truncated to `end`. */
   truncate(client: WalClient, end: Offset, onDurable?: () => void): void {
     if (!this.#accepts(client)) return;
-    this.#ring.cut(client, end);
-    for (const group of this.#pendingGroups()) group.cut(client, end);
+    this.#ring.truncate(client, end);
+    for (const group of this.#pendingGroups()) group.truncate(client, end);
     this.#control(client, entryKind.truncate, { at: end, onDurable });
   }
 

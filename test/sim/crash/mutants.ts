@@ -98,7 +98,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     seed: 14,
   },
   {
-    name: 'the tail is cut too far',
+    name: 'the tail is truncated too far',
     file: 'broker/log/recovery/partition-recovery.ts',
     find: 'segment.truncate(position, nextOffset);',
     replace:
