@@ -104,5 +104,7 @@ export function withCurrentTexts(result: ExperimentResult): ExperimentResult {
 
 function missing(results: readonly ExperimentResult[]): string[] {
   const measured = new Set(results.map(({ name }) => name));
-  return experiments.filter(({ name }) => !measured.has(name)).map(({ name }) => name);
+  return experiments
+    .filter(({ name }) => !measured.has(name))
+    .map(({ name, measures }) => `${name} (row ${[...new Set(measures.map(({ row }) => row))].join(', ')})`);
 }

@@ -9,9 +9,9 @@ import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 const brokerSchema = Type.Object({
   id: Type.Integer(),
   state: Type.Union([Type.Literal('active'), Type.Literal('shutting-down'), Type.Literal('fenced')], {
-    description: 'shutting-down: or it cannot write to its disk. fenced: it is away.',
+    description: 'shutting-down: it is stopping, or cannot write to its disk. fenced: it is away.',
   }),
-  absence: Type.String({ description: 'broker.absence: why it is away, if it is.' }),
+  absence: Type.String({ description: 'Why it is away, if it is: the value of its setting broker.absence.' }),
   rack: Type.Union([Type.String(), Type.Null()]),
   voter: Type.Boolean({ description: 'It votes in the metadata quorum.' }),
   draining: Type.Boolean({ description: 'Its replicas move to other brokers.' }),

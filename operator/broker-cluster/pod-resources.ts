@@ -1,4 +1,4 @@
-/** Sums the resources of a pod, to compute what a new pod needs in addition to the one that it replaces. */
+/** Computes how much more CPU, memory and other resources a new pod needs than the pod that it replaces. */
 import type { Quantities } from '../api/schema.ts';
 import type { PodContainer } from './objects/objects.ts';
 import { quantityOf } from './quantity.ts';

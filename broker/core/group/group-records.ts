@@ -86,7 +86,7 @@ export type GroupRecord = StoredRecord | PendingOffsetRecord | TransactionEnd | 
 /** Replaces the member id in the deadline of a group phase. No member has an empty id. */
 export const groupTimer = '';
 
-/** Records of transactions are stored too, but only a whole batch shows what they are. */
+/** False for `PendingOffset` and `TransactionEnd`: they are in the log too, but as an offset commit in a transaction and as a marker. */
 export function isStored(record: GroupRecord): record is StoredRecord {
   return record.type === 'OffsetCommit' || record.type === 'GroupMetadata' || isConsumerRecord(record);
 }

@@ -66,12 +66,13 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
   readonly #active: ActiveController;
   readonly #clock: Clock;
   #lastHeard: HeardController | undefined;
-  readonly #life: ControllerChannel;
+  /** Registration, heartbeats and AssignReplicasToDirs. */
+  readonly #membership: ControllerChannel;
   readonly #partitions: ControllerChannel;
   readonly #others: ControllerChannel;
   readonly #sent: SentCommands = {
     alterPartition: (request) => call(this.#partitions, alterPartitionApi, request),
-    assignReplicasToDirs: (request) => call(this.#life, assignReplicasToDirsApi, request),
+    assignReplicasToDirs: (request) => call(this.#membership, assignReplicasToDirsApi, request),
     allocateProducerIds: async (request) => {
       const response = await call(this.#others, allocateProducerIdsApi, request);
       return { ...response, errorCode: response.errorCode as ErrorCode, errorMessage: null };
@@ -97,8 +98,8 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
     this.#arrival = arrival;
     this.#active = options.active;
     this.#clock = options.ports.clock;
-    // A broker repeats its heartbeats and reports itself, with newer content.
-    this.#life = new ControllerChannel({ ...options, timeoutMs: heartbeatTimeoutMs, repeatMs: 0 });
+    // This channel does not retry: its callers send each request again themselves, with newer content.
+    this.#membership = new ControllerChannel({ ...options, timeoutMs: heartbeatTimeoutMs, repeatMs: 0 });
     this.#partitions = new ControllerChannel({ ...options, timeoutMs, repeatMs });
     this.#others = new ControllerChannel({ ...options, timeoutMs, repeatMs });
   }
@@ -113,12 +114,12 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
   }
 
   register(request: BrokerRegistrationRequest): Promise<BrokerRegistrationResponse> {
-    return call(this.#life, brokerRegistrationApi, request);
+    return call(this.#membership, brokerRegistrationApi, request);
   }
 
   async heartbeat(request: BrokerHeartbeatRequest): Promise<BrokerHeartbeatResponse> {
     const { leaderId } = this.#active;
-    const response = await call(this.#life, brokerHeartbeatApi, request);
+    const response = await call(this.#membership, brokerHeartbeatApi, request);
     if (leaderId !== undefined) this.#lastHeard = { id: leaderId, at: this.#clock.monotonic() };
     return response;
   }
@@ -146,7 +147,7 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
 
   /** Pending commands reject with ProposalError. */
   close(): void {
-    for (const channel of [this.#life, this.#partitions, this.#others]) channel.close();
+    for (const channel of [this.#membership, this.#partitions, this.#others]) channel.close();
   }
 }
 

@@ -1,5 +1,5 @@
-// DescribeFolds (key 1021), version 0. Returns the last fold of each topic, as the metadata of this broker has it. A name that occurs twice
-// is answered once.
+// DescribeFolds (key 1021), version 0. Caudal's own API. Returns the last fold (reduction of the partition count) of each topic, from the
+// metadata of this broker. A name that occurs twice is answered once.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { encodeFold } from '../../../../common/protocol/fold.ts';
