@@ -152,6 +152,21 @@ export const storageLimits: StorageLimits = {
  * memory. A batch larger than `log.wal.file.bytes` needs files of its size in the write-ahead log, at most two.
  */
 export const batchBytesMax: number = 100 * mib;
+
+/** Limits of the stored state of share groups. */
+export const shareStateLimits: Readonly<
+  Record<'spareRecordsMax' | 'pruneIntervalMs' | 'snapshotsPerBatch' | 'requestsInFlightMax', number>
+> = {
+  /** Records in a partition of `__share_group_state`, beyond two for each share partition. With more, its log is pruned at once. */
+  spareRecordsMax: 20_000,
+  /** Shorter logs are pruned at this interval. */
+  pruneIntervalMs: 300_000,
+  /** Snapshots that are written for a pruning before other requests are served again. */
+  snapshotsPerBatch: 200,
+  /** Requests for the state of one group, with one operation and to one broker. Further calls wait, and share the next request. */
+  requestsInFlightMax: 4,
+};
+
 /** Limits of the replicas of a broker. */
 export const replicaLimits: Readonly<Record<'logChangesPerTurn' | 'newFoldersPerTurn', number>> = {
   /** Logs that are created or dropped before other requests are served again. A drop renames a folder. */

@@ -12,6 +12,7 @@ import { processMetrics } from '../common/telemetry/process-metric-table.ts';
 import { foldMetrics } from '../broker/observe/tables/fold-metrics.ts';
 import { groupMetrics } from '../broker/observe/tables/group-metrics.ts';
 import { quotaMetrics } from '../broker/observe/tables/quota-metrics.ts';
+import { shareStateMetrics } from '../broker/observe/tables/share-state-metrics.ts';
 import { transactionMetrics } from '../broker/observe/tables/transaction-metrics.ts';
 import {
   clientMetrics,
@@ -33,6 +34,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['Compaction', cleanerMetrics],
   ['Consumer groups', groupMetrics],
   ['Transactions', transactionMetrics],
+  ['State of share groups', shareStateMetrics],
   ['Fewer partitions', foldMetrics],
   ['Quotas', quotaMetrics],
   ['Process', processMetrics],

@@ -1,8 +1,16 @@
-// The stored state of share groups.
+// The stored state of share groups: this broker's share coordinator, and the way to all others. Their code is loaded when the cluster
+// uses share groups.
 
-import { stateFailure } from '../core/share/state/share-state.ts';
-import { errorCode } from '../../common/protocol/error-codes.ts';
+import { shareStateTopic } from '../host/coordinator/internal-topics.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
+import { ShareStateHost } from '../host/share/state/state-host.ts';
+import { batchBytesMax } from '../limits.ts';
+import { observeShareState } from '../observe/share-state-gauges.ts';
+import { deleteShareGroupStateRoute } from '../server/api/share-state/delete-share-group-state.ts';
+import { initializeShareGroupStateRoute } from '../server/api/share-state/initialize-share-group-state.ts';
+import { readShareGroupStateSummaryRoute } from '../server/api/share-state/read-share-group-state-summary.ts';
+import { readShareGroupStateRoute } from '../server/api/share-state/read-share-group-state.ts';
+import { writeShareGroupStateRoute } from '../server/api/share-state/write-share-group-state.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -11,9 +19,36 @@ export interface ShareStatePart extends Part {
   readonly shareStates: ShareStates;
 }
 
-export function shareStatePart(_context: BrokerContext, _partitions: PartitionsPart): ShareStatePart {
-  const refuse = async () => stateFailure(errorCode.COORDINATOR_NOT_AVAILABLE);
+export function shareStatePart(
+  { ports, brokerId, metadata, config, cluster, internalTopics }: BrokerContext,
+  { replicas, membership, coordinatorReads }: PartitionsPart,
+): ShareStatePart {
+  const host = new ShareStateHost({
+    ...ports,
+    brokerId,
+    metadata,
+    membership,
+    replicas,
+    readPath: coordinatorReads,
+    topics: internalTopics,
+    peers: cluster.peers?.('share-state'),
+    config,
+    batchBytesMax,
+  });
   return {
-    shareStates: { initialize: refuse, read: refuse, write: refuse, delete: refuse, readSummary: refuse },
+    shareStates: host.states,
+    routes: [
+      deleteShareGroupStateRoute(host),
+      initializeShareGroupStateRoute(host),
+      readShareGroupStateRoute(host),
+      readShareGroupStateSummaryRoute(host),
+      writeShareGroupStateRoute(host),
+    ],
+    coordinator: { keyType: 2, topic: shareStateTopic },
+    start: () => host.start(),
+    observe: (registry) => observeShareState(host, registry),
+    onMetadata: (delta) => host.onMetadata(delta),
+    onLateLeader: (topic) => host.onLateLeader(topic),
+    stop: () => host.stop(),
   };
 }

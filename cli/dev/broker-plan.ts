@@ -48,6 +48,7 @@ const temporarySettings = (brokers: number): Readonly<Record<string, number>> =>
   // A new broker fills the first file with zeros, and syncs it.
   'log.wal.file.bytes': 4 << 20,
   'offsets.topic.num.partitions': brokers,
+  'share.coordinator.state.topic.num.partitions': brokers,
   'transaction.state.log.num.partitions': brokers,
   'default.replication.factor': replicasFor(brokers),
 });

@@ -29,6 +29,7 @@ export type BalanceConfig = Pick<
   | 'autoLeaderRebalanceEnable'
   | 'autoReplicaRebalanceEnable'
   | 'offsetsTopicReplicationFactor'
+  | 'shareCoordinatorStateTopicReplicationFactor'
   | 'transactionStateLogReplicationFactor'
   | 'brokerRestartingGraceMs'
   | 'brokerGoneGraceMs'
@@ -127,6 +128,7 @@ export class BalancePlanner {
       plan,
       new Map([
         ['__consumer_offsets', config.offsetsTopicReplicationFactor],
+        ['__share_group_state', config.shareCoordinatorStateTopicReplicationFactor],
         ['__transaction_state', config.transactionStateLogReplicationFactor],
       ]),
     );

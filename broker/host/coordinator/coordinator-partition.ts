@@ -1,4 +1,4 @@
-// The partition of `__consumer_offsets` or `__transaction_state` that stores a group or a transactional id: Java's `String.hashCode`
+// The partition of an internal topic that stores a group, a transactional id or a share partition: Java's `String.hashCode`
 // of its name, made positive, modulo the number of partitions. The leader of that partition is the coordinator.
 
 export function coordinatorPartition(key: string, partitionCount: number): number {

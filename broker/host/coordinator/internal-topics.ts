@@ -1,8 +1,10 @@
 // Creates the topics where coordinators store their state, on the first request for a coordinator. Their number of partitions must never
-// change: the partition of a group or a transactional id is a hash modulo that number.
+// change: the partition of a group, a transactional id or a share partition is a hash modulo that number.
 
+import { isUuid } from '../../../common/base/uuid.ts';
 import { expectedBrokers } from '../../core/config/broker-marks.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import { type FeaturesImage, hasShareGroups } from '../../core/metadata/features.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import type { Random } from '../../../common/port/random.ts';
@@ -11,6 +13,7 @@ import type { MetadataView } from '../metadata/metadata-view.ts';
 
 export const offsetsTopicName = '__consumer_offsets';
 export const transactionTopicName = '__transaction_state';
+export const shareStateTopicName = '__share_group_state';
 
 interface Layout {
   readonly numPartitions: number;
@@ -22,6 +25,10 @@ interface Layout {
 export interface InternalTopic {
   readonly name: string;
   readonly layout: (config: BrokerConfig) => Layout;
+  /** False while the topic must not be created. */
+  readonly isEnabled?: (features: FeaturesImage) => boolean;
+  /** False for a key that FindCoordinator of this version rejects. */
+  readonly isKey?: (key: string, version: number) => boolean;
 }
 
 export const offsetsTopic: InternalTopic = {
@@ -52,6 +59,35 @@ export const transactionTopic: InternalTopic = {
   }),
 };
 
+const segmentBytesMin = 1 << 20;
+
+/** Only its coordinator may delete records: no retention, and no compaction. */
+export const shareStateTopic: InternalTopic = {
+  name: shareStateTopicName,
+  layout: (config) => ({
+    numPartitions: config.shareCoordinatorStateTopicNumPartitions,
+    replicationFactor: config.shareCoordinatorStateTopicReplicationFactor,
+    configs: {
+      'cleanup.policy': 'delete',
+      'compression.type': 'producer',
+      'min.insync.replicas': config.shareCoordinatorStateTopicMinIsr,
+      'retention.bytes': -1,
+      'retention.ms': -1,
+      'segment.bytes': Math.max(segmentBytesMin, config.shareCoordinatorStateTopicSegmentBytes),
+      'unclean.leader.election.enable': 'false',
+      // A controller of Apache Kafka rejects this name, so it is only set where it is needed.
+      ...(config.logFlushMode !== 'durable' && { 'flush.mode': 'durable' }),
+    },
+  }),
+  isEnabled: hasShareGroups,
+  // group:topicId:partition. The id of the group may contain colons.
+  isKey(key, version) {
+    const [topicId = '', partition = ''] = key.split(':').slice(-2);
+    const hasGroup = key.length > topicId.length + partition.length + 2;
+    return version >= 6 && hasGroup && isUuid(topicId) && /^\d{1,10}$/.test(partition);
+  },
+};
+
 export interface InternalTopicsOptions {
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly controller: ControllerGate;
@@ -71,7 +107,8 @@ export class InternalTopics {
   /** Resolves when the topic is ready or could not be created, so the caller must check. Concurrent callers share one attempt. */
   ensure(topic: InternalTopic): Promise<void> {
     const { name } = topic;
-    if (this.#options.metadata.image().topics.byName.has(name)) return Promise.resolve();
+    const { topics, features } = this.#options.metadata.image();
+    if (topics.byName.has(name) || topic.isEnabled?.(features) === false) return Promise.resolve();
     let creating = this.#creating.get(name);
     if (creating === undefined) {
       creating = this.#create(topic).finally(() => this.#creating.delete(name));

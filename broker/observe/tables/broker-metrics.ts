@@ -9,6 +9,7 @@ import { processMetrics } from '../../../common/telemetry/process-metric-table.t
 import { foldMetrics } from './fold-metrics.ts';
 import { groupMetrics } from './group-metrics.ts';
 import { quotaMetrics } from './quota-metrics.ts';
+import { shareStateMetrics } from './share-state-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
 
@@ -385,6 +386,7 @@ export const allMetrics: readonly MetricDefinition[] = [
   cleanerMetrics,
   groupMetrics,
   transactionMetrics,
+  shareStateMetrics,
   foldMetrics,
   quotaMetrics,
   processMetrics,

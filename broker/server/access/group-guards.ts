@@ -63,15 +63,20 @@ import {
 } from './guard.ts';
 
 const transactionKeyType = 1;
+const shareKeyType = 2;
 
 const mayKnow = (call: Checker, topic: string): boolean => call.allows('Describe', 'Topic', topic);
 const describeDenial = (groupId: string, call: Checker): Denial => denial(call, 'Describe', 'Group', groupId);
 
 type FindGuard = Guard<FindCoordinatorRequest, FindCoordinatorResponse>;
 
+/** Only brokers talk to share coordinators. */
+const findShareCoordinator: FindGuard = whole((_, call) => denial(call, 'ClusterAction', 'Cluster'));
+
 export const findCoordinator =
   (severalKeysVersion: number): FindGuard =>
   (request, call) => {
+    if (request.keyType === shareKeyType) return findShareCoordinator(request, call);
     const type = request.keyType === transactionKeyType ? 'TransactionalId' : 'Group';
     const denialOf = (key: string): Denial => denial(call, 'Describe', type, key);
     const guard: FindGuard =

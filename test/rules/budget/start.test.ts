@@ -22,6 +22,7 @@ const limits: Budget = {
 /** These folders and files must be loaded after the start. */
 const lateCode: readonly string[] = [
   'broker/admin/routes.ts',
+  'broker/core/share/state/state-machine.ts',
   'broker/core/txn/txn-machine.ts',
   'broker/kafka-import/',
   'broker/offline/',

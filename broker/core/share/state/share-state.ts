@@ -91,3 +91,7 @@ export const stateFailure = (
   deliveryCompleteCount: -1,
   stateBatches: [],
 });
+
+/** The key of FindCoordinator. Its hash selects the partition of `__share_group_state`. */
+export const coordinatorKeyOf = ({ groupId, topicId, partition }: SharePartitionKey): string =>
+  `${groupId}:${topicId}:${partition}`;

@@ -1,7 +1,7 @@
-// FindCoordinator (key 10), versions 0-6. Returns the coordinator of each group or transactional id: the leader of its partition of
-// `__consumer_offsets` or `__transaction_state`. Creates the topic first if it does not exist.
+// FindCoordinator (key 10), versions 0-6. Returns the coordinator of each group, transactional id or share partition: the leader of its
+// partition of `__consumer_offsets`, `__transaction_state` or `__share_group_state`. Creates the topic first if it does not exist.
 //
-// Changes by version: v1 key type · v3 flexible · v4 several keys (KIP-699) · v6 share groups, not supported: INVALID_REQUEST
+// Changes by version: v1 key type · v3 flexible · v4 several keys (KIP-699) · v6 share partitions (KIP-932)
 
 import type { MetadataImage } from '../../../core/metadata/image.ts';
 import { coordinatorPartition } from '../../../host/coordinator/coordinator-partition.ts';
@@ -29,7 +29,7 @@ export const severalKeysVersion = 4;
 
 const messageOf: Partial<Record<number, string>> = {
   [errorCode.COORDINATOR_NOT_AVAILABLE]: 'The coordinator is not available.',
-  [errorCode.INVALID_REQUEST]: 'There are no coordinators for keys of this type.',
+  [errorCode.INVALID_REQUEST]: 'There are no coordinators for keys of this type or form.',
 };
 
 export function findCoordinatorRoute({ topics, topicOfType, image }: FindCoordinatorDependencies): AnyRoute {
@@ -45,9 +45,13 @@ export function findCoordinatorRoute({ topics, topicOfType, image }: FindCoordin
           keys.map((key) => failed(key, errorCode.INVALID_REQUEST)),
           context.apiVersion,
         );
-      if (keys.length > 0) await topics.ensure(topic);
+      const isKey = (key: string): boolean => topic.isKey?.(key, context.apiVersion) !== false;
+      if (keys.some(isKey)) await topics.ensure(topic);
       const coordinatorOf = coordinatorsOf(image(), topic.name, context.connection.listenerName);
-      return responseOf(keys.map(coordinatorOf), context.apiVersion);
+      return responseOf(
+        keys.map((key) => (isKey(key) ? coordinatorOf(key) : failed(key, errorCode.INVALID_REQUEST))),
+        context.apiVersion,
+      );
     },
     failure: (request, code, { apiVersion }) =>
       responseOf(

@@ -1,0 +1,271 @@
+// The share coordinator of one partition of `__share_group_state`, as a replicated machine (`common/base/machine.ts`).
+//
+// Only `initialize` changes the state epoch or lowers the start offset, and only `read` raises the leader epoch. Each successful
+// operation except `readSummary` has a record, even if nothing changes. So a coordinator that was replaced cannot confirm it.
+
+import type { Offset, TopicId, WallMs } from '../../../../common/base/brand.ts';
+import type { Decision, ReplicatedMachine } from '../../../../common/base/machine.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
+import type { ShareUpdateValue } from '../../../../common/protocol/generated/record/share-update-value.ts';
+import {
+  coordinatorKeyOf,
+  type InitializeStateCommand,
+  type ReadStateCommand,
+  type ReadStateResult,
+  type SharePartitionKey,
+  stateFailure,
+  type StateOperations,
+  type StateResult,
+  type StateSummary,
+  uninitializedOffset,
+  type WriteStateCommand,
+} from './share-state.ts';
+import { mergeBatches } from './state-batches.ts';
+import type { StateRecord } from './state-records.ts';
+import { commandProblem } from './state-validation.ts';
+
+export type StateCommands = StateOperations & {
+  /** Writes new snapshots. Those of partitions that no longer exist are tombstones. */
+  readonly rewrite: { readonly command: readonly SharePartitionKey[]; readonly response: null };
+  /** Takes the log end offset. Returns the offset below which a load needs no record. */
+  readonly firstNeeded: { readonly command: Offset; readonly response: Offset };
+  readonly expire: { readonly command: undefined; readonly response: undefined };
+};
+
+export interface StateMachineConfig {
+  readonly updatesPerSnapshot: number;
+  /** The leader epoch in the metadata; undefined if the partition does not exist. */
+  readonly leaderEpochOf: (topicId: TopicId, partition: number) => number | undefined;
+}
+
+interface Entry {
+  readonly key: SharePartitionKey;
+  /** The last snapshot is at this offset of the log, or shortly after it. */
+  readonly snapshotOffset: Offset;
+  state: ShareSnapshotValue;
+  /** Since the last snapshot. */
+  updates: number;
+}
+
+type Decided<Response> = Decision<StateRecord, Response>;
+type Change = Partial<Omit<ShareUpdateValue, 'snapshotEpoch'>>;
+
+const success: StateResult = { errorCode: errorCode.NONE, errorMessage: null };
+
+const refusal = (code: number, message?: string): Decided<ReadStateResult & StateSummary> => ({
+  records: [],
+  response: stateFailure(code, message),
+});
+
+const uninitialized = (operation: string): Decided<ReadStateResult> =>
+  refusal(errorCode.INVALID_REQUEST, `${operation} operation on uninitialized share partition not allowed.`);
+
+const snapshotOf = (
+  { groupId, topicId, partition }: SharePartitionKey,
+  value: ShareSnapshotValue | null,
+): StateRecord => ({
+  type: 'snapshot',
+  key: { groupId, topicId, partition },
+  value,
+});
+
+function updated(state: ShareSnapshotValue, update: ShareUpdateValue): ShareSnapshotValue {
+  const startOffset = update.startOffset === -1 ? state.startOffset : update.startOffset;
+  return {
+    ...state,
+    leaderEpoch: update.leaderEpoch === -1 ? state.leaderEpoch : update.leaderEpoch,
+    startOffset,
+    deliveryCompleteCount: update.deliveryCompleteCount,
+    stateBatches: mergeBatches(state.stateBatches, update.stateBatches, startOffset),
+  };
+}
+
+/** The count belongs to a start offset. While that stays, the count only grows. */
+function completeCountAfter(
+  state: ShareSnapshotValue,
+  { startOffset, deliveryCompleteCount }: WriteStateCommand,
+): number {
+  if (startOffset > state.startOffset) return deliveryCompleteCount;
+  const isLate = startOffset !== -1 && startOffset < state.startOffset;
+  return isLate ? state.deliveryCompleteCount : Math.max(state.deliveryCompleteCount, deliveryCompleteCount);
+}
+
+export class ShareStateMachine implements ReplicatedMachine<StateCommands, StateRecord> {
+  readonly #config: StateMachineConfig;
+  /** By coordinator key, in the order of their last snapshots. */
+  readonly #entries = new Map<string, Entry>();
+
+  readonly #deciders: {
+    readonly [Name in keyof StateCommands]: (
+      command: StateCommands[Name]['command'],
+      now: WallMs,
+    ) => Decided<StateCommands[Name]['response']>;
+  } = {
+    initialize: (command, now) => this.#invalid(command) ?? this.#initialize(command, now),
+    read: (command, now) => this.#invalid(command) ?? this.#read(command, now),
+    write: (command, now) => this.#invalid(command) ?? this.#write(command, now),
+    delete: (key) => this.#invalid(key) ?? { records: [snapshotOf(key, null)], response: success },
+    readSummary: ({ groupId, topicId, partition }) => {
+      const key = { groupId, topicId, partition };
+      return this.#invalid(key) ?? { records: [], response: this.#summary(key) };
+    },
+    rewrite: (keys, now) => ({ records: keys.flatMap((key) => this.#rewritten(key, now)), response: null }),
+    firstNeeded: (end) => ({
+      records: [],
+      response: this.#entries.values().next().value?.snapshotOffset ?? end,
+    }),
+    expire: () => ({ records: [], response: undefined }),
+  };
+
+  constructor(config: StateMachineConfig) {
+    this.#config = config;
+  }
+
+  /** Number of share partitions. */
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  keys(): SharePartitionKey[] {
+    return Array.from(this.#entries.values(), ({ key }) => key);
+  }
+
+  /** False if the topic was deleted, or a fold has removed the partition. */
+  exists({ topicId, partition }: SharePartitionKey): boolean {
+    return this.#config.leaderEpochOf(topicId, partition) !== undefined;
+  }
+
+  decide<Name extends keyof StateCommands>(
+    name: Name,
+    command: StateCommands[Name]['command'],
+    now: WallMs,
+  ): Decided<StateCommands[Name]['response']> {
+    return this.#deciders[name](command, now);
+  }
+
+  #invalid(command: SharePartitionKey): Decided<ReadStateResult & StateSummary> | undefined {
+    const problem = commandProblem(command);
+    if (problem !== undefined) return refusal(errorCode.INVALID_REQUEST, problem);
+    return this.exists(command) ? undefined : refusal(errorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  }
+
+  #initialize(command: InitializeStateCommand, now: WallMs): Decided<StateResult> {
+    const { topicId, partition, stateEpoch, startOffset } = command;
+    const entry = this.#entries.get(coordinatorKeyOf(command));
+    const before = entry?.state;
+    let leaderEpoch = before?.leaderEpoch ?? 0;
+    if (before !== undefined && stateEpoch < before.stateEpoch) return refusal(errorCode.FENCED_STATE_EPOCH);
+    if (before?.stateEpoch === stateEpoch) {
+      // A repeated request must not drop what the leader has written since the first one.
+      const isRepeat = startOffset === before.startOffset || startOffset === uninitializedOffset;
+      if (isRepeat) return { records: [this.#recordOf(entry!, {}, now)], response: success };
+    } else {
+      // A partition that a fold has removed may return with lower leader epochs. The new state epoch fences all earlier leaders.
+      leaderEpoch = Math.min(leaderEpoch, this.#config.leaderEpochOf(topicId, partition)!);
+    }
+    const state = {
+      snapshotEpoch: (before?.snapshotEpoch ?? -1) + 1,
+      stateEpoch,
+      leaderEpoch,
+      startOffset,
+      deliveryCompleteCount: startOffset === uninitializedOffset ? -1 : 0,
+      createTimestamp: now,
+      writeTimestamp: now,
+      stateBatches: [],
+    };
+    return { records: [snapshotOf(command, state)], response: success };
+  }
+
+  #read(command: ReadStateCommand, now: WallMs): Decided<ReadStateResult> {
+    const entry = this.#entries.get(coordinatorKeyOf(command));
+    if (entry === undefined) return uninitialized('Read');
+    const { leaderEpoch, stateEpoch, startOffset, stateBatches } = entry.state;
+    if (command.leaderEpoch < leaderEpoch) return refusal(errorCode.FENCED_LEADER_EPOCH);
+    return {
+      records: [this.#recordOf(entry, { leaderEpoch: command.leaderEpoch }, now)],
+      response: { ...success, stateEpoch, startOffset, stateBatches },
+    };
+  }
+
+  #write(command: WriteStateCommand, now: WallMs): Decided<StateResult> {
+    const entry = this.#entries.get(coordinatorKeyOf(command));
+    if (entry === undefined) return uninitialized('Write');
+    const { state } = entry;
+    if (command.leaderEpoch < state.leaderEpoch) return refusal(errorCode.FENCED_LEADER_EPOCH);
+    if (command.stateEpoch < state.stateEpoch) return refusal(errorCode.FENCED_STATE_EPOCH);
+    const startOffset = Math.max(command.startOffset, state.startOffset);
+    const change = {
+      startOffset,
+      deliveryCompleteCount: completeCountAfter(state, command),
+      stateBatches: mergeBatches([], command.stateBatches, startOffset),
+    };
+    return { records: [this.#recordOf(entry, change, now)], response: success };
+  }
+
+  #summary(key: SharePartitionKey): StateSummary {
+    const state = this.#entries.get(coordinatorKeyOf(key))?.state;
+    const {
+      stateEpoch = 0,
+      leaderEpoch = 0,
+      startOffset = uninitializedOffset,
+      deliveryCompleteCount = -1,
+    } = state ?? {};
+    return { ...success, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount };
+  }
+
+  /** An update, or a snapshot after enough updates. */
+  #recordOf({ key, state, updates }: Entry, change: Change, now: WallMs): StateRecord {
+    const { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = state;
+    const value = {
+      snapshotEpoch,
+      leaderEpoch,
+      startOffset,
+      deliveryCompleteCount,
+      stateBatches: [],
+      ...change,
+    };
+    if (updates < this.#config.updatesPerSnapshot) return { type: 'update', key, value };
+    return snapshotOf(key, {
+      ...updated(state, value),
+      snapshotEpoch: snapshotEpoch + 1,
+      createTimestamp: now,
+      writeTimestamp: now,
+    });
+  }
+
+  #rewritten(key: SharePartitionKey, now: WallMs): StateRecord[] {
+    const state = this.#entries.get(coordinatorKeyOf(key))?.state;
+    if (state === undefined) return [];
+    if (!this.exists(key)) return [snapshotOf(key, null)];
+    return [snapshotOf(key, { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now })];
+  }
+
+  apply({ type, key, value }: StateRecord, offset: Offset): void {
+    const name = coordinatorKeyOf(key);
+    if (type === 'snapshot') {
+      this.#entries.delete(name);
+      if (value === null) return;
+      const state = { ...value, stateBatches: mergeBatches([], value.stateBatches, value.startOffset) };
+      this.#entries.set(name, { key, snapshotOffset: offset, state, updates: 0 });
+      return;
+    }
+    const entry = this.#entries.get(name);
+    // The snapshot of this update was pruned. So a later snapshot or tombstone follows.
+    if (entry === undefined) return;
+    entry.state = updated(entry.state, value);
+    entry.updates++;
+  }
+
+  snapshot(): StateRecord[] {
+    return Array.from(this.#entries.values(), ({ key, state }) => snapshotOf(key, state));
+  }
+
+  nextDeadline(): undefined {
+    return undefined;
+  }
+
+  shiftDeadlines(): void {
+    // Share state has no deadlines.
+  }
+}

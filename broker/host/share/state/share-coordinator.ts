@@ -1,0 +1,92 @@
+// The share coordinator of this broker. It has a `StateShard` for each partition of `__share_group_state` that this broker leads.
+
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import type { MetadataDelta } from '../../../core/metadata/delta.ts';
+import {
+  coordinatorKeyOf,
+  type StateCommand,
+  stateFailure,
+  type StateOperation,
+  type StateResponse,
+} from '../../../core/share/state/share-state.ts';
+import { shareStateLimits } from '../../../limits.ts';
+import type { ShardDependencies } from '../../coordinator/coordinator-shard.ts';
+import { CoordinatorShards } from '../../coordinator/coordinator-shards.ts';
+import { DeadlineClock } from '../../coordinator/deadline-clock.ts';
+import { CoordinatorRefusal } from '../../coordinator/held-answers.ts';
+import { shareStateTopicName } from '../../coordinator/internal-topics.ts';
+import type { MetadataView } from '../../metadata/metadata-view.ts';
+import type { ReplicaManager } from '../../replication/replica-manager.ts';
+import { StateShard, type StateShardDependencies } from './state-shard.ts';
+
+export interface ShareCoordinatorOptions extends Omit<ShardDependencies, 'store' | 'scheduleFlush' | 'time'> {
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly replicas: ReplicaManager;
+  readonly config: () => BrokerConfig;
+}
+
+export class ShareCoordinator {
+  readonly #shards: CoordinatorShards<StateShard>;
+
+  constructor(options: ShareCoordinatorOptions) {
+    const { metadata, replicas, clock, timers, config } = options;
+    const dependencies: StateShardDependencies = {
+      ...options,
+      store: replicas.store,
+      scheduleFlush: () => replicas.scheduleFlush(),
+      time: new DeadlineClock(clock, timers, () => []),
+      commitTimeoutMs: config().shareCoordinatorWriteTimeoutMs,
+      config: {
+        updatesPerSnapshot: config().shareCoordinatorSnapshotUpdateRecordsPerSnapshot,
+        leaderEpochOf: (topicId, partition) =>
+          metadata.image().topics.byId.get(topicId)?.partitions[partition]?.leaderEpoch,
+      },
+    };
+    this.#shards = new CoordinatorShards({
+      topicName: shareStateTopicName,
+      metadata,
+      replicas,
+      shardFor: (partition) => new StateShard(partition, dependencies),
+      timers,
+      sweepIntervalMs: () => shareStateLimits.pruneIntervalMs,
+    });
+    this.#shards.start();
+  }
+
+  /** Resolves when the result is committed. Another broker's share partition gets NOT_COORDINATOR. */
+  async ask<Name extends StateOperation>(
+    name: Name,
+    command: StateCommand<Name>,
+  ): Promise<StateResponse<Name>> {
+    const shard = this.#shards.of(coordinatorKeyOf(command));
+    if (shard instanceof CoordinatorRefusal) return stateFailure(shard.errorCode);
+    const answer = await shard.afterLoad(() => shard.ask<StateOperation>(name, command));
+    if (answer instanceof CoordinatorRefusal) return stateFailure(answer.errorCode);
+    if (answer.errorCode === errorCode.NONE) shard.pruneAbove(shareStateLimits.spareRecordsMax);
+    return answer;
+  }
+
+  /** Call it after `ReplicaManager` has applied the same delta. */
+  onMetadata(delta: MetadataDelta): void {
+    this.#shards.onMetadata(delta);
+    const { deleted, changed } = delta.topics;
+    const hasShrunk = changed
+      .values()
+      .some(({ before, after }) => after.partitions.length < (before?.partitions.length ?? 0));
+    if (deleted.size > 0 || hasShrunk) for (const shard of this.shards()) shard.removeOrphans();
+  }
+
+  reconcile(): void {
+    this.#shards.reconcile();
+  }
+
+  /** For metrics and tests. */
+  shards(): IterableIterator<StateShard> {
+    return this.#shards.all();
+  }
+
+  stop(): void {
+    this.#shards.close();
+  }
+}

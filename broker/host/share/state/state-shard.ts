@@ -1,0 +1,146 @@
+// The share partitions of one partition of `__share_group_state` that this broker leads.
+//
+// The topic is not compacted, so the shard prunes its log. It writes a new snapshot of each share partition, also of an idle one. When
+// these are committed, it deletes the records before them. The length of the log, and so the time of a load, follows the state.
+
+import type { Offset, WallMs } from '../../../../common/base/brand.ts';
+import { zeroUuid } from '../../../../common/base/uuid.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { batchBaseOffset } from '../../../../common/protocol/record-batch.ts';
+import { Writer } from '../../../../common/protocol/writer.ts';
+import type { SharePartitionKey } from '../../../core/share/state/share-state.ts';
+import {
+  ShareStateMachine,
+  type StateCommands,
+  type StateMachineConfig,
+} from '../../../core/share/state/state-machine.ts';
+import {
+  readStateRecord,
+  type StateRecord,
+  writeStateKey,
+  writeStateValue,
+} from '../../../core/share/state/state-records.ts';
+import { shareStateLimits } from '../../../limits.ts';
+import type { LogStore } from '../../../log/log-store.ts';
+import {
+  CoordinatorBatchReader,
+  encodeBatches,
+  type RecordFormat,
+} from '../../coordinator/coordinator-batch.ts';
+import {
+  type BatchReplay,
+  CoordinatorShard,
+  type ShardDependencies,
+} from '../../coordinator/coordinator-shard.ts';
+import { CoordinatorRefusal } from '../../coordinator/held-answers.ts';
+import type { PartitionLeader } from '../../replication/partition-leader.ts';
+
+export interface StateShardDependencies extends ShardDependencies {
+  readonly store: Pick<LogStore, 'append' | 'deleteRecordsBefore'>;
+  readonly config: StateMachineConfig;
+  readonly commitTimeoutMs: number;
+}
+
+const format: RecordFormat<StateRecord> = {
+  writeKey: writeStateKey,
+  writeValue: writeStateValue,
+  read: readStateRecord,
+  // A snapshot keeps its unknown tagged fields.
+  isCopied: (bytes, keyStart) => bytes[keyStart + 1] !== 0,
+  mayEndBatch: () => true,
+};
+
+export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommands, StateRecord> {
+  /** No share group has an empty id. */
+  protected override readonly probe: StateRecord = {
+    type: 'snapshot',
+    key: { groupId: '', topicId: zeroUuid, partition: 0 },
+    value: null,
+  };
+  readonly #dependencies: StateShardDependencies;
+  readonly #writer = new Writer(512);
+  #isPruning = false;
+
+  constructor(partition: PartitionLeader, dependencies: StateShardDependencies) {
+    super(partition, dependencies, dependencies.commitTimeoutMs);
+    this.#dependencies = dependencies;
+  }
+
+  protected override newMachine(): ShareStateMachine {
+    return new ShareStateMachine(this.#dependencies.config);
+  }
+
+  protected override replayInto(machine: ShareStateMachine): BatchReplay {
+    const batches = new CoordinatorBatchReader(format, this.#dependencies.compression);
+    return (bytes, start) => {
+      const offset = batchBaseOffset(bytes, start) as Offset;
+      return batches.read(bytes, start, (record) => machine.apply(record, offset));
+    };
+  }
+
+  /** This broker leads since a later change of the metadata than any that an earlier coordinator knew. So a missing topic was deleted. */
+  protected override onLoaded(): void {
+    this.removeOrphans();
+  }
+
+  protected override encode(records: readonly StateRecord[], now: WallMs): readonly Uint8Array[] {
+    return encodeBatches(records, now, format, { crc32c: this.#dependencies.crc32c, writer: this.#writer });
+  }
+
+  protected override apply(
+    machine: ShareStateMachine,
+    _name: keyof StateCommands,
+    records: readonly StateRecord[],
+  ): void {
+    for (const record of records) machine.apply(record, this.partition.stored.log.logEndOffset);
+  }
+
+  /** Number of records that a load would read. */
+  get logRecords(): number {
+    const { logStartOffset, logEndOffset } = this.partition.stored.log;
+    return logEndOffset - logStartOffset;
+  }
+
+  /** Deletes the state of partitions that no longer exist. If that fails, the next sweep does it. */
+  removeOrphans(): void {
+    const { machine } = this;
+    const orphans = machine?.keys().filter((key) => !machine.exists(key)) ?? [];
+    if (orphans.length > 0) void this.ask('rewrite', orphans);
+  }
+
+  sweep(): void {
+    this.removeOrphans();
+    this.pruneAbove(0);
+  }
+
+  /** Prunes the log if it has more than two records for each share partition, and `spareRecords`. */
+  pruneAbove(spareRecords: number): void {
+    const { machine } = this;
+    if (machine === undefined || this.#isPruning || this.logRecords <= 2 * machine.size + spareRecords)
+      return;
+    this.#isPruning = true;
+    void this.#prune(machine.keys()).finally(() => (this.#isPruning = false));
+  }
+
+  /** Ends early after a failure. The log is then still whole. */
+  async #prune(keys: readonly SharePartitionKey[]): Promise<void> {
+    const { snapshotsPerBatch } = shareStateLimits;
+    const { stored } = this.partition;
+    for (let from = 0; from < keys.length; from += snapshotsPerBatch)
+      if ((await this.ask('rewrite', keys.slice(from, from + snapshotsPerBatch))) !== null) return;
+    // As each response, this one waits until all records so far are committed.
+    const first = await this.ask('firstNeeded', stored.log.logEndOffset);
+    if (first instanceof CoordinatorRefusal || this.state !== 'active' || stored.log.closed) return;
+    try {
+      await this.#dependencies.store.deleteRecordsBefore(stored, first);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      const { topic, partition } = stored.log;
+      this.#dependencies.logger.warn('pruning of share state failed', {
+        topic,
+        partition,
+        reason: error.message,
+      });
+    }
+  }
+}
