@@ -69,7 +69,11 @@ test('FindCoordinator finds one or several coordinators per request', () =>
         const [found] = (await connection.request(findCoordinatorApi, apiVersion, other)).coordinators;
         return errorName(found!.errorCode);
       });
-      assert.deepEqual(await Promise.all(codes), ['NONE', 'INVALID_REQUEST'], 'transactions, share groups');
+      assert.deepEqual(
+        await Promise.all(codes),
+        ['NONE', 'INVALID_REQUEST'],
+        'a transactional id, but no share partition',
+      );
     }
     await connection.close();
   }));

@@ -1,4 +1,7 @@
 /** Runs whole brokers on simulated machines. */
+// A simulation does not wait for files, so the code that a broker loads for share state must be there before.
+import '../../../broker/host/share/state/share-coordinator.ts';
+import '../../../broker/host/share/state/state-router.ts';
 import { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';

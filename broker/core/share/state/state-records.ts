@@ -49,7 +49,7 @@ export function readStateRecord(keyReader: Reader, value: Reader | null): StateR
   const key = readShareSnapshotKey(keyReader, version);
   if (value === null) return code === typeCode.snapshot ? { type: 'snapshot', key, value } : undefined;
   const found = value.int16();
-  if (found !== version) throw new ProtocolError('malformed', `share state has the unknown version ${found}`);
+  if (found !== version) throw new ProtocolError(`share state has the unknown version ${found}`);
   return code === typeCode.snapshot
     ? { type: 'snapshot', key, value: readShareSnapshotValue(value, version) }
     : { type: 'update', key, value: readShareUpdateValue(value, version) };

@@ -18,6 +18,7 @@ import { CoordinatorRefusal } from '../../coordinator/held-answers.ts';
 import { shareStateTopicName } from '../../coordinator/internal-topics.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
+import type { StateRequest, StateResults } from './state-apis.ts';
 import { StateShard, type StateShardDependencies } from './state-shard.ts';
 
 export interface ShareCoordinatorOptions extends Omit<ShardDependencies, 'store' | 'scheduleFlush' | 'time'> {
@@ -65,6 +66,21 @@ export class ShareCoordinator {
     if (answer instanceof CoordinatorRefusal) return stateFailure(answer.errorCode);
     if (answer.errorCode === errorCode.NONE) shard.pruneAbove(shareStateLimits.spareRecordsMax);
     return answer;
+  }
+
+  /** Executes the request of another broker. */
+  async answer<Name extends StateOperation>(
+    name: Name,
+    { groupId, topics }: StateRequest<Name>,
+  ): Promise<StateResults<Name>> {
+    const results = topics.map(async ({ topicId, partitions }) => {
+      const answers = partitions.map(async (fields) => {
+        const command = { ...fields, groupId, topicId } as StateCommand<Name>;
+        return { ...(await this.ask(name, command)), partition: fields.partition };
+      });
+      return { topicId, partitions: await Promise.all(answers) };
+    });
+    return { results: await Promise.all(results) };
   }
 
   /** Call it after `ReplicaManager` has applied the same delta. */

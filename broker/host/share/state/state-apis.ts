@@ -7,7 +7,12 @@ import { readShareGroupStateSummaryApi } from '../../../../common/protocol/gener
 import { readShareGroupStateApi } from '../../../../common/protocol/generated/read-share-group-state.ts';
 import { writeShareGroupStateApi } from '../../../../common/protocol/generated/write-share-group-state.ts';
 import type { Api } from '../../../../common/protocol/schema.ts';
-import type { StateCommand, StateOperation, StateResponse } from '../../../core/share/state/share-state.ts';
+import {
+  type StateCommand,
+  stateFailure,
+  type StateOperation,
+  type StateResponse,
+} from '../../../core/share/state/share-state.ts';
 
 interface OfTopic<Fields> {
   readonly topicId: TopicId;
@@ -30,3 +35,15 @@ export const stateApis: { readonly [Name in StateOperation]: Api<StateRequest<Na
   delete: deleteShareGroupStateApi,
   readSummary: readShareGroupStateSummaryApi,
 };
+
+export type StateApiName = keyof typeof stateApis;
+
+export const failedResults = <Name extends StateOperation>(
+  { topics }: StateRequest<Name>,
+  code: number,
+): StateResults<Name> => ({
+  results: topics.map(({ topicId, partitions }) => ({
+    topicId,
+    partitions: partitions.map(({ partition }) => ({ ...stateFailure(code), partition })),
+  })),
+});

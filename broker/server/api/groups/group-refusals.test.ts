@@ -139,7 +139,7 @@ test('while a group is loading, requests that list, describe or delete return CO
   assert.equal((await ask(offsetDeleteRoute(dependencies), offsetDeleteApi, removal)).errorCode, code);
 });
 
-test('FindCoordinator creates the topic of the coordinator once, and rejects share groups', async () => {
+test('FindCoordinator creates the topic of the coordinator once, and rejects an unknown type of key', async () => {
   const fixture = await adminFixture({ staticConfigs: { 'offsets.topic.num.partitions': '4' } });
   const { metadata } = fixture;
   const topics = new InternalTopics({
@@ -158,7 +158,7 @@ test('FindCoordinator creates the topic of the coordinator once, and rejects sha
     for (const [keyType, code] of [
       [0, 'NONE'],
       [1, 'NONE'],
-      [2, 'INVALID_REQUEST'],
+      [3, 'INVALID_REQUEST'],
     ] as const) {
       const request = findCoordinatorRequest({ keyType, coordinatorKeys: ['a', 'b'] });
       const { coordinators } = await ask(route, findCoordinatorApi, request, version);
