@@ -46,12 +46,17 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #links = new Map<string, Link>();
   readonly #endpoints = new Map<number, Endpoint>();
+  #preferred: Endpoint | undefined;
   #controllerId = -1;
   #closed = false;
 
   constructor(ports: ClientPorts, options: ClusterOptions) {
     this.ports = ports;
     this.#options = options;
+  }
+
+  get bootstrap(): readonly Endpoint[] {
+    return this.#options.bootstrap;
   }
 
   get retryTimeoutMs(): number {
@@ -63,13 +68,25 @@ export class Cluster {
     return withRetries(this.ports, timeoutMs, operation);
   }
 
+  /** Makes `any` try this address first. It is for a caller that knows which broker answers while another one hangs. */
+  prefer(endpoint: Endpoint): void {
+    this.#preferred = endpoint;
+  }
+
   /** Returns an open connection to any broker, or connects to the first bootstrap address that accepts. */
   async any(): Promise<Connection> {
+    if (this.#preferred !== undefined) {
+      try {
+        return await this.at(this.#preferred);
+      } catch {
+        this.#preferred = undefined;
+      }
+    }
     for (const { connection } of this.#links.values()) if (connection?.isOpen === true) return connection;
     let failure: unknown;
     for (const endpoint of this.#options.bootstrap) {
       try {
-        return await this.#connect(endpoint);
+        return await this.at(endpoint);
       } catch (error) {
         failure ??= error;
       }
@@ -85,7 +102,7 @@ export class Cluster {
       // It may be starting again.
       throw new ConnectionError(`broker ${id}`, 'unknown-host', `broker ${id} is not available`);
     }
-    return this.#connect(endpoint);
+    return this.at(endpoint);
   }
 
   /** Returns a connection for admin requests: to the controller, or to any broker if the metadata has no controller. */
@@ -106,9 +123,9 @@ export class Cluster {
   /** Requests the metadata of topics by name, or of all topics with null. Errors of single topics are left to the caller. */
   async metadata(
     topics: readonly string[] | null,
-    options: { readonly allowAutoTopicCreation?: boolean } = {},
+    options: { readonly allowAutoTopicCreation?: boolean; readonly from?: Endpoint } = {},
   ): Promise<MetadataResponse> {
-    const connection = await this.any();
+    const connection = await (options.from === undefined ? this.any() : this.at(options.from));
     const request = metadataRequest({
       topics: topics?.map((name) => metadataRequestTopic({ name })) ?? null,
       allowAutoTopicCreation: options.allowAutoTopicCreation ?? false,
@@ -152,7 +169,8 @@ export class Cluster {
     this.#links.clear();
   }
 
-  #connect(endpoint: Endpoint): Promise<Connection> {
+  /** Returns the connection to an address. */
+  at(endpoint: Endpoint): Promise<Connection> {
     const address = addressOf(endpoint);
     const known = this.#links.get(address);
     if (known !== undefined && (known.connection === undefined || known.connection.isOpen))

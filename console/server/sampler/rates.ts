@@ -1,0 +1,38 @@
+/** The rate of each partition, from two earlier readings of its end offset. */
+
+/** A rate covers one to two of these. */
+const windowMs = 15_000;
+const windowMsMin = 500;
+
+interface EndReading {
+  readonly atMs: number;
+  readonly end: number;
+}
+
+export class Rates {
+  /** By topic id and partition, the older reading first. */
+  readonly #readings = new Map<string, (readonly [EndReading, EndReading])[]>();
+
+  /** Offsets per second. Undefined for the first reading, and after the log was truncated. */
+  update(topicId: string, partition: number, now: EndReading): number | undefined {
+    const readings = this.#readings.get(topicId) ?? [];
+    this.#readings.set(topicId, readings);
+    let pair = readings[partition];
+    if (pair === undefined || now.end < pair[1].end) pair = [now, now];
+    else if (now.atMs - pair[1].atMs >= windowMs) pair = [pair[1], now];
+    readings[partition] = pair;
+    const spanMs = now.atMs - pair[0].atMs;
+    return spanMs < windowMsMin ? undefined : (1000 * (now.end - pair[0].end)) / spanMs;
+  }
+
+  /** Estimates when `offset` was written, if that was after the older reading. */
+  writtenAtMs(topicId: string, partition: number, offset: number, now: EndReading): number | undefined {
+    const old = this.#readings.get(topicId)?.[partition]?.[0];
+    if (old === undefined || offset < old.end || offset >= now.end) return undefined;
+    return old.atMs + ((now.atMs - old.atMs) * (offset - old.end + 1)) / (now.end - old.end);
+  }
+
+  keepOnly(isKept: (topicId: string) => boolean): void {
+    for (const topicId of this.#readings.keys()) if (!isKept(topicId)) this.#readings.delete(topicId);
+  }
+}

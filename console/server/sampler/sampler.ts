@@ -1,0 +1,151 @@
+/**
+ * Keeps a recent snapshot of the cluster and the history of the last hour, for one identity. It samples when a caller needs newer
+ * data, and slowly in between. One round runs at a time, on connections of its own.
+ */
+import type { Cluster } from '../../../client/cluster.ts';
+import { addressOf, type Endpoint } from '../../../common/port/network.ts';
+import type { MetadataResponse } from '../../../common/protocol/generated/metadata.ts';
+import type { Identity } from '../identity/identity.ts';
+import { Ages } from './ages.ts';
+import { assemble } from './assemble.ts';
+import { History, type SampledSeries } from './history.ts';
+import { Rates } from './rates.ts';
+import type { ClusterSnapshot } from './snapshot.ts';
+import { Surveys } from './survey.ts';
+import { firstAnswer, within } from './waits.ts';
+
+/** A younger snapshot is used as it is. */
+const freshMs = 1_000;
+/** A caller waits this long for a round, and then gets the last snapshot. */
+const callerWaitMs = 500;
+const idleRoundMs = 30_000;
+const metadataPatienceMs = 400;
+const agesWaitMs = 150;
+
+export class Sampler {
+  readonly #identity: Identity;
+  readonly #cluster: Cluster;
+  readonly #surveys: Surveys;
+  readonly #ages: Ages;
+  readonly #rates = new Rates();
+  readonly #totals = new History(5_000);
+  readonly #topicRates = new History(idleRoundMs);
+  readonly #groupLags = new History(idleRoundMs);
+  readonly #groupAges = new History(idleRoundMs);
+  #metadata: MetadataResponse | undefined;
+  /** The address that gave the metadata. */
+  #source: Endpoint | undefined;
+  /** Undefined after a round that failed. */
+  #latest: ClusterSnapshot | undefined;
+  #endedMs = 0;
+  #running: Promise<ClusterSnapshot> | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(identity: Identity) {
+    this.#identity = identity;
+    this.#cluster = identity.newCluster();
+    this.#ages = new Ages(this.#cluster);
+    this.#surveys = new Surveys(this.#cluster, () => {
+      if (this.#running === undefined && this.#latest !== undefined) this.#latest = this.#assemble();
+    });
+    identity.ended.addEventListener('abort', () => {
+      clearTimeout(this.#timer);
+      this.#cluster.close();
+    });
+  }
+
+  /** Rejects with a KafkaClientError if no broker answers. */
+  async snapshot(): Promise<ClusterSnapshot> {
+    const latest = this.#latest;
+    if (latest === undefined) return this.#round();
+    if (performance.now() - this.#endedMs < freshMs) return latest;
+    return (await within(callerWaitMs, this.#round())) ?? latest;
+  }
+
+  /** A snapshot that was begun after this call. */
+  async fresh(): Promise<ClusterSnapshot> {
+    await this.#running?.catch(() => undefined);
+    return this.#round();
+  }
+
+  clusterHistory(value: 'rate' | 'byteRate'): SampledSeries {
+    return this.#totals.of(value);
+  }
+
+  topicHistory(topicId: string): SampledSeries {
+    return this.#topicRates.of(topicId);
+  }
+
+  groupHistory(groupId: string, value: 'lag' | 'lagMs'): SampledSeries {
+    return (value === 'lag' ? this.#groupLags : this.#groupAges).of(groupId);
+  }
+
+  #round(): Promise<ClusterSnapshot> {
+    this.#running ??= this.#sample().finally(() => {
+      // A rate needs two rounds, so the second one follows soon.
+      const pauseMs = this.#timer === undefined ? freshMs : idleRoundMs;
+      this.#running = undefined;
+      this.#endedMs = performance.now();
+      clearTimeout(this.#timer);
+      // The next caller repeats a failed round, and gets its error.
+      if (!this.#identity.ended.aborted)
+        this.#timer = setTimeout(() => void this.#round().catch(() => undefined), pauseMs).unref();
+    });
+    return this.#running;
+  }
+
+  async #sample(): Promise<ClusterSnapshot> {
+    try {
+      this.#metadata = await this.#askForMetadata();
+    } catch (error) {
+      this.#latest = undefined;
+      throw error;
+    }
+    await this.#surveys.round(this.#metadata);
+    let snapshot = this.#assemble();
+    if ((await within(agesWaitMs, this.#ages.lookUp())) !== false) snapshot = this.#assemble();
+    this.#record(snapshot);
+    this.#latest = snapshot;
+    return snapshot;
+  }
+
+  async #askForMetadata(): Promise<MetadataResponse> {
+    const known = [this.#source ?? [], this.#metadata?.brokers ?? [], this.#cluster.bootstrap].flat();
+    const endpoints = new Map(known.map(({ host, port }) => [addressOf({ host, port }), { host, port }]));
+    const attempts = Array.from(endpoints.values(), (from) => async () => ({
+      from,
+      metadata: await this.#cluster.metadata(null, { from }),
+    }));
+    const { from, metadata } = await firstAnswer(attempts, metadataPatienceMs);
+    this.#source = from;
+    for (const cluster of [this.#cluster, this.#identity.cluster]) cluster.prefer(from);
+    return metadata;
+  }
+
+  #assemble(): ClusterSnapshot {
+    const { answers } = this.#surveys;
+    return assemble({
+      atMs: Date.now(),
+      metadata: this.#metadata!,
+      answers,
+      rates: this.#rates,
+      ages: this.#ages,
+    });
+  }
+
+  #record({ atMs, rate, byteRate, topics, groups, silent }: ClusterSnapshot): void {
+    const topicIds = new Set(topics.values().map(({ topicId }) => topicId));
+    for (const part of [this.#rates, this.#topicRates]) part.keepOnly((id) => topicIds.has(id));
+    // The groups of a silent coordinator are only out of sight.
+    if (silent.length === 0)
+      for (const part of [this.#groupLags, this.#groupAges]) part.keepOnly((id) => groups.has(id));
+    this.#totals.record(atMs, () => Object.entries({ rate, byteRate }));
+    this.#topicRates.record(atMs, () => topics.values().map((one) => [one.topicId, one.rate]));
+    this.#groupLags.record(atMs, () => groups.values().map((one) => [one.groupId, one.lag]));
+    this.#groupAges.record(atMs, () => groups.values().map((one) => [one.groupId, one.lagMs]));
+  }
+}
+
+const createSampler = (identity: Identity): Sampler => new Sampler(identity);
+
+export const samplerOf = (identity: Identity): Sampler => identity.state(createSampler);

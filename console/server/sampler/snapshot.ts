@@ -1,0 +1,110 @@
+/** What one identity knows about the cluster at one moment. An unknown value is undefined, never 0. */
+import type { Long } from '../../../common/base/long.ts';
+
+export interface SampledDisk {
+  readonly path: string;
+  readonly isOffline: boolean;
+  readonly totalBytes: number | undefined;
+  readonly usableBytes: number | undefined;
+  /** The sum of its replicas. */
+  readonly logBytes: number;
+}
+
+export interface SampledBroker {
+  readonly id: number;
+  readonly host: string;
+  readonly port: number;
+  readonly rack: string | null;
+  /** Empty if the broker did not answer, or the identity may not describe the cluster. */
+  readonly disks: readonly SampledDisk[];
+}
+
+export interface SampledPartition {
+  readonly partition: number;
+  /** -1 without a leader. */
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+  readonly start: number | undefined;
+  readonly end: number | undefined;
+  /** Of the largest replica. */
+  readonly sizeBytes: number | undefined;
+  /** Offsets per second, over the last 15 to 30 seconds. */
+  readonly rate: number | undefined;
+}
+
+/** Sums cover the partitions whose value is known. */
+export interface SampledTopic {
+  readonly name: string;
+  readonly topicId: string;
+  readonly isInternal: boolean;
+  /** By number, ascending. */
+  readonly partitions: readonly SampledPartition[];
+  readonly sizeBytes: number | undefined;
+  readonly rate: number | undefined;
+  /** An estimate: the rate times the mean size of an offset on disk. */
+  readonly byteRate: number | undefined;
+}
+
+export interface SampledPosition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly committed: Long;
+  /** End minus committed, at least 0. */
+  readonly lag: number | undefined;
+  /** The age of the next record. */
+  readonly lagMs: number | undefined;
+}
+
+export interface SampledGroup {
+  readonly groupId: string;
+  readonly state: string;
+  /** classic, consumer, share or streams. */
+  readonly type: string;
+  readonly protocolType: string;
+  readonly coordinator: number;
+  readonly positions: readonly SampledPosition[];
+  /** The sum of the known lags, and the largest known age. */
+  readonly lag: number | undefined;
+  readonly lagMs: number | undefined;
+}
+
+export interface SilentBroker {
+  readonly brokerId: number;
+  readonly reason: string;
+}
+
+export interface ClusterSnapshot {
+  readonly atMs: number;
+  readonly clusterId: string;
+  /** Those of the metadata, which lacks fenced brokers. */
+  readonly brokers: readonly SampledBroker[];
+  /** Brokers that did not answer, and brokers that have replicas but are not in the metadata. */
+  readonly silent: readonly SilentBroker[];
+  readonly topics: ReadonlyMap<string, SampledTopic>;
+  readonly groups: ReadonlyMap<string, SampledGroup>;
+  /** Sums over the topics that are not internal. */
+  readonly rate: number | undefined;
+  readonly byteRate: number | undefined;
+}
+
+function combine<T>(
+  items: Iterable<T>,
+  valueOf: (item: T) => number | undefined,
+  join: (left: number, right: number) => number,
+): number | undefined {
+  let result: number | undefined;
+  for (const item of items) {
+    const value = valueOf(item);
+    if (value !== undefined) result = result === undefined ? value : join(result, value);
+  }
+  return result;
+}
+
+/** Undefined if no value is known. */
+export const sumOf = <T>(items: Iterable<T>, valueOf: (item: T) => number | undefined): number | undefined =>
+  combine(items, valueOf, (left, right) => left + right);
+
+export const maxOf = <T>(items: Iterable<T>, valueOf: (item: T) => number | undefined): number | undefined =>
+  combine(items, valueOf, Math.max);

@@ -1,0 +1,101 @@
+/** Asks each broker what only it knows. Each has at most one survey in flight, and none waits for another. */
+import {
+  type ByPartition,
+  committedOn,
+  type FoundOffset,
+  groupsOn,
+  logDirsOn,
+  offsetsOn,
+} from '../../../client/admin/bulk.ts';
+import type { Cluster } from '../../../client/cluster.ts';
+import { earliestTimestamp, latestTimestamp } from '../../../client/offsets.ts';
+import type { Long } from '../../../common/base/long.ts';
+import type { DescribeLogDirsResponseResult } from '../../../common/protocol/generated/describe-log-dirs.ts';
+import type { ListGroupsResponse } from '../../../common/protocol/generated/list-groups.ts';
+import type { MetadataResponse } from '../../../common/protocol/generated/metadata.ts';
+import { within } from './waits.ts';
+
+/** Time for the first broker. The others then get twice its time, and at least `graceMs`. */
+const firstAnswerMs = 3_000;
+const graceMs = 400;
+
+export interface BrokerAnswer {
+  readonly atMs: number;
+  /** The ids that the names of topics had. */
+  readonly topicIds: ReadonlyMap<string, string>;
+  readonly starts: ByPartition<FoundOffset>;
+  readonly ends: ByPartition<FoundOffset>;
+  readonly logDirs: readonly DescribeLogDirsResponseResult[];
+  readonly groups: ListGroupsResponse['groups'];
+  readonly committed: ReadonlyMap<string, ByPartition<Long>>;
+}
+
+/** The answer of each broker, or the reason why there is none. */
+export type BrokerAnswers = ReadonlyMap<number, BrokerAnswer | string>;
+
+const noAnswer = 'It does not answer in time.';
+
+export class Surveys {
+  readonly #cluster: Cluster;
+  readonly #onLateAnswer: () => void;
+  readonly #answers = new Map<number, BrokerAnswer | string>();
+  readonly #pending = new Set<number>();
+
+  constructor(cluster: Cluster, onLateAnswer: () => void) {
+    this.#cluster = cluster;
+    this.#onLateAnswer = onLateAnswer;
+  }
+
+  get answers(): BrokerAnswers {
+    return this.#answers;
+  }
+
+  /** A slow broker keeps its last answer until the next round. */
+  async round(metadata: MetadataResponse): Promise<void> {
+    const ids = metadata.brokers.map(({ nodeId }) => nodeId);
+    for (const id of this.#answers.keys()) if (!ids.includes(id)) this.#answers.delete(id);
+    const topicIds = new Map(metadata.topics.map(({ name, topicId }) => [name ?? '', topicId]));
+    const startedMs = performance.now();
+    const first = Promise.withResolvers<void>();
+    let isOver = false;
+    const ask = async (id: number): Promise<void> => {
+      if (this.#pending.has(id) || !this.#answers.has(id)) this.#answers.set(id, noAnswer);
+      if (this.#pending.has(id)) return;
+      this.#pending.add(id);
+      const answer = await this.#survey(id, metadata).then(
+        (found) => ({ ...found, topicIds }),
+        (error: Error) => error.message,
+      );
+      this.#pending.delete(id);
+      this.#answers.set(id, answer);
+      if (typeof answer !== 'string') first.resolve();
+      if (isOver) this.#onLateAnswer();
+    };
+    const all = Promise.all(ids.map(ask));
+    await within(firstAnswerMs, Promise.race([first.promise, all]));
+    await within(Math.max(graceMs, performance.now() - startedMs), all);
+    isOver = true;
+  }
+
+  async #survey(id: number, metadata: MetadataResponse): Promise<Omit<BrokerAnswer, 'topicIds'>> {
+    const led = new Map<string, number[]>();
+    for (const { name, partitions } of metadata.topics) {
+      const numbers = partitions.filter(({ leaderId }) => leaderId === id).map((one) => one.partitionIndex);
+      if (numbers.length > 0) led.set(name ?? '', numbers);
+    }
+    const connection = await this.#cluster.node(id);
+    const { groups } = await groupsOn(connection);
+    const groupIds = groups
+      .filter((one) => one.groupType.toLowerCase() !== 'share')
+      .map((one) => one.groupId);
+    const committed = await committedOn(connection, groupIds);
+    const atMs = Date.now();
+    // The end comes last, so that it is not below the start or a committed offset.
+    const [starts, ends, logDirs] = await Promise.all([
+      offsetsOn(connection, led, earliestTimestamp),
+      offsetsOn(connection, led, latestTimestamp),
+      logDirsOn(connection),
+    ]);
+    return { atMs, starts, ends, logDirs, groups, committed };
+  }
+}
