@@ -24,6 +24,7 @@ import {
   updateFeaturesRequestFeatureUpdate,
 } from '../../../common/protocol/generated/update-features.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
+import { flagsOf, withAuthorizer } from '../access/rules.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
@@ -263,3 +264,17 @@ test('without share.version, nothing creates the topic of share state; with it, 
     await setLevel(1, 1);
     assert.deepEqual(await find(), ['NONE', ...invalid]);
   }));
+
+test('only a client with the rights of a broker finds a share coordinator', async () => {
+  const world = new SimWorld(1);
+  const { coordinators } = await world.run(async () => {
+    await startBroker(world.machine('10.0.0.1'), { settings: flagsOf(withAuthorizer) });
+    const request = findCoordinatorRequest({ keyType: 2, coordinatorKeys: ['a:AAAAAAAAAAAAAAAAAAAABQ:0'] });
+    return askBroker(world.machine('10.0.0.9').ports, '10.0.0.1', {
+      api: findCoordinatorApi,
+      version: 6,
+      request,
+    });
+  });
+  assert.equal(errorName(coordinators[0]!.errorCode), 'CLUSTER_AUTHORIZATION_FAILED');
+});
