@@ -132,6 +132,11 @@ variants: test-image bench-smoke
 installs: build
 	node --test test/process/package/long-installs.ts
 
+.PHONY: registry
+## registry: tests Avro, Protobuf and JSON Schema with Apicurio Registry and Confluent's serializers
+registry: build
+	node --test test/clients/schemas/apicurio.ts
+
 ## flink: tests the exactly-once sink of Apache Flink
 flink: build
 	node --test test/clients/ecosystem/flink/sink.ts

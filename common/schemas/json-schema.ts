@@ -6,7 +6,7 @@ import { type Schema, type SchemaDraft, Validator } from '@cfworker/json-schema'
 
 import { type Codec, type SchemaCompiler, SchemaError } from './codec.ts';
 import { strictText } from './exact-json.ts';
-import { inTime } from './limits.ts';
+import { inTime, ValueBudget } from './limits.ts';
 
 function draftOf({ $schema }: Schema): SchemaDraft {
   const uri = String($schema);
@@ -14,14 +14,29 @@ function draftOf({ $schema }: Schema): SchemaDraft {
   return (['2019-09', '2020-12'] as const).find((draft) => uri.includes(draft)) ?? '7';
 }
 
+/** The validator stores the URI of each part of a schema, so long names would be copied very often. */
+function parsedSchema(text: string, budget: ValueBudget): Schema {
+  const count = (json: unknown, depth: number, uriLength: number): void => {
+    if (typeof json !== 'object' || json === null) return budget.spend(depth, uriLength);
+    const { $id, id } = json as Schema;
+    const ownLength = uriLength + [$id, id].filter((uri) => typeof uri === 'string').join('').length;
+    budget.spend(depth, ownLength);
+    for (const [key, value] of Object.entries(json)) count(value, depth + 1, ownLength + key.length);
+  };
+  const schema = JSON.parse(text) as Schema;
+  count(schema, 0, 0);
+  return schema;
+}
+
 export const compileJsonSchema: SchemaCompiler = (text, references) => {
   const schema = JSON.parse(text) as Schema;
   const newValidator = (): Validator => {
-    const validator = new Validator(schema, draftOf(schema));
+    const budget = new ValueBudget();
+    const validator = new Validator(parsedSchema(text, budget), draftOf(schema));
     for (const { name, text: referenced } of references) {
       // The name of a reference is the text of its `$ref`, which is relative to the `$id` of the schema.
       const uri = URL.parse(name, schema.$id)?.href ?? name;
-      validator.addSchema(JSON.parse(referenced) as Schema, uri);
+      validator.addSchema(parsedSchema(referenced, budget), uri);
     }
     return validator;
   };

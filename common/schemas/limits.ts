@@ -14,6 +14,14 @@ export const depthMax = 100;
 /** For the digits of a decimal, and for its scale. */
 export const digitsMax = 1000;
 
+const nameLengthMax = 1000;
+
+/** Each type has a copy of its namespace in its full name. */
+export function checkNameLength(name: string): void {
+  if (name.length > nameLengthMax)
+    throw new SchemaError(`a full name has more than ${nameLengthMax} characters`);
+}
+
 const valueCost = 16;
 const costMax = 32 * mebibyte;
 

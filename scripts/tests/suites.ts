@@ -60,7 +60,7 @@ export const suites: readonly Suite[] = [
       'test/*/cli/{topic,records}.test.ts',
     ],
   },
-  { name: 'schemas', files: about('schemas'), quick: ['test/process/schemas/*.test.ts'] },
+  { name: 'schemas', files: about('schemas'), quick: ['test/process/schemas/{formats,registry}.test.ts'] },
   { name: 'node internals', files: about('node-internals'), quick: 'all' },
   { name: 'console', files: about('console'), quick: ['test/process/console/safety.test.ts'] },
   { name: 'package', files: about('package'), quick: [] },

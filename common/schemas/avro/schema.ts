@@ -1,7 +1,7 @@
 /** Parses Avro schemas into a graph of types. A recursive type is a cycle in the graph. */
 import { SchemaError, type SchemaSource } from '../codec.ts';
 import { integerOf, isJsonObject, type JsonObject, parseExact } from '../exact-json.ts';
-import { depthMax, payloadBytesMax } from '../limits.ts';
+import { checkNameLength, depthMax, payloadBytesMax } from '../limits.ts';
 import { type LogicalType, logicalTypeOf } from './logical-types.ts';
 
 const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const;
@@ -44,6 +44,7 @@ const fullName = (name: string, namespace: string): string =>
 function namedType(json: JsonObject, scope: NameScope): AvroType {
   const namespace = stringOf(json['namespace'] ?? scope.namespace, 'a namespace');
   const name = fullName(stringOf(json['name'], 'the name of a type'), namespace);
+  checkNameLength(name);
   const define = (type: AvroType): AvroType => {
     scope.named.set(name, type);
     return type;

@@ -18,7 +18,7 @@ import {
 } from '../exact-json.ts';
 import { inTime, ValueBudget } from '../limits.ts';
 import { loadProtobuf } from './schema.ts';
-import { checkValueCount, typeOfUrl } from './value-count.ts';
+import { countedJson, typeOfUrl } from './value-count.ts';
 
 const decimal = '.confluent.type.Decimal';
 const longType = /^(?:[su]?int64|s?fixed64|\.google\.protobuf\.U?Int64Value)$/;
@@ -107,8 +107,7 @@ function toOutput(budget: ValueBudget): LeafConversion {
 const codecOf = (type: Type): Codec => ({
   name: type.fullName.slice(1),
   decode(payload) {
-    checkValueCount(type, payload);
-    const json: unknown = protojson.toJson(type, type.decode(payload));
+    const json = countedJson(type, payload);
     return JSON.stringify(convert(type, json, toOutput(new ValueBudget())));
   },
   encode: (json) =>

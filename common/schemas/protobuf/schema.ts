@@ -6,6 +6,7 @@ import protobuf, { type Namespace, type ReflectionObject, type Root, type Type }
 import descriptor from 'protobufjs/ext/descriptor.js';
 
 import { SchemaError, type SchemaSource } from '../codec.ts';
+import { checkNameLength } from '../limits.ts';
 import { builtInFile } from './built-in.ts';
 
 const identifier = /^[A-Za-z_]\w*$/;
@@ -17,6 +18,7 @@ function checkName(name: string): void {
 
 function makeSafe(object: ReflectionObject): void {
   if (!(object instanceof protobuf.Root)) checkName(object.name);
+  checkNameLength(object.fullName);
   if (object instanceof protobuf.Enum) for (const name of Object.keys(object.values)) checkName(name);
   if (object instanceof protobuf.Field) {
     for (const part of object.type.replace(/^\./, '').split('.')) checkName(part);
@@ -34,11 +36,52 @@ interface ProtoFile {
   readonly content: Namespace;
 }
 
+interface MessageDescriptor {
+  readonly name: string;
+  readonly nestedType: MessageDescriptor[];
+  readonly options?: { mapEntry?: boolean };
+}
+
+/** protobufjs would drop the entry types of maps, but the message indexes count them. So they are kept, as in text. */
+function messageOf(message: MessageDescriptor, edition: string): Type {
+  const entries: (readonly string[])[] = [];
+  const unmark = ({ nestedType }: MessageDescriptor, path: readonly string[]): void => {
+    for (const nested of nestedType) {
+      if (nested.options?.mapEntry === true) {
+        delete nested.options.mapEntry;
+        entries.push([...path, nested.name]);
+      }
+      unmark(nested, [...path, nested.name]);
+    }
+  };
+  unmark(message, []);
+  const type = protobuf.Type.fromDescriptor(message, edition);
+  for (const path of entries)
+    path.reduce((outer, name) => outer.get(name) as Type, type).setOption('map_entry', true);
+  return type;
+}
+
+/** A registry prints the map of a descriptor as a list of an entry type. This makes it a map again. */
+function restoreMaps(type: Type): void {
+  const order = Object.keys(type.fields);
+  for (const field of type.fieldsArray.filter(({ repeated }) => repeated)) {
+    const entry = type.get(field.type.split('.').at(-1)!);
+    if (!(entry instanceof protobuf.Type) || entry.getOption('map_entry') !== true) continue;
+    const { 1: key, 2: value } = entry.fieldsById;
+    if (key === undefined || value === undefined)
+      throw new SchemaError(`${entry.name} needs a key and a value`);
+    type.remove(field).add(new protobuf.MapField(field.name, field.id, key.type, value.type, field.options));
+  }
+  if (order.join() !== Object.keys(type.fields).join())
+    type.fields = Object.fromEntries(order.map((name) => [name, type.fields[name]!]));
+  for (const nested of type.nestedArray) if (nested instanceof protobuf.Type) restoreMaps(nested);
+}
+
 interface FileDescriptor {
   readonly package: string;
   readonly dependency: string[];
   readonly syntax: string;
-  readonly messageType: object[];
+  readonly messageType: MessageDescriptor[];
   readonly enumType: object[];
 }
 
@@ -49,7 +92,7 @@ function fileOfDescriptor(base64: string): ProtoFile {
   ) as unknown as FileDescriptor;
   const content = new protobuf.Root();
   const edition = file.syntax === 'editions' ? '2023' : file.syntax || 'proto2';
-  for (const message of file.messageType) content.add(protobuf.Type.fromDescriptor(message, edition));
+  for (const message of file.messageType) content.add(messageOf(message, edition));
   for (const values of file.enumType) content.add(protobuf.Enum.fromDescriptor(values, edition));
   return { packageName: file.package, imports: file.dependency, content };
 }
@@ -80,6 +123,7 @@ export function loadProtobuf(text: string, references: readonly SchemaSource[]):
   const loaded = new Set<string>();
   const add = (source: string): readonly ReflectionObject[] => {
     const { packageName, imports, content } = fileOf(source);
+    checkNameLength(packageName);
     for (const path of imports) {
       if (loaded.has(path)) continue;
       loaded.add(path);
@@ -96,6 +140,7 @@ export function loadProtobuf(text: string, references: readonly SchemaSource[]):
         !(object instanceof protobuf.Field && /^\.?google\.protobuf\./.test(object.extend ?? '')),
     );
     for (const object of objects) {
+      if (object instanceof protobuf.Type) restoreMaps(object);
       makeSafe(object);
       namespace.add(object);
     }

@@ -1,14 +1,21 @@
 /** Counts the values of a Protobuf payload before it is decoded. Two bytes are enough for a message with a thousand empty lists. */
-import protobuf, { type Field, type Reader, type Type } from 'protobufjs';
+import protobuf, { type Field, type Message, type Reader, type Type } from 'protobufjs';
+import protojson from 'protobufjs/ext/protojson.js';
 
 import { SchemaError } from '../codec.ts';
-import { ValueBudget } from '../limits.ts';
+import { depthMax, ValueBudget } from '../limits.ts';
 
 const wireType = { sized: 2, groupStart: 3, groupEnd: 4 } as const;
 
-/** Returns the message that the URL of a `google.protobuf.Any` names. */
-export const typeOfUrl = (any: Type, url: string): Type =>
-  any.root.lookupType(url.slice(url.lastIndexOf('/') + 1));
+/** Returns the message that the URL of a `google.protobuf.Any` names. `lookupType` would search, and cache each name of a record. */
+export function typeOfUrl({ root }: Type, url: string): Type {
+  const name = url.slice(url.lastIndexOf('/') + 1);
+  let found: unknown = root;
+  for (const part of name.split('.', depthMax))
+    found = found instanceof protobuf.Namespace ? found.get(part) : undefined;
+  if (found instanceof protobuf.Type) return found;
+  throw new SchemaError(`the schema has no message ${name}, which an Any contains`);
+}
 
 const longestNames = new WeakMap<object, number>();
 
@@ -17,7 +24,12 @@ function charactersOf({ resolvedType }: Field): number {
   if (!(resolvedType instanceof protobuf.Enum)) return 0;
   let longest = longestNames.get(resolvedType);
   if (longest === undefined) {
-    longest = Object.keys(resolvedType.values).reduce((most, name) => Math.max(most, name.length), 0);
+    const { values, valuesOptions } = resolvedType;
+    // An option may give a value another name in JSON.
+    const lengths = Object.keys(values).map(
+      (name) => name.length + JSON.stringify(valuesOptions?.[name] ?? '').length,
+    );
+    longest = lengths.reduce((most, length) => Math.max(most, length), 0);
     longestNames.set(resolvedType, longest);
   }
   return longest;
@@ -28,9 +40,6 @@ class ValueCounter {
 
   payload(type: Type, bytes: Uint8Array, depth: number): void {
     this.#message(type, protobuf.Reader.create(bytes), depth);
-    if (type.fullName !== '.google.protobuf.Any') return;
-    const { type_url: url, value } = type.decode(bytes) as { type_url?: string; value?: Uint8Array };
-    if (url) this.payload(typeOfUrl(type, url), Buffer.from(value ?? []), depth + 1);
   }
 
   #message(type: Type, reader: Reader, depth: number): void {
@@ -72,7 +81,22 @@ class ValueCounter {
   }
 }
 
-/** Throws if the payload has too many values, or is nested too deeply. */
-export function checkValueCount(type: Type, payload: Uint8Array): void {
-  new ValueCounter().payload(type, payload, 0);
+/** Converts a payload to Protobuf's standard JSON. Throws if it has too many values, or is nested too deeply. */
+export function countedJson(type: Type, payload: Uint8Array): unknown {
+  const counter = new ValueCounter();
+  const decode = (inner: Type, bytes: Uint8Array): Message => {
+    counter.payload(inner, bytes, 0);
+    return inner.decode(bytes);
+  };
+  const { root } = type;
+  // The conversion decodes the content of an Any with the type that it looks up. So that content is counted too.
+  root.lookupType = (name) => {
+    const inner = typeOfUrl(type, String(name));
+    return Object.create(inner, { decode: { value: (bytes: Uint8Array) => decode(inner, bytes) } }) as Type;
+  };
+  try {
+    return protojson.toJson(type, decode(type, payload));
+  } finally {
+    Reflect.deleteProperty(root, 'lookupType');
+  }
 }

@@ -117,6 +117,7 @@ describe('Avro', () => {
     await fails(avro('string'), [1], /negative/);
     await fails(avro('long'), Buffer.alloc(11, 255), /more than 64 bits/);
     await fails(avro(record('Loop', { next: 'Loop' })), [], /deeper than 100/);
+    await fails(avro(record('n'.repeat(2000), {})), [], /more than 1000 characters/);
     await fails(avro('int'), [2, 2], /1 bytes follow/);
     await fails(avro('bytes'), Buffer.alloc(9 * 2 ** 20), /the limit is 8388608/);
     await fails(
@@ -201,6 +202,21 @@ describe('Protobuf', () => {
     const id = proto(`message M { repeated M inner = 1; ${lists} }`);
     await fails(id, `\0${'\n\0'.repeat(100_000)}`, /too many values/);
     await fails(id, [0, 0x12, 0xff, 0xff, 0xff, 0x7f], /out of range/);
+    const any = proto(`import "google/protobuf/any.proto"; message A { google.protobuf.Any any = 1; }
+      message M { repeated M inner = 1; ${lists} }`);
+    // The type and the content of the Any are in two parts, which Protobuf merges.
+    const sized = (tag: number, bytes: Uint8Array): Buffer =>
+      Buffer.concat([
+        Buffer.of(tag, (bytes.length & 127) | 128, ((bytes.length >> 7) & 127) | 128, bytes.length >> 14),
+        bytes,
+      ]);
+    const parts = [sized(0x0a, Buffer.from('x/M')), sized(0x12, Buffer.from('\n\0'.repeat(100_000)))];
+    await fails(
+      any,
+      Buffer.concat([Buffer.of(0), ...parts.map((part) => sized(0x0a, part))]),
+      /too many values/,
+    );
+    await fails(proto(`package ${'p'.repeat(2000)}; message M {}`), [0], /more than 1000 characters/);
     let nested: number[] = [];
     for (let level = 0; level < 200; level++)
       nested = [0x0a, (nested.length & 127) | 128, nested.length >> 7, ...nested];
@@ -232,6 +248,13 @@ describe('JSON Schema', () => {
     }
     await refuses(jsonSchema({ $ref: `${server.url}/outside.json` }), '1', /Unresolved \$ref/);
     assert.ok(!server.requests.includes('/outside.json'));
+  });
+
+  test('a schema with many parts below a very long name is refused', async () => {
+    const id = jsonSchema({
+      properties: { ['a'.repeat(100_000)]: { allOf: Array.from({ length: 1000 }, () => ({})) } },
+    });
+    await refuses(id, '1', /too many values/);
   });
 
   test('a catastrophic pattern and a cycle of $ref end with an error', async () => {

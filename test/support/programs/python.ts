@@ -10,9 +10,12 @@ const here = dirname(fileURLToPath(import.meta.url));
 export const pythonDrivers: string = join(here, '../../clients/conformance/drivers/python');
 
 /** The interpreter of the environment. */
-export async function pythonInterpreter(): Promise<string> {
-  const requirements = join(pythonDrivers, 'requirements.txt');
-  const folder = await cached('python', await stampOf([requirements]), async (target) => {
+export const pythonInterpreter = (): Promise<string> =>
+  pythonWith('python', join(pythonDrivers, 'requirements.txt'));
+
+/** The interpreter of another cached environment, with the packages of a requirements.txt. */
+export async function pythonWith(name: string, requirements: string): Promise<string> {
+  const folder = await cached(name, await stampOf([requirements]), async (target) => {
     await mustRun('python3', ['-m', 'venv', target], { timeoutMs: 120_000 });
     const pip = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', requirements];
     await mustRun(join(target, 'bin/python'), pip, { timeoutMs: 600_000 });
