@@ -38,6 +38,16 @@ export class ValueBudget {
 }
 
 const timeLimitMs = 2000;
+const lateError = (): SchemaError => new SchemaError(`the check took more than ${timeLimitMs / 1000} s`);
+
+/** Returns a function that throws after the time limit. It is cheaper than `inTime`, which starts a thread. */
+export function timeCheck(): () => void {
+  const endMs = performance.now() + timeLimitMs;
+  return () => {
+    if (performance.now() > endMs) throw lateError();
+  };
+}
+
 let sandbox: { readonly context: { work?: unknown }; readonly call: Script } | undefined;
 
 /** Interrupts synchronous work that takes too long, also inside a regular expression. The script is constant. */
@@ -49,7 +59,7 @@ export function inTime<T>(work: () => T): T {
     return call.runInContext(context, { timeout: timeLimitMs }) as T;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-    throw new SchemaError(`the check took more than ${timeLimitMs / 1000} s`);
+    throw lateError();
   } finally {
     context.work = undefined;
   }

@@ -1,6 +1,5 @@
 /** The codec of an Avro schema. */
 import type { Codec, SchemaCompiler } from '../codec.ts';
-import { inTime } from '../limits.ts';
 import { decodeAvro } from './decoder.ts';
 import { encodeAvro } from './encoder.ts';
 import { parseAvro } from './schema.ts';
@@ -10,8 +9,7 @@ export const compileAvro: SchemaCompiler = (text, references) => {
   const codec: Codec = {
     name: type.name,
     decode: (payload) => decodeAvro(type, payload),
-    // Each value may be compared with each branch of a union, or with each symbol of an enum.
-    encode: (json) => inTime(() => encodeAvro(type, json)),
+    encode: (json) => encodeAvro(type, json),
   };
   return { messages: new Map(), codec: () => codec };
 };

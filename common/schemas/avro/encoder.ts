@@ -2,7 +2,7 @@
 import { largeVarlongBytes, type Long } from '../../base/long.ts';
 import { SchemaError } from '../codec.ts';
 import { integerOf, isJsonObject, JsonNumber, parseExact } from '../exact-json.ts';
-import { ValueBudget } from '../limits.ts';
+import { timeCheck, ValueBudget } from '../limits.ts';
 import type { AvroType } from './schema.ts';
 
 type AvroOf<Kind> = AvroType & { readonly kind: Kind };
@@ -105,11 +105,19 @@ function rankOf({ kind }: AvroType, json: unknown): number {
   return ['double', 'float'].indexOf(kind);
 }
 
-function branchOf(union: AvroOf<'union'>, json: unknown, isDefault: boolean): readonly [AvroType, unknown] {
+function branchOf(
+  union: AvroOf<'union'>,
+  json: unknown,
+  isDefault: boolean,
+  checkTime: () => void,
+): readonly [AvroType, unknown] {
   const { branches, isOptional } = union;
   const plain = branches
     .toSorted((one, other) => rankOf(one, json) - rankOf(other, json))
-    .find((branch) => fits(branch, json, isDefault));
+    .find((branch) => {
+      checkTime();
+      return fits(branch, json, isDefault);
+    });
   if (plain !== undefined && (isOptional || isDefault)) return [plain, json];
   const [entry, second] = isJsonObject(json) ? Object.entries(json) : [];
   const named = second === undefined ? branches.find(({ name }) => name === entry?.[0]) : undefined;
@@ -126,13 +134,16 @@ class AvroEncoder {
   /** The names and indexes that lead to the current value. After an error, they lead to its cause. */
   readonly path: (string | number)[] = [];
   readonly #budget = new ValueBudget();
+  /** Each value may be compared with each branch of a union, or with each symbol of an enum. */
+  readonly #checkTime = timeCheck();
   #depth = 0;
 
   value(type: AvroType, json: unknown, isDefault: boolean): void {
     this.#budget.spend(this.#depth++);
+    this.#checkTime();
     if (type.kind === 'record') this.#record(type, json, isDefault);
     else if (type.kind === 'union') {
-      const [branch, inner] = branchOf(type, json, isDefault);
+      const [branch, inner] = branchOf(type, json, isDefault, this.#checkTime);
       this.#long(type.branches.indexOf(branch));
       this.value(branch, inner, isDefault);
     } else if (type.kind === 'array' || type.kind === 'map') {

@@ -21,6 +21,8 @@ import { loadProtobuf } from './schema.ts';
 import { countedJson, typeOfUrl } from './value-count.ts';
 
 const decimal = '.confluent.type.Decimal';
+/** A text of this length has too few messages to take long, and the timer costs more than its encoding. */
+const untimedLengthMax = 2048;
 const longType = /^(?:[su]?int64|s?fixed64|\.google\.protobuf\.U?Int64Value)$/;
 
 /** Converts a value that has no fields in JSON. `type` is a scalar type, or the full name of a message. */
@@ -110,8 +112,11 @@ const codecOf = (type: Type): Codec => ({
     const json = countedJson(type, payload);
     return JSON.stringify(convert(type, json, toOutput(new ValueBudget())));
   },
-  encode: (json) =>
-    inTime(() => type.encode(protojson.fromJson(type, convert(type, parseExact(json), fromInput))).finish()),
+  encode(json) {
+    const encode = (): Uint8Array =>
+      type.encode(protojson.fromJson(type, convert(type, parseExact(json), fromInput))).finish();
+    return json.length <= untimedLengthMax ? encode() : inTime(encode);
+  },
 });
 
 export const compileProtobuf: SchemaCompiler = (text, references) => {
