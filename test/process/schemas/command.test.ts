@@ -14,7 +14,8 @@ let server: TestRegistry;
 let caudal: Caudal;
 let env: Record<string, string>;
 before(async () => {
-  [peer, server] = await Promise.all([startPeer(), TestRegistry.start()]);
+  peer = await startPeer();
+  server = await TestRegistry.start();
   caudal = caudalFor(peer.bootstrap);
   server.register('long', { schema: '"long"' });
   server.register('string', { schema: '"string"' });
