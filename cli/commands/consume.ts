@@ -12,7 +12,8 @@ import {
 import { parseStartPosition, type StartPosition } from '../consume/start-position.ts';
 import { addClientOptions, type ClientOptions, withCluster } from './client-options.ts';
 import { parseInteger } from './parsers.ts';
-import { addRegistryOptions, openRegistry, type RegistryOptions } from './registry-options.ts';
+import { UsageError } from '../terminal/failure.ts';
+import { addRegistryOptions, namesRegistry, openRegistry, type RegistryOptions } from './registry-options.ts';
 
 const partitionMax = 100_000;
 
@@ -33,6 +34,11 @@ const collectPartition = (text: string, before: readonly number[] | undefined): 
   ...(before ?? []),
   ...text.split(',').map(parseInteger({ min: 0, max: partitionMax })),
 ];
+
+interface OutputOptions {
+  readonly output?: 'text' | 'json';
+  readonly decode?: boolean;
+}
 
 export function consumeCommand(): Command {
   const command = new Command('consume')
@@ -62,17 +68,20 @@ export function consumeCommand(): Command {
     )
     .option('--raw', 'do not escape control characters of records on a terminal', false)
     .option('--read-committed', 'skip records of open and aborted transactions', false);
-  addRegistryOptions(command).option('--no-schema-registry', 'print the bytes of records that have a schema');
+  addRegistryOptions(command)
+    .option('--decode', 'decode records with the schema registry of the profile or of --command-config')
+    .option('--no-schema-registry', 'print the bytes of records that have a schema');
   return addClientOptions(command).action(
-    async (
-      topic: string,
-      options: ClientOptions & RegistryOptions & ConsumeOptions & { readonly output?: 'text' | 'json' },
-    ) => {
+    async (topic: string, options: ClientOptions & RegistryOptions & ConsumeOptions & OutputOptions) => {
       const { runConsume } = await import('../consume/consume.ts');
       const format = options.output === 'json' ? jsonFormat : options.format;
-      await withCluster(options, async (cluster, settings) =>
-        runConsume(cluster, topic, { ...options, format, registry: await openRegistry(options, settings) }),
-      );
+      await withCluster(options, async (cluster, settings) => {
+        const decodes = options.decode === true || namesRegistry(options);
+        const registry = decodes ? await openRegistry(options, settings) : undefined;
+        if (options.decode === true && registry === undefined)
+          throw new UsageError('--decode needs a schema registry');
+        await runConsume(cluster, topic, { ...options, format, registry });
+      });
     },
   );
 }

@@ -97,8 +97,8 @@ export function produceCommand(): Command {
   return addClientOptions(command).action(
     async (topic: string, options: ClientOptions & RegistryOptions & ProduceOptions) => {
       const { runProduce } = await import('../produce/produce.ts');
-      await withCluster(options, async (cluster, settings) =>
-        runProduce(cluster, topic, { ...options, registry: await openRegistry(options, settings) }),
+      await withCluster(options, (cluster, settings) =>
+        runProduce(cluster, topic, { ...options, openRegistry: () => openRegistry(options, settings) }),
       );
     },
   );

@@ -45,6 +45,10 @@ export function registrySettingsOf({ schemaRegistry, schemaRegistryCa }: Registr
 const urlIn = (settings: SecuritySettings): string | undefined =>
   settings.get(urlSetting)?.trim().replace(/\/$/, '') || undefined;
 
+/** False if at most a profile or `--command-config` names a registry. Such files often serve other programs too. */
+export const namesRegistry = ({ schemaRegistry }: RegistryOptions): boolean =>
+  typeof schemaRegistry === 'string' || Boolean(process.env['CAUDAL_SCHEMA_REGISTRY_URL']);
+
 /** `stored` has the settings of the profile or of `--command-config`. Returns undefined if nothing names a registry. */
 export async function openRegistry(
   options: RegistryOptions,

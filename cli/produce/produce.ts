@@ -23,7 +23,8 @@ import { type LineOptions, recordOf } from './record-maker.ts';
 import { LineCleaner, withoutUtf16 } from './windows-text.ts';
 
 export interface ProduceOptions extends EncodingOptions {
-  readonly registry?: SchemaRegistry | undefined;
+  /** Called only if an option names a schema. */
+  readonly openRegistry: () => Promise<SchemaRegistry | undefined>;
   /** Undefined: reads stdin. */
   readonly file?: string;
   readonly key?: string;
@@ -45,7 +46,7 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   const { acks, compression: codec, autoCreate, partition, file } = options;
   // Open the file before any request to the cluster. If the file does not exist, the topic must not be created.
   const input = file === undefined ? process.stdin : (await open(file)).createReadStream();
-  const encode = await recordEncoder(options.registry, options);
+  const encode = await recordEncoder(options.openRegistry, options);
   const compression =
     codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
   const producer = await Producer.open(cluster, topic, {

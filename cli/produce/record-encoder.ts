@@ -17,7 +17,7 @@ export interface EncodingOptions {
 export type RecordEncoder = (record: NewRecord) => NewRecord;
 
 async function schemaOf(
-  registry: SchemaRegistry | undefined,
+  openRegistry: () => Promise<SchemaRegistry | undefined>,
   options: EncodingOptions,
   part: 'key' | 'value',
 ): Promise<ChosenSchema | undefined> {
@@ -31,18 +31,19 @@ async function schemaOf(
     if (message === undefined) return undefined;
     throw new UsageError(`--${part}-message needs --${part}-subject or --${part}-schema-id`);
   }
+  const registry = await openRegistry();
   if (registry === undefined) throw new UsageError(`a schema for the ${part} needs --schema-registry`);
   return registry.schema({ ...choice, message });
 }
 
 /** Undefined if the options name no schema. */
 export async function recordEncoder(
-  registry: SchemaRegistry | undefined,
+  openRegistry: () => Promise<SchemaRegistry | undefined>,
   options: EncodingOptions,
 ): Promise<RecordEncoder | undefined> {
   const schemas = {
-    key: await schemaOf(registry, options, 'key'),
-    value: await schemaOf(registry, options, 'value'),
+    key: await schemaOf(openRegistry, options, 'key'),
+    value: await schemaOf(openRegistry, options, 'value'),
   };
   if (schemas.key === undefined && schemas.value === undefined) return undefined;
   const utf8 = new TextDecoder('utf-8', { fatal: true });

@@ -94,5 +94,15 @@ test('a profile keeps the address and the credentials of the registry', async (t
     options,
   );
   await succeeds(caudal, ['produce', 'kept', '--profile', 'p', '--value-subject', 'long'], options);
-  assert.equal(await succeeds(caudal, [...all('kept'), '--profile', 'p'], options), '7\n');
+  assert.equal(await succeeds(caudal, [...all('kept'), '--profile', 'p', '--decode'], options), '7\n');
+});
+
+test('a registry in a client.properties changes nothing until a command asks for it', async (t) => {
+  const folder = await temporaryFolder('schemas');
+  t.after(() => removeFolder(folder));
+  const file = join(folder, 'client.properties');
+  await writeFile(file, 'schema.registry.url=no address\n');
+  await succeeds(caudal, ['produce', 'unasked', '--command-config', file], { input: 'text\n' });
+  assert.equal(await succeeds(caudal, [...all('unasked'), '--command-config', file]), 'text\n');
+  await failsWith(caudal, { code: 2, message: /needs a schema registry/ }, [...all('unasked'), '--decode']);
 });
