@@ -66,9 +66,9 @@ export class Broker {
     const partitions = this.#add(partitionsPart(context));
     const { changes } = this.#add(changesPart(context));
     const { shareStates } = this.#add(shareStatePart(context, partitions));
-    const groups = this.#add(groupsPart(context, partitions, changes));
+    const groups = this.#add(groupsPart(context, partitions, changes, shareStates));
     const { transactions } = this.#add(transactionsPart(context, partitions, groups.groups));
-    const { protection } = this.#add(protectionPart(context, partitions, groups));
+    const { protection } = this.#add(protectionPart(context, partitions, groups, shareStates));
     const { folds } = this.#add(foldsPart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions } = this.#add(dataPart(context, partitions, folds, housekeeping));

@@ -124,6 +124,7 @@ const rebalanceRoute = {
 const statusOf: Readonly<Record<ControlRefusalKind, number>> = {
   'unknown-group': 404,
   'no-members': 409,
+  'share-group': 409,
   'unknown-partition': 400,
   'unreadable-partition': 409,
   unavailable: 503,

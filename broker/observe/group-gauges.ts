@@ -10,6 +10,7 @@ import {
   groupOverview,
   type GroupOverview,
   groupStates,
+  isShareGroup,
   memberStates,
 } from '../core/group/group-overview.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
@@ -24,11 +25,12 @@ import {
   noCommittedOffset,
   type CommittedTopic,
   committedTopics,
+  sharedTopics,
 } from '../host/coordinator/committed-topics.ts';
 
 export interface GroupSources {
   readonly groups: Pick<CoordinatorHost, 'shards'>;
-  readonly replicas: Pick<ReplicaManager, 'topicByName'>;
+  readonly replicas: Pick<ReplicaManager, 'topicByName' | 'topicById'>;
   readonly leaderOffsets: Pick<LeaderOffsets, 'ends'>;
 }
 
@@ -36,6 +38,8 @@ interface ShownGroup {
   readonly groupId: string;
   readonly memberCount: number;
   readonly topics: readonly CommittedTopic[];
+  /** A share group has no committed offsets, and so no lag in the sense of these metrics. */
+  readonly isShare: boolean;
 }
 
 export class GroupGauges {
@@ -63,7 +67,7 @@ export class GroupGauges {
       [metrics.lagSeconds, (read, partition) => this.#secondsOf(read, partition)],
     ];
     for (const [definition, value] of perPartition)
-      registry.observe(definition, () => this.#perPartition(value));
+      registry.observe(definition, () => this.#perPartition(this.#committingGroups(), value));
     const perTopic: [MetricDefinition, (topic: CommittedTopic, partition: number) => number | undefined][] = [
       [metrics.currentOffsetSum, (read, partition) => read.committed(partition)],
       [metrics.lagSum, (read, partition) => this.#lagOf(read, partition)],
@@ -82,7 +86,7 @@ export class GroupGauges {
     ];
     for (const [definition, value] of values)
       registry.observe(definition, () =>
-        this.#perPartition(({ topic }, partition, groupId) =>
+        this.#perPartition(this.#groups(), ({ topic }, partition, groupId) =>
           value(protection.watch.retentionOf(groupId, topic, partition)),
         ),
       );
@@ -110,16 +114,23 @@ export class GroupGauges {
 
   /** Returns the same groups for every metric, as long as no group is created or deleted. Each group has all its partitions. */
   *#groups(): Generator<ShownGroup> {
+    const { replicas } = this.#sources;
     let groupsLeft = groupsShownMax;
     let partitionsLeft = groupPartitionsShownMax;
     for (const machine of this.#machines()) {
-      for (const { groupId, members } of machine.groups()) {
-        const topics = committedTopics(this.#sources.replicas, machine.committed(groupId));
+      for (const group of machine.groups()) {
+        const { groupId, members } = group;
+        const isShare = isShareGroup(group);
+        const topics = isShare ? sharedTopics(replicas, group) : committedTopics(replicas, machine.committed(groupId));
         for (const { topic } of topics) partitionsLeft -= topic.replicas.length;
         if (groupsLeft-- === 0 || partitionsLeft < 0) return;
-        yield { groupId, memberCount: members.size, topics };
+        yield { groupId, memberCount: members.size, topics, isShare };
       }
     }
+  }
+
+  *#committingGroups(): Generator<ShownGroup> {
+    for (const group of this.#groups()) if (!group.isShare) yield group;
   }
 
   *#members(): Generator<MetricSample> {
@@ -145,9 +156,10 @@ export class GroupGauges {
   }
 
   *#perPartition(
+    groups: Iterable<ShownGroup>,
     value: (topic: CommittedTopic, partition: number, groupId: string) => number | undefined,
   ): Generator<MetricSample> {
-    for (const { groupId, topics } of this.#groups()) {
+    for (const { groupId, topics } of groups) {
       for (const read of topics) {
         const { name, replicas } = read.topic;
         for (let partition = 0; partition < replicas.length; partition++) {
@@ -162,7 +174,7 @@ export class GroupGauges {
   *#perTopic(
     value: (topic: CommittedTopic, partition: number) => number | undefined,
   ): Generator<MetricSample> {
-    for (const { groupId, topics } of this.#groups()) {
+    for (const { groupId, topics } of this.#committingGroups()) {
       for (const read of topics) {
         let sum = 0;
         for (let partition = 0; partition < read.topic.replicas.length; partition++)

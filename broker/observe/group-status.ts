@@ -3,7 +3,7 @@
 
 import type { BrokerId } from '../../common/base/brand.ts';
 import type { GroupMachine } from '../core/group/group-machine.ts';
-import { type AnyGroup, groupOverview, isConsumerGroup } from '../core/group/group-overview.ts';
+import { type AnyGroup, epochOf, groupOverview, isClassicGroup, isShareGroup } from '../core/group/group-overview.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
 import { isRetired } from '../core/metadata/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
@@ -27,6 +27,7 @@ import {
   noCommittedOffset,
   type CommittedTopic,
   committedTopics,
+  sharedTopics,
 } from '../host/coordinator/committed-topics.ts';
 
 const unknownLag: GroupLag = { records: undefined, bytes: undefined, seconds: undefined };
@@ -61,7 +62,7 @@ export class GroupStatuses implements GroupStatusView {
     if (groups.partitionOf(groupId) === undefined) return { groupId, found: false, available: true };
     if (groups.refusalOf(groupId) !== undefined) return { groupId, found: false, available: false };
     const machine = groups.machineOf(groupId)!;
-    const group = machine.consumerGroup(groupId) ?? machine.group(groupId);
+    const group = machine.anyGroup(groupId);
     return group === undefined ? { groupId, found: false, available: true } : this.#known(machine, group);
   }
 
@@ -75,7 +76,8 @@ export class GroupStatuses implements GroupStatusView {
       for (const [topicId, partitions] of assigned) {
         count += partitions.size;
         const name = this.#catalog.byId(topicId)?.name;
-        if (name === undefined) continue;
+        // A partition of a share group has no single owner.
+        if (name === undefined || isShareGroup(group)) continue;
         let ofTopic = owners.get(name);
         if (ofTopic === undefined) owners.set(name, (ofTopic = new Map()));
         for (const partition of partitions.keys()) ofTopic.set(partition, memberId);
@@ -88,18 +90,20 @@ export class GroupStatuses implements GroupStatusView {
       available: true,
       protocol: type,
       state,
-      generation: isConsumerGroup(group) ? group.epoch : group.generation,
+      generation: epochOf(group),
       coordinator: this.#dependencies.brokerId,
       members: membersOf(group, counts),
       lastRebalance: this.#dependencies.rebalances.last(groupId),
-      partitions: this.#partitions(machine, groupId, owners),
+      partitions: this.#partitions(machine, group, owners),
     };
   }
 
-  #partitions(machine: GroupMachine, groupId: string, owners: Owners): GroupPartition[] {
+  #partitions(machine: GroupMachine, group: AnyGroup, owners: Owners): GroupPartition[] {
+    const { groupId } = group;
     const { replicas } = this.#dependencies;
     const topics = new Map<string, CommittedTopic>();
-    for (const read of committedTopics(replicas, machine.committed(groupId)))
+    const known = isShareGroup(group) ? sharedTopics(replicas, group) : committedTopics(replicas, machine.committed(groupId));
+    for (const read of known)
       topics.set(read.topic.name, read);
     for (const name of owners.keys()) {
       const topic = replicas.topicByName(name);
@@ -180,8 +184,8 @@ const recordsBehind = (
   committedOffset === undefined ? undefined : Math.max(0, endOffset - Math.max(committedOffset, startOffset));
 
 function membersOf(group: AnyGroup, counts: ReadonlyMap<string, number>): GroupMember[] {
-  const members = isConsumerGroup(group)
-    ? [...group.members.values()].map(({ memberId, metadata }) => ({ memberId, ...metadata }))
+  const members = !isClassicGroup(group)
+    ? [...group.members.values()].map(({ memberId, metadata }) => ({ memberId, instanceId: null, ...metadata }))
     : [...group.members.values()].map((member) => ({ ...member, instanceId: member.groupInstanceId }));
   return members.map(({ memberId, instanceId, clientId, clientHost }) => ({
     memberId,

@@ -1,12 +1,14 @@
-// Consumer groups and their offsets.
+// Consumer groups, share groups and their offsets.
 
 import type { ChangeFeed } from '../host/changes/change-feed.ts';
 import { groupChangesTo } from '../host/changes/change-sources.ts';
 import { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { CoordinatorControl } from '../host/coordinator/group-control.ts';
-import { observedByBoth } from '../host/coordinator/group-observer.ts';
+import { noGroupObserver, observedByBoth } from '../host/coordinator/group-observer.ts';
 import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
 import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
+import { StateWorker } from '../host/share/group/state-worker.ts';
+import type { ShareStates } from '../host/share/share-states.ts';
 import { batchBytesMax, groupResetsMax } from '../limits.ts';
 import { GroupGauges } from '../observe/group-gauges.ts';
 import { consumerGroupDescribeRoute } from '../server/api/groups/consumer-group-describe.ts';
@@ -22,6 +24,11 @@ import { offsetDeleteRoute } from '../server/api/groups/offset-delete.ts';
 import { offsetFetchRoute } from '../server/api/groups/offset-fetch.ts';
 import { syncGroupRoute } from '../server/api/groups/sync-group.ts';
 import { txnOffsetCommitRoute } from '../server/api/groups/txn-offset-commit.ts';
+import { alterShareGroupOffsetsRoute } from '../server/api/share-groups/alter-share-group-offsets.ts';
+import { deleteShareGroupOffsetsRoute } from '../server/api/share-groups/delete-share-group-offsets.ts';
+import { describeShareGroupOffsetsRoute } from '../server/api/share-groups/describe-share-group-offsets.ts';
+import { shareGroupDescribeRoute } from '../server/api/share-groups/share-group-describe.ts';
+import { shareGroupHeartbeatRoute } from '../server/api/share-groups/share-group-heartbeat.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -37,13 +44,14 @@ export function groupsPart(
   context: BrokerContext,
   partitions: PartitionsPart,
   changes: ChangeFeed,
+  shareStates: ShareStates,
 ): GroupsPart {
   const { ports, metadata, controller, config, image, traffic, authorizer, cluster } = context;
   const { replicas, membership, partitionVerifier, leaderOffsets, lookUps } = partitions;
   const rebalances = new RebalanceHistory(ports.clock);
   const isLoading = (): boolean => [...groups.shards()].some(({ state }) => state === 'loading');
   const own = observedByBoth(groupChangesTo(changes, isLoading), rebalances.observer);
-  const groups = new CoordinatorHost({
+  const groups: CoordinatorHost = new CoordinatorHost({
     ...ports,
     metadata,
     controller,
@@ -51,13 +59,16 @@ export function groupsPart(
     replicas,
     readPath: partitions.coordinatorReads,
     config,
-    observer: observedByBoth(traffic.groups, own),
+    observer: observedByBoth(observedByBoth(traffic.groups, own), {
+ ...noGroupObserver, onGroupChanged: (groupId) => stateWorker.onGroupChanged(groupId) }),
     rights: authorizer?.readRights(metadata),
     partitionVerifier,
     batchBytesMax,
   });
   const gauges = new GroupGauges({ groups, replicas, leaderOffsets }, ports.clock);
+  const stateWorker = new StateWorker({ ...ports, groups, shareStates });
   const dependencies = { groups, image };
+  const ofShares = { ...ports, groups, image, stateWorker, shareStates, replicas, leaderOffsets };
   return {
     groups,
     control: new CoordinatorControl({ groups, replicas, leaderOffsets, lookUps, resetsMax: groupResetsMax }),
@@ -66,7 +77,7 @@ export function groupsPart(
     routes: [
       consumerGroupDescribeRoute(dependencies),
       consumerGroupHeartbeatRoute(dependencies),
-      deleteGroupsRoute(dependencies),
+      deleteGroupsRoute(dependencies, stateWorker),
       describeGroupsRoute(dependencies),
       heartbeatRoute(dependencies),
       joinGroupRoute(dependencies, cluster.catchUp),
@@ -77,6 +88,11 @@ export function groupsPart(
       offsetFetchRoute(dependencies),
       syncGroupRoute(dependencies),
       txnOffsetCommitRoute(dependencies),
+      shareGroupHeartbeatRoute(ofShares),
+      shareGroupDescribeRoute(ofShares),
+      describeShareGroupOffsetsRoute(ofShares),
+      alterShareGroupOffsetsRoute(ofShares),
+      deleteShareGroupOffsetsRoute(ofShares),
     ],
     coordinator: { keyType: 0, topic: offsetsTopic },
     start: () => groups.start(),

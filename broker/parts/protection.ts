@@ -1,6 +1,7 @@
 // Protects groups from silent loss and from reordered keys: when a topic changes its number of partitions, and when records expire.
 
 import { GroupProtection } from '../host/protection/group-protection.ts';
+import type { ShareStates } from '../host/share/share-states.ts';
 import { announceChangesRoute } from '../server/api/protection/announce-changes.ts';
 import { describeBacklogsRoute } from '../server/api/protection/describe-backlogs.ts';
 import { describeGroupRetentionRoute } from '../server/api/protection/describe-group-retention.ts';
@@ -19,9 +20,10 @@ export function protectionPart(
   { ports, brokerId, metadata, controller, cluster }: BrokerContext,
   { replicas, backgroundReads }: PartitionsPart,
   { groups, gauges }: GroupsPart,
+  shareStates: ShareStates,
 ): ProtectionPart {
   const protection = new GroupProtection(
-    { ...ports, brokerId, metadata, controller, groups, replicas, readPath: backgroundReads },
+    { ...ports, brokerId, metadata, controller, groups, shareStates, replicas, readPath: backgroundReads },
     (purpose) => cluster.peers?.(purpose),
   );
   return {

@@ -49,6 +49,8 @@ export interface ResetAnswer {
 export type ControlRefusalKind =
   | 'unknown-group'
   | 'no-members'
+  /** The command does not apply to a share group. */
+  | 'share-group'
   | 'unknown-partition'
   /** The log of the partition cannot be read. */
   | 'unreadable-partition'

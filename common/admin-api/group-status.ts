@@ -72,16 +72,16 @@ export interface KnownGroup {
   readonly groupId: string;
   readonly found: true;
   readonly available: true;
-  readonly protocol: 'classic' | 'consumer';
+  readonly protocol: 'classic' | 'consumer' | 'share';
   readonly state: string;
-  /** Generation of a classic group, or epoch of a consumer group. */
+  /** Generation of a classic group, or epoch of another group. */
   readonly generation: number;
   /** Node id of the coordinator. */
   readonly coordinator: number;
   readonly members: readonly GroupMember[];
   /** The last rebalance since this broker started. */
   readonly lastRebalance: GroupRebalance | undefined;
-  /** Every partition of the topics where the group has committed offsets or assigned partitions. */
+  /** Every partition of the topics where the group has committed offsets, assigned partitions or share state. */
   readonly partitions: readonly GroupPartition[];
 }
 

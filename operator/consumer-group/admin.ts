@@ -46,7 +46,7 @@ export interface GroupFacts {
   readonly found: boolean;
   /** The group state from the coordinator: Empty, Stable, PreparingRebalance, ... */
   readonly state: string;
-  readonly protocol?: 'classic' | 'consumer';
+  readonly protocol?: 'classic' | 'consumer' | 'share';
   readonly generation?: number;
   readonly coordinator?: number;
   readonly members: readonly GroupMember[];

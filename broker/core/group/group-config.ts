@@ -27,6 +27,8 @@ export interface GroupConfig {
   readonly groupConsumerMigrationPolicy: MigrationPolicy;
   /** Returns the current settings of one group. */
   readonly consumerSettings: (groupId: string) => ConsumerGroupSettings;
+  readonly groupShareMaxSize: number;
+  readonly shareSettings: (groupId: string) => ConsumerGroupSettings;
   /** True if the topic names the group in `caudal.retention.keep.for`. */
   readonly holdsRetention: (groupId: string, topic: string) => boolean;
 }

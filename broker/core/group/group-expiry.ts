@@ -17,6 +17,7 @@ import { answered, type GroupDecision } from './group-decision.ts';
 import { groupTimer } from './group-records.ts';
 import type { GroupView } from './group-view.ts';
 import { loweredGuard, resetGuard } from './offsets/reset-guard.ts';
+import { decideShareExpiry, shareGroupLoaded } from './share/share-expiry.ts';
 
 /**
  * Handles the expired deadlines of the group with the earliest one. The host repeats this until `nextDeadline` is in the future.
@@ -28,6 +29,8 @@ export function decideExpiry(view: GroupView, _: undefined, now: WallMs): GroupD
     return answered(undefined, [loweredGuard(next.owner)]);
   const consumers = view.consumers.get(next.owner);
   if (consumers !== undefined) return decideConsumerExpiry(view, consumers, now);
+  const shares = view.shares.get(next.owner);
+  if (shares !== undefined) return decideShareExpiry(view, shares, now);
   const draft = new ClassicDraft(view.groups.get(next.owner)!, view.config, now);
   for (const memberId of view.deadlines.due(next.owner, now)) {
     // The expiry of an earlier deadline may have extended this one.
@@ -80,6 +83,7 @@ export function decideLoaded(view: GroupView, _: undefined, now: WallMs): GroupD
       return draft.decision(undefined);
     });
   for (const group of view.consumers.values()) decisions.push(consumerGroupLoaded(view, group, now));
+  for (const group of view.shares.values()) decisions.push(shareGroupLoaded(view, group, now));
   return {
     records: decisions.flatMap(({ records }) => records),
     response: undefined,

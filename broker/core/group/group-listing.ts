@@ -1,7 +1,8 @@
 // DescribeGroups (key 15), ListGroups (key 16), and DeleteGroups (key 42), which accepts only groups without members.
-// DescribeGroups returns the state Dead for an unknown group, and for a consumer group, which has its own API: without an error up
+// DescribeGroups returns the state Dead for an unknown group, and for other types, which have their own APIs: without an error up
 // to v5, with GROUP_ID_NOT_FOUND from v6 on.
 
+import type { WallMs } from '../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import {
   describeGroupsResponseGroup,
@@ -15,8 +16,12 @@ import { groupTombstones } from './consumer/group-record-list.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import type { GroupRecord } from './group-records.ts';
 import { consumerProtocolType } from './classic/group-subscription.ts';
-import type { GroupView } from './group-view.ts';
+import { type GroupView, whyNotFound } from './group-view.ts';
 import { metadataOf, noBytes, type Member } from './classic/member.ts';
+import { groupOverview } from './group-overview.ts';
+import { ShareDraft } from './share/share-draft.ts';
+import { shareGroupState } from './share/share-group.ts';
+import { shareGroupDeletion } from './share/share-state-work.ts';
 
 export interface DescribeCommand {
   readonly apiVersion: number;
@@ -34,13 +39,12 @@ export function decideDescribe(
     groupIds.map((groupId) => {
       const group = view.groups.get(groupId);
       if (group !== undefined) return described(group);
-      const what = view.consumers.has(groupId) ? 'is not a classic group' : 'not found';
       const dead = describeGroupsResponseGroup({ groupId, groupState: 'Dead' });
       if (apiVersion < groupNotFoundVersion) return dead;
       return {
         ...dead,
         errorCode: errorCode.GROUP_ID_NOT_FOUND,
-        errorMessage: `Group ${groupId} ${what}.`,
+        errorMessage: whyNotFound(view, groupId, 'classic'),
       };
     }),
   );
@@ -74,6 +78,7 @@ export interface ListCommand {
 
 const classicType = 'classic';
 const consumerType = 'consumer';
+const shareType = 'share';
 
 export function decideList(
   view: GroupView,
@@ -92,6 +97,11 @@ export function decideList(
     if (!passes(statesFilter, groupState) || !passes(typesFilter, consumerType)) continue;
     listed.push({ groupId, protocolType: consumerProtocolType, groupState, groupType: consumerType });
   }
+  for (const group of view.shares.values()) {
+    const groupState = shareGroupState(group);
+    if (!passes(statesFilter, groupState) || !passes(typesFilter, shareType)) continue;
+    listed.push({ groupId: group.groupId, protocolType: shareType, groupState, groupType: shareType });
+  }
   return answered(listed);
 }
 
@@ -99,24 +109,35 @@ export interface DeleteGroupsCommand {
   readonly groupIds: readonly string[];
 }
 
+/** The result for a share group whose state must be deleted first. The caller waits for that, and asks again. */
+export const shareStateRemains: ErrorCode = errorCode.COORDINATOR_LOAD_IN_PROGRESS;
+
 export function decideDeleteGroups(
   view: GroupView,
   { groupIds }: DeleteGroupsCommand,
+  now: WallMs,
 ): GroupDecision<readonly ErrorCode[]> {
   const records: GroupRecord[] = [];
   const deleted = new Set<string>();
   const codes = groupIds.map((groupId) => {
     const consumers = view.consumers.get(groupId);
-    const state = consumers === undefined ? view.groups.get(groupId)?.state : consumerGroupState(consumers);
+    const shares = view.shares.get(groupId);
+    const group = consumers ?? shares ?? view.groups.get(groupId);
+    const state = group && groupOverview(group).state;
     if (state === undefined || deleted.has(groupId)) return errorCode.GROUP_ID_NOT_FOUND;
     if (state !== 'Empty') return errorCode.NON_EMPTY_GROUP;
+    if (shares !== undefined) {
+      const deletion = shareGroupDeletion(new ShareDraft(view, shares, now));
+      records.push(...deletion.records);
+      if (!deletion.isDone) return shareStateRemains;
+    }
     for (const [name, offsets] of view.offsets.topics(groupId)) {
       for (const partition of offsets.keys()) records.push(offsetTombstone(groupId, name, partition));
     }
     for (const { key } of view.pending.records())
       if (key.group === groupId) records.push(offsetTombstone(groupId, key.topic, key.partition));
     if (consumers !== undefined) records.push(...groupTombstones(consumers));
-    else records.push({ type: 'GroupMetadata', key: { group: groupId }, value: null });
+    else if (shares === undefined) records.push({ type: 'GroupMetadata', key: { group: groupId }, value: null });
     deleted.add(groupId);
     return errorCode.NONE;
   });

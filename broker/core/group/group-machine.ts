@@ -29,8 +29,11 @@ import type { JoinGroupResponse } from '../../../common/protocol/generated/join-
 import type { LeaveGroupResponse } from '../../../common/protocol/generated/leave-group.ts';
 import type { ListGroupsResponseGroup } from '../../../common/protocol/generated/list-groups.ts';
 import type { GroupMetadataValue } from '../../../common/protocol/generated/record/group-metadata-value.ts';
+import type { ShareGroupDescribeResponseGroup } from '../../../common/protocol/generated/share-group-describe.ts';
+import type { ShareGroupHeartbeatResponse } from '../../../common/protocol/generated/share-group-heartbeat.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 import type { SyncGroupResponse } from '../../../common/protocol/generated/sync-group.ts';
+import type { TopicPartitions } from './assignors/assignment.ts';
 import { emptyGroup, groupFromValue, type ClassicGroup } from './classic/classic-group.ts';
 import { decideHeartbeat } from './classic/classic-heartbeat.ts';
 import { decideJoin, type JoinCommand } from './classic/classic-join.ts';
@@ -47,7 +50,7 @@ import { recordsOf } from './consumer/group-record-list.ts';
 import type { GroupConfig } from './group-config.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import { decideExpiry, decideLoaded } from './group-expiry.ts';
-import type { AnyGroup } from './group-overview.ts';
+import type { AnyGroup, CommittingGroup } from './group-overview.ts';
 import {
   decideDeleteGroups,
   decideDescribe,
@@ -68,7 +71,7 @@ import { lossRecords } from './offsets/lost-records.ts';
 import { topicsOfMembers } from './member-topics.ts';
 import { firstOffsets } from './offsets/new-partitions.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
-import { topicReaders } from './topic-readers.ts';
+import { type ShareReader, shareReaders, topicReaders } from './topic-readers.ts';
 import { decideCommit, type CommitCommand, type CommitResult } from './offsets/offset-commit.ts';
 import { decideFetchOffsets, type FetchedOffsets, type FetchOffsetsCommand } from './offsets/offset-fetch.ts';
 import {
@@ -88,6 +91,14 @@ import {
 } from './offsets/offset-removal.ts';
 import { PendingOffsets } from './offsets/pending-offsets.ts';
 import { decideRebalance, type RebalanceCommand, type RebalanceResult } from './requested-rebalance.ts';
+import type { GroupRefusal } from './consumer/group-refusal.ts';
+import { decideDescribeShare } from './share/share-describe.ts';
+import { type ShareGroup, shareRecordsOf, withShareRecord } from './share/share-group.ts';
+import { decideShareHeartbeat, type ShareHeartbeatCommand } from './share/share-heartbeat.ts';
+import { decideShareLosses, type ShareLossesCommand } from './share/share-losses.ts';
+import { decideDeleteShares, decideResetShares, type DeleteSharesCommand, type ResetSharesCommand } from './share/share-offsets.ts';
+import { isShareRecord, type ShareRecord } from './share/share-records.ts';
+import { decideStateWork, decideStateWorkDone, followTopics, type StateWork, type StateWorkDone } from './share/share-state-work.ts';
 
 /** Every command with its response. An undefined response means that the request is pending. */
 export type GroupCommands = {
@@ -100,6 +111,15 @@ export type GroupCommands = {
     command: DescribeConsumersCommand;
     response: readonly ConsumerGroupDescribeResponseGroup[];
   };
+  shareHeartbeat: { command: ShareHeartbeatCommand; response: ShareGroupHeartbeatResponse };
+  describeShare: { command: string; response: ShareGroupDescribeResponseGroup };
+  shareWork: { command: string; response: StateWork };
+  shareWorkDone: { command: StateWorkDone; response: void };
+  resetShares: { command: ResetSharesCommand; response: number | GroupRefusal };
+  deleteShares: { command: DeleteSharesCommand; response: ReadonlySet<TopicId> | GroupRefusal };
+  sharePartitions: { command: string; response: TopicPartitions };
+  shareReaders: { command: string; response: readonly ShareReader[] };
+  shareLosses: { command: ShareLossesCommand; response: void };
   commit: { command: CommitCommand; response: CommitResult };
   endTransaction: { command: TransactionMarker; response: void };
   fetchOffsets: { command: FetchOffsetsCommand; response: FetchedOffsets };
@@ -145,6 +165,12 @@ const byGroupType =
     return group === undefined ? classic(view, command, now) : consumer(view, group, command, now);
   };
 
+/** Adds the records with which share groups follow the topics. */
+const withShareGroups =
+  <Command>(decide: (view: GroupView, command: Command, now: WallMs) => GroupDecision<void>) =>
+  (view: GroupView, command: Command, now: WallMs): GroupDecision<void> =>
+    answered(undefined, [...decide(view, command, now).records, ...followTopics(view, now)]);
+
 const handlers: CommandHandlers = {
   join: byGroupType(({ request }) => request.groupId, decideJoin, decideClassicJoin),
   sync: byGroupType(({ request }) => request.groupId, decideSync, decideClassicSync),
@@ -152,6 +178,15 @@ const handlers: CommandHandlers = {
   leave: byGroupType(({ request }) => request.groupId, decideLeave, decideClassicLeave),
   consumerHeartbeat: decideConsumerHeartbeat,
   describeConsumers: decideDescribeConsumers,
+  shareHeartbeat: decideShareHeartbeat,
+  describeShare: decideDescribeShare,
+  shareWork: decideStateWork,
+  shareWorkDone: decideStateWorkDone,
+  resetShares: decideResetShares,
+  deleteShares: decideDeleteShares,
+  sharePartitions: (view, groupId) => answered(view.shares.get(groupId)?.topics.initialized ?? new Map()),
+  shareReaders: (view, topic, now) => answered(shareReaders(view, topic, now)),
+  shareLosses: decideShareLosses,
   commit: decideCommit,
   endTransaction: (_, marker) => answered(undefined, [{ type: 'TransactionEnd', marker }]),
   fetchOffsets: decideFetchOffsets,
@@ -162,12 +197,13 @@ const handlers: CommandHandlers = {
   list: decideList,
   topicReaders: (view, topic) => answered(topicReaders(view, topic)),
   deleteGroups: decideDeleteGroups,
-  topicsDeleted: decideTopicsDeleted,
-  partitionsGone: decidePartitionsGone,
+  topicsDeleted: withShareGroups(decideTopicsDeleted),
+  partitionsGone: withShareGroups(decidePartitionsGone),
   announce: (view, { growths, expiries }, now) =>
     answered(undefined, [
       ...growths.flatMap((growth) => firstOffsets(view, growth, now)),
       ...lossRecords(view, expiries, now),
+      ...(growths.length === 0 ? [] : followTopics(view, now, growths)),
     ]),
   expireOffsets: decideExpireOffsets,
   expire: decideExpiry,
@@ -177,6 +213,7 @@ const handlers: CommandHandlers = {
 export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecord> {
   readonly #groups = new Map<string, ClassicGroup>();
   readonly #consumers = new Map<string, ConsumerGroup>();
+  readonly #shares = new Map<string, ShareGroup>();
   readonly #checks = new Map<string, SubscriptionCheck>();
   /** Last metadata record of each group. A group without one exists only by its offsets. */
   readonly #stored = new Map<string, GroupMetadataValue>();
@@ -193,6 +230,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
       rights,
       groups: this.#groups,
       consumers: this.#consumers,
+      shares: this.#shares,
       checks: this.#checks,
       offsets: this.#offsets,
       pending: this.#pending,
@@ -211,6 +249,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   /** A replayed log may be compacted, or written by Kafka. So the assertions hold for stored records in any order. */
   apply(record: GroupRecord): void {
     if (isConsumerRecord(record)) return this.#applyConsumer(record);
+    if (isShareRecord(record)) return this.#applyShare(record);
     switch (record.type) {
       case 'OffsetCommit':
         this.#pending.replace(record.key);
@@ -240,6 +279,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
 
   #createForOffset(groupId: string): void {
     if (this.#consumers.has(groupId) || this.#groups.has(groupId)) return;
+    this.#deleteShareGroup(groupId);
     this.#groups.set(groupId, emptyGroup(groupId));
   }
 
@@ -266,13 +306,14 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     const groupId = key.group;
     if (value !== null) {
       this.#deleteConsumerGroup(groupId);
+      this.#deleteShareGroup(groupId);
       this.#stored.set(groupId, value);
       this.#groups.set(groupId, groupFromValue(groupId, value));
       return;
     }
     this.#stored.delete(groupId);
-    // In a compacted log, this tombstone may follow the records of a newer consumer group with the same name.
-    if (this.#consumers.has(groupId)) return;
+    // In a compacted log, this tombstone may follow the records of a newer group with the same name.
+    if (this.#consumers.has(groupId) || this.#shares.has(groupId)) return;
     this.#deadlines.removeAll(groupId);
     // Remaining offsets keep the group, without members. A replay of a log that has only these offsets gives the same group.
     if (this.#hasOffsets(groupId)) this.#groups.set(groupId, emptyGroup(groupId));
@@ -287,6 +328,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     if (after !== undefined) {
       this.#consumers.set(groupId, after);
       if (before !== undefined) return;
+      this.#deleteShareGroup(groupId);
       // Replaces the classic group, which existed only by its offsets or was converted.
       this.#groups.delete(groupId);
       this.#stored.delete(groupId);
@@ -303,10 +345,23 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     this.#deadlines.removeAll(groupId);
   }
 
+  #applyShare(record: ShareRecord): void {
+    const { groupId } = record.key;
+    const after = withShareRecord(this.#shares.get(groupId), record);
+    if (after === undefined) this.#deleteShareGroup(groupId);
+    else this.#shares.set(groupId, after);
+  }
+
+  /** Older releases ignored the records of share groups from Kafka. So in a replay, a later group of another type may take the id. */
+  #deleteShareGroup(groupId: string): void {
+    if (this.#shares.delete(groupId)) this.#checks.delete(groupId);
+  }
+
   snapshot(): readonly (StoredRecord | PendingOffsetRecord)[] {
     const records: (StoredRecord | PendingOffsetRecord)[] = [];
     for (const [group, value] of this.#stored) records.push({ type: 'GroupMetadata', key: { group }, value });
     for (const group of this.#consumers.values()) records.push(...recordsOf(group));
+    for (const group of this.#shares.values()) records.push(...shareRecordsOf(group));
     for (const group of this.#offsets.groupIds()) {
       for (const [topic, partitions] of this.#offsets.topics(group)) {
         for (const [partition, value] of partitions) {
@@ -329,6 +384,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   *groupIds(): Iterable<string> {
     yield* this.#groups.keys();
     yield* this.#consumers.keys();
+    yield* this.#shares.keys();
   }
 
   /** For metrics and tests. The returned value never changes. */
@@ -341,17 +397,30 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
     return this.#consumers.get(groupId);
   }
 
+  shareGroup(groupId: string): ShareGroup | undefined {
+    return this.#shares.get(groupId);
+  }
+
+  shareGroups(): Iterable<ShareGroup> {
+    return this.#shares.values();
+  }
+
+  anyGroup(groupId: string): AnyGroup | undefined {
+    return this.#consumers.get(groupId) ?? this.#shares.get(groupId) ?? this.#groups.get(groupId);
+  }
+
   get groupCount(): number {
-    return this.#groups.size + this.#consumers.size;
+    return this.#groups.size + this.#consumers.size + this.#shares.size;
   }
 
   /** For metrics. Each group is read when the iteration reaches it. */
   *groups(): Iterable<AnyGroup> {
     yield* this.#groups.values();
     yield* this.#consumers.values();
+    yield* this.#shares.values();
   }
 
-  topicsOfMembers(group: AnyGroup): ReadonlySet<string> {
+  topicsOfMembers(group: CommittingGroup): ReadonlySet<string> {
     return topicsOfMembers(this.#view, group);
   }
 

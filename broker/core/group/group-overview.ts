@@ -8,13 +8,20 @@ import {
 } from './consumer/consumer-group.ts';
 import type { MemberState } from './consumer/current-assignment.ts';
 import type { Member } from './classic/member.ts';
+import { type ShareGroup, shareGroupState } from './share/share-group.ts';
 
-/** A group of either protocol. */
-export type AnyGroup = ClassicGroup | ConsumerGroup;
-export type GroupType = 'classic' | 'consumer';
+/** A group that commits offsets. */
+export type CommittingGroup = ClassicGroup | ConsumerGroup;
+export type AnyGroup = CommittingGroup | ShareGroup;
+export type GroupType = 'classic' | 'consumer' | 'share';
 export type GroupStateName = ClassicState | ConsumerGroupState;
 
-export const isConsumerGroup = (group: AnyGroup): group is ConsumerGroup => 'epoch' in group;
+export const isConsumerGroup = (group: AnyGroup): group is ConsumerGroup => 'owners' in group;
+export const isShareGroup = (group: AnyGroup): group is ShareGroup => 'topics' in group;
+export const isClassicGroup = (group: AnyGroup): group is ClassicGroup => 'generation' in group;
+
+/** The generation of a classic group, or the epoch of another one. */
+export const epochOf = (group: AnyGroup): number => (isClassicGroup(group) ? group.generation : group.epoch);
 
 /**
  * Classic protocol:
@@ -27,17 +34,21 @@ export const isConsumerGroup = (group: AnyGroup): group is ConsumerGroup => 'epo
  * - stable: has its target assignment
  * - unrevoked: must revoke partitions
  * - unreleased: waits for partitions that other members must revoke
+ *
+ * Members of share groups are always stable.
  */
 export type MemberStateName = 'awaited' | 'joining' | 'syncing' | 'pending' | MemberState;
 
 export const groupStates: Readonly<Record<GroupType, readonly GroupStateName[]>> = {
   classic: ['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable'],
   consumer: ['Empty', 'Assigning', 'Reconciling', 'Stable'],
+  share: ['Empty', 'Stable'],
 };
 
 export const memberStates: Readonly<Record<GroupType, readonly MemberStateName[]>> = {
   classic: ['stable', 'awaited', 'joining', 'syncing', 'pending'],
   consumer: ['stable', 'unrevoked', 'unreleased'],
+  share: ['stable'],
 };
 
 export interface GroupOverview {
@@ -52,6 +63,11 @@ export interface GroupOverview {
 export function groupOverview(group: AnyGroup): GroupOverview {
   const { groupId, members } = group;
   const base = { groupId, memberCount: members.size };
+  if (isShareGroup(group)) {
+    const counts: Counts = new Map();
+    add(counts, 'stable', members.size);
+    return { ...base, type: 'share', state: shareGroupState(group), members: counts };
+  }
   return isConsumerGroup(group)
     ? { ...base, type: 'consumer', state: consumerGroupState(group), members: consumerMembers(group) }
     : { ...base, type: 'classic', state: group.state, members: classicMembers(group) };

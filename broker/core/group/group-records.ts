@@ -1,7 +1,7 @@
 // Records of `__consumer_offsets` in Kafka's formats. Key and value each start with a 16-bit version. The version of the key is the
 // record type, and a null value is a tombstone. Records are written as in Kafka 4.4 and read in any version.
 //
-// Unknown types are ignored: they belong to other kinds of groups, or to a newer release.
+// Unknown types are ignored: they belong to streams groups, or to a newer release.
 
 import type { WallMs } from '../../../common/base/brand.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
@@ -30,11 +30,9 @@ import type { TransactionMarker } from '../../../common/protocol/transaction-mar
 import type { ClassicGroup } from './classic/classic-group.ts';
 import {
   consumerRecordSchemas,
-  consumerRecordType,
-  isConsumerRecord,
-  readConsumerRecord,
   type ConsumerRecord,
 } from './consumer/consumer-records.ts';
+import { type ShareRecord, shareRecordSchemas } from './share/share-records.ts';
 
 export interface OffsetCommitRecord {
   readonly type: 'OffsetCommit';
@@ -48,8 +46,17 @@ export interface GroupMetadataRecord {
   readonly value: GroupMetadataValue | null;
 }
 
+/** Records of consumer groups and share groups, whose members have epochs. */
+type EpochRecord = ConsumerRecord | ShareRecord;
+
+const epochSchemas = { ...consumerRecordSchemas, ...shareRecordSchemas };
+const epochTypeOfNumber = new Map(
+  Object.entries(epochSchemas).map(([type, { key }]) => [key.typeId!, type as EpochRecord['type']]),
+);
+const isEpochRecord = (record: GroupRecord): record is EpochRecord => Object.hasOwn(epochSchemas, record.type);
+
 /** Records that are written to the log. */
-export type StoredRecord = OffsetCommitRecord | GroupMetadataRecord | ConsumerRecord;
+export type StoredRecord = OffsetCommitRecord | GroupMetadataRecord | EpochRecord;
 
 /** An offset that a transaction commits. In the log it is an offset commit, in a batch of the transaction. */
 export interface PendingOffsetRecord {
@@ -88,12 +95,12 @@ export const groupTimer = '';
 
 /** False for `PendingOffset` and `TransactionEnd`: they are in the log too, but as an offset commit in a transaction and as a marker. */
 export function isStored(record: GroupRecord): record is StoredRecord {
-  return record.type === 'OffsetCommit' || record.type === 'GroupMetadata' || isConsumerRecord(record);
+  return record.type === 'OffsetCommit' || record.type === 'GroupMetadata' || isEpochRecord(record);
 }
 
 /** Returns the id of the group that the record belongs to. */
 export function groupOf(record: StoredRecord | PendingOffsetRecord): string {
-  return isConsumerRecord(record) ? record.key.groupId : record.key.group;
+  return isEpochRecord(record) ? record.key.groupId : record.key.group;
 }
 
 const offsetCommitType = 1;
@@ -101,7 +108,7 @@ const offsetCommitType = 1;
 const legacyOffsetCommitType = 0;
 const groupMetadataType = 2;
 
-const consumerValueVersion = 0;
+const epochValueVersion = 0;
 const groupMetadataVersion = 3;
 /** The first version with tagged fields. */
 const groupMetadataVersionWithTags = 4;
@@ -110,8 +117,8 @@ const offsetCommitVersion = 4;
 const offsetCommitVersionWithExpiry = 1;
 
 export function writeRecordKey(writer: Writer, record: StoredRecord): void {
-  if (isConsumerRecord(record)) {
-    const { key } = consumerRecordSchemas[record.type];
+  if (isEpochRecord(record)) {
+    const { key } = epochSchemas[record.type];
     writer.int16(key.typeId!);
     key.write(writer, record.key, 0);
   } else if (record.type === 'OffsetCommit') {
@@ -126,9 +133,9 @@ export function writeRecordKey(writer: Writer, record: StoredRecord): void {
 /** Returns false and writes nothing for a tombstone. */
 export function writeRecordValue(writer: Writer, record: StoredRecord): boolean {
   if (record.value === null) return false;
-  if (isConsumerRecord(record)) {
-    writer.int16(consumerValueVersion);
-    consumerRecordSchemas[record.type].value.write(writer, record.value, consumerValueVersion);
+  if (isEpochRecord(record)) {
+    writer.int16(epochValueVersion);
+    epochSchemas[record.type].value.write(writer, record.value, epochValueVersion);
   } else if (record.type === 'OffsetCommit') {
     const version = record.value.expireTimestamp === -1 ? offsetCommitVersion : offsetCommitVersionWithExpiry;
     writer.int16(version);
@@ -166,9 +173,11 @@ export function recordFrom(reader: Reader, value: Reader | null): StoredRecord |
     const read = readGroupMetadataKey(reader, 0);
     return { type: 'GroupMetadata', key: read, value: readValue(groupMetadataValueSchema, value) };
   }
-  const consumerType = consumerRecordType(type);
-  if (consumerType === undefined) return undefined;
-  return readConsumerRecord(consumerType, reader, (schema) => readValue(schema, value));
+  const epochType = epochTypeOfNumber.get(type);
+  if (epochType === undefined) return undefined;
+  const schemas = epochSchemas[epochType];
+  const key = schemas.key.read(reader, 0);
+  return { type: epochType, key, value: readValue(schemas.value, value) } as EpochRecord;
 }
 
 function readValue<Value>(schema: RecordSchema<Value>, reader: Reader | null): Value | null {

@@ -1,4 +1,4 @@
-// Read-only state that decisions about groups may use. Each name belongs to at most one group, either classic or consumer.
+// Read-only state that decisions about groups may use. Each name belongs to at most one group, classic, consumer or share.
 
 import type { Deadlines } from '../../../common/base/deadlines.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
@@ -7,13 +7,15 @@ import type { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { GroupConfig } from './group-config.ts';
 import type { PendingOffsets } from './offsets/pending-offsets.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
+import type { ShareGroup } from './share/share-group.ts';
 
-/** Input of the last subscription check of a consumer group. If it is unchanged, the next check is skipped. */
+/** Input of the last subscription check of a group. If it is unchanged, the next check is skipped. */
 export interface SubscriptionCheck {
   readonly version: unknown;
-  readonly visibilityVersion: unknown;
+  readonly visibilityVersion?: unknown;
   readonly subscribers: unknown;
-  readonly patternUsers: unknown;
+  readonly patternUsers?: unknown;
+  readonly shareTopics?: unknown;
   readonly metadataHash: number;
 }
 
@@ -27,9 +29,16 @@ export interface GroupView {
   readonly rights: ReadRights | undefined;
   readonly groups: ReadonlyMap<string, ClassicGroup>;
   readonly consumers: ReadonlyMap<string, ConsumerGroup>;
+  readonly shares: ReadonlyMap<string, ShareGroup>;
   readonly offsets: Pick<CommittedOffsets, 'get' | 'topics' | 'groupIds' | 'has'>;
   readonly pending: Pick<PendingOffsets, 'isPending' | 'hasGroup' | 'records'>;
   readonly deadlines: Pick<Deadlines, 'next' | 'due' | 'get'>;
   /** Last subscription check of each group. This is only a cache: it does not influence decisions. */
   readonly checks: Map<string, SubscriptionCheck>;
+}
+
+/** The message of GROUP_ID_NOT_FOUND, for a request that needs a group of this type. */
+export function whyNotFound(view: GroupView, groupId: string, type: 'classic' | 'consumer' | 'share'): string {
+  const isTaken = view.groups.has(groupId) || view.consumers.has(groupId) || view.shares.has(groupId);
+  return isTaken ? `Group ${groupId} is not a ${type} group.` : `Group ${groupId} not found.`;
 }

@@ -5,7 +5,7 @@ import type { TopicPartitions } from './assignors/assignment.ts';
 import type { AnyPartitions } from './consumer/partitions.ts';
 import { assignmentIn } from './consumer/classic-consumer-data.ts';
 import { noPartitions } from './consumer/partitions.ts';
-import { type AnyGroup, isConsumerGroup } from './group-overview.ts';
+import { type AnyGroup, isClassicGroup } from './group-overview.ts';
 import { consumerProtocolType } from './classic/group-subscription.ts';
 import type { TopicCatalog } from './topic-catalog.ts';
 
@@ -13,7 +13,7 @@ export function* memberAssignments(
   group: AnyGroup,
   catalog: TopicCatalog,
 ): Generator<readonly [memberId: string, partitions: AnyPartitions]> {
-  if (isConsumerGroup(group)) {
+  if (!isClassicGroup(group)) {
     for (const { memberId, current } of group.members.values()) yield [memberId, current.assigned];
     return;
   }

@@ -6,14 +6,17 @@
 import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ConsumerMember } from './consumer/consumer-member.ts';
 import { isSubscribedTo, namesOf } from './consumer/subscription.ts';
-import { type AnyGroup, isConsumerGroup } from './group-overview.ts';
+import { type AnyGroup, type CommittingGroup, isConsumerGroup, isClassicGroup, isShareGroup } from './group-overview.ts';
 import { subscribedTopics } from './classic/group-subscription.ts';
 import type { GroupView } from './group-view.ts';
 import { memberAssignments } from './member-assignments.ts';
 import type { Member } from './classic/member.ts';
 import { principalIn } from './principal-tag.ts';
+import type { ShareMember } from './share/share-group.ts';
 
-export function mayRead({ rights }: GroupView, member: Member | ConsumerMember, topic: string): boolean {
+type AnyMember = Member | ConsumerMember | ShareMember;
+
+export function mayRead({ rights }: GroupView, member: AnyMember, topic: string): boolean {
   if (rights === undefined) return true;
   const principal = 'metadata' in member ? principalIn(member.metadata) : member.principal;
   const { clientHost } = 'metadata' in member ? member.metadata : member;
@@ -26,9 +29,14 @@ const classicNamesOf = (group: ClassicGroup, member: Member): string[] => [
 
 /** True if a member is subscribed to the topic and may read it. */
 export function hasReader(view: GroupView, group: AnyGroup, topic: string): boolean {
-  const reads = (member: Member | ConsumerMember, names: readonly string[]): boolean =>
+  const reads = (member: AnyMember, names: readonly string[]): boolean =>
     names.includes(topic) && mayRead(view, member, topic);
-  if (!isConsumerGroup(group))
+  if (isShareGroup(group))
+    return (
+      group.subscribers.has(topic) &&
+      [...group.members.values()].some((member) => reads(member, member.metadata.subscribedTopicNames))
+    );
+  if (isClassicGroup(group))
     return [...group.members.values()].some((member) => reads(member, classicNamesOf(group, member)));
   return (
     isSubscribedTo(group, topic) &&
@@ -37,7 +45,7 @@ export function hasReader(view: GroupView, group: AnyGroup, topic: string): bool
 }
 
 /** Returns the topics that members have in their subscriptions or assignments, and may read. */
-export function topicsOfMembers(view: GroupView, group: AnyGroup): ReadonlySet<string> {
+export function topicsOfMembers(view: GroupView, group: CommittingGroup): ReadonlySet<string> {
   const topics = new Set<string>();
   for (const [memberId, assigned] of memberAssignments(group, view.catalog)) {
     const member = group.members.get(memberId)!;

@@ -1,8 +1,8 @@
 // Finds out if a decision has started a rebalance and for which reason, by comparing the group before and after it. In the classic
-// protocol, a rebalance is a join phase with the generation that follows. In the consumer protocol, it is a new group epoch.
+// protocol, a rebalance is a join phase with the generation that follows. In other groups, it is a new group epoch.
 
 import type { ClassicGroup } from './classic/classic-group.ts';
-import { type AnyGroup, isConsumerGroup } from './group-overview.ts';
+import { type AnyGroup, epochOf, isClassicGroup } from './group-overview.ts';
 
 export const rebalanceReasons = [
   'member_joined',
@@ -36,16 +36,14 @@ export function rebalanceReason(
   }
 }
 
-const epochOf = (group: AnyGroup): number => (isConsumerGroup(group) ? group.epoch : group.generation);
-
 /**
  * The join phase may end within the same decision, so the generations are compared too. A group without members is not rebalanced.
  */
 function hasBegun(before: AnyGroup | undefined, after: AnyGroup): boolean {
   if (after.members.size === 0) return false;
   const isNewEpoch = epochOf(after) > (before === undefined ? 0 : epochOf(before));
-  if (isConsumerGroup(after)) return isNewEpoch;
-  if (before !== undefined && !isConsumerGroup(before) && before.state === 'PreparingRebalance') return false;
+  if (!isClassicGroup(after)) return isNewEpoch;
+  if (before !== undefined && isClassicGroup(before) && before.state === 'PreparingRebalance') return false;
   return after.state === 'PreparingRebalance' || (after.state === 'CompletingRebalance' && isNewEpoch);
 }
 
@@ -58,7 +56,7 @@ function hasExtraMember(group: AnyGroup | undefined, other: AnyGroup | undefined
 
 /** True if no removed member had sent SyncGroup. */
 function isSyncTimeout(before: AnyGroup | undefined, after: AnyGroup): boolean {
-  if (before === undefined || isConsumerGroup(before) || before.state !== 'CompletingRebalance') return false;
+  if (before === undefined || !isClassicGroup(before) || before.state !== 'CompletingRebalance') return false;
   const { pendingSync, members }: ClassicGroup = before;
   for (const [memberId] of members.entries())
     if (!after.members.has(memberId) && !pendingSync.has(memberId)) return false;

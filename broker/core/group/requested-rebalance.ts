@@ -1,6 +1,6 @@
 // Rebalances a group on request of an administrator. Members stay in the group. Classic members get REBALANCE_IN_PROGRESS for their
 // next heartbeat and join again. For a consumer group, the epoch is raised and a new target assignment is computed, so that members
-// revoke surplus partitions.
+// revoke surplus partitions. A share group gets a new epoch too.
 
 import type { WallMs } from '../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
@@ -10,6 +10,7 @@ import { ConsumerDraft } from './consumer/consumer-draft.ts';
 import { refreshSubscription } from './consumer/subscription.ts';
 import { answered, type GroupDecision } from './group-decision.ts';
 import type { GroupView } from './group-view.ts';
+import { ShareDraft } from './share/share-draft.ts';
 
 export interface RebalanceCommand {
   readonly groupId: string;
@@ -27,14 +28,20 @@ export function decideRebalance(
   now: WallMs,
 ): GroupDecision<RebalanceResult> {
   const consumers = view.consumers.get(groupId);
+  const shares = view.shares.get(groupId);
   const group = view.groups.get(groupId);
-  const known = consumers ?? group;
+  const known = consumers ?? shares ?? group;
   if (known === undefined) return answered({ errorCode: errorCode.GROUP_ID_NOT_FOUND, members: 0 });
   const response = { errorCode: errorCode.NONE, members: known.members.size };
   if (response.members === 0) return answered(response);
   if (consumers !== undefined) {
     const draft = new ConsumerDraft(view, consumers, now);
     refreshSubscription(draft, true);
+    return draft.decision(response);
+  }
+  if (shares !== undefined) {
+    const draft = new ShareDraft(view, shares, now);
+    draft.raiseEpoch();
     return draft.decision(response);
   }
   const draft = new ClassicDraft(group!, view.config, now);

@@ -1,6 +1,7 @@
 // Matches the committed offsets of a group with the existing topics, to compute its lag. Offsets of a deleted topic do not count for a new topic with the same name.
 
 import { isOfTopic, type TopicOffsets } from '../../core/group/offsets/committed-offsets.ts';
+import type { ShareGroup } from '../../core/group/share/share-group.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
 
 /** Value for "no committed offset". */
@@ -31,4 +32,12 @@ export function committedTopics(
     if (partitions.keys().some((partition) => committed(partition) >= 0)) topics.push({ topic, committed });
   }
   return topics;
+}
+
+/** Returns the existing topics for which a share group has state. It has no committed offsets. */
+export function sharedTopics(replicas: Pick<ReplicaManager, 'topicById'>, { topics }: ShareGroup): CommittedTopic[] {
+  return [...topics.initialized.keys()].flatMap((topicId) => {
+    const topic = replicas.topicById(topicId);
+    return topic === undefined ? [] : [{ topic, committed: () => noCommittedOffset }];
+  });
 }

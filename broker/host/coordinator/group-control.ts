@@ -3,7 +3,7 @@
 // and fences all members.
 
 import type { GroupMachine } from '../../core/group/group-machine.ts';
-import type { AnyGroup } from '../../core/group/group-overview.ts';
+import { type AnyGroup, type CommittingGroup, isShareGroup } from '../../core/group/group-overview.ts';
 import { isOfTopic } from '../../core/group/offsets/committed-offsets.ts';
 import { lastResetId } from '../../core/group/offsets/reset-mark.ts';
 import type { TopicCommit } from './commands.ts';
@@ -27,7 +27,7 @@ export interface GroupControlOptions extends TargetDependencies {
 
 interface Found {
   readonly machine: GroupMachine;
-  readonly group: AnyGroup;
+  readonly group: CommittingGroup;
 }
 
 export class CoordinatorControl implements GroupControl {
@@ -39,13 +39,19 @@ export class CoordinatorControl implements GroupControl {
   }
 
   #find(groupId: string): Found | ControlRefusal {
+    const group = this.#findAny(groupId);
+    if (group instanceof ControlRefusal) return group;
+    if (!isShareGroup(group)) return { machine: this.#options.groups.machineOf(groupId)!, group };
+    const detail = `Group ${groupId} is a share group. Reset it with AlterShareGroupOffsets.`;
+    return new ControlRefusal('share-group', detail, 'GROUP_ID_NOT_FOUND');
+  }
+
+  #findAny(groupId: string): AnyGroup | ControlRefusal {
     const { groups } = this.#options;
     if (groups.partitionOf(groupId) === undefined) return unknownGroup(groupId);
     const refusal = groups.refusalOf(groupId);
     if (refusal !== undefined) return unavailable(errorName(refusal.errorCode));
-    const machine = groups.machineOf(groupId)!;
-    const group = machine.consumerGroup(groupId) ?? machine.group(groupId);
-    return group === undefined ? unknownGroup(groupId) : { machine, group };
+    return groups.machineOf(groupId)!.anyGroup(groupId) ?? unknownGroup(groupId);
   }
 
   async reset(groupId: string, request: ResetRequest): Promise<ResetAnswer | ControlRefusal> {
@@ -92,7 +98,7 @@ export class CoordinatorControl implements GroupControl {
   }
 
   async rebalance(groupId: string): Promise<number | ControlRefusal> {
-    const found = this.#find(groupId);
+    const found = this.#findAny(groupId);
     if (found instanceof ControlRefusal) return found;
     const answer = await this.#options.groups.ask(groupId, 'rebalance', { groupId });
     if (answer instanceof CoordinatorRefusal) return unavailable(errorName(answer.errorCode));

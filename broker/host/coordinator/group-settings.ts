@@ -7,6 +7,7 @@ import type { BrokerConfig, TopicConfig } from '../../core/config/config-tables.
 import type { ConfigValues } from '../../core/metadata/configs.ts';
 import { ownGroupConfigs } from '../../core/config/effective-config.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
+import { shareSettingsOf } from '../../core/share/share-settings.ts';
 
 export function groupConfigOf(
   configOf: () => BrokerConfig,
@@ -26,6 +27,8 @@ export function groupConfigOf(
     groupConsumerAssignors: assignorsNamed(config.groupConsumerAssignors),
     groupConsumerMigrationPolicy: config.groupConsumerMigrationPolicy,
     consumerSettings: (groupId) => settingsOf(configOf(), groupOverridesOf(image(), groupId)),
+    groupShareMaxSize: config.groupShareMaxSize,
+    shareSettings: (groupId) => shareSettingsOf(configOf(), image(), groupId),
     holdsRetention: (groupId, topic) =>
       topicConfigOf(topic)?.caudalRetentionKeepFor.includes(groupId) === true,
   };

@@ -28,14 +28,14 @@ export function applyObserved(
   }
   if (committed > 0 && command !== 'announce') observer.onOffsetsCommitted(committed);
   for (const [groupId, group] of before) {
-    const after = groupIn(machine, groupId);
+    const after = machine.anyGroup(groupId);
     const reason = after === undefined ? undefined : rebalanceReason(command, group, after);
     if (reason !== undefined) observer.onRebalance(groupId, reason);
   }
   for (const groupId of changed ?? [])
-    if (groupIn(machine, groupId) !== undefined) observer.onGroupChanged(groupId);
+    if (machine.anyGroup(groupId) !== undefined) observer.onGroupChanged(groupId);
   for (const groupId of maybeGone ?? [])
-    if (groupIn(machine, groupId) === undefined) observer.onGroupGone(groupId);
+    if (machine.anyGroup(groupId) === undefined) observer.onGroupGone(groupId);
 }
 
 /** A record of one group. */
@@ -48,8 +48,8 @@ function isChange(machine: GroupMachine, record: ChangingRecord): boolean {
   if (record.type === 'Deadline') return false;
   if (record.type === 'GroupProgress') return hasMoved(machine.group(record.group.groupId), record.group);
   if (record.type === 'OffsetCommit' || record.type === 'PendingOffset')
-    return record.value !== null && groupIn(machine, record.key.group) === undefined;
-  // In a consumer group, each change of a member is a record. A member that leaves is a tombstone.
+    return record.value !== null && machine.anyGroup(record.key.group) === undefined;
+  // In other groups, each change of a member is a record. A member that leaves is a tombstone.
   return record.type !== 'GroupMetadata' || record.value !== null;
 }
 
@@ -77,15 +77,12 @@ function movedGroups(machine: GroupMachine, records: readonly GroupRecord[]): Gr
   let moved: Map<string, AnyGroup | undefined> | undefined;
   for (const record of records) {
     const groupId = movedGroupId(record);
-    if (groupId !== undefined) (moved ??= new Map()).set(groupId, groupIn(machine, groupId));
+    if (groupId !== undefined) (moved ??= new Map()).set(groupId, machine.anyGroup(groupId));
   }
   return moved ?? noGroups;
 }
 
 function movedGroupId(record: GroupRecord): string | undefined {
   if (record.type === 'GroupProgress') return record.group.groupId;
-  return record.type === 'ConsumerGroupMetadata' ? record.key.groupId : undefined;
+  return record.type === 'ConsumerGroupMetadata' || record.type === 'ShareGroupMetadata' ? record.key.groupId : undefined;
 }
-
-const groupIn = (machine: GroupMachine, groupId: string): AnyGroup | undefined =>
-  machine.consumerGroup(groupId) ?? machine.group(groupId);

@@ -4,7 +4,7 @@
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
 import type { GroupMachine } from '../../core/group/group-machine.ts';
-import type { AnyGroup } from '../../core/group/group-overview.ts';
+import type { CommittingGroup } from '../../core/group/group-overview.ts';
 import { ControlRefusal, type ResetRequest } from '../../../common/admin-api/group-control.ts';
 import { errorCode, type ErrorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import type { LeaderOffsets, PartitionEnds } from '../replication/read/leader-offsets.ts';
@@ -43,7 +43,7 @@ export interface TargetDependencies {
 /** Returns all partitions of the topics that the request names, or else of those that the group reads. */
 export async function resetTargets(
   request: ResetRequest,
-  { machine, group }: { readonly machine: GroupMachine; readonly group: AnyGroup },
+  { machine, group }: { readonly machine: GroupMachine; readonly group: CommittingGroup },
   dependencies: TargetDependencies,
 ): Promise<readonly ResetTarget[] | ControlRefusal> {
   const { replicas } = dependencies;
@@ -82,7 +82,7 @@ function placesOf(
   return places;
 }
 
-const topicsOf = (machine: GroupMachine, group: AnyGroup): string[] =>
+const topicsOf = (machine: GroupMachine, group: CommittingGroup): string[] =>
   [...machine.committed(group.groupId).keys(), ...machine.topicsOfMembers(group)].sort();
 
 function namedPlaces({ offsets = [] }: ResetRequest, replicas: ReplicaManager): Places | ControlRefusal {

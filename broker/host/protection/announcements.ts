@@ -10,6 +10,7 @@ import {
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { askCoordinators, leadsAll } from './all-coordinators.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
+import { storeShareLosses } from './share-readers.ts';
 
 /** Expiries in one request. */
 export const expiriesMax = 1_000;
@@ -35,7 +36,8 @@ export async function receiveAnnouncement(
     return { errorCode: errorCode.INVALID_REQUEST };
   if (!leadsAll(dependencies, shards)) return { errorCode: errorCode.NOT_COORDINATOR };
   const answers = await groups.askAll('announce', request);
-  return { errorCode: answers instanceof CoordinatorRefusal ? answers.errorCode : errorCode.NONE };
+  const refusal = answers instanceof CoordinatorRefusal ? answers : await storeShareLosses(dependencies, expiries);
+  return { errorCode: refusal?.errorCode ?? errorCode.NONE };
 }
 
 /** Resolves to undefined if all coordinators have stored the change. Otherwise it names one that has not. */

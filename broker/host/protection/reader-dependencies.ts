@@ -9,6 +9,7 @@ import type { ControllerGate } from '../controller/controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { ReadPath } from '../replication/read/read-path.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
+import type { ShareStates } from '../share/share-states.ts';
 import type { BrokerCalls } from './broker-calls.ts';
 
 export interface ReaderDependencies {
@@ -17,6 +18,7 @@ export interface ReaderDependencies {
   readonly controller: ControllerGate;
   readonly calls: BrokerCalls;
   readonly groups: CoordinatorHost;
+  readonly shareStates: Pick<ShareStates, 'readSummary'>;
   readonly replicas: ReplicaManager;
   readonly readPath: ReadPath;
   readonly clock: Clock;

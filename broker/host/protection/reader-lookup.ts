@@ -11,6 +11,7 @@ import {
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
 import { askCoordinators, leadsAll } from './all-coordinators.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
+import { shareReadersOf } from './share-readers.ts';
 
 /** Sorted by group id. A text names a coordinator that is not available. */
 export async function readersOf(
@@ -40,8 +41,11 @@ export async function describeTopicReaders(
       : response({ groups });
   }
   if (!leadsAll(dependencies, shards)) return response({ errorCode: errorCode.NOT_COORDINATOR });
-  const answers = await dependencies.groups.askAll('topicReaders', topic);
-  return answers instanceof CoordinatorRefusal
-    ? response({ errorCode: answers.errorCode })
-    : response({ groups: answers.flat() });
+  const [answers, shares] = await Promise.all([
+    dependencies.groups.askAll('topicReaders', topic),
+    shareReadersOf(dependencies, topic),
+  ]);
+  if (answers instanceof CoordinatorRefusal) return response({ errorCode: answers.errorCode });
+  if (shares instanceof CoordinatorRefusal) return response({ errorCode: shares.errorCode });
+  return response({ groups: [...answers.flat(), ...shares] });
 }

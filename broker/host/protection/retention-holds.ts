@@ -15,8 +15,9 @@ import {
   offsetFetchRequestGroup,
 } from '../../../common/protocol/generated/offset-fetch.ts';
 import { CoordinatorRefusal } from '../coordinator/held-answers.ts';
-import { offsetsTopicName } from '../coordinator/internal-topics.ts';
+import { offsetsTopicName, shareStateTopicName } from '../coordinator/internal-topics.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
+import { summaryOf } from '../share/group/start-offsets.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 
 export interface HoldWarning {
@@ -81,8 +82,19 @@ export class RetentionHolds {
     if (!this.#offsets.has(group)) this.#offsets.set(group, await this.#askOffsets(group));
     const offsets = this.#offsets.get(group);
     if (offsets === undefined) return 'coordinator-away';
-    const offset = offsets.get(`${topic.id}/${partition}`) ?? -1;
+    const offset = offsets.size > 0 ? offsets.get(`${topic.id}/${partition}`) ?? -1 : await this.#askStartOffset(group, topic, partition);
+    if (offset === undefined) return 'coordinator-away';
     return offset < 0 ? 'no-commits' : offset;
+  }
+
+  /** A group without committed offsets may be a share group. Resolves to undefined if its share coordinator does not respond. */
+  async #askStartOffset(groupId: string, { id: topicId }: HostedTopic, partition: number): Promise<number | undefined> {
+    if (!this.#dependencies.metadata.image().topics.byName.has(shareStateTopicName)) return -1;
+    const summary = await summaryOf(this.#dependencies, { groupId, topicId, partition });
+    if (summary.errorCode === errorCode.NONE) return summary.startOffset;
+    // Otherwise each partition of the group would wait in this pass.
+    this.#offsets.set(groupId, undefined);
+    return undefined;
   }
 
   /** True if the disk of a replica is nearly full. */

@@ -5,12 +5,14 @@ import type { BrokerId } from '../../../common/base/brand.ts';
 import { lossMarkOf } from '../../core/group/offsets/loss-mark.ts';
 import { joinedLosses } from '../../core/group/offsets/lost-records.ts';
 import type { TopicConfig } from '../../core/config/config-tables.ts';
+import { noLeader } from '../../core/metadata/partition-image.ts';
 import { type BacklogSample, msUntilExpiry } from '../../core/partition/expiry-forecast.ts';
 import type { GroupRetention } from '../../../common/admin-api/group-status.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeBacklogsApi } from '../../../common/protocol/generated/describe-backlogs.ts';
 import { committedTopics } from '../coordinator/committed-topics.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
+import { startOffsetsOf } from '../share/group/start-offsets.ts';
 import { describeBacklogs } from './backlogs.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
 import { holdLimits } from './retention-holds.ts';
@@ -33,7 +35,7 @@ interface WatchedGroup {
   trends: ReadonlyMap<string, Trend>;
 }
 
-export interface GroupPosition {
+interface GroupPosition {
   readonly groupId: string;
   readonly topic: HostedTopic;
   readonly partition: number;
@@ -74,8 +76,10 @@ export class RetentionWatch {
       if (this.#due.push(groupId) === 1) timers.atEndOfTurn(() => void this.refresh(this.#due.splice(0)));
     }
     const trend = group.trends.get(keyOf(topic, partition));
-    const offsets = groups.machineOf(groupId)?.committed(groupId);
-    const mark = offsets && lossMarkOf(offsets, { name: topic.name, topicId: topic.id }, partition);
+    const machine = groups.machineOf(groupId);
+    const mark =
+      machine?.shareGroup(groupId)?.topics.losses.get(topic.id)?.get(partition) ??
+      (machine && lossMarkOf(machine.committed(groupId), { name: topic.name, topicId: topic.id }, partition));
     return {
       expiresInSeconds: trend && Math.floor(Math.max(0, trend.expiresAtMs - now) / 1000),
       lostRecords: mark?.records ?? 0,
@@ -97,8 +101,8 @@ export class RetentionWatch {
       const portion = groupIds.slice(from, from + groupsPerTurn);
       const trends = new Map(portion.map((groupId) => [groupId, new Map<string, Trend>()]));
       const byLeader = Map.groupBy(
-        portion.flatMap((groupId) => this.positionsOf(groupId)),
-        ({ topic, partition }) => topic.image.partitions[partition]!.leader,
+        (await Promise.all(portion.map((groupId) => this.#positionsOf(groupId)))).flat(),
+        ({ topic, partition }) => topic.image.partitions[partition]?.leader ?? noLeader,
       );
       await Promise.all(
         Array.from(byLeader, ([leader, positions]) => this.#sample(leader, positions, trends)),
@@ -108,8 +112,28 @@ export class RetentionWatch {
     }
   }
 
-  /** The committed offsets of a group. */
-  positionsOf(groupId: string): GroupPosition[] {
+  /** The partitions in which a group has a committed offset or share state, or has lost records. */
+  partitionsOf(groupId: string): Pick<GroupPosition, 'topic' | 'partition'>[] {
+    const { groups, replicas } = this.#dependencies;
+    const topics = groups.machineOf(groupId)?.shareGroup(groupId)?.topics;
+    if (topics === undefined) return this.#committedOf(groupId);
+    return [...topics.initialized].flatMap(([topicId, initialized]) => {
+      const topic = replicas.topicById(topicId);
+      const isShown = (one: number): boolean => initialized.has(one) || topics.losses.get(topicId)?.has(one) === true;
+      return [...(topic?.image.partitions.keys() ?? [])].filter(isShown).map((partition) => ({ topic: topic!, partition }));
+    });
+  }
+
+  async #positionsOf(groupId: string): Promise<GroupPosition[]> {
+    const group = this.#dependencies.groups.machineOf(groupId)?.shareGroup(groupId);
+    if (group === undefined) return this.#committedOf(groupId);
+    const offsets = await startOffsetsOf(this.#dependencies, groupId, group.topics.initialized);
+    return this.partitionsOf(groupId)
+      .map((place) => ({ ...place, groupId, offset: offsets?.get(place.topic.id)?.get(place.partition) ?? -1 }))
+      .filter(({ offset }) => offset >= 0);
+  }
+
+  #committedOf(groupId: string): GroupPosition[] {
     const { groups, replicas } = this.#dependencies;
     const offsets = groups.machineOf(groupId)?.committed(groupId) ?? new Map();
     return committedTopics(replicas, offsets)

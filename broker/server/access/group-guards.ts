@@ -7,10 +7,6 @@ import {
   consumerGroupDescribeResponseGroup,
 } from '../../../common/protocol/generated/consumer-group-describe.ts';
 import type {
-  ConsumerGroupHeartbeatRequest,
-  ConsumerGroupHeartbeatResponse,
-} from '../../../common/protocol/generated/consumer-group-heartbeat.ts';
-import type {
   DeleteGroupsRequest,
   DeleteGroupsResponse,
 } from '../../../common/protocol/generated/delete-groups.ts';
@@ -86,8 +82,11 @@ export const findCoordinator =
     return guard(request, call);
   };
 
-/** The coordinator limits a subscription by pattern to the topics that the client may describe. */
-export const consumerGroupHeartbeat: Guard<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> =
+/** For consumer groups and share groups. The coordinator limits a subscription by pattern to the topics that the client may describe. */
+export const groupHeartbeat = <
+  Request extends { readonly groupId: string; readonly subscribedTopicNames: readonly string[] | null },
+  Response,
+>(): Guard<Request, Response> =>
   onGroup(
     'Read',
     whole(({ subscribedTopicNames }, call) =>

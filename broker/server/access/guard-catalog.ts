@@ -5,6 +5,7 @@ import * as cluster from './cluster-guards.ts';
 import * as groups from './group-guards.ts';
 import * as rules from './guard.ts';
 import * as records from './record-guards.ts';
+import * as shareGroups from './share-group-guards.ts';
 import * as topics from './topic-guards.ts';
 import * as transactions from './transaction-guards.ts';
 
@@ -12,7 +13,8 @@ export type Guards = Pick<typeof rules, 'onCluster' | 'onGroup' | 'onTransaction
   typeof cluster &
   typeof groups &
   typeof records &
+  typeof shareGroups &
   typeof topics &
   typeof transactions;
 
-export const guards: Guards = { ...rules, ...cluster, ...groups, ...records, ...topics, ...transactions };
+export const guards: Guards = { ...rules, ...cluster, ...groups, ...records, ...shareGroups, ...topics, ...transactions };

@@ -128,7 +128,7 @@ export interface ConsumerGroupStatus {
   readonly observedGeneration?: number;
   readonly groupId?: string;
   readonly state?: string;
-  readonly protocol?: 'classic' | 'consumer';
+  readonly protocol?: 'classic' | 'consumer' | 'share';
   readonly generation?: number;
   readonly coordinator?: number;
   readonly memberCount?: number;
@@ -432,7 +432,7 @@ export const consumerGroupStatus: Field<ConsumerGroupStatus> = fields<ConsumerGr
       }),
     ),
     protocol: optional(
-      word(['classic', 'consumer'], { description: 'The group protocol. consumer is that of KIP-848.' }),
+      word(['classic', 'consumer', 'share'], { description: 'The group protocol. consumer is that of KIP-848, share that of KIP-932.' }),
     ),
     generation: optional(int64({ description: 'The generation (classic) or group epoch (consumer).' })),
     coordinator: optional(int32({ description: 'The broker that coordinates it.' })),

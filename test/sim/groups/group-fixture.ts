@@ -32,6 +32,8 @@ export const testConfig: GroupConfig = {
   groupConsumerMaxSize: 1_000,
   groupConsumerAssignors: ['uniform', 'range'],
   groupConsumerMigrationPolicy: 'bidirectional',
+  groupShareMaxSize: 200,
+  shareSettings: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5_000, assignmentIntervalMs: 0 }),
   holdsRetention: () => false,
   consumerSettings: () => ({
     sessionTimeoutMs: 45_000,

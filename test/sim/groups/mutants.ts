@@ -113,8 +113,8 @@ export const mutants: readonly PlantedBug[] = [
   {
     name: 'assignments are not stored',
     file: 'broker/core/group/group-records.ts',
-    find: "record.type === 'OffsetCommit' || record.type === 'GroupMetadata' || isConsumerRecord(record)",
-    replace: "record.type === 'OffsetCommit' || isConsumerRecord(record)",
+    find: "record.type === 'OffsetCommit' || record.type === 'GroupMetadata' || isEpochRecord(record)",
+    replace: "record.type === 'OffsetCommit' || isEpochRecord(record)",
     expects: /is not in the log/,
   },
   {

@@ -28,7 +28,7 @@ export type Assignor = (input: AssignorInput) => Assignment;
 export class AssignmentDraft {
   readonly #members = new Map<string, Map<TopicId, Set<number>>>();
 
-  constructor(members: readonly AssignorMember[]) {
+  constructor(members: readonly { readonly memberId: string }[]) {
     for (const { memberId } of members) this.#members.set(memberId, new Map());
   }
 

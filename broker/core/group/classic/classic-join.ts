@@ -54,6 +54,7 @@ export function decideJoin(view: GroupView, command: JoinCommand, now: WallMs): 
   const { config } = view;
   const fault = joinFault(request, config);
   if (fault !== errorCode.NONE) return refused(fault, memberId);
+  if (view.shares.has(groupId)) return refused(errorCode.INCONSISTENT_GROUP_PROTOCOL, memberId);
   const known = view.groups.get(groupId);
   if (known === undefined && memberId !== '') return refused(errorCode.UNKNOWN_MEMBER_ID, memberId);
   const group = known ?? emptyGroup(groupId, now);

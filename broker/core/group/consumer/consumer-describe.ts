@@ -1,4 +1,4 @@
-// ConsumerGroupDescribe (key 69, KIP-848): state, epochs and members of consumer groups. An unknown group and a classic group get
+// ConsumerGroupDescribe (key 69, KIP-848): state, epochs and members of consumer groups. An unknown group and a group of another type get
 // GROUP_ID_NOT_FOUND. The assignment of a member includes partitions that it must still revoke. Deleted topics are left out,
 // because their names are unknown.
 
@@ -10,11 +10,12 @@ import {
   type ConsumerGroupDescribeResponseMember,
 } from '../../../../common/protocol/generated/consumer-group-describe.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
-import type { GroupView } from '../group-view.ts';
+import { type GroupView, whyNotFound } from '../group-view.ts';
 import { consumerGroupState, type ConsumerGroup } from './consumer-group.ts';
 import { classicTerms, type ConsumerMember } from './consumer-member.ts';
 import { listed, noPartitions, union, type AnyPartitions } from './partitions.ts';
 import { preferredAssignor } from './target-assignment.ts';
+import type { TopicCatalog } from '../topic-catalog.ts';
 
 export interface DescribeConsumersCommand {
   readonly groupIds: readonly string[];
@@ -30,11 +31,10 @@ export function decideDescribeConsumers(
     groupIds.map((groupId) => {
       const group = view.consumers.get(groupId);
       if (group !== undefined) return described(group, view);
-      const what = view.groups.has(groupId) ? 'is not a consumer group' : 'not found';
       return consumerGroupDescribeResponseGroup({
         groupId,
         errorCode: errorCode.GROUP_ID_NOT_FOUND,
-        errorMessage: `Group ${groupId} ${what}.`,
+        errorMessage: whyNotFound(view, groupId, 'consumer'),
       });
     }),
   );
@@ -57,12 +57,6 @@ function describedMember(
   { catalog }: GroupView,
 ): ConsumerGroupDescribeResponseMember {
   const { memberId, metadata, current } = member;
-  const topicPartitions = (partitions: AnyPartitions): ConsumerGroupDescribeResponseMember['assignment'] => ({
-    topicPartitions: listed(partitions).flatMap((one) => {
-      const topicName = catalog.byId(one.topicId)?.name;
-      return topicName === undefined ? [] : [{ ...one, topicName }];
-    }),
-  });
   return consumerGroupDescribeResponseMember({
     memberId,
     instanceId: metadata.instanceId,
@@ -72,8 +66,20 @@ function describedMember(
     clientHost: metadata.clientHost,
     subscribedTopicNames: [...metadata.subscribedTopicNames],
     subscribedTopicRegex: metadata.subscribedTopicRegex,
-    assignment: topicPartitions(union(current.assigned, current.pendingRevocation)),
-    targetAssignment: topicPartitions(group.targets.get(memberId) ?? noPartitions),
+    assignment: withTopicNames(catalog, union(current.assigned, current.pendingRevocation)),
+    targetAssignment: withTopicNames(catalog, group.targets.get(memberId) ?? noPartitions),
     memberType: classicTerms(member) === undefined ? memberType.consumer : memberType.classic,
   });
+}
+
+export function withTopicNames(
+  catalog: TopicCatalog,
+  partitions: AnyPartitions,
+): ConsumerGroupDescribeResponseMember['assignment'] {
+  return {
+    topicPartitions: listed(partitions).flatMap((one) => {
+      const topicName = catalog.byId(one.topicId)?.name;
+      return topicName === undefined ? [] : [{ ...one, topicName }];
+    }),
+  };
 }

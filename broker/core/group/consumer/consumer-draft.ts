@@ -1,4 +1,4 @@
-// Collects the records of one decision about a consumer group. Each record is also applied to the draft's copy of the group, by the
+// Collects the records of one decision about a consumer group or share group. Each record is also applied to the draft's copy of the group, by the
 // same function that applies it live and in a replay. No change is visible outside before the records are applied.
 
 import { assert } from '../../../../common/base/assert.ts';
@@ -16,24 +16,27 @@ export interface DraftOrigin {
   readonly released: readonly Released[];
 }
 
-export class ConsumerDraft {
+export abstract class EpochDraft<Group extends { readonly groupId: string }, Rec extends StoredRecord> {
   readonly view: GroupView;
   readonly now: WallMs;
-  group: ConsumerGroup;
+  group: Group;
   readonly #origin: DraftOrigin;
-  readonly #records: ConsumerRecord[] = [];
+  readonly #records: Rec[] = [];
   readonly #deadlines = new Map<string, DeadlineChange>();
 
-  constructor(view: GroupView, group: ConsumerGroup, now: WallMs, origin?: DraftOrigin) {
+  constructor(view: GroupView, group: Group, now: WallMs, origin?: DraftOrigin) {
     this.view = view;
     this.group = group;
     this.now = now;
     this.#origin = origin ?? { records: [], released: [] };
   }
 
-  put(...records: readonly ConsumerRecord[]): void {
+  /** Returns the group after the record. */
+  protected abstract after(record: Rec): Group | undefined;
+
+  put(...records: readonly Rec[]): void {
     for (const record of records) {
-      const group = withRecord(this.group, record);
+      const group = this.after(record);
       assert(group !== undefined, 'a draft must not delete its group');
       this.group = group;
       this.#records.push(record);
@@ -71,5 +74,11 @@ export class ConsumerDraft {
       response,
       released: this.#origin.released,
     };
+  }
+}
+
+export class ConsumerDraft extends EpochDraft<ConsumerGroup, ConsumerRecord> {
+  protected override after(record: ConsumerRecord): ConsumerGroup | undefined {
+    return withRecord(this.group, record);
   }
 }

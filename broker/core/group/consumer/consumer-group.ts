@@ -53,7 +53,7 @@ export interface ConsumerGroup {
 }
 
 /** Epoch of a group without an epoch record, as in Kafka. */
-const firstEpoch = 1;
+export const firstEpoch = 1;
 
 export function emptyConsumerGroup(groupId: string): ConsumerGroup {
   return {
@@ -175,7 +175,7 @@ function staticMembersAfter(
   return now === undefined ? result : result.with(now, after!.memberId);
 }
 
-function countsAfter(
+export function countsAfter(
   counts: SortedMap<number>,
   before: readonly string[] = [],
   after: readonly string[] = [],

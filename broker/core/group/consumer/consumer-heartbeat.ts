@@ -9,7 +9,7 @@ import {
   type ConsumerGroupHeartbeatResponse,
 } from '../../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
-import type { GroupView } from '../group-view.ts';
+import { type GroupView, whyNotFound } from '../group-view.ts';
 import { principalFields } from '../principal-tag.ts';
 import { allVisible, type TopicVisibility } from '../topic-catalog.ts';
 import { ConsumerDraft } from './consumer-draft.ts';
@@ -43,9 +43,9 @@ export interface ConsumerHeartbeatCommand {
 }
 
 /** Heartbeat interval for a member that waits for partitions of others. */
-const waitingHeartbeatMs = 1_000;
+export const waitingHeartbeatMs = 1_000;
 /** Minimum of a shortened interval. librdkafka uses the interval as the timeout of its next heartbeat. */
-const shortestHeartbeatMs = 100;
+export const shortestHeartbeatMs = 100;
 
 export function decideConsumerHeartbeat(
   view: GroupView,
@@ -96,6 +96,8 @@ function draftFor(
 ): ConsumerDraft | GroupRefusal {
   const group = view.consumers.get(groupId);
   if (group !== undefined) return new ConsumerDraft(view, group, now);
+  if (view.shares.has(groupId))
+    return new GroupRefusal('GROUP_ID_NOT_FOUND', whyNotFound(view, groupId, 'consumer'));
   const classic = view.groups.get(groupId);
   if (memberEpoch !== joinEpoch) {
     if (classic === undefined)
@@ -129,7 +131,7 @@ function metadataAfter(command: ConsumerHeartbeatCommand, before: MemberMetadata
   };
 }
 
-const inOrder = (names: readonly string[]): string[] => [...new Set(names)].sort();
+export const inOrder = (names: readonly string[]): string[] => [...new Set(names)].sort();
 
 function forgetClassicWaits(draft: ConsumerDraft, memberId: string): void {
   draft.forget('join', memberId);

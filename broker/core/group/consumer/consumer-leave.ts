@@ -13,7 +13,7 @@ import {
   type ConsumerGroupHeartbeatResponse,
 } from '../../../../common/protocol/generated/consumer-group-heartbeat.ts';
 import type { GroupDecision } from '../group-decision.ts';
-import type { GroupView } from '../group-view.ts';
+import { type GroupView, whyNotFound } from '../group-view.ts';
 import { ConsumerDraft } from './consumer-draft.ts';
 import { currentRecord, joinEpoch, leaveForAWhileEpoch, type ConsumerMember } from './consumer-member.ts';
 import { memberTombstones, targetEpochRecord } from './group-record-list.ts';
@@ -30,10 +30,7 @@ export function decideConsumerLeave(
 ): GroupDecision<ConsumerGroupHeartbeatResponse> | GroupRefusal {
   const { groupId, memberId, memberEpoch } = request;
   const group = view.consumers.get(groupId);
-  if (group === undefined) {
-    const what = view.groups.has(groupId) ? 'is not a consumer group' : 'not found';
-    return new GroupRefusal('GROUP_ID_NOT_FOUND', `Group ${groupId} ${what}.`);
-  }
+  if (group === undefined) return new GroupRefusal('GROUP_ID_NOT_FOUND', whyNotFound(view, groupId, 'consumer'));
   const draft = new ConsumerDraft(view, group, now);
   const member = leavingMember(draft, request);
   if (member instanceof GroupRefusal) return member;

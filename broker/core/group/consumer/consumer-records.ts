@@ -1,7 +1,6 @@
 // Records of consumer groups (KIP-848) in `__consumer_offsets`, in Kafka's formats. The version of the key is the record type. All
 // values have version 0.
 
-import type { Reader } from '../../../../common/protocol/reader.ts';
 import type { RecordSchema } from '../../../../common/protocol/schema.ts';
 import {
   consumerGroupCurrentMemberAssignmentKeySchema,
@@ -60,7 +59,7 @@ import {
   type ConsumerGroupTargetAssignmentMetadataValue,
 } from '../../../../common/protocol/generated/record/consumer-group-target-assignment-metadata-value.ts';
 
-interface Stored<Type extends string, Key, Value> {
+export interface Stored<Type extends string, Key, Value> {
   readonly type: Type;
   readonly key: Key;
   /** Null: a tombstone. */
@@ -99,7 +98,7 @@ export type ConsumerRecord =
 
 export type ConsumerRecordType = ConsumerRecord['type'];
 
-export interface ConsumerRecordSchemas {
+export interface RecordSchemas {
   readonly key: RecordSchema<object>;
   readonly value: RecordSchema<object>;
 }
@@ -133,26 +132,7 @@ const schemas = {
 } as const satisfies Record<ConsumerRecordType, { key: unknown; value: unknown }>;
 
 // `RecordSchema<object>` is safe here: each schema gets only values that it has read itself, or records of its own type.
-export const consumerRecordSchemas: Readonly<Record<ConsumerRecordType, ConsumerRecordSchemas>> = schemas;
-
-const typeOfNumber = new Map<number, ConsumerRecordType>(
-  Object.entries(consumerRecordSchemas).map(([type, { key }]) => [key.typeId!, type as ConsumerRecordType]),
-);
-
-/** Returns the record type for the version of a key, or undefined if it is not a record of a consumer group. */
-export function consumerRecordType(typeId: number): ConsumerRecordType | undefined {
-  return typeOfNumber.get(typeId);
-}
-
-/** Throws ProtocolError. `reader` must be positioned after the version of the key. */
-export function readConsumerRecord(
-  type: ConsumerRecordType,
-  reader: Reader,
-  valueOf: (schema: RecordSchema<object>) => object | null,
-): ConsumerRecord {
-  const { key, value } = consumerRecordSchemas[type];
-  return { type, key: key.read(reader, 0), value: valueOf(value) } as ConsumerRecord;
-}
+export const consumerRecordSchemas: Readonly<Record<ConsumerRecordType, RecordSchemas>> = schemas;
 
 export function isConsumerRecord(record: { readonly type: string }): record is ConsumerRecord {
   return Object.hasOwn(consumerRecordSchemas, record.type);

@@ -1,4 +1,4 @@
-// Error result of a request about a consumer group: an error code, and a message for the log of the client.
+// Error result of a request about a consumer group or share group: an error code, and a message for the log of the client.
 
 import { errorCode, type ErrorCode, type ErrorName } from '../../../../common/protocol/error-codes.ts';
 

@@ -28,8 +28,8 @@ export function heartbeatError(
 }
 
 /** True for a text without visible characters. */
-const isBlank = (text: string | null): boolean => text !== null && /^[\0-\x20]*$/.test(text);
-const invalid = (message: string): GroupRefusal => new GroupRefusal('INVALID_REQUEST', message);
+export const isBlank = (text: string | null): boolean => text !== null && /^[\0-\x20]*$/.test(text);
+export const invalid = (message: string): GroupRefusal => new GroupRefusal('INVALID_REQUEST', message);
 
 function joinError(request: ConsumerGroupHeartbeatRequest): GroupRefusal | undefined {
   const { rebalanceTimeoutMs, topicPartitions, subscribedTopicNames, subscribedTopicRegex } = request;

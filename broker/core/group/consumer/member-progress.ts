@@ -81,7 +81,7 @@ function sameTerms(one: ClassicTerms | null, other: ClassicTerms | null): boolea
   );
 }
 
-const sameList = (one: readonly string[], other: readonly string[]): boolean =>
+export const sameList = (one: readonly string[], other: readonly string[]): boolean =>
   one === other || (one.length === other.length && one.every((name, at) => name === other[at]));
 
 function reconcile(draft: ConsumerDraft, memberId: string, owned: TopicPartitions | undefined): void {

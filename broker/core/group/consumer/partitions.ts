@@ -58,6 +58,24 @@ export function samePartitions(one: AnyPartitions, other: AnyPartitions): boolea
   return one === other || (isSubset(one, other) && isSubset(other, one));
 }
 
+export function filtered(
+  partitions: TopicPartitions,
+  isKept: (topicId: TopicId, partition: number) => boolean,
+): TopicPartitions {
+  return partitionsOf(
+    Array.from(partitions, ([topicId, ofTopic]) => ({
+      topicId,
+      partitions: [...ofTopic].filter((partition) => isKept(topicId, partition)),
+    })),
+  );
+}
+
+export const difference = (one: TopicPartitions, other: TopicPartitions): TopicPartitions =>
+  filtered(one, (topicId, partition) => !hasPartition(other, topicId, partition));
+
+export const merged = (one: TopicPartitions, other: TopicPartitions): TopicPartitions =>
+  partitionsOf([...listed(one), ...listed(other)]);
+
 export function union(one: AssignedPartitions, other: AssignedPartitions): AssignedPartitions {
   if (other.size === 0) return one;
   const result = new Map(one);

@@ -113,7 +113,7 @@ function hashOf(group: ConsumerGroup, catalog: TopicCatalog): number {
 }
 
 /** Returns a 52-bit hash, which a number represents exactly. Mixes two multiplicative hashes (Knuth's constants). */
-function textHash(text: string): number {
+export function textHash(text: string): number {
   let [one, other] = [0x9e3779b9, 0x85ebca6b];
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);

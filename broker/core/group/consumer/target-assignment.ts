@@ -11,6 +11,7 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import { targetEpochRecord, targetRecord } from './group-record-list.ts';
 import { noPartitions, samePartitions } from './partitions.ts';
 import { namesOf } from './subscription.ts';
+import type { TopicCatalog } from '../topic-catalog.ts';
 
 /** Computes the target for the group's epoch if it is missing and the interval has passed. */
 export function maybeAssign(draft: ConsumerDraft): void {
@@ -20,10 +21,12 @@ export function maybeAssign(draft: ConsumerDraft): void {
 /** Returns the time until the next target may be computed. */
 export function assignmentWaitMs({ group, view, now }: ConsumerDraft): number {
   const { assignmentIntervalMs } = view.config.consumerSettings(group.groupId);
-  const ageMs = now - group.targetTimestamp;
-  // Do not wait if the clock was set back.
-  return ageMs < 0 ? 0 : Math.max(0, assignmentIntervalMs - ageMs);
+  return waitAfterTargetMs(now - group.targetTimestamp, assignmentIntervalMs);
 }
+
+/** Does not wait if the clock was set back. */
+export const waitAfterTargetMs = (ageMs: number, intervalMs: number): number =>
+  ageMs < 0 ? 0 : Math.max(0, intervalMs - ageMs);
 
 /** Returns the assignor that most members request, or the default of the broker if none requests one. */
 export function preferredAssignor(group: ConsumerGroup, config: GroupConfig): string {
@@ -49,25 +52,33 @@ function assign(draft: ConsumerDraft): void {
   draft.put(targetEpochRecord({ ...group, targetEpoch: group.epoch, targetTimestamp: now }));
 }
 
-function inputOf({ group, view }: ConsumerDraft): AssignorInput {
-  const partitionCounts = new Map<TopicId, number>();
+/** Returns a function that gives the ids of the existing topics, the same set for equal names. It adds the topics to `partitionCounts`. */
+export function topicIdResolver(
+  catalog: TopicCatalog,
+  partitionCounts: Map<TopicId, number> = new Map(),
+): (names: readonly string[]) => ReadonlySet<TopicId> {
   const known = new Map<string, ReadonlySet<TopicId>>();
-  const topicsOf = (names: readonly string[]): ReadonlySet<TopicId> => {
-    const key = names.join('\n');
-    let topics = known.get(key);
-    if (topics === undefined) known.set(key, (topics = idsOf(names)));
-    return topics;
-  };
   const idsOf = (names: readonly string[]): Set<TopicId> => {
     const ids = new Set<TopicId>();
     for (const name of names) {
-      const topic = view.catalog.byName(name);
+      const topic = catalog.byName(name);
       if (topic === undefined) continue;
       ids.add(topic.topicId);
       partitionCounts.set(topic.topicId, topic.partitionCount);
     }
     return ids;
   };
+  return (names) => {
+    const key = JSON.stringify(names);
+    let topics = known.get(key);
+    if (topics === undefined) known.set(key, (topics = idsOf(names)));
+    return topics;
+  };
+}
+
+function inputOf({ group, view }: ConsumerDraft): AssignorInput {
+  const partitionCounts = new Map<TopicId, number>();
+  const topicsOf = topicIdResolver(view.catalog, partitionCounts);
   const members = [...group.members.values()].map(
     (member): AssignorMember => ({
       memberId: member.memberId,

@@ -24,7 +24,7 @@ export function joinedLosses(losses: readonly Loss[]): Loss[] {
   return joined;
 }
 
-function afterExpiry(mark: LossMark, committed: number, expiry: Expiry, now: WallMs): LossMark {
+export function afterExpiry(mark: LossMark, committed: number, expiry: Expiry, now: WallMs): LossMark {
   const { startOffset, dataEndOffset: endOffset, firstTimestamp, lastTimestamp } = expiry;
   const fromOffset = Math.max(committed, startOffset, mark.losses.at(-1)?.endOffset ?? 0);
   if (fromOffset >= endOffset) return mark;

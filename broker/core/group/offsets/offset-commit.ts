@@ -1,7 +1,7 @@
 // OffsetCommit (key 8). Members commit with their generation, which also extends their session. Consumers that are not members
 // (generation -1, no member id) may commit while the group has no members. For an unknown group, the error is GROUP_ID_NOT_FOUND
 // from v9 on, before that ILLEGAL_GENERATION. v2-4 may set a retention time per request. `consumer/consumer-offsets.ts` has the
-// rules for consumer groups.
+// rules for consumer groups. A share group has no committed offsets.
 //
 // TxnOffsetCommit (key 28) uses the same command, with the producer of the transaction. The offsets are then pending until its marker.
 // The coordinator of the transaction has the partition of the group, so the state of the group matters less: members may commit during
@@ -112,6 +112,7 @@ const isAnonymous = ({ generation, memberId, groupInstanceId }: CommitCommand): 
 function commitError(view: GroupView, group: ClassicGroup | undefined, command: CommitCommand): ErrorCode {
   const { generation, memberId, groupInstanceId } = command;
   const isTransactional = command.transaction !== undefined;
+  if (view.shares.has(command.groupId)) return errorCode.GROUP_ID_NOT_FOUND;
   if (group === undefined) {
     if (generation < 0) return errorCode.NONE;
     return isTransactional || command.apiVersion >= groupNotFoundVersion

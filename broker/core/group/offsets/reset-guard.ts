@@ -5,14 +5,14 @@
 // coordinator that has just loaded the group has no guard.
 
 import { wallMs, type WallMs } from '../../../../common/base/brand.ts';
-import { isConsumerGroup, type AnyGroup } from '../group-overview.ts';
+import { isConsumerGroup, type CommittingGroup } from '../group-overview.ts';
 import type { DeadlineChange } from '../group-records.ts';
 import type { GroupView } from '../group-view.ts';
 
 /** Replaces the member id in the deadline of the guard. No member has this id. */
 export const resetGuard = '\u0000reset';
 
-export function raisedGuard(view: GroupView, group: AnyGroup, now: WallMs): DeadlineChange {
+export function raisedGuard(view: GroupView, group: CommittingGroup, now: WallMs): DeadlineChange {
   const { groupId } = group;
   const { sessionTimeoutMs } = view.config.consumerSettings(groupId);
   let longestMs = 0;

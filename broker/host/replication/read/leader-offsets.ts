@@ -42,7 +42,7 @@ export interface FoundOffset {
 
 /** Values for a timestamp. */
 const startOfLog = -2;
-const endOfLog = -1;
+export const endOfLog = -1;
 
 interface Watched extends PartitionOfTopic {
   ends: PartitionEnds | undefined;

@@ -18,7 +18,7 @@ export function consumerGroupHeartbeatRoute({ groups, image }: GroupDependencies
   /** Connections that have had a successful heartbeat. */
   const known = new WeakSet<ConnectionInfo>();
   return route(consumerGroupHeartbeatApi, {
-    guard: (guards) => guards.consumerGroupHeartbeat,
+    guard: (guards) => guards.groupHeartbeat(),
     quota: { kind: 'request' },
     isWrite: false,
     async handle(request, { apiVersion, clientId, connection, access }) {

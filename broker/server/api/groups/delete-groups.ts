@@ -1,8 +1,10 @@
-// DeleteGroups (key 42), versions 0-3. Deletes groups without members, with their committed offsets. Each group has its own error
-// code.
+// DeleteGroups (key 42), versions 0-3. Deletes groups without members, with their committed offsets or share state. Each group has its
+// own error code.
 //
 // Changes by version: v2 flexible · v3 error messages
 
+import { shareStateRemains } from '../../../core/group/group-listing.ts';
+import type { StateWorker } from '../../../host/share/group/state-worker.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import {
   deleteGroupsApi,
@@ -13,9 +15,13 @@ import {
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 
-export function deleteGroupsRoute({ groups }: GroupDependencies): AnyRoute {
+export function deleteGroupsRoute({ groups }: GroupDependencies, stateWorker: Pick<StateWorker, 'work'>): AnyRoute {
   const deleteOne = async (groupId: string): Promise<DeleteGroupsResponseResult> => {
-    const answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
+    let answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
+    if (!(answer instanceof CoordinatorRefusal) && answer[0] === shareStateRemains) {
+      await stateWorker.work(groupId);
+      answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
+    }
     return result(groupId, answer instanceof CoordinatorRefusal ? answer.errorCode : answer[0]!);
   };
   return route(deleteGroupsApi, {

@@ -1,5 +1,5 @@
-// DescribeGroupRetention (key 1003), version 0. For each partition with a committed offset: the time until unread records expire, and the
-// records that have expired unread.
+// DescribeGroupRetention (key 1003), version 0. For each partition with a committed offset or share state: the time until unread records
+// expire, and the records that have expired unread.
 
 import type { GroupProtection } from '../../../host/protection/group-protection.ts';
 import {
@@ -15,10 +15,10 @@ export const describeGroupRetentionRoute = (protection: GroupProtection): AnyRou
     isWrite: false,
     async handle({ groupId }) {
       const { watch, dependencies } = protection;
-      if (watch.positionsOf(groupId).length > 0) await watch.refresh([groupId]);
+      if (watch.partitionsOf(groupId).length > 0) await watch.refresh([groupId]);
       const refusal = dependencies.groups.refusalOf(groupId);
       if (refusal !== undefined) return describeGroupRetentionResponse({ errorCode: refusal.errorCode });
-      const partitions = watch.positionsOf(groupId).map(({ topic, partition }) => {
+      const partitions = watch.partitionsOf(groupId).map(({ topic, partition }) => {
         const { expiresInSeconds = -1, lostRecords, losses } = watch.retentionOf(groupId, topic, partition);
         return { topic: topic.name, partition, expiresInSeconds, lostRecords, losses: [...losses] };
       });

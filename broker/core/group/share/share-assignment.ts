@@ -1,0 +1,66 @@
+// Raises the epoch of a share group when it needs a new assignment, and computes the target. Only initialized partitions are assigned.
+
+import { assignSimple } from '../assignors/simple.ts';
+import { noPartitions, samePartitions } from '../consumer/partitions.ts';
+import { textHash } from '../consumer/subscription.ts';
+import { topicIdResolver, waitAfterTargetMs } from '../consumer/target-assignment.ts';
+import type { ShareDraft } from './share-draft.ts';
+import { targetEpochRecord, targetRecord } from './share-group.ts';
+import { forgetGonePartitions, partitionRange, requestState } from './share-state-work.ts';
+
+function isChecked({ group, view }: ShareDraft): boolean {
+  const last = view.checks.get(group.groupId);
+  return (
+    last !== undefined &&
+    last.version === view.catalog.version &&
+    last.subscribers === group.subscribers &&
+    last.shareTopics === group.topics &&
+    last.metadataHash === group.metadataHash
+  );
+}
+
+/** Requests state for the subscribed topics. Raises the epoch if `isChanged` is true, or the topics or their state have changed. */
+export function refreshShareSubscription(draft: ShareDraft, isChanged: boolean): void {
+  if (!isChanged && isChecked(draft)) return;
+  const { catalog, checks } = draft.view;
+  const { groupId, subscribers, members } = draft.group;
+  forgetGonePartitions(draft);
+  const subscribed = [...subscribers.entries()].flatMap(([name]) => catalog.byName(name) ?? []);
+  const isRequested = requestState(
+    draft,
+    new Map(subscribed.map(({ topicId, partitionCount }) => [topicId, partitionRange(0, partitionCount)])),
+  );
+  const { topics } = draft.group;
+  const lines = subscribed.map(
+    ({ name, topicId }) => `${name}\n${topicId}\n${topics.initialized.get(topicId)?.size ?? 0}\n`,
+  );
+  const metadataHash = lines.length === 0 ? 0 : textHash(lines.join(''));
+  if (isChanged || isRequested || metadataHash !== draft.group.metadataHash)
+    draft.raiseEpoch(members.size === 0 ? { metadataHash, targetTimestamp: draft.now } : { metadataHash });
+  checks.set(groupId, { version: catalog.version, subscribers, shareTopics: topics, metadataHash });
+}
+
+/** Returns the time until the next target may be computed. The first target with partitions does not wait. */
+export function shareAssignmentWaitMs({ group, view, now }: ShareDraft): number {
+  const { assignmentIntervalMs } = view.config.shareSettings(group.groupId);
+  const waitMs = waitAfterTargetMs(now - group.targetTimestamp, assignmentIntervalMs);
+  return waitMs > 0 && [...group.targets.values()].some(({ size }) => size > 0) ? waitMs : 0;
+}
+
+/** Computes the target for the group's epoch if it is missing and `share.assignment.interval.ms` has passed. */
+export function maybeAssignShares(draft: ShareDraft): void {
+  const { group, view, now } = draft;
+  if (group.epoch <= group.targetEpoch || shareAssignmentWaitMs(draft) > 0) return;
+  const topicsOf = topicIdResolver(view.catalog);
+  const members = Array.from(group.members.values(), ({ memberId, metadata }) => ({
+    memberId,
+    topics: topicsOf(metadata.subscribedTopicNames),
+    target: group.targets.get(memberId) ?? noPartitions,
+  }));
+  for (const [memberId, target] of assignSimple(members, group.topics.initialized)) {
+    const before = group.targets.get(memberId);
+    if (before === undefined || !samePartitions(before, target))
+      draft.put(targetRecord(group.groupId, memberId, target));
+  }
+  draft.put(targetEpochRecord({ ...group, targetEpoch: group.epoch, targetTimestamp: now }));
+}

@@ -1,0 +1,50 @@
+// Collects the records of one decision about a share group.
+
+import type { WallMs } from '../../../../common/base/brand.ts';
+import { EpochDraft } from '../consumer/consumer-draft.ts';
+import { GroupRefusal } from '../consumer/group-refusal.ts';
+import { type GroupView, whyNotFound } from '../group-view.ts';
+import {
+  emptyShareGroup,
+  epochRecord,
+  type ShareGroup,
+  targetEpochRecord,
+  withShareRecord,
+} from './share-group.ts';
+import type { ShareRecord } from './share-records.ts';
+import { type ShareTopics, topicIdsOf, topicsRecord } from './share-topics.ts';
+
+export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
+  protected override after(record: ShareRecord): ShareGroup | undefined {
+    return withShareRecord(this.group, record);
+  }
+
+  putTopics(changes: Partial<ShareTopics>): void {
+    const topics = { ...this.group.topics, ...changes };
+    const names = new Map(topics.names);
+    for (const topicId of topicIdsOf(topics)) {
+      const name = this.view.catalog.byId(topicId)?.name;
+      if (name !== undefined) names.set(topicId, name);
+    }
+    this.put(topicsRecord(this.group.groupId, { ...topics, names }));
+  }
+
+  /** A group without members needs no assignment, so its target follows at once. */
+  raiseEpoch(changes: Partial<Pick<ShareGroup, 'epoch' | 'metadataHash' | 'targetTimestamp'>> = {}): void {
+    const group = { ...this.group, epoch: this.group.epoch + 1, ...changes };
+    this.put(epochRecord(group));
+    if (group.members.size === 0) this.put(targetEpochRecord({ ...group, targetEpoch: group.epoch }));
+  }
+}
+
+export function shareDraftOf(view: GroupView, groupId: string, now: WallMs): ShareDraft | GroupRefusal {
+  const group = view.shares.get(groupId);
+  if (group !== undefined) return new ShareDraft(view, group, now);
+  return new GroupRefusal('GROUP_ID_NOT_FOUND', whyNotFound(view, groupId, 'share'));
+}
+
+/** Like `shareDraftOf`, with a new group if no group has the id. An empty group of another type is not converted. */
+export function shareDraftOrNew(view: GroupView, groupId: string, now: WallMs): ShareDraft | GroupRefusal {
+  const isFree = !view.shares.has(groupId) && !view.consumers.has(groupId) && !view.groups.has(groupId);
+  return isFree ? new ShareDraft(view, emptyShareGroup(groupId), now) : shareDraftOf(view, groupId, now);
+}

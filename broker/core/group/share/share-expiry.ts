@@ -1,0 +1,34 @@
+// Removes members of share groups, and prepares the groups of a coordinator that has just loaded them.
+
+import type { WallMs } from '../../../../common/base/brand.ts';
+import { memberOfDeadline } from '../consumer/consumer-deadlines.ts';
+import type { GroupDecision } from '../group-decision.ts';
+import type { GroupView } from '../group-view.ts';
+import { refreshShareSubscription } from './share-assignment.ts';
+import { ShareDraft } from './share-draft.ts';
+import { memberTombstones, type ShareGroup } from './share-group.ts';
+import { forgetGonePartitions } from './share-state-work.ts';
+import { hasStateWork } from './share-topics.ts';
+
+export function removeShareMember(draft: ShareDraft, memberId: string): void {
+  draft.put(...memberTombstones(draft.group.groupId, memberId));
+  draft.forget('session', memberId);
+  refreshShareSubscription(draft, true);
+}
+
+/** Removes the member whose session has expired first. */
+export function decideShareExpiry(view: GroupView, group: ShareGroup, now: WallMs): GroupDecision<void> {
+  const draft = new ShareDraft(view, group, now);
+  removeShareMember(draft, memberOfDeadline(view.deadlines.due(group.groupId, now)[0]!));
+  return draft.decision(undefined);
+}
+
+export function shareGroupLoaded(view: GroupView, group: ShareGroup, now: WallMs): GroupDecision<void> {
+  const draft = new ShareDraft(view, group, now);
+  const { sessionTimeoutMs } = view.config.shareSettings(group.groupId);
+  for (const [memberId] of group.members.entries()) draft.expect('session', memberId, sessionTimeoutMs);
+  forgetGonePartitions(draft);
+  // An initialization by the last coordinator may still be on its way. The higher epoch fences it.
+  if (hasStateWork(draft.group.topics)) draft.raiseEpoch();
+  return draft.decision(undefined);
+}

@@ -1,0 +1,173 @@
+// A share group (KIP-932), as an immutable value. Only records change it (`withShareRecord`), live and in a replay.
+//
+// Members own no partitions, so they revoke none: a member takes its target at its next heartbeat. The group is Empty or Stable. It has no
+// committed offsets, and does not expire.
+
+import { SortedMap } from '../../../../common/base/sorted-map.ts';
+import type { ShareGroupMemberMetadataValue } from '../../../../common/protocol/generated/record/share-group-member-metadata-value.ts';
+import type { TopicPartitions } from '../assignors/assignment.ts';
+import { countsAfter, firstEpoch } from '../consumer/consumer-group.ts';
+import { joinEpoch } from '../consumer/consumer-member.ts';
+import { listed, noPartitions, partitionsOf } from '../consumer/partitions.ts';
+import type { ShareRecord } from './share-records.ts';
+import { noShareTopics, type ShareTopics, topicsFromValue, topicsRecord } from './share-topics.ts';
+
+export interface ShareAssignment {
+  readonly memberEpoch: number;
+  readonly previousMemberEpoch: number;
+  readonly assigned: TopicPartitions;
+}
+
+export interface ShareMember {
+  readonly memberId: string;
+  readonly metadata: Readonly<ShareGroupMemberMetadataValue>;
+  readonly current: ShareAssignment;
+}
+
+export interface ShareGroup {
+  readonly groupId: string;
+  /** Also the state epoch of the partitions that the group initializes. */
+  readonly epoch: number;
+  /** Hash of the subscribed topics and their initialized partitions when the epoch was last raised. */
+  readonly metadataHash: number;
+  readonly members: SortedMap<ShareMember>;
+  /** Number of members per topic name. */
+  readonly subscribers: SortedMap<number>;
+  readonly targetEpoch: number;
+  /** Time at which the target was computed. Without members: time of the last leave or reset. */
+  readonly targetTimestamp: number;
+  readonly targets: SortedMap<TopicPartitions>;
+  readonly topics: ShareTopics;
+}
+
+export const emptyShareGroup = (groupId: string): ShareGroup => ({
+  groupId,
+  epoch: firstEpoch,
+  metadataHash: 0,
+  members: SortedMap.empty(),
+  subscribers: SortedMap.empty(),
+  targetEpoch: firstEpoch,
+  targetTimestamp: 0,
+  targets: SortedMap.empty(),
+  topics: noShareTopics,
+});
+
+const unassigned: ShareAssignment = {
+  memberEpoch: joinEpoch,
+  previousMemberEpoch: -1,
+  assigned: noPartitions,
+};
+
+export const newShareMember = (memberId: string): ShareMember => ({
+  memberId,
+  metadata: { rackId: null, clientId: '', clientHost: '', subscribedTopicNames: [] },
+  current: unassigned,
+});
+
+export const shareGroupState = ({ members }: ShareGroup): 'Empty' | 'Stable' =>
+  members.size === 0 ? 'Empty' : 'Stable';
+
+/** Returns the group after the record, or undefined if the group does not exist then. */
+export function withShareRecord(
+  before: ShareGroup | undefined,
+  { type, key, value }: ShareRecord,
+): ShareGroup | undefined {
+  if (before === undefined && value === null) return undefined;
+  const group = before ?? emptyShareGroup(key.groupId);
+  const { members, targets } = group;
+  switch (type) {
+    case 'ShareGroupMetadata':
+      return value === null ? undefined : { ...group, epoch: value.epoch, metadataHash: value.metadataHash };
+    case 'ShareGroupMemberMetadata': {
+      const member = members.get(key.memberId) ?? newShareMember(key.memberId);
+      const names = member.metadata.subscribedTopicNames;
+      return {
+        ...group,
+        members:
+          value === null
+            ? members.without(key.memberId)
+            : members.with(key.memberId, { ...member, metadata: value }),
+        subscribers: countsAfter(group.subscribers, names, value?.subscribedTopicNames),
+      };
+    }
+    case 'ShareGroupTargetAssignmentMetadata':
+      return {
+        ...group,
+        targetEpoch: value?.assignmentEpoch ?? firstEpoch,
+        targetTimestamp: value?.assignmentTimestamp ?? 0,
+      };
+    case 'ShareGroupTargetAssignmentMember':
+      if (value === null) return { ...group, targets: targets.without(key.memberId) };
+      return { ...group, targets: targets.with(key.memberId, partitionsOf(value.topicPartitions)) };
+    case 'ShareGroupCurrentMemberAssignment': {
+      if (value === null && !members.has(key.memberId)) return group;
+      const member = members.get(key.memberId) ?? newShareMember(key.memberId);
+      const { memberEpoch, previousMemberEpoch } = value ?? unassigned;
+      const assigned = partitionsOf(value?.assignedPartitions ?? []);
+      const current = { memberEpoch, previousMemberEpoch, assigned };
+      return { ...group, members: members.with(key.memberId, { ...member, current }) };
+    }
+    case 'ShareGroupStatePartitionMetadata':
+      return { ...group, topics: value === null ? noShareTopics : topicsFromValue(value) };
+  }
+}
+
+export const epochRecord = ({ groupId, epoch, metadataHash }: ShareGroup): ShareRecord => ({
+  type: 'ShareGroupMetadata',
+  key: { groupId },
+  value: { epoch, metadataHash },
+});
+
+export const targetEpochRecord = ({ groupId, targetEpoch, targetTimestamp }: ShareGroup): ShareRecord => ({
+  type: 'ShareGroupTargetAssignmentMetadata',
+  key: { groupId },
+  value: { assignmentEpoch: targetEpoch, assignmentTimestamp: targetTimestamp },
+});
+
+export const targetRecord = (groupId: string, memberId: string, target: TopicPartitions): ShareRecord => ({
+  type: 'ShareGroupTargetAssignmentMember',
+  key: { groupId, memberId },
+  value: { topicPartitions: listed(target) },
+});
+
+export const metadataRecord = (groupId: string, { memberId, metadata }: ShareMember): ShareRecord => ({
+  type: 'ShareGroupMemberMetadata',
+  key: { groupId, memberId },
+  value: metadata,
+});
+
+export function currentRecord(groupId: string, { memberId, current }: ShareMember): ShareRecord {
+  const { memberEpoch, previousMemberEpoch, assigned } = current;
+  return {
+    type: 'ShareGroupCurrentMemberAssignment',
+    key: { groupId, memberId },
+    value: { memberEpoch, previousMemberEpoch, state: 0, assignedPartitions: listed(assigned) },
+  };
+}
+
+/** Returns the records of a whole group. */
+export function shareRecordsOf(group: ShareGroup): ShareRecord[] {
+  const { groupId } = group;
+  const members = [...group.members.values()];
+  return [
+    ...members.map((member) => metadataRecord(groupId, member)),
+    epochRecord(group),
+    ...Array.from(group.targets.entries(), ([memberId, target]) => targetRecord(groupId, memberId, target)),
+    targetEpochRecord(group),
+    ...members.map((member) => currentRecord(groupId, member)),
+    topicsRecord(groupId, group.topics),
+  ];
+}
+
+export const memberTombstones = (groupId: string, memberId: string): ShareRecord[] => [
+  { type: 'ShareGroupCurrentMemberAssignment', key: { groupId, memberId }, value: null },
+  { type: 'ShareGroupTargetAssignmentMember', key: { groupId, memberId }, value: null },
+  { type: 'ShareGroupMemberMetadata', key: { groupId, memberId }, value: null },
+];
+
+/** For a group without members, in the order that Kafka's replay requires. */
+export const shareGroupTombstones = (groupId: string): ShareRecord[] => [
+  { type: 'ShareGroupTargetAssignmentMetadata', key: { groupId }, value: null },
+  { type: 'ShareGroupStatePartitionMetadata', key: { groupId }, value: null },
+  { type: 'ShareGroupMetadata', key: { groupId }, value: null },
+];

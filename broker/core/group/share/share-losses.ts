@@ -1,0 +1,39 @@
+// Accounts for records that expire before a share group has finished them, like `offsets/lost-records.ts`. The count is an upper bound:
+// it includes finished records above the start offset.
+
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
+import type { AnnounceChangesRequestExpiry as Expiry } from '../../../../common/protocol/generated/announce-changes.ts';
+import { answered, type GroupDecision } from '../group-decision.ts';
+import type { GroupView } from '../group-view.ts';
+import { afterExpiry } from '../offsets/lost-records.ts';
+import { ShareDraft } from './share-draft.ts';
+
+export interface ShareLossesCommand {
+  readonly groupId: string;
+  readonly expiries: readonly Expiry[];
+  /** By topic and partition. */
+  readonly startOffsets: ReadonlyMap<TopicId, ReadonlyMap<number, number>>;
+}
+
+export function decideShareLosses(
+  view: GroupView,
+  { groupId, expiries, startOffsets }: ShareLossesCommand,
+  now: WallMs,
+): GroupDecision<void> {
+  const group = view.shares.get(groupId);
+  if (group === undefined) return answered(undefined);
+  const losses = new Map(Array.from(group.topics.losses, ([topicId, marks]) => [topicId, new Map(marks)]));
+  let hasLost = false;
+  for (const expiry of expiries) {
+    const { topicId, partition } = expiry;
+    const startOffset = startOffsets.get(topicId)?.get(partition) ?? -1;
+    const before = losses.get(topicId)?.get(partition) ?? { topicId, records: 0, losses: [] };
+    const after = startOffset < 0 ? before : afterExpiry(before, startOffset, expiry, now);
+    if (after === before) continue;
+    losses.set(topicId, (losses.get(topicId) ?? new Map()).set(partition, after));
+    hasLost = true;
+  }
+  const draft = new ShareDraft(view, group, now);
+  if (hasLost) draft.putTopics({ losses });
+  return draft.decision(undefined);
+}

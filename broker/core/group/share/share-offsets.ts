@@ -1,0 +1,54 @@
+// The first steps of AlterShareGroupOffsets (key 91) and DeleteShareGroupOffsets (key 92), which accept only groups without members. The host
+// then changes the state at the share coordinators.
+
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
+import type { TopicPartitions } from '../assignors/assignment.ts';
+import { GroupRefusal } from '../consumer/group-refusal.ts';
+import { answered, type GroupDecision } from '../group-decision.ts';
+import type { GroupView } from '../group-view.ts';
+import { type ShareDraft, shareDraftOf, shareDraftOrNew } from './share-draft.ts';
+import { requestDeletion, requestState } from './share-state-work.ts';
+import { topicIdsOf } from './share-topics.ts';
+
+export interface ResetSharesCommand {
+  readonly groupId: string;
+  readonly partitions: TopicPartitions;
+}
+
+export interface DeleteSharesCommand {
+  readonly groupId: string;
+  readonly topicIds: ReadonlySet<TopicId>;
+}
+
+const ifEmpty = (draft: ShareDraft | GroupRefusal): ShareDraft | GroupRefusal =>
+  draft instanceof GroupRefusal || draft.group.members.size === 0
+    ? draft
+    : new GroupRefusal('NON_EMPTY_GROUP', 'The group is not empty.');
+
+/** Creates the group if necessary. Returns the state epoch for the new offsets, which fences the leaders that have the old state. */
+export function decideResetShares(
+  view: GroupView,
+  { groupId, partitions }: ResetSharesCommand,
+  now: WallMs,
+): GroupDecision<number | GroupRefusal> {
+  const draft = ifEmpty(shareDraftOrNew(view, groupId, now));
+  if (draft instanceof GroupRefusal) return answered(draft);
+  if (!draft.group.topics.deleting.isDisjointFrom(partitions))
+    return answered(new GroupRefusal('COORDINATOR_LOAD_IN_PROGRESS', 'The old offsets are being deleted.'));
+  if (partitions.size > 0) draft.raiseEpoch({ targetTimestamp: now });
+  requestState(draft, partitions);
+  return draft.decision(draft.group.epoch);
+}
+
+/** Returns those of the topics for which the group has state. */
+export function decideDeleteShares(
+  view: GroupView,
+  { groupId, topicIds }: DeleteSharesCommand,
+  now: WallMs,
+): GroupDecision<ReadonlySet<TopicId> | GroupRefusal> {
+  const draft = ifEmpty(shareDraftOf(view, groupId, now));
+  if (draft instanceof GroupRefusal) return answered(draft);
+  const known = topicIds.intersection(topicIdsOf(draft.group.topics));
+  requestDeletion(draft, known);
+  return draft.decision(known);
+}

@@ -1,0 +1,165 @@
+// Initializes and deletes the state of share partitions for the groups of this coordinator. The machine says what must be done
+// (`core/group/share/share-state-work.ts`).
+//
+// - The jobs of one group run one after the other, because calls to a share coordinator that overlap have no order.
+// - A job calls a share coordinator only after its reason is committed, and gives up when the machine of its group is replaced.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { Clock } from '../../../../common/port/clock.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { sleep, type Timers } from '../../../../common/port/timers.ts';
+import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
+import { partitionsOf } from '../../../core/group/consumer/partitions.ts';
+import type { StartOffsets, StateWork } from '../../../core/group/share/share-state-work.ts';
+import { hasStateWork } from '../../../core/group/share/share-topics.ts';
+import type { StateResult } from '../../../core/share/state/share-state.ts';
+import type { CoordinatorHost } from '../../coordinator/coordinator-host.ts';
+import { CoordinatorRefusal } from '../../coordinator/held-answers.ts';
+import type { IsWanted, ShareStates } from '../share-states.ts';
+
+export interface StateWorkerDependencies {
+  readonly groups: Pick<CoordinatorHost, 'ask' | 'machineOf'>;
+  readonly shareStates: ShareStates;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/** A job gives up after this time, so that the next one of its group can run. */
+const jobMs = 5_000;
+const retryMs = 100;
+const retryMsMax = 5_000;
+
+const isDone = ({ errorCode: code }: StateResult): boolean => code === errorCode.NONE;
+
+export class StateWorker {
+  readonly #dependencies: StateWorkerDependencies;
+  /** The last job of each group that has one. */
+  readonly #jobs = new Map<string, Promise<unknown>>();
+  readonly #working = new Set<string>();
+  readonly #resetting = new Set<string>();
+
+  constructor(dependencies: StateWorkerDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  onGroupChanged(groupId: string): void {
+    if (!this.#working.has(groupId) && this.#hasWork(groupId)) void this.#workUntilDone(groupId);
+  }
+
+  /** No member may join then: it would get records of the old state. */
+  isResetting(groupId: string): boolean {
+    return this.#resetting.has(groupId);
+  }
+
+  #hasWork(groupId: string): boolean {
+    const group = this.#dependencies.groups.machineOf(groupId)?.shareGroup(groupId);
+    return group !== undefined && hasStateWork(group.topics);
+  }
+
+  async #workUntilDone(groupId: string): Promise<void> {
+    const { timers, logger } = this.#dependencies;
+    this.#working.add(groupId);
+    for (let failures = 0; this.#hasWork(groupId); ) {
+      const code = await this.work(groupId);
+      if (code === errorCode.NONE) continue;
+      if (failures === 2)
+        logger.warn('a share group waits for the state of its partitions', { groupId, error: errorName(code) });
+      await sleep(timers, Math.min(retryMsMax, retryMs * 2 ** failures++));
+    }
+    this.#working.delete(groupId);
+  }
+
+  #enqueue<Result>(groupId: string, job: (isWanted: IsWanted) => Promise<Result>): Promise<Result> {
+    const { groups, clock } = this.#dependencies;
+    const result = (this.#jobs.get(groupId) ?? Promise.resolve()).then(async () => {
+      const machine = groups.machineOf(groupId);
+      const endMs = clock.monotonic() + jobMs;
+      const value = await job(() => groups.machineOf(groupId) === machine && clock.monotonic() < endMs);
+      if (this.#jobs.get(groupId) === result) this.#jobs.delete(groupId);
+      return value;
+    });
+    this.#jobs.set(groupId, result);
+    return result;
+  }
+
+  /** Tries once to do all work of the group. Resolves to the first error code. */
+  work(groupId: string): Promise<number> {
+    const { groups } = this.#dependencies;
+    return this.#enqueue(groupId, async (isWanted) => {
+      const work = await groups.ask(groupId, 'shareWork', groupId);
+      if (work instanceof CoordinatorRefusal) return work.errorCode;
+      const results = await this.#run(groupId, work, isWanted, 'whole topics');
+      if (results instanceof CoordinatorRefusal) return results.errorCode;
+      return results.flat().find((result) => !isDone(result))?.errorCode ?? errorCode.NONE;
+    });
+  }
+
+  /** Replaces the state of partitions. Resolves to the result of each, or to the error of the whole group. */
+  reset(
+    groupId: string,
+    initializing: readonly StartOffsets[],
+  ): Promise<StateResult[][] | { readonly errorCode: number; readonly message?: string }> {
+    const partitions = partitionsOf(initializing.map(indexesOf));
+    return this.#enqueue(groupId, async (isWanted) => {
+      const { groups } = this.#dependencies;
+      if (groups.machineOf(groupId)?.shareGroup(groupId)?.members.size === 0) this.#resetting.add(groupId);
+      const stateEpoch = await groups.ask(groupId, 'resetShares', { groupId, partitions });
+      if (typeof stateEpoch === 'number') this.#resetting.add(groupId);
+      const results =
+        typeof stateEpoch === 'number'
+          ? await this.#run(groupId, { stateEpoch, initializing, deleting: [] }, isWanted, 'partitions')
+          : stateEpoch;
+      this.#resetting.delete(groupId);
+      return results;
+    });
+  }
+
+  /**
+   * Resolves to the results by topic and partition. A new topic is reported only as a whole. Otherwise its other partitions would count as
+   * new partitions of a known topic, and start at their first record.
+   */
+  async #run(
+    groupId: string,
+    { stateEpoch, initializing, deleting }: StateWork,
+    isWanted: IsWanted,
+    reported: 'whole topics' | 'partitions',
+  ): Promise<StateResult[][] | CoordinatorRefusal> {
+    const { groups, shareStates } = this.#dependencies;
+    const machine = groups.machineOf(groupId);
+    if (machine === undefined) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
+    let fencingEpoch = -1;
+    const initialize = async (topicId: TopicId, one: StartOffsets['partitions'][number]): Promise<StateResult> => {
+      const key = { groupId, topicId, partition: one.partition };
+      const result = await shareStates.initialize({ ...key, stateEpoch, startOffset: one.startOffset }, isWanted);
+      if (result.errorCode !== errorCode.FENCED_STATE_EPOCH) return result;
+      const stored = await shareStates.readSummary(key, isWanted);
+      fencingEpoch = Math.max(fencingEpoch, stored.stateEpoch);
+      return result;
+    };
+    const results = await Promise.all([
+      ...initializing.map(({ topicId, partitions }) => Promise.all(partitions.map((one) => initialize(topicId, one)))),
+      ...deleting.map(({ topicId, partitions }) =>
+        Promise.all(partitions.map((partition) => shareStates.delete({ groupId, topicId, partition }, isWanted))),
+      ),
+    ]);
+    if (groups.machineOf(groupId) !== machine) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
+    const initialized = initializing.map(indexesOf).map(({ topicId, partitions }, at) => {
+      const isWhole = reported === 'partitions' || results[at]!.every(isDone);
+      return { topicId, partitions: partitions.filter((_, index) => isWhole && isDone(results[at]![index]!)) };
+    });
+    const deleted = deleting.filter((_, at) => results[initializing.length + at]!.every(isDone));
+    const refusal = await groups.ask(groupId, 'shareWorkDone', {
+      groupId,
+      initialized: partitionsOf(initialized),
+      deleted: new Set(deleted.map(({ topicId }) => topicId)),
+      fencingEpoch,
+    });
+    return refusal instanceof CoordinatorRefusal ? refusal : results;
+  }
+}
+
+const indexesOf = ({ topicId, partitions }: StartOffsets): { topicId: TopicId; partitions: number[] } => ({
+  topicId,
+  partitions: partitions.map(({ partition }) => partition),
+});

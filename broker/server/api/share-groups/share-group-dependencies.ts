@@ -1,0 +1,18 @@
+// Dependencies of the APIs of the group coordinator for share groups.
+
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
+import type { LeaderOffsets } from '../../../host/replication/read/leader-offsets.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import type { SummaryDependencies } from '../../../host/share/group/start-offsets.ts';
+import type { StateWorker } from '../../../host/share/group/state-worker.ts';
+
+export interface ShareGroupDependencies extends SummaryDependencies {
+  readonly groups: Pick<CoordinatorHost, 'ask' | 'inTurns'>;
+  readonly stateWorker: Pick<StateWorker, 'isResetting' | 'reset' | 'work'>;
+  readonly image: () => MetadataImage;
+  readonly replicas: Pick<ReplicaManager, 'topicById'>;
+  readonly leaderOffsets: Pick<LeaderOffsets, 'find'>;
+}
+
+export const unknownPartitionMessage = 'This server does not host this topic-partition.';

@@ -1,0 +1,42 @@
+// ShareGroupHeartbeat (key 76, KIP-932), version 1. `core/group/share/share-heartbeat.ts` has the rules. While the level of `share.version`
+// is 0, the response is UNSUPPORTED_VERSION.
+
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  shareGroupHeartbeatApi,
+  shareGroupHeartbeatResponse as response,
+} from '../../../../common/protocol/generated/share-group-heartbeat.ts';
+import { shareHeartbeatError } from '../../../core/group/share/share-heartbeat.ts';
+import { hasShareGroups } from '../../../core/metadata/features.ts';
+import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
+import type { ConnectionInfo } from '../../request-context.ts';
+import { type AnyRoute, route } from '../../route.ts';
+import type { ShareGroupDependencies } from './share-group-dependencies.ts';
+
+export function shareGroupHeartbeatRoute({ groups, stateWorker, image }: ShareGroupDependencies): AnyRoute {
+  /** Connections that have had a successful heartbeat. */
+  const known = new WeakSet<ConnectionInfo>();
+  return route(shareGroupHeartbeatApi, {
+    guard: (guards) => guards.groupHeartbeat(),
+    quota: { kind: 'request' },
+    isWrite: false,
+    async handle(request, { clientId, connection, access }) {
+      if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
+      const fault = shareHeartbeatError(request);
+      if (fault !== undefined) return response({ errorCode: fault.errorCode, errorMessage: fault.message });
+      if (stateWorker.isResetting(request.groupId))
+        return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS });
+      const answer = await groups.ask(request.groupId, 'shareHeartbeat', {
+        request,
+        clientId: clientId ?? '',
+        clientHost: `/${connection.remoteAddress}`,
+        principal: access?.principal,
+        isFirstOnConnection: !known.has(connection),
+      });
+      if (answer instanceof CoordinatorRefusal) return response({ errorCode: answer.errorCode });
+      if (answer.errorCode === errorCode.NONE) known.add(connection);
+      return answer;
+    },
+    failure: (_request, code) => response({ errorCode: code }),
+  });
+}
