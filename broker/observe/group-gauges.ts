@@ -121,7 +121,9 @@ export class GroupGauges {
       for (const group of machine.groups()) {
         const { groupId, members } = group;
         const isShare = isShareGroup(group);
-        const topics = isShare ? sharedTopics(replicas, group) : committedTopics(replicas, machine.committed(groupId));
+        const topics = isShare
+          ? sharedTopics(replicas, group)
+          : committedTopics(replicas, machine.committed(groupId));
         for (const { topic } of topics) partitionsLeft -= topic.replicas.length;
         if (groupsLeft-- === 0 || partitionsLeft < 0) return;
         yield { groupId, memberCount: members.size, topics, isShare };

@@ -3,7 +3,13 @@
 
 import type { BrokerId } from '../../common/base/brand.ts';
 import type { GroupMachine } from '../core/group/group-machine.ts';
-import { type AnyGroup, epochOf, groupOverview, isClassicGroup, isShareGroup } from '../core/group/group-overview.ts';
+import {
+  type AnyGroup,
+  epochOf,
+  groupOverview,
+  isClassicGroup,
+  isShareGroup,
+} from '../core/group/group-overview.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
 import { isRetired } from '../core/metadata/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
@@ -102,9 +108,10 @@ export class GroupStatuses implements GroupStatusView {
     const { groupId } = group;
     const { replicas } = this.#dependencies;
     const topics = new Map<string, CommittedTopic>();
-    const known = isShareGroup(group) ? sharedTopics(replicas, group) : committedTopics(replicas, machine.committed(groupId));
-    for (const read of known)
-      topics.set(read.topic.name, read);
+    const known = isShareGroup(group)
+      ? sharedTopics(replicas, group)
+      : committedTopics(replicas, machine.committed(groupId));
+    for (const read of known) topics.set(read.topic.name, read);
     for (const name of owners.keys()) {
       const topic = replicas.topicByName(name);
       if (topic !== undefined && !topics.has(name))
@@ -185,7 +192,11 @@ const recordsBehind = (
 
 function membersOf(group: AnyGroup, counts: ReadonlyMap<string, number>): GroupMember[] {
   const members = !isClassicGroup(group)
-    ? [...group.members.values()].map(({ memberId, metadata }) => ({ memberId, instanceId: null, ...metadata }))
+    ? [...group.members.values()].map(({ memberId, metadata }) => ({
+        memberId,
+        instanceId: null,
+        ...metadata,
+      }))
     : [...group.members.values()].map((member) => ({ ...member, instanceId: member.groupInstanceId }));
   return members.map(({ memberId, instanceId, clientId, clientHost }) => ({
     memberId,

@@ -60,7 +60,9 @@ export function groupsPart(
     readPath: partitions.coordinatorReads,
     config,
     observer: observedByBoth(observedByBoth(traffic.groups, own), {
- ...noGroupObserver, onGroupChanged: (groupId) => stateWorker.onGroupChanged(groupId) }),
+      ...noGroupObserver,
+      onGroupChanged: (groupId) => stateWorker.onGroupChanged(groupId),
+    }),
     rights: authorizer?.readRights(metadata),
     partitionVerifier,
     batchBytesMax,

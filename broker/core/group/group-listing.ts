@@ -109,9 +109,7 @@ export interface DeleteGroupsCommand {
   readonly groupIds: readonly string[];
 }
 
-/** The result for a share group whose state must be deleted first. The caller waits for that, and asks again. */
-export const shareStateRemains: ErrorCode = errorCode.COORDINATOR_LOAD_IN_PROGRESS;
-
+/** A share group gets COORDINATOR_LOAD_IN_PROGRESS until its state is deleted. The caller waits for that, and asks again. */
 export function decideDeleteGroups(
   view: GroupView,
   { groupIds }: DeleteGroupsCommand,
@@ -129,7 +127,7 @@ export function decideDeleteGroups(
     if (shares !== undefined) {
       const deletion = shareGroupDeletion(new ShareDraft(view, shares, now));
       records.push(...deletion.records);
-      if (!deletion.isDone) return shareStateRemains;
+      if (!deletion.isDone) return errorCode.COORDINATOR_LOAD_IN_PROGRESS;
     }
     for (const [name, offsets] of view.offsets.topics(groupId)) {
       for (const partition of offsets.keys()) records.push(offsetTombstone(groupId, name, partition));
@@ -137,7 +135,8 @@ export function decideDeleteGroups(
     for (const { key } of view.pending.records())
       if (key.group === groupId) records.push(offsetTombstone(groupId, key.topic, key.partition));
     if (consumers !== undefined) records.push(...groupTombstones(consumers));
-    else if (shares === undefined) records.push({ type: 'GroupMetadata', key: { group: groupId }, value: null });
+    else if (shares === undefined)
+      records.push({ type: 'GroupMetadata', key: { group: groupId }, value: null });
     deleted.add(groupId);
     return errorCode.NONE;
   });

@@ -96,9 +96,20 @@ import { decideDescribeShare } from './share/share-describe.ts';
 import { type ShareGroup, shareRecordsOf, withShareRecord } from './share/share-group.ts';
 import { decideShareHeartbeat, type ShareHeartbeatCommand } from './share/share-heartbeat.ts';
 import { decideShareLosses, type ShareLossesCommand } from './share/share-losses.ts';
-import { decideDeleteShares, decideResetShares, type DeleteSharesCommand, type ResetSharesCommand } from './share/share-offsets.ts';
+import {
+  decideDeleteShares,
+  decideResetShares,
+  type DeleteSharesCommand,
+  type ResetSharesCommand,
+} from './share/share-offsets.ts';
 import { isShareRecord, type ShareRecord } from './share/share-records.ts';
-import { decideStateWork, decideStateWorkDone, followTopics, type StateWork, type StateWorkDone } from './share/share-state-work.ts';
+import {
+  decideStateWork,
+  decideStateWorkDone,
+  followTopics,
+  type StateWork,
+  type StateWorkDone,
+} from './share/share-state-work.ts';
 
 /** Every command with its response. An undefined response means that the request is pending. */
 export type GroupCommands = {

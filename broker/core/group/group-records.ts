@@ -28,10 +28,7 @@ import {
 import type { RecordSchema } from '../../../common/protocol/schema.ts';
 import type { TransactionMarker } from '../../../common/protocol/transaction-marker.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
-import {
-  consumerRecordSchemas,
-  type ConsumerRecord,
-} from './consumer/consumer-records.ts';
+import { consumerRecordSchemas, type ConsumerRecord } from './consumer/consumer-records.ts';
 import { type ShareRecord, shareRecordSchemas } from './share/share-records.ts';
 
 export interface OffsetCommitRecord {
@@ -53,7 +50,8 @@ const epochSchemas = { ...consumerRecordSchemas, ...shareRecordSchemas };
 const epochTypeOfNumber = new Map(
   Object.entries(epochSchemas).map(([type, { key }]) => [key.typeId!, type as EpochRecord['type']]),
 );
-const isEpochRecord = (record: GroupRecord): record is EpochRecord => Object.hasOwn(epochSchemas, record.type);
+const isEpochRecord = (record: GroupRecord): record is EpochRecord =>
+  Object.hasOwn(epochSchemas, record.type);
 
 /** Records that are written to the log. */
 export type StoredRecord = OffsetCommitRecord | GroupMetadataRecord | EpochRecord;

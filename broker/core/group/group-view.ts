@@ -38,7 +38,11 @@ export interface GroupView {
 }
 
 /** The message of GROUP_ID_NOT_FOUND, for a request that needs a group of this type. */
-export function whyNotFound(view: GroupView, groupId: string, type: 'classic' | 'consumer' | 'share'): string {
+export function whyNotFound(
+  view: GroupView,
+  groupId: string,
+  type: 'classic' | 'consumer' | 'share',
+): string {
   const isTaken = view.groups.has(groupId) || view.consumers.has(groupId) || view.shares.has(groupId);
   return isTaken ? `Group ${groupId} is not a ${type} group.` : `Group ${groupId} not found.`;
 }

@@ -6,7 +6,13 @@
 import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ConsumerMember } from './consumer/consumer-member.ts';
 import { isSubscribedTo, namesOf } from './consumer/subscription.ts';
-import { type AnyGroup, type CommittingGroup, isConsumerGroup, isClassicGroup, isShareGroup } from './group-overview.ts';
+import {
+  type AnyGroup,
+  type CommittingGroup,
+  isConsumerGroup,
+  isClassicGroup,
+  isShareGroup,
+} from './group-overview.ts';
 import { subscribedTopics } from './classic/group-subscription.ts';
 import type { GroupView } from './group-view.ts';
 import { memberAssignments } from './member-assignments.ts';

@@ -79,7 +79,7 @@ export function shareReaders(view: GroupView, name: string, now: WallMs): ShareR
     const initialized = topics.initialized.get(topic.topicId) ?? new Set();
     if (!isSubscribed && initialized.size === 0) return [];
     const lastCommitMs = isSubscribed ? now : group.members.size === 0 ? targetTimestamp : -1;
-    const offsets = new Array<number>(topic.partitionCount).fill(-1);
+    const offsets = Array.from({ length: topic.partitionCount }, () => -1);
     return [{ reader: { groupId, isSubscribed, isStreams: false, lastCommitMs, offsets }, initialized }];
   });
 }

@@ -35,7 +35,10 @@ export function committedTopics(
 }
 
 /** Returns the existing topics for which a share group has state. It has no committed offsets. */
-export function sharedTopics(replicas: Pick<ReplicaManager, 'topicById'>, { topics }: ShareGroup): CommittedTopic[] {
+export function sharedTopics(
+  replicas: Pick<ReplicaManager, 'topicById'>,
+  { topics }: ShareGroup,
+): CommittedTopic[] {
   return [...topics.initialized.keys()].flatMap((topicId) => {
     const topic = replicas.topicById(topicId);
     return topic === undefined ? [] : [{ topic, committed: () => noCommittedOffset }];

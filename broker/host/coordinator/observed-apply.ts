@@ -84,5 +84,7 @@ function movedGroups(machine: GroupMachine, records: readonly GroupRecord[]): Gr
 
 function movedGroupId(record: GroupRecord): string | undefined {
   if (record.type === 'GroupProgress') return record.group.groupId;
-  return record.type === 'ConsumerGroupMetadata' || record.type === 'ShareGroupMetadata' ? record.key.groupId : undefined;
+  return record.type === 'ConsumerGroupMetadata' || record.type === 'ShareGroupMetadata'
+    ? record.key.groupId
+    : undefined;
 }

@@ -36,7 +36,8 @@ export async function receiveAnnouncement(
     return { errorCode: errorCode.INVALID_REQUEST };
   if (!leadsAll(dependencies, shards)) return { errorCode: errorCode.NOT_COORDINATOR };
   const answers = await groups.askAll('announce', request);
-  const refusal = answers instanceof CoordinatorRefusal ? answers : await storeShareLosses(dependencies, expiries);
+  const refusal =
+    answers instanceof CoordinatorRefusal ? answers : await storeShareLosses(dependencies, expiries);
   return { errorCode: refusal?.errorCode ?? errorCode.NONE };
 }
 

@@ -82,13 +82,20 @@ export class RetentionHolds {
     if (!this.#offsets.has(group)) this.#offsets.set(group, await this.#askOffsets(group));
     const offsets = this.#offsets.get(group);
     if (offsets === undefined) return 'coordinator-away';
-    const offset = offsets.size > 0 ? offsets.get(`${topic.id}/${partition}`) ?? -1 : await this.#askStartOffset(group, topic, partition);
+    const offset =
+      offsets.size > 0
+        ? (offsets.get(`${topic.id}/${partition}`) ?? -1)
+        : await this.#askStartOffset(group, topic, partition);
     if (offset === undefined) return 'coordinator-away';
     return offset < 0 ? 'no-commits' : offset;
   }
 
   /** A group without committed offsets may be a share group. Resolves to undefined if its share coordinator does not respond. */
-  async #askStartOffset(groupId: string, { id: topicId }: HostedTopic, partition: number): Promise<number | undefined> {
+  async #askStartOffset(
+    groupId: string,
+    { id: topicId }: HostedTopic,
+    partition: number,
+  ): Promise<number | undefined> {
     if (!this.#dependencies.metadata.image().topics.byName.has(shareStateTopicName)) return -1;
     const summary = await summaryOf(this.#dependencies, { groupId, topicId, partition });
     if (summary.errorCode === errorCode.NONE) return summary.startOffset;

@@ -119,8 +119,11 @@ export class RetentionWatch {
     if (topics === undefined) return this.#committedOf(groupId);
     return [...topics.initialized].flatMap(([topicId, initialized]) => {
       const topic = replicas.topicById(topicId);
-      const isShown = (one: number): boolean => initialized.has(one) || topics.losses.get(topicId)?.has(one) === true;
-      return [...(topic?.image.partitions.keys() ?? [])].filter(isShown).map((partition) => ({ topic: topic!, partition }));
+      const isShown = (one: number): boolean =>
+        initialized.has(one) || topics.losses.get(topicId)?.has(one) === true;
+      return [...(topic?.image.partitions.keys() ?? [])]
+        .filter(isShown)
+        .map((partition) => ({ topic: topic!, partition }));
     });
   }
 
@@ -129,7 +132,11 @@ export class RetentionWatch {
     if (group === undefined) return this.#committedOf(groupId);
     const offsets = await startOffsetsOf(this.#dependencies, groupId, group.topics.initialized);
     return this.partitionsOf(groupId)
-      .map((place) => ({ ...place, groupId, offset: offsets?.get(place.topic.id)?.get(place.partition) ?? -1 }))
+      .map((place) => ({
+        ...place,
+        groupId,
+        offset: offsets?.get(place.topic.id)?.get(place.partition) ?? -1,
+      }))
       .filter(({ offset }) => offset >= 0);
   }
 

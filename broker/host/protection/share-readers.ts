@@ -38,10 +38,14 @@ export async function storeShareLosses(
   expiries: readonly Expiry[],
 ): Promise<CoordinatorRefusal | undefined> {
   const { groups } = dependencies;
-  const expiring = partitionsOf(expiries.map(({ topicId, partition }) => ({ topicId, partitions: [partition] })));
+  const expiring = partitionsOf(
+    expiries.map(({ topicId, partition }) => ({ topicId, partitions: [partition] })),
+  );
   const all = [...groups.shards()].flatMap(({ machine }) => [...(machine?.shareGroups() ?? [])]);
   const refusals = await groups.inTurns(all, async ({ groupId, topics }) => {
-    const read = filtered(expiring, (topicId, partition) => hasPartition(topics.initialized, topicId, partition));
+    const read = filtered(expiring, (topicId, partition) =>
+      hasPartition(topics.initialized, topicId, partition),
+    );
     if (read.size === 0) return undefined;
     const startOffsets = await startOffsetsOf(dependencies, groupId, read);
     if (startOffsets === undefined) return unavailable();

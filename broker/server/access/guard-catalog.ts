@@ -17,4 +17,12 @@ export type Guards = Pick<typeof rules, 'onCluster' | 'onGroup' | 'onTransaction
   typeof topics &
   typeof transactions;
 
-export const guards: Guards = { ...rules, ...cluster, ...groups, ...records, ...shareGroups, ...topics, ...transactions };
+export const guards: Guards = {
+  ...rules,
+  ...cluster,
+  ...groups,
+  ...records,
+  ...shareGroups,
+  ...topics,
+  ...transactions,
+};

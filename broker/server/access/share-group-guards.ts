@@ -46,14 +46,18 @@ export const describeShareGroupOffsets = (
   after(
     each(['groups', 'groups'], ({ groupId }, call) => denial(call, 'Describe', 'Group', groupId)),
     (response, call, request) => {
-      const forAll = new Set(request.groups.filter(({ topics }) => topics === null).map(({ groupId }) => groupId));
+      const forAll = new Set(
+        request.groups.filter(({ topics }) => topics === null).map(({ groupId }) => groupId),
+      );
       for (const group of response.groups) {
         if (forAll.has(group.groupId))
           group.topics = group.topics.filter(({ topicName }) => call.allows('Describe', 'Topic', topicName));
         for (const topic of group.topics) {
           if (call.check('Describe', 'Topic', topic.topicName)) continue;
           topic.topicId = zeroUuid;
-          topic.partitions = topic.partitions.map((one) => withoutOffset(one.partitionIndex, topicDenied.errorCode));
+          topic.partitions = topic.partitions.map((one) =>
+            withoutOffset(one.partitionIndex, topicDenied.errorCode),
+          );
         }
       }
     },
@@ -65,14 +69,14 @@ const byReadRight = <Topic extends { topicName: string }>(
 ): Partial<Record<'allowed' | 'denied', Topic[]>> =>
   Object.groupBy(topics, ({ topicName }) => (call.check('Read', 'Topic', topicName) ? 'allowed' : 'denied'));
 
-export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> = onGroup(
-  'Read',
-  (request, call) => {
+export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> =
+  onGroup('Read', (request, call) => {
     const { allowed = [], denied = [] } = byReadRight(request.topics, call);
     return edited(call.pass({ ...request, topics: allowed }), (response) => {
       if (response.errorCode !== errorCode.NONE) return;
       for (const { topicName, partitions } of response.responses)
-        if (succeeded(partitions).length > 0) call.onChanged(`Group:${request.groupId}`, `offsets of ${topicName}`);
+        if (succeeded(partitions).length > 0)
+          call.onChanged(`Group:${request.groupId}`, `offsets of ${topicName}`);
       for (const { topicName, partitions } of denied)
         response.responses.push({
           topicName,
@@ -80,18 +84,16 @@ export const alterShareGroupOffsets: Guard<AlterShareGroupOffsetsRequest, AlterS
           partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...topicDenied })),
         });
     });
-  },
-);
+  });
 
-export const deleteShareGroupOffsets: Guard<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> = onGroup(
-  'Delete',
-  (request, call) => {
+export const deleteShareGroupOffsets: Guard<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> =
+  onGroup('Delete', (request, call) => {
     const { allowed = [], denied = [] } = byReadRight(request.topics, call);
     return edited(call.pass({ ...request, topics: allowed }), (response) => {
       if (response.errorCode !== errorCode.NONE) return;
       for (const { topicName } of succeeded(response.responses))
         call.onChanged(`Group:${request.groupId}`, `offsets of ${topicName}`);
-      for (const { topicName } of denied) response.responses.push({ topicName, topicId: zeroUuid, ...topicDenied });
+      for (const { topicName } of denied)
+        response.responses.push({ topicName, topicId: zeroUuid, ...topicDenied });
     });
-  },
-);
+  });

@@ -276,7 +276,8 @@ spec:
                   enum:
                     - classic
                     - consumer
-                  description: The group protocol. consumer is that of KIP-848.
+                    - share
+                  description: The group protocol. consumer is that of KIP-848, share that of KIP-932.
                 generation:
                   type: integer
                   format: int64

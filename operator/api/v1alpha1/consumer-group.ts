@@ -432,7 +432,9 @@ export const consumerGroupStatus: Field<ConsumerGroupStatus> = fields<ConsumerGr
       }),
     ),
     protocol: optional(
-      word(['classic', 'consumer', 'share'], { description: 'The group protocol. consumer is that of KIP-848, share that of KIP-932.' }),
+      word(['classic', 'consumer', 'share'], {
+        description: 'The group protocol. consumer is that of KIP-848, share that of KIP-932.',
+      }),
     ),
     generation: optional(int64({ description: 'The generation (classic) or group epoch (consumer).' })),
     coordinator: optional(int32({ description: 'The broker that coordinates it.' })),

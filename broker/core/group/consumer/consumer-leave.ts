@@ -30,7 +30,8 @@ export function decideConsumerLeave(
 ): GroupDecision<ConsumerGroupHeartbeatResponse> | GroupRefusal {
   const { groupId, memberId, memberEpoch } = request;
   const group = view.consumers.get(groupId);
-  if (group === undefined) return new GroupRefusal('GROUP_ID_NOT_FOUND', whyNotFound(view, groupId, 'consumer'));
+  if (group === undefined)
+    return new GroupRefusal('GROUP_ID_NOT_FOUND', whyNotFound(view, groupId, 'consumer'));
   const draft = new ConsumerDraft(view, group, now);
   const member = leavingMember(draft, request);
   if (member instanceof GroupRefusal) return member;

@@ -37,7 +37,7 @@ type Result = GroupDecision<ShareGroupHeartbeatResponse> | GroupRefusal;
 const memberIdLengthMax = 36;
 
 /** Validates the parts of a request that do not depend on the group. */
-export function shareHeartbeatError(request: ShareGroupHeartbeatRequest): GroupRefusal | undefined {
+function requestError(request: ShareGroupHeartbeatRequest): GroupRefusal | undefined {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request;
   if (memberId === '' || memberId.length > memberIdLengthMax)
     return invalid('Invalid member id in the request.');
@@ -49,14 +49,13 @@ export function shareHeartbeatError(request: ShareGroupHeartbeatRequest): GroupR
   return memberEpoch < leaveEpoch ? invalid('MemberEpoch is invalid.') : undefined;
 }
 
-/** The request must have passed `shareHeartbeatError`. */
 export function decideShareHeartbeat(
   view: GroupView,
   command: ShareHeartbeatCommand,
   now: WallMs,
 ): GroupDecision<ShareGroupHeartbeatResponse> {
   const { request } = command;
-  const result = request.memberEpoch === leaveEpoch ? leave(view, request, now) : stay(view, command, now);
+  const result = requestError(request) ?? (request.memberEpoch === leaveEpoch ? leave(view, request, now) : stay(view, command, now));
   if (!(result instanceof GroupRefusal)) return result;
   return answered(shareGroupHeartbeatResponse({ errorCode: result.errorCode, errorMessage: result.message }));
 }
@@ -93,7 +92,10 @@ function stay(view: GroupView, command: ShareHeartbeatCommand, now: WallMs): Res
     shareGroupHeartbeatResponse({
       memberId,
       memberEpoch: current.memberEpoch,
-      heartbeatIntervalMs: Math.min(heartbeatIntervalMs, nextNewsMs(draft, memberEpoch !== current.memberEpoch)),
+      heartbeatIntervalMs: Math.min(
+        heartbeatIntervalMs,
+        nextNewsMs(draft, memberEpoch !== current.memberEpoch),
+      ),
       assignment: hasAssignment ? { topicPartitions: listed(current.assigned) } : null,
     }),
   );
@@ -154,7 +156,9 @@ function reconcile(draft: ShareDraft, memberId: string, hasOtherTopics: boolean)
   const { memberEpoch, previousMemberEpoch } = member.current;
   const isNewEpoch = memberEpoch !== targetEpoch;
   if (!isNewEpoch && !hasOtherTopics) return;
-  const ids = new Set(member.metadata.subscribedTopicNames.map((name) => draft.view.catalog.byName(name)?.topicId));
+  const ids = new Set(
+    member.metadata.subscribedTopicNames.map((name) => draft.view.catalog.byName(name)?.topicId),
+  );
   const current = {
     memberEpoch: targetEpoch,
     previousMemberEpoch: isNewEpoch ? memberEpoch : previousMemberEpoch,

@@ -61,9 +61,10 @@ export function requestDeletion(draft: ShareDraft, topicIds: ReadonlySet<TopicId
 }
 
 /** Deletes a group without members. While it has state, this only requests the deletion of the state. */
-export function shareGroupDeletion(
-  draft: ShareDraft,
-): { readonly isDone: boolean; readonly records: readonly GroupRecord[] } {
+export function shareGroupDeletion(draft: ShareDraft): {
+  readonly isDone: boolean;
+  readonly records: readonly GroupRecord[];
+} {
   const topicIds = topicIdsOf(draft.group.topics);
   if (topicIds.size === 0) return { isDone: true, records: shareGroupTombstones(draft.group.groupId) };
   requestDeletion(draft, topicIds);

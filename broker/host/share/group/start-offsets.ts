@@ -16,7 +16,10 @@ export interface SummaryDependencies {
 /** Less than the time for which another broker waits for the response. */
 const waitMs = 2_000;
 
-export function summaryOf({ shareStates, clock }: SummaryDependencies, key: SharePartitionKey): Promise<StateSummary> {
+export function summaryOf(
+  { shareStates, clock }: SummaryDependencies,
+  key: SharePartitionKey,
+): Promise<StateSummary> {
   const endMs = clock.monotonic() + waitMs;
   return shareStates.readSummary(key, () => clock.monotonic() < endMs);
 }

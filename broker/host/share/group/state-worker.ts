@@ -64,7 +64,10 @@ export class StateWorker {
       const code = await this.work(groupId);
       if (code === errorCode.NONE) continue;
       if (failures === 2)
-        logger.warn('a share group waits for the state of its partitions', { groupId, error: errorName(code) });
+        logger.warn('a share group waits for the state of its partitions', {
+          groupId,
+          error: errorName(code),
+        });
       await sleep(timers, Math.min(retryMsMax, retryMs * 2 ** failures++));
     }
     this.#working.delete(groupId);
@@ -103,7 +106,8 @@ export class StateWorker {
     const partitions = partitionsOf(initializing.map(indexesOf));
     return this.#enqueue(groupId, async (isWanted) => {
       const { groups } = this.#dependencies;
-      if (groups.machineOf(groupId)?.shareGroup(groupId)?.members.size === 0) this.#resetting.add(groupId);
+      // The decision is made at once, but its response waits for the commit.
+      if ((groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) === 0) this.#resetting.add(groupId);
       const stateEpoch = await groups.ask(groupId, 'resetShares', { groupId, partitions });
       if (typeof stateEpoch === 'number') this.#resetting.add(groupId);
       const results =
@@ -129,24 +133,37 @@ export class StateWorker {
     const machine = groups.machineOf(groupId);
     if (machine === undefined) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
     let fencingEpoch = -1;
-    const initialize = async (topicId: TopicId, one: StartOffsets['partitions'][number]): Promise<StateResult> => {
+    const initialize = async (
+      topicId: TopicId,
+      one: StartOffsets['partitions'][number],
+    ): Promise<StateResult> => {
       const key = { groupId, topicId, partition: one.partition };
-      const result = await shareStates.initialize({ ...key, stateEpoch, startOffset: one.startOffset }, isWanted);
+      const result = await shareStates.initialize(
+        { ...key, stateEpoch, startOffset: one.startOffset },
+        isWanted,
+      );
       if (result.errorCode !== errorCode.FENCED_STATE_EPOCH) return result;
       const stored = await shareStates.readSummary(key, isWanted);
       fencingEpoch = Math.max(fencingEpoch, stored.stateEpoch);
       return result;
     };
     const results = await Promise.all([
-      ...initializing.map(({ topicId, partitions }) => Promise.all(partitions.map((one) => initialize(topicId, one)))),
+      ...initializing.map(({ topicId, partitions }) =>
+        Promise.all(partitions.map((one) => initialize(topicId, one))),
+      ),
       ...deleting.map(({ topicId, partitions }) =>
-        Promise.all(partitions.map((partition) => shareStates.delete({ groupId, topicId, partition }, isWanted))),
+        Promise.all(
+          partitions.map((partition) => shareStates.delete({ groupId, topicId, partition }, isWanted)),
+        ),
       ),
     ]);
     if (groups.machineOf(groupId) !== machine) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
     const initialized = initializing.map(indexesOf).map(({ topicId, partitions }, at) => {
       const isWhole = reported === 'partitions' || results[at]!.every(isDone);
-      return { topicId, partitions: partitions.filter((_, index) => isWhole && isDone(results[at]![index]!)) };
+      return {
+        topicId,
+        partitions: partitions.filter((_, index) => isWhole && isDone(results[at]![index]!)),
+      };
     });
     const deleted = deleting.filter((_, at) => results[initializing.length + at]!.every(isDone));
     const refusal = await groups.ask(groupId, 'shareWorkDone', {

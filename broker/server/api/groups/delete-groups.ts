@@ -3,9 +3,9 @@
 //
 // Changes by version: v2 flexible · v3 error messages
 
-import { shareStateRemains } from '../../../core/group/group-listing.ts';
 import type { StateWorker } from '../../../host/share/group/state-worker.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   deleteGroupsApi,
   deleteGroupsResponse,
@@ -15,10 +15,14 @@ import {
 import type { GroupDependencies } from './group-dependencies.ts';
 import { route, type AnyRoute } from '../../route.ts';
 
-export function deleteGroupsRoute({ groups }: GroupDependencies, stateWorker: Pick<StateWorker, 'work'>): AnyRoute {
+export function deleteGroupsRoute(
+  { groups }: GroupDependencies,
+  stateWorker: Pick<StateWorker, 'work'>,
+): AnyRoute {
   const deleteOne = async (groupId: string): Promise<DeleteGroupsResponseResult> => {
     let answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
-    if (!(answer instanceof CoordinatorRefusal) && answer[0] === shareStateRemains) {
+    // The group is a share group, and its state must be deleted first.
+    if (!(answer instanceof CoordinatorRefusal) && answer[0] === errorCode.COORDINATOR_LOAD_IN_PROGRESS) {
       await stateWorker.work(groupId);
       answer = await groups.ask(groupId, 'deleteGroups', { groupIds: [groupId] });
     }

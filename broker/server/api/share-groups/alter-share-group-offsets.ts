@@ -15,7 +15,6 @@ import {
 import { hasShareGroups } from '../../../core/metadata/features.ts';
 import { listedCount } from '../../../core/metadata/fold.ts';
 import type { TopicImage } from '../../../core/metadata/topics.ts';
-import { type StateResult, uninitializedOffset } from '../../../core/share/state/share-state.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import { type ShareGroupDependencies, unknownPartitionMessage } from './share-group-dependencies.ts';
 
@@ -28,11 +27,13 @@ export const alterShareGroupOffsetsRoute = (dependencies: ShareGroupDependencies
     failure: (_request, code) => response({ errorCode: code }),
   });
 
+type StateResult = Pick<AlterShareGroupOffsetsResponse, 'errorCode' | 'errorMessage'>;
+
 function problemOf(topic: TopicImage | undefined, asked: AskedPartition): StateResult | undefined {
   const { partitionIndex, startOffset } = asked;
   if (topic === undefined || partitionIndex < 0 || partitionIndex >= listedCount(topic))
     return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: unknownPartitionMessage };
-  if (startOffset >= uninitializedOffset && startOffset < Number.MAX_SAFE_INTEGER) return undefined;
+  if (startOffset >= -1 && startOffset < Number.MAX_SAFE_INTEGER) return undefined;
   return { errorCode: errorCode.INVALID_REQUEST, errorMessage: 'The start offset is out of range.' };
 }
 
@@ -49,17 +50,22 @@ async function alter(
     const topic = byName.get(topicName);
     for (const one of partitions)
       if (problemOf(topic, one) === undefined)
-        offsets.set(topic!.id, (offsets.get(topic!.id) ?? new Map()).set(one.partitionIndex, one.startOffset));
+        offsets.set(
+          topic!.id,
+          (offsets.get(topic!.id) ?? new Map()).set(one.partitionIndex, one.startOffset),
+        );
   }
   const wanted = Array.from(offsets, ([topicId, ofTopic]) => ({
     topicId,
     partitions: Array.from(ofTopic, ([partition, startOffset]) => ({ partition, startOffset })),
   }));
   const results = await stateWorker.reset(groupId, wanted);
-  if (!Array.isArray(results)) return response({ errorCode: results.errorCode, errorMessage: results.message ?? null });
+  if (!Array.isArray(results))
+    return response({ errorCode: results.errorCode, errorMessage: results.message ?? null });
   const found = new Map<string, StateResult>();
   for (const [at, { topicId, partitions }] of wanted.entries())
-    for (const [index, { partition }] of partitions.entries()) found.set(`${topicId}/${partition}`, results[at]![index]!);
+    for (const [index, { partition }] of partitions.entries())
+      found.set(`${topicId}/${partition}`, results[at]![index]!);
   return response({
     responses: topics.map(({ topicName, partitions }) => {
       const topic = byName.get(topicName);
@@ -68,7 +74,11 @@ async function alter(
         topicId: topic?.id ?? zeroUuid,
         partitions: partitions.map((one) => {
           const result = problemOf(topic, one) ?? found.get(`${topic!.id}/${one.partitionIndex}`)!;
-          return { partitionIndex: one.partitionIndex, errorCode: result.errorCode, errorMessage: result.errorMessage };
+          return {
+            partitionIndex: one.partitionIndex,
+            errorCode: result.errorCode,
+            errorMessage: result.errorMessage,
+          };
         }),
       };
     }),

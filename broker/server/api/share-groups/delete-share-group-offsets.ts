@@ -7,13 +7,16 @@ import {
   deleteShareGroupOffsetsApi,
   deleteShareGroupOffsetsResponse as response,
 } from '../../../../common/protocol/generated/delete-share-group-offsets.ts';
-import { GroupRefusal } from '../../../core/group/consumer/group-refusal.ts';
 import { hasShareGroups } from '../../../core/metadata/features.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import { type ShareGroupDependencies, unknownPartitionMessage } from './share-group-dependencies.ts';
 
-export const deleteShareGroupOffsetsRoute = ({ groups, stateWorker, image }: ShareGroupDependencies): AnyRoute =>
+export const deleteShareGroupOffsetsRoute = ({
+  groups,
+  stateWorker,
+  image,
+}: ShareGroupDependencies): AnyRoute =>
   route(deleteShareGroupOffsetsApi, {
     guard: (guards) => guards.deleteShareGroupOffsets,
     quota: { kind: 'request' },
@@ -25,17 +28,20 @@ export const deleteShareGroupOffsetsRoute = ({ groups, stateWorker, image }: Sha
       const topicIds = new Set(topics.flatMap(({ topicName }) => byName.get(topicName)?.id ?? []));
       const known = await groups.ask(groupId, 'deleteShares', { groupId, topicIds });
       if (known instanceof CoordinatorRefusal) return response({ errorCode: known.errorCode });
-      if (known instanceof GroupRefusal) return response({ errorCode: known.errorCode, errorMessage: known.message });
+      if ('errorCode' in known)
+        return response({ errorCode: known.errorCode, errorMessage: known.message });
       const code = known.size === 0 ? errorCode.NONE : await stateWorker.work(groupId);
       return response({
         responses: topics.map(({ topicName }) => {
           const topicId = byName.get(topicName)?.id;
-          if (topicId !== undefined && known.has(topicId)) return { topicName, topicId, errorCode: code, errorMessage: null };
+          if (topicId !== undefined && known.has(topicId))
+            return { topicName, topicId, errorCode: code, errorMessage: null };
           return {
             topicName,
             topicId: zeroUuid,
             errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-            errorMessage: topicId === undefined ? unknownPartitionMessage : 'There is no offset information to delete.',
+            errorMessage:
+              topicId === undefined ? unknownPartitionMessage : 'There is no offset information to delete.',
           };
         }),
       });

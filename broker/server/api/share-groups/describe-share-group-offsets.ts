@@ -3,7 +3,6 @@
 //
 // Changes by version: v1 lag, the number of unfinished offsets below the high watermark (KIP-1226)
 
-import type { TopicId } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
@@ -14,13 +13,11 @@ import {
   describeShareGroupOffsetsResponseGroup as groupOffsets,
   type DescribeShareGroupOffsetsResponsePartition as PartitionOffset,
 } from '../../../../common/protocol/generated/describe-share-group-offsets.ts';
-import { listed } from '../../../core/group/consumer/partitions.ts';
 import { hasShareGroups } from '../../../core/metadata/features.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import { endOfLog, type PartitionOfTopic } from '../../../host/replication/read/leader-offsets.ts';
 import { summaryOf } from '../../../host/share/group/start-offsets.ts';
 import { type AnyRoute, route } from '../../route.ts';
-import { hasPartition } from '../groups/group-dependencies.ts';
 import type { ShareGroupDependencies } from './share-group-dependencies.ts';
 
 const lagVersion = 1;
@@ -57,23 +54,25 @@ async function describe(
   withLag: boolean,
 ): Promise<GroupOffsets> {
   const { groups, image } = dependencies;
-  if (!hasShareGroups(image().features)) return groupOffsets({ groupId, errorCode: errorCode.UNSUPPORTED_VERSION });
+  if (!hasShareGroups(image().features))
+    return groupOffsets({ groupId, errorCode: errorCode.UNSUPPORTED_VERSION });
   const initialized = await groups.ask(groupId, 'sharePartitions', groupId);
-  if (initialized instanceof CoordinatorRefusal) return groupOffsets({ groupId, errorCode: initialized.errorCode });
+  if (initialized instanceof CoordinatorRefusal)
+    return groupOffsets({ groupId, errorCode: initialized.errorCode });
   const { byId, byName } = image().topics;
   const topics =
     asked ??
-    listed(initialized).flatMap(({ topicId, partitions }) => {
+    [...initialized].flatMap(([topicId, partitions]) => {
       const topicName = byId.get(topicId)?.name;
-      return topicName === undefined ? [] : [{ topicName, partitions }];
+      return topicName === undefined ? [] : [{ topicName, partitions: [...partitions] }];
     });
   // Each partition is read once, however often the request names it. Others have no state.
   const places = new Map<string, PartitionOfTopic>();
   for (const { topicName, partitions } of topics) {
     const topic = byName.get(topicName);
     for (const partition of partitions)
-      if (hasPartition(topic, partition) && initialized.get(topic!.id)?.has(partition) === true)
-        places.set(`${partition}/${topicName}`, { topicId: topic!.id, partition });
+      if (topic !== undefined && initialized.get(topic.id)?.has(partition) === true)
+        places.set(`${partition}/${topicName}`, { topicId: topic.id, partition });
   }
   const offsets = await offsetsOf(dependencies, groupId, [...places.values()], withLag);
   const found = new Map(Array.from(places.keys(), (key, at) => [key, offsets[at]!]));
@@ -81,8 +80,10 @@ async function describe(
     groupId,
     topics: topics.map(({ topicName, partitions }) => ({
       topicName,
-      topicId: byName.get(topicName)?.id ?? (zeroUuid as TopicId),
-      partitions: partitions.map((one) => found.get(`${one}/${topicName}`) ?? withoutOffset(one, errorCode.NONE)),
+      topicId: byName.get(topicName)?.id ?? zeroUuid,
+      partitions: partitions.map(
+        (one) => found.get(`${one}/${topicName}`) ?? withoutOffset(one, errorCode.NONE),
+      ),
     })),
   });
 }
@@ -121,6 +122,7 @@ async function endsOf(
     if (leader !== undefined) ends.set(place, { offset: leader.highWatermark });
   }
   const elsewhere = places.filter((place) => !ends.has(place));
-  for (const [at, end] of (await leaderOffsets.find(elsewhere, endOfLog)).entries()) ends.set(elsewhere[at]!, end);
+  for (const [at, end] of (await leaderOffsets.find(elsewhere, endOfLog)).entries())
+    ends.set(elsewhere[at]!, end);
   return ends;
 }

@@ -6,7 +6,6 @@ import {
   shareGroupHeartbeatApi,
   shareGroupHeartbeatResponse as response,
 } from '../../../../common/protocol/generated/share-group-heartbeat.ts';
-import { shareHeartbeatError } from '../../../core/group/share/share-heartbeat.ts';
 import { hasShareGroups } from '../../../core/metadata/features.ts';
 import { CoordinatorRefusal } from '../../../host/coordinator/held-answers.ts';
 import type { ConnectionInfo } from '../../request-context.ts';
@@ -22,8 +21,8 @@ export function shareGroupHeartbeatRoute({ groups, stateWorker, image }: ShareGr
     isWrite: false,
     async handle(request, { clientId, connection, access }) {
       if (!hasShareGroups(image().features)) return response({ errorCode: errorCode.UNSUPPORTED_VERSION });
-      const fault = shareHeartbeatError(request);
-      if (fault !== undefined) return response({ errorCode: fault.errorCode, errorMessage: fault.message });
+      if (request.groupId === '')
+        return response({ errorCode: errorCode.INVALID_REQUEST, errorMessage: "GroupId can't be empty." });
       if (stateWorker.isResetting(request.groupId))
         return response({ errorCode: errorCode.COORDINATOR_LOAD_IN_PROGRESS });
       const answer = await groups.ask(request.groupId, 'shareHeartbeat', {
