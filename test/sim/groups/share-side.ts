@@ -15,7 +15,11 @@ import {
 import type { Api } from '../../../common/protocol/schema.ts';
 
 export interface ShareLink {
-  readonly ask: <Request, Response>(api: Api<Request, Response>, version: number, request: Request) => Promise<Response>;
+  readonly ask: <Request, Response>(
+    api: Api<Request, Response>,
+    version: number,
+    request: Request,
+  ) => Promise<Response>;
   readonly nameOf: (topicId: TopicId) => string;
   readonly sleep: (ms: number) => Promise<unknown>;
 }
@@ -30,8 +34,13 @@ export interface ShareBeat {
 type ByTopic = Readonly<Record<string, readonly number[]>>;
 
 /** The name of the error, and its message if the broker has written one. */
-export const errorOf = ({ errorCode, errorMessage }: { errorCode: number; errorMessage?: string | null }): string =>
-  errorCode === 0 ? 'NONE' : `${errorName(errorCode)} ${errorMessage ?? ''}`.trim();
+export const errorOf = ({
+  errorCode,
+  errorMessage,
+}: {
+  errorCode: number;
+  errorMessage?: string | null;
+}): string => (errorCode === 0 ? 'NONE' : `${errorName(errorCode)} ${errorMessage ?? ''}`.trim());
 
 export class ShareSide {
   readonly #link: ShareLink;
@@ -78,37 +87,56 @@ export class ShareSide {
     const { groupState, groupEpoch, assignmentEpoch, assignorName, authorizedOperations } = group;
     const members = group.members.map(({ assignment, ...member }) => ({
       ...member,
-      partitions: assignment.topicPartitions.map(({ topicName, partitions }) => `${topicName} ${partitions.length}`).sort(),
+      partitions: assignment.topicPartitions
+        .map(({ topicName, partitions }) => `${topicName} ${partitions.length}`)
+        .sort(),
     }));
     members.sort((one, other) => one.memberId.localeCompare(other.memberId));
-    return { error: errorOf(group), groupState, groupEpoch, assignmentEpoch, assignorName, authorizedOperations, members };
+    return {
+      error: errorOf(group),
+      groupState,
+      groupEpoch,
+      assignmentEpoch,
+      assignorName,
+      authorizedOperations,
+      members,
+    };
   }
 
   /** Returns `partition start lag` for each partition. */
   async offsets(asked?: ByTopic, version = 1): Promise<readonly string[] | string> {
-    const topics = asked && Object.entries(asked).map(([topicName, all]) => ({ topicName, partitions: [...all] }));
+    const topics =
+      asked && Object.entries(asked).map(([topicName, all]) => ({ topicName, partitions: [...all] }));
     const request = { groups: [{ groupId: this.#groupId, topics: topics ?? null }] };
     const group = (await this.#link.ask(describeShareGroupOffsetsApi, version, request)).groups[0]!;
     if (group.errorCode !== 0) return errorOf(group);
     return group.topics
       .flatMap(({ topicName, partitions }) =>
         partitions.map(
-          (one) => `${topicName}-${one.partitionIndex} ${one.errorCode === 0 ? `${one.startOffset} ${one.lag}` : errorOf(one)}`,
+          (one) =>
+            `${topicName}-${one.partitionIndex} ${one.errorCode === 0 ? `${one.startOffset} ${one.lag}` : errorOf(one)}`,
         ),
       )
       .sort();
   }
 
   /** `offsets` has the start offsets of each topic by partition. */
-  async alter(offsets: Readonly<Record<string, Readonly<Record<number, number>>>>): Promise<readonly string[] | string> {
+  async alter(
+    offsets: Readonly<Record<string, Readonly<Record<number, number>>>>,
+  ): Promise<readonly string[] | string> {
     const topics = Object.entries(offsets).map(([topicName, all]) => ({
       topicName,
-      partitions: Object.entries(all).map(([index, startOffset]) => ({ partitionIndex: Number(index), startOffset })),
+      partitions: Object.entries(all).map(([index, startOffset]) => ({
+        partitionIndex: Number(index),
+        startOffset,
+      })),
     }));
     const response = await this.#link.ask(alterShareGroupOffsetsApi, 0, { groupId: this.#groupId, topics });
     if (response.errorCode !== 0) return errorOf(response);
     return response.responses
-      .flatMap(({ topicName, partitions }) => partitions.map((one) => `${topicName}-${one.partitionIndex} ${errorOf(one)}`))
+      .flatMap(({ topicName, partitions }) =>
+        partitions.map((one) => `${topicName}-${one.partitionIndex} ${errorOf(one)}`),
+      )
       .sort();
   }
 

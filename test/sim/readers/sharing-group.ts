@@ -16,7 +16,12 @@ export class SharingGroup extends ShareSide {
     super(
       {
         ask: (api, version, request) =>
-          client.ask(cluster.partitions(offsetsTopicName)[0]!.leader, { api, version, request, timeoutMs: 20_000 }),
+          client.ask(cluster.partitions(offsetsTopicName)[0]!.leader, {
+            api,
+            version,
+            request,
+            timeoutMs: 20_000,
+          }),
         nameOf: (topicId) => cluster.image.topics.byId.get(topicId)?.name ?? 'deleted',
         sleep: (ms) => cluster.world.sleep(ms),
       },
@@ -50,13 +55,16 @@ export class SharingGroup extends ShareSide {
   }
 
   /** Loads the state as a leader does. The returned function writes a start offset, and resolves to the error code. */
-  async lead(partition = 0): Promise<(startOffset: number, deliveryCompleteCount?: number) => Promise<number>> {
+  async lead(
+    partition = 0,
+  ): Promise<(startOffset: number, deliveryCompleteCount?: number) => Promise<number>> {
     const { shareStates } = this.#actors.cluster.broker(1);
     const key = { groupId: readers, topicId: this.topicId, partition, leaderEpoch: 0 };
     const { errorCode, stateEpoch } = await shareStates.read(key);
     assert.equal(errorCode, 0);
     return async (startOffset, deliveryCompleteCount = 0) =>
-      (await shareStates.write({ ...key, stateEpoch, startOffset, deliveryCompleteCount, stateBatches: [] })).errorCode;
+      (await shareStates.write({ ...key, stateEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }))
+        .errorCode;
   }
 
   async finish(startOffset: number, partition = 0): Promise<void> {

@@ -55,7 +55,9 @@ export function decideShareHeartbeat(
   now: WallMs,
 ): GroupDecision<ShareGroupHeartbeatResponse> {
   const { request } = command;
-  const result = requestError(request) ?? (request.memberEpoch === leaveEpoch ? leave(view, request, now) : stay(view, command, now));
+  const result =
+    requestError(request) ??
+    (request.memberEpoch === leaveEpoch ? leave(view, request, now) : stay(view, command, now));
   if (!(result instanceof GroupRefusal)) return result;
   return answered(shareGroupHeartbeatResponse({ errorCode: result.errorCode, errorMessage: result.message }));
 }

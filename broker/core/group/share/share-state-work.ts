@@ -6,7 +6,6 @@
 
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { AnnounceChangesRequestGrowth } from '../../../../common/protocol/generated/announce-changes.ts';
-import { uninitializedOffset } from '../../share/state/share-state.ts';
 import type { TopicPartitions } from '../assignors/assignment.ts';
 import { difference, filtered, hasPartition, merged, samePartitions } from '../consumer/partitions.ts';
 import { answered, type GroupDecision } from '../group-decision.ts';
@@ -35,6 +34,9 @@ export interface StateWorkDone {
   /** The epoch of a stored state that has refused its initialization. An earlier group with the same id has left it. */
   readonly fencingEpoch?: number | undefined;
 }
+
+/** With this start offset, the leader of the partition chooses one. */
+const uninitializedOffset = -1;
 
 export const partitionRange = (from: number, to: number): Set<number> =>
   new Set(Array.from({ length: to - from }, (_, at) => from + at));

@@ -107,7 +107,8 @@ export class StateWorker {
     return this.#enqueue(groupId, async (isWanted) => {
       const { groups } = this.#dependencies;
       // The decision is made at once, but its response waits for the commit.
-      if ((groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) === 0) this.#resetting.add(groupId);
+      if ((groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) === 0)
+        this.#resetting.add(groupId);
       const stateEpoch = await groups.ask(groupId, 'resetShares', { groupId, partitions });
       if (typeof stateEpoch === 'number') this.#resetting.add(groupId);
       const results =

@@ -28,8 +28,7 @@ export const deleteShareGroupOffsetsRoute = ({
       const topicIds = new Set(topics.flatMap(({ topicName }) => byName.get(topicName)?.id ?? []));
       const known = await groups.ask(groupId, 'deleteShares', { groupId, topicIds });
       if (known instanceof CoordinatorRefusal) return response({ errorCode: known.errorCode });
-      if ('errorCode' in known)
-        return response({ errorCode: known.errorCode, errorMessage: known.message });
+      if ('errorCode' in known) return response({ errorCode: known.errorCode, errorMessage: known.message });
       const code = known.size === 0 ? errorCode.NONE : await stateWorker.work(groupId);
       return response({
         responses: topics.map(({ topicName }) => {
