@@ -1,0 +1,400 @@
+// One partition, as the members of one share group consume it. It keeps only the unfinished offsets below `endOffset`. All others below
+// it are finished, and those from it on were never delivered.
+//
+// - A record has at most one owner, and only that owner can acknowledge it.
+// - The start offset is the first unfinished offset. It never falls.
+// - A change takes effect at once, and is stored by the next write. If a write fails, the host drops this object.
+// - The lock limit counts the unfinished records, and the finished ones until their write is committed.
+
+import { assert } from '../../../../common/base/assert.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { ShareSettings } from '../share-settings.ts';
+import { deliveryState, type StateBatch, type StateResult } from '../state/share-state.ts';
+import { type AcknowledgementBatch, type AcknowledgeType, runsOf } from './acknowledgements.ts';
+import type { Claim, ClaimTerms } from './claim.ts';
+import { KeyOrder } from './key-order.ts';
+import { isReady, type OffsetRange, OffsetRanges, type OffsetSpan, undelivered } from './offset-ranges.ts';
+import { type DeadRange, isFinished, joinFinished, StateChanges } from './state-changes.ts';
+
+export type DeliverySettings = Pick<
+  ShareSettings,
+  | 'recordLockDurationMs'
+  | 'deliveryCountLimit'
+  | 'partitionMaxRecordLocks'
+  | 'renewAcknowledgeEnable'
+  | 'deadLetters'
+  | 'backoffMs'
+  | 'backoffMaxMs'
+  | 'ordering'
+>;
+
+export interface PartitionState {
+  readonly startOffset: number;
+  readonly stateBatches: readonly StateBatch[];
+}
+
+export interface StateWrite extends PartitionState {
+  readonly deliveryCompleteCount: number;
+}
+
+/** Numbers of unfinished records. */
+export interface QueueDepth {
+  /** Includes the records beyond the lock limit, which the leader has not looked at. */
+  readonly ready: number;
+  readonly locked: number;
+  readonly waitingForBackoff: number;
+  readonly waitingForKey: number;
+  readonly waitingForDeadLetter: number;
+  /** The number of records that could be locked at the same time. More workers than this would be idle. */
+  readonly usefulWorkers: number;
+}
+
+/** Numbers of records. */
+export type DeliveryCounts = Record<AcknowledgeType | 'expired', number>;
+
+const invalidState = (errorMessage: string): StateResult => ({
+  errorCode: errorCode.INVALID_RECORD_STATE,
+  errorMessage,
+});
+
+export const notAcquired: StateResult = invalidState('The member does not hold the lock of the record.');
+
+export class SharePartition {
+  readonly #ranges = new OffsetRanges();
+  readonly #counts: DeliveryCounts;
+  #settings: DeliverySettings;
+  #keys: KeyOrder | undefined;
+  #endOffset: number;
+  #changes = new StateChanges();
+  /** The changes of the write in flight. */
+  #writing: StateChanges | undefined;
+  #writtenStartOffset: number;
+  /** Their state `archiving` is committed. */
+  readonly #dead: DeadRange[] = [];
+  #highestDeliveryCount = 0;
+  #nextDeadline = Infinity;
+
+  /** `counts` gets the events of this partition. */
+  constructor(stored: PartitionState, settings: DeliverySettings, counts: DeliveryCounts, now: number) {
+    this.#settings = settings;
+    this.#counts = counts;
+    this.#endOffset = stored.startOffset;
+    this.#writtenStartOffset = stored.startOffset;
+    for (const batch of stored.stateBatches) this.#load(batch, now);
+    this.configure(settings);
+  }
+
+  #load(batch: StateBatch, now: number): void {
+    const { deliveryCount } = batch;
+    const [first, end] = [Math.max(batch.firstOffset, this.#endOffset), batch.lastOffset + 1];
+    if (first >= end) return;
+    if (first > this.#endOffset) this.#ranges.append(undelivered(this.#endOffset, first));
+    this.#endOffset = end;
+    this.#highestDeliveryCount = Math.max(this.#highestDeliveryCount, deliveryCount);
+    if (isFinished(batch)) return;
+    const range = { ...undelivered(first, end), deliveryCount };
+    if (batch.deliveryState !== deliveryState.archiving) return this.#ranges.append(this.#delayed(range, now));
+    this.#ranges.append({ ...range, state: 'archiving' });
+    // The cause is not stored.
+    this.#dead.push({ first, end, deliveryCount, isRejected: deliveryCount < this.#settings.deliveryCountLimit });
+  }
+
+  configure(settings: DeliverySettings): void {
+    this.#settings = settings;
+    if (settings.ordering === 'key') this.#keys ??= new KeyOrder();
+    else if (this.#keys !== undefined) {
+      this.#keys = undefined;
+      this.#ranges.update(0, this.#endOffset, (part) => ({ ...part, isBlocked: false }));
+    }
+  }
+
+  get startOffset(): number {
+    return this.#ranges.all[0]?.first ?? this.#endOffset;
+  }
+
+  get ranges(): readonly OffsetRange[] {
+    return this.#ranges.all;
+  }
+
+  /** `expire` has nothing to do before this time. */
+  get nextDeadline(): number {
+    return this.#nextDeadline;
+  }
+
+  /** True if a new load of the stored state would lose nothing. */
+  get isAtRest(): boolean {
+    const { acquired, archiving } = this.#ranges.counts;
+    return acquired + archiving === 0 && this.#writing === undefined && !this.hasChanges;
+  }
+
+  /** Number of offsets from `endOffset` on that fit under the lock limit. */
+  get #roomForNew(): number {
+    const uncommitted = this.#changes.finishedCount + (this.#writing?.finishedCount ?? 0);
+    return Math.max(0, this.#settings.partitionMaxRecordLocks - this.#ranges.size - uncommitted);
+  }
+
+  /** Number of further locks that a member may hold. Each member has an equal share, so that a few cannot take all. */
+  roomOf({ owner, members }: Pick<ClaimTerms, 'owner' | 'members'>): number {
+    const limit = this.#settings.partitionMaxRecordLocks;
+    const share = Math.max(1, Math.floor(limit / members));
+    return Math.min(limit - this.#ranges.counts.acquired, share - this.#ranges.locksOf(owner));
+  }
+
+  /** Returns the first offsets within the span that a member could acquire. */
+  nextReady(from: number, limit: number): OffsetSpan | undefined {
+    const next = this.#ranges.firstReady(from) ?? this.#newOffsets(from, limit);
+    const end = Math.min(next?.end ?? 0, limit, this.#keys?.scannedOffset ?? Infinity);
+    return next !== undefined && next.first < end ? { first: next.first, end } : undefined;
+  }
+
+  /** With order per key, new offsets come only through `addKey`. */
+  #newOffsets(from: number, limit: number): OffsetRange | undefined {
+    const first = this.#endOffset;
+    const end = Math.min(limit, first + this.#roomForNew);
+    return this.#keys === undefined && from <= first && first < end ? undelivered(first, end) : undefined;
+  }
+
+  /** Acquires ready offsets of one batch of the log. Returns true if there were any. The batches of a claim must ascend. */
+  acquire(claim: Claim, { first, end }: OffsetSpan, now: number): boolean {
+    const { recordsMax } = claim.terms;
+    const known = Math.min(end, this.#keys?.scannedOffset ?? Infinity);
+    const parts = this.#ranges.counts.ready === 0 ? [] : this.#ranges.between(first, known).filter(isReady);
+    const fresh = this.#newOffsets(first, end);
+    if (fresh !== undefined) parts.push(fresh);
+    // With order per key, each further record would keep one more key from the other members.
+    const isExact = claim.terms.isExact || this.#keys !== undefined;
+    const room = Math.min(this.roomOf(claim.terms), isExact ? recordsMax - claim.size : Infinity);
+    const before = claim.size;
+    // The rest of a batch would be sent again with all its bytes, so only the first batch is split.
+    const isSplit = (fresh?.end ?? end) < end || parts.reduce((sum, part) => sum + part.end - part.first, 0) > room;
+    if (isSplit && !isExact && before > 0) claim.isFull = true;
+    for (const part of parts) {
+      if (claim.isFull) break;
+      const count = claim.take(part, room - (claim.size - before), this.#settings.deliveryCountLimit);
+      if (count > 0) this.#lock({ ...part, end: part.first + count }, claim, now);
+    }
+    if (claim.size >= recordsMax || claim.size - before >= room) claim.isFull = true;
+    return claim.size > before;
+  }
+
+  #lock(part: OffsetRange, { delivery }: Claim, now: number): void {
+    assert(isReady(part), 'a record that is not ready was acquired');
+    const deliveryCount = part.deliveryCount + 1;
+    const deadline = this.#deadlineAt(now + this.#settings.recordLockDurationMs);
+    const locked: OffsetRange = { ...part, state: 'acquired', deliveryCount, delivery, deadline };
+    this.#highestDeliveryCount = Math.max(this.#highestDeliveryCount, deliveryCount);
+    if (part.first < this.#endOffset) this.#ranges.update(part.first, part.end, () => locked);
+    else {
+      this.#ranges.append(locked);
+      this.#endOffset = part.end;
+    }
+    assert(this.#ranges.counts.acquired <= this.#settings.partitionMaxRecordLocks, 'too many locks');
+  }
+
+  #deadlineAt(deadline: number): number {
+    this.#nextDeadline = Math.min(this.#nextDeadline, deadline);
+    return deadline;
+  }
+
+  /**
+   * These offsets have nothing to deliver: they are deleted, compacted, aborted or markers. A member that holds one of them can still
+   * acknowledge it, and a dead letter is still written.
+   */
+  skip(first: number, end: number): void {
+    this.#ranges.update(first, Math.min(end, this.#endOffset), (part) =>
+      part.state === 'available' || part.state === 'delayed' ? this.#finished(part, deliveryState.archived) : part,
+    );
+    if (first > this.#endOffset || end <= this.#endOffset) return;
+    this.#changes.add({ first: this.#endOffset, end }, deliveryState.archived, 0);
+    this.#endOffset = end;
+  }
+
+  /** The offset whose key is needed next. Undefined without order per key, and at the lock limit. */
+  get scanOffset(): number | undefined {
+    if (this.#keys === undefined) return undefined;
+    const { scannedOffset } = this.#keys;
+    const next = this.#ranges.all[this.#ranges.indexAt(scannedOffset)];
+    if (next !== undefined) return Math.max(next.first, scannedOffset);
+    return this.#roomForNew > 0 ? this.#endOffset : undefined;
+  }
+
+  /** Gives the key of the record at `scanOffset`. Undefined is the null key, which has no order. */
+  addKey(offset: number, key: number | undefined): void {
+    assert(this.#keys !== undefined && offset === this.scanOffset, 'a key was added out of order');
+    this.#keys.scannedOffset = offset + 1;
+    const isBlocked = key !== undefined && this.#keys.add(offset, key);
+    if (offset === this.#endOffset) this.#ranges.append({ ...undelivered(offset, ++this.#endOffset), isBlocked });
+    else if (isBlocked) this.#ranges.update(offset, offset + 1, (part) => ({ ...part, isBlocked }));
+  }
+
+  /** Applies all batches, which must be valid. Or returns an error, and changes nothing. */
+  acknowledge(owner: string, batches: readonly AcknowledgementBatch[], now: number): StateResult | undefined {
+    for (const { firstOffset, lastOffset } of batches) {
+      const refusal = this.#ownerRefusal(owner, firstOffset, lastOffset + 1);
+      if (refusal !== undefined) return refusal;
+    }
+    const runs = batches.flatMap(runsOf);
+    if (!this.#settings.renewAcknowledgeEnable && runs.some(({ type }) => type === 'renew'))
+      return invalidState('The group does not allow the renewal of locks.');
+    for (const { first, end, type } of runs) {
+      this.#counts[type] += end - first;
+      this.#ranges.update(first, end, (part) => this.#acknowledged(part, type, now));
+    }
+    return undefined;
+  }
+
+  #ownerRefusal(owner: string, first: number, end: number): StateResult | undefined {
+    if (first < this.#endOffset && end > this.#endOffset && this.#ranges.size > 0)
+      return { errorCode: errorCode.INVALID_REQUEST, errorMessage: 'The batch ends after the acquired records.' };
+    let owned = 0;
+    for (const part of this.#ranges.between(first, end))
+      if (part.state === 'acquired' && part.delivery!.owner === owner) owned += part.end - part.first;
+    return owned === end - first ? undefined : notAcquired;
+  }
+
+  #acknowledged(part: OffsetRange, type: AcknowledgeType, now: number): OffsetRange | undefined {
+    switch (type) {
+      case 'accept':
+        return this.#finished(part, deliveryState.acknowledged);
+      case 'gap':
+        return this.#finished(part, deliveryState.archived);
+      case 'release':
+        return this.#failed(part, now);
+      case 'reject':
+        return this.#givenUp(part, true);
+      case 'renew':
+        return { ...part, deadline: this.#deadlineAt(now + this.#settings.recordLockDurationMs) };
+    }
+  }
+
+  #finished(part: OffsetRange, state: number): undefined {
+    this.#changes.add(part, state, part.deliveryCount);
+    this.#changes.finished.push(part);
+    this.#changes.finishedCount += part.end - part.first;
+    return undefined;
+  }
+
+  /** A delivery has ended without success. */
+  #failed(part: OffsetRange, now: number): OffsetRange | undefined {
+    if (part.deliveryCount >= this.#settings.deliveryCountLimit) return this.#givenUp(part, false);
+    this.#changes.add(part, deliveryState.available, part.deliveryCount);
+    return this.#delayed(part, now);
+  }
+
+  #delayed(part: OffsetRange, now: number): OffsetRange {
+    const { backoffMs, backoffMaxMs } = this.#settings;
+    if (backoffMs === 0 || part.deliveryCount === 0) return { ...part, state: 'available', deadline: Infinity };
+    const waitMs = Math.min(backoffMs * 2 ** (part.deliveryCount - 1), backoffMaxMs);
+    return { ...part, state: 'delayed', deadline: this.#deadlineAt(now + waitMs) };
+  }
+
+  #givenUp(part: OffsetRange, isRejected: boolean): OffsetRange | undefined {
+    if (this.#settings.deadLetters === undefined) return this.#finished(part, deliveryState.archived);
+    const { first, end, deliveryCount } = part;
+    this.#changes.add(part, deliveryState.archiving, deliveryCount);
+    this.#changes.dead.push({ first, end, deliveryCount, isRejected });
+    return { ...part, state: 'archiving', deadline: Infinity };
+  }
+
+  /**
+   * Releases the records of a member whose session has ended. It may not have seen them, so the delivery does not count. But with dead
+   * letters, a lost connection counts: the record may have crashed the member, and nothing is lost if it is given up.
+   */
+  releaseAll(owner: string, isLost: boolean, now: number): void {
+    if (this.#ranges.locksOf(owner) === 0) return;
+    const counts = isLost && this.#settings.deadLetters !== undefined;
+    this.#ranges.update(0, this.#endOffset, (part) => {
+      if (part.state !== 'acquired' || part.delivery!.owner !== owner) return part;
+      if (counts) return this.#failed(part, now);
+      return { ...part, state: 'available', deliveryCount: part.deliveryCount - 1, deadline: Infinity };
+    });
+  }
+
+  /** Ends the locks and the back-offs whose time has come. */
+  expire(now: number): void {
+    if (now < this.#nextDeadline) return;
+    this.#nextDeadline = Infinity;
+    this.#ranges.update(0, this.#endOffset, (part) => {
+      if (part.deadline > now) {
+        this.#deadlineAt(part.deadline);
+        return part;
+      }
+      if (part.state === 'delayed') return { ...part, state: 'available', deadline: Infinity };
+      this.#counts.expired += part.end - part.first;
+      return this.#failed(part, now);
+    });
+  }
+
+  /** The records whose dead letters are due, in the order in which they were given up. */
+  get dead(): readonly DeadRange[] {
+    return this.#dead;
+  }
+
+  /** The first `count` records of `dead` need no dead letter any more. */
+  archive(count: number): void {
+    for (let left = count; left > 0; ) {
+      const range = this.#dead[0]!;
+      const end = Math.min(range.end, range.first + left);
+      this.#ranges.update(range.first, end, (part) => {
+        assert(part.state === 'archiving', 'a record was archived twice');
+        return this.#finished(part, deliveryState.archived);
+      });
+      left -= end - range.first;
+      if (end === range.end) this.#dead.shift();
+      else this.#dead[0] = { ...range, first: end };
+    }
+  }
+
+  get hasChanges(): boolean {
+    return this.#changes.batches.length > 0;
+  }
+
+  /** Returns all changes since the last write. */
+  beginWrite(): StateWrite {
+    const { startOffset } = this;
+    assert(this.#writing === undefined, 'two state writes are in flight');
+    assert(startOffset >= this.#writtenStartOffset, 'the start offset has fallen');
+    this.#writtenStartOffset = startOffset;
+    this.#writing = this.#changes;
+    this.#changes = new StateChanges();
+    const batches = this.#writing.batches
+      .filter(({ lastOffset }) => lastOffset >= startOffset)
+      .map((batch) => ({ ...batch, firstOffset: Math.max(batch.firstOffset, startOffset) }));
+    const deliveryCompleteCount = this.#endOffset - startOffset - this.#ranges.size;
+    const stateBatches =
+      deliveryCompleteCount <= this.#settings.partitionMaxRecordLocks
+        ? batches
+        : joinFinished(batches, this.#ranges, { endOffset: this.#endOffset, deliveryCount: this.#highestDeliveryCount });
+    // The field has 32 bits.
+    return { startOffset, stateBatches, deliveryCompleteCount: Math.min(deliveryCompleteCount, 2 ** 31 - 1) };
+  }
+
+  /** The write in flight is committed. */
+  commitWrite(): void {
+    assert(this.#writing !== undefined, 'no state write is in flight');
+    const { finished, dead } = this.#writing;
+    this.#writing = undefined;
+    for (const range of dead) this.#dead.push(range);
+    if (this.#keys === undefined) return;
+    for (const { first, end } of finished)
+      for (let offset = first; offset < Math.min(end, this.#keys.scannedOffset); offset++) {
+        const next = this.#keys.remove(offset);
+        if (next !== undefined) this.#ranges.update(next, next + 1, (part) => ({ ...part, isBlocked: false }));
+      }
+  }
+
+  /** `limit` is the end of the records that members may read. */
+  depth(limit: number): QueueDepth {
+    const { ready, blocked, delayed, acquired, archiving } = this.#ranges.counts;
+    const unseen = Math.max(0, limit - this.#endOffset);
+    const room = Math.max(0, this.#settings.partitionMaxRecordLocks - this.#ranges.size);
+    return {
+      ready: ready + unseen,
+      locked: acquired,
+      waitingForBackoff: delayed,
+      waitingForKey: blocked,
+      waitingForDeadLetter: archiving,
+      usefulWorkers: acquired + ready + (this.#keys === undefined ? Math.min(unseen, room) : 0),
+    };
+  }
+}

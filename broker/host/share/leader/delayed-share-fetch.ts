@@ -1,0 +1,121 @@
+// A fetch of a share session, with long polling. It acquires records only when it is about to answer, and keeps no memory while it waits.
+
+import { monotonicAdd } from '../../../../common/base/brand.ts';
+import type { Waiter } from '../../replication/request-deadlines.ts';
+import { type FetchBudget, FetchedRecords } from './fetched-records.ts';
+import type { LedSharePartition, ShareWaiter } from './led-share-partition.ts';
+import type { LoadedPartition } from './loaded-partition.ts';
+import type { ShareLeaderDependencies } from './share-dependencies.ts';
+import { releaseChunks } from './share-log.ts';
+
+export interface ShareFetchTerms {
+  readonly owner: string;
+  readonly maxWaitMs: number;
+  readonly minBytes: number;
+  readonly maxBytes: number;
+  readonly maxRecords: number;
+  /** The mode `record_limit`. */
+  readonly isExact: boolean;
+}
+
+export class DelayedShareFetch implements Waiter, ShareWaiter {
+  readonly #dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>;
+  readonly #partitions: readonly LedSharePartition[];
+  readonly #terms: ShareFetchTerms;
+  readonly #budget: FetchBudget;
+  readonly #results = new Map<LedSharePartition, FetchedRecords>();
+  readonly #sources = new Map<LedSharePartition, LoadedPartition>();
+  /** The partitions that may have records. */
+  #changed: Set<LedSharePartition>;
+  #isDue: boolean;
+  #bucket: number | undefined;
+  #wake: (() => void) | undefined;
+
+  constructor(
+    dependencies: Pick<ShareLeaderDependencies, 'deadlines' | 'clock'>,
+    partitions: readonly LedSharePartition[],
+    terms: ShareFetchTerms,
+  ) {
+    this.#dependencies = dependencies;
+    this.#partitions = partitions;
+    this.#terms = terms;
+    this.#budget = { records: terms.maxRecords, bytes: terms.maxBytes, isEmpty: true, isCancelled: false };
+    this.#changed = new Set(partitions);
+    this.#isDue = terms.maxWaitMs <= 0 || terms.maxRecords <= 0;
+  }
+
+  /** Resolves with the partitions that have records or a failed read. The caller releases their chunks. */
+  async run(): Promise<Map<LedSharePartition, FetchedRecords>> {
+    const { deadlines, clock } = this.#dependencies;
+    const deadline = monotonicAdd(clock.monotonic(), this.#terms.maxWaitMs);
+    for (const partition of this.#partitions) partition.waiters.add(this);
+    for (;;) {
+      const isLast = this.#isDue;
+      if (isLast || this.#hasMinBytes()) await this.#acquire(isLast ? this.#partitions : this.#takeChanged());
+      else this.#changed.clear();
+      if (isLast || this.#results.size > 0) break;
+      this.#bucket ??= deadlines.add(this, deadline);
+      if (this.#changed.size === 0 && !this.#isDue) await new Promise<void>((resolve) => (this.#wake = resolve));
+    }
+    for (const partition of this.#partitions) partition.waiters.delete(this);
+    if (this.#bucket !== undefined) deadlines.remove(this, this.#bucket);
+    // A partition may have lost its locks while another one was read.
+    for (const [partition, loaded] of this.#sources) {
+      if (!loaded.isClosed) continue;
+      releaseChunks(this.#results.get(partition)!);
+      this.#results.delete(partition);
+    }
+    return this.#results;
+  }
+
+  #takeChanged(): Iterable<LedSharePartition> {
+    const changed = this.#changed;
+    this.#changed = new Set();
+    return this.#terms.minBytes > 1 ? this.#partitions : changed;
+  }
+
+  #hasMinBytes(): boolean {
+    const { owner, minBytes, maxBytes } = this.#terms;
+    if (minBytes <= 1) return true;
+    const bytes = this.#partitions.reduce((sum, one) => sum + (one.loadedFor(owner)?.readyBytes ?? 0), 0);
+    return bytes >= Math.min(minBytes, maxBytes);
+  }
+
+  async #acquire(partitions: Iterable<LedSharePartition>): Promise<void> {
+    const { owner, isExact } = this.#terms;
+    const budget = this.#budget;
+    for (const partition of partitions) {
+      if (budget.records <= 0 || (budget.bytes <= 0 && !budget.isEmpty)) return;
+      const loaded = partition.loadedFor(owner);
+      if (loaded === undefined) continue;
+      const terms = { owner, members: partition.memberCount, recordsMax: budget.records, isExact };
+      const fetched = new FetchedRecords(terms, budget);
+      for (let read = loaded.fill(fetched); read !== undefined; read = loaded.fill(fetched)) await read;
+      if (fetched.claim.size === 0 && !fetched.hasFailed) continue;
+      budget.records -= fetched.claim.size;
+      this.#results.set(partition, fetched);
+      this.#sources.set(partition, loaded);
+    }
+  }
+
+  onReady(partition: LedSharePartition): void {
+    if (partition.error !== undefined) this.#isDue = true;
+    this.#changed.add(partition);
+    this.#wake?.();
+  }
+
+  onDeadline(): void {
+    this.#isDue = true;
+    this.#wake?.();
+  }
+
+  onStop(): void {
+    this.cancel();
+  }
+
+  /** The fetch ends, and acquires no more records. */
+  cancel(): void {
+    this.#budget.isCancelled = true;
+    this.onDeadline();
+  }
+}

@@ -1,0 +1,96 @@
+// Order per key: reads the keys of the records that fit under the lock limit. It keeps the further keys of its last read, so that a batch
+// is decompressed once.
+
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import type { SharePartition } from '../../../core/share/partition/share-partition.ts';
+import { shareLimits } from '../../../limits.ts';
+import { type BatchRead, releaseChunks, type ShareLog } from './share-log.ts';
+
+/** The records of the log from `first` up to `end`. Offsets that are missing have nothing to deliver. */
+interface ScannedKeys {
+  first: number;
+  readonly end: number;
+  readonly offsets: number[];
+  readonly keys: (number | undefined)[];
+  /** Index of the next record. */
+  next: number;
+}
+
+export class KeyScanner {
+  readonly #partition: SharePartition;
+  readonly #log: ShareLog;
+  readonly #crc32c: Crc32c;
+  #scanned: ScannedKeys | undefined;
+  #reading: Promise<void> | undefined;
+  /** The last read has failed. */
+  hasFailed = false;
+
+  constructor(partition: SharePartition, log: ShareLog, crc32c: Crc32c) {
+    this.#partition = partition;
+    this.#log = log;
+    this.#crc32c = crc32c;
+  }
+
+  /** The current read. */
+  get reading(): Promise<void> | undefined {
+    return this.#reading;
+  }
+
+  /** Gives the partition the keys that are known. If it needs more, reads them, and then calls `onRead`. */
+  advance(onRead: () => void): void {
+    const partition = this.#partition;
+    for (let offset = partition.scanOffset; offset !== undefined; offset = partition.scanOffset) {
+      if (offset >= this.#log.limit) return;
+      const scanned = this.#scanned;
+      if (scanned === undefined || offset < scanned.first || offset >= scanned.end) {
+        this.#scanned = undefined;
+        this.#reading ??= this.#read(offset, onRead);
+        return;
+      }
+      while ((scanned.offsets[scanned.next] ?? Infinity) < offset) scanned.next++;
+      scanned.first = offset;
+      const found = scanned.offsets[scanned.next] ?? scanned.end;
+      if (found === offset) partition.addKey(offset, scanned.keys[scanned.next]);
+      else {
+        partition.skip(offset, found);
+        // A member still holds the offset, or its dead letter is due.
+        if (partition.scanOffset === offset) partition.addKey(offset, undefined);
+      }
+    }
+  }
+
+  async #read(offset: number, onRead: () => void): Promise<void> {
+    // A deleted record is still unfinished while a member holds it.
+    const first = Math.max(offset, this.#log.startOffset);
+    const read = await this.#log.read(first, shareLimits.scanBytes);
+    const scanned = await this.#keysOf(read);
+    releaseChunks(read);
+    this.#reading = undefined;
+    this.hasFailed = read.hasFailed;
+    if (scanned.end <= offset) return;
+    this.#scanned = { ...scanned, first: offset };
+    onRead();
+  }
+
+  async #keysOf({ first, end, batches }: BatchRead): Promise<ScannedKeys> {
+    const offsets: number[] = [];
+    const keys: (number | undefined)[] = [];
+    for (const batch of batches) {
+      const isDecoded = await this.#log.visitRecords(batch, (offset, { bytes, keyStart, keyEnd }) => {
+        offsets.push(offset);
+        keys.push(keyStart < 0 ? undefined : this.#crc32c(bytes, keyStart, keyEnd));
+      });
+      // Such records are delivered without order. Their members report the fault.
+      if (!isDecoded) {
+        const from = Math.max(first, batch.first, (offsets.at(-1) ?? -1) + 1);
+        for (let offset = from; offset < Math.min(batch.end, from + shareLimits.scanRecords); offset++) {
+          offsets.push(offset);
+          keys.push(undefined);
+        }
+      }
+      if (!isDecoded || offsets.length >= shareLimits.scanRecords)
+        return { first, end: Math.min(end, (offsets.at(-1) ?? batch.end - 1) + 1), offsets, keys, next: 0 };
+    }
+    return { first, end, offsets, keys, next: 0 };
+  }
+}

@@ -1,0 +1,26 @@
+// What the share partitions of a broker use.
+
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { BrokerPeers } from '../../broker-peers.ts';
+import type { InternalTopics } from '../../coordinator/internal-topics.ts';
+import type { ReadPath } from '../../replication/read/read-path.ts';
+import type { TimestampLookups } from '../../replication/read/timestamp-lookups.ts';
+import type { ReplicaManager } from '../../replication/replica-manager.ts';
+import type { RequestDeadlines } from '../../replication/request-deadlines.ts';
+import type { ShareStates } from '../share-states.ts';
+
+export interface ShareLeaderDependencies
+  extends Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'> {
+  readonly replicas: ReplicaManager;
+  readonly shareStates: ShareStates;
+  readonly readPath: ReadPath;
+  readonly lookUps: TimestampLookups;
+  readonly deadlines: RequestDeadlines;
+  readonly internalTopics: InternalTopics;
+  /** Takes dead letters to other brokers. Undefined if this broker is a cluster of its own. */
+  readonly peers: BrokerPeers | undefined;
+  readonly image: () => MetadataImage;
+  readonly config: () => BrokerConfig;
+}

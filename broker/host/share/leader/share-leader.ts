@@ -1,0 +1,186 @@
+// This broker as the leader of share partitions: applies the requests of members to their sessions and to the partitions.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import type { ShareAcknowledgeRequest } from '../../../../common/protocol/generated/share-acknowledge.ts';
+import type { ShareFetchRequest } from '../../../../common/protocol/generated/share-fetch.ts';
+import { type AcknowledgementBatch, batchesProblem } from '../../../core/share/partition/acknowledgements.ts';
+import { notAcquired } from '../../../core/share/partition/share-partition.ts';
+import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
+import { DelayedShareFetch } from './delayed-share-fetch.ts';
+import type { FetchedRecords } from './fetched-records.ts';
+import { LedSharePartition } from './led-share-partition.ts';
+import type { ShareLeaderDependencies } from './share-dependencies.ts';
+import { releaseChunks } from './share-log.ts';
+import { SharePartitions } from './share-partitions.ts';
+import { partitionId, type SessionPartition, type ShareSession } from './share-session.ts';
+import { type SessionConnection, type SessionName, sessionEpoch, ShareSessions } from './share-sessions.ts';
+import { succeeded } from './state-writer.ts';
+
+/** A partition in a response. */
+export interface PartitionOutcome {
+  readonly topicId: TopicId;
+  readonly partition: number;
+  acknowledged?: StateResult;
+  /** Why nothing could be fetched. */
+  error?: StateResult;
+  /** The caller releases their chunks. */
+  fetched?: FetchedRecords;
+}
+
+type PartitionOutcomes = Map<string, PartitionOutcome>;
+type MayRead = (topicId: TopicId) => boolean;
+type AcknowledgingRequest = Pick<ShareAcknowledgeRequest, 'shareSessionEpoch' | 'isRenewAck' | 'topics'>;
+
+export interface ShareFetchCall {
+  readonly mayRead: MayRead;
+  readonly maxBytes: number;
+  readonly isExact: boolean;
+  /** Calls back if the connection of the request closes. */
+  readonly onClose: (callback: () => void) => void;
+}
+
+/** A fetch reports a new error at once. One that the member knows waits this long, so that its retries do not spin. */
+const knownErrorWaitMs = 100;
+
+const denied: StateResult = { errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: null };
+const unreadable: StateResult = { errorCode: errorCode.KAFKA_STORAGE_ERROR, errorMessage: null };
+
+export class ShareLeader {
+  readonly #dependencies: ShareLeaderDependencies;
+  readonly partitions: SharePartitions;
+  readonly sessions: ShareSessions;
+
+  constructor(dependencies: ShareLeaderDependencies) {
+    this.#dependencies = dependencies;
+    this.partitions = new SharePartitions(dependencies);
+    this.sessions = new ShareSessions(() => dependencies.config().groupShareMaxShareSessions);
+  }
+
+  lockDurationOf(session: ShareSession): number {
+    return (session.lockDurationMs ??= this.partitions.settingsOf(session.groupId).recordLockDurationMs);
+  }
+
+  /** Opens or continues the session of a fetch, and adds the partitions of the request. */
+  sessionFor(name: SessionName, request: ShareFetchRequest, connection: SessionConnection): ShareSession | ErrorCode {
+    const { sessions } = this;
+    const epoch = request.shareSessionEpoch;
+    const session = epoch === sessionEpoch.open ? sessions.open(name, connection) : sessions.resume(name, epoch);
+    if (typeof session === 'number' || epoch === sessionEpoch.close) return session;
+    const { size } = session.partitions;
+    for (const { topicId, partitions } of request.topics)
+      for (const { partitionIndex } of partitions) session.add(topicId, partitionIndex);
+    for (const { topicId, partitions } of request.forgottenTopicsData)
+      for (const partition of partitions) session.forget(partitionId(topicId, partition));
+    if (session.partitions.size <= size || !sessions.hasTooManyPartitions) return session;
+    sessions.close(session, false);
+    return errorCode.SHARE_SESSION_LIMIT_REACHED;
+  }
+
+  /** Applies the acknowledgements at once, and resolves when they are committed. The last request of a session then closes it. */
+  async acknowledge(session: ShareSession, request: AcknowledgingRequest, mayRead: MayRead): Promise<PartitionOutcomes> {
+    const outcomes: PartitionOutcomes = new Map();
+    const batchesOf = new Map<PartitionOutcome, AcknowledgementBatch[]>();
+    for (const { topicId, partitions } of request.topics)
+      for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
+        const outcome = outcomeOf(outcomes, { topicId, partition });
+        const batches = batchesOf.get(outcome) ?? [];
+        batchesOf.set(outcome, batches);
+        for (const batch of acknowledgementBatches) batches.push(batch);
+      }
+    const results = Array.from(batchesOf, ([{ topicId, partition }, batches]) => {
+      if (!mayRead(topicId)) return denied;
+      const problem = batchesProblem(batches, request.isRenewAck);
+      if (problem !== undefined) return { errorCode: errorCode.INVALID_REQUEST, errorMessage: problem };
+      return this.#acknowledgeOne(session, { groupId: session.groupId, topicId, partition }, batches);
+    });
+    if (request.shareSessionEpoch === sessionEpoch.close) this.sessions.close(session, false);
+    for (const [index, outcome] of [...batchesOf.keys()].entries()) outcome.acknowledged = await results[index]!;
+    return outcomes;
+  }
+
+  #acknowledgeOne(
+    { owner }: ShareSession,
+    key: SharePartitionKey,
+    batches: readonly AcknowledgementBatch[],
+  ): StateResult | Promise<StateResult> {
+    const leader = this.partitions.leaderOf(key);
+    if ('errorCode' in leader) return leader;
+    if (batches.length === 0) return succeeded;
+    return this.partitions.get(key)?.loaded?.acknowledge(owner, batches) ?? notAcquired;
+  }
+
+  /** Returns the partitions that have something to tell. */
+  async fetch(session: ShareSession, request: ShareFetchRequest, call: ShareFetchCall): Promise<PartitionOutcome[]> {
+    const topics = request.topics.map(({ topicId, partitions }) => ({
+      topicId,
+      partitions: partitions.filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0),
+    }));
+    const outcomes = await this.acknowledge(session, { ...request, topics }, call.mayRead);
+    if (!session.isClosed && !request.isRenewAck) await this.#acquire(session, request, call, outcomes);
+    return [...outcomes.values()];
+  }
+
+  async #acquire(
+    session: ShareSession,
+    { maxWaitMs, minBytes, maxRecords }: ShareFetchRequest,
+    { mayRead, maxBytes, isExact, onClose }: ShareFetchCall,
+    outcomes: PartitionOutcomes,
+  ): Promise<void> {
+    let waitMs = outcomes.size > 0 ? 0 : maxWaitMs;
+    const sources = new Map<SessionPartition, LedSharePartition | StateResult>();
+    for (const one of session.partitions.values()) {
+      const source = mayRead(one.key.topicId) ? session.join(one, this.partitions) : denied;
+      if (source === denied) session.leave(one);
+      if (!(source instanceof LedSharePartition))
+        waitMs = Math.min(waitMs, source.errorCode === one.toldCode ? knownErrorWaitMs : 0);
+      sources.set(one, source);
+    }
+    const partitions = [...sources.values()].filter((source) => source instanceof LedSharePartition);
+    const terms = { owner: session.owner, maxWaitMs: waitMs, minBytes, maxBytes, maxRecords, isExact };
+    const fetch = new DelayedShareFetch(this.#dependencies, partitions, terms);
+    const cancel = (): void => fetch.cancel();
+    session.cancelFetch?.();
+    session.cancelFetch = cancel;
+    onClose(cancel);
+    const results = await fetch.run();
+    if (session.cancelFetch === cancel) session.cancelFetch = undefined;
+    for (const [one, source] of sources) {
+      const isLed = source instanceof LedSharePartition;
+      let fetched = isLed ? results.get(source) : undefined;
+      const hasFailed = fetched?.claim.size === 0;
+      const error = (isLed ? source.error : source) ?? (hasFailed ? unreadable : undefined);
+      if (fetched !== undefined && (error !== undefined || session.isClosed)) {
+        releaseChunks(fetched);
+        fetched = undefined;
+      }
+      const code = error?.errorCode ?? errorCode.NONE;
+      if (error !== undefined) outcomeOf(outcomes, one.key).error = error;
+      else if (fetched !== undefined) outcomeOf(outcomes, one.key).fetched = fetched;
+      else if (one.toldCode !== code) outcomeOf(outcomes, one.key);
+      if (fetched !== undefined) session.onServed(one);
+      one.toldCode = code;
+    }
+  }
+
+  /** The settings of groups may have changed. */
+  configure(): void {
+    this.partitions.configure();
+    for (const session of this.sessions.all()) session.lockDurationMs = undefined;
+  }
+
+  close(): void {
+    this.partitions.close();
+    this.#dependencies.peers?.close();
+  }
+}
+
+function outcomeOf(
+  outcomes: PartitionOutcomes,
+  { topicId, partition }: Pick<PartitionOutcome, 'topicId' | 'partition'>,
+): PartitionOutcome {
+  const id = partitionId(topicId, partition);
+  const outcome = outcomes.get(id) ?? { topicId, partition };
+  outcomes.set(id, outcome);
+  return outcome;
+}

@@ -1,0 +1,138 @@
+// The log of a partition, as a share group sees it. Members get no aborted transactions from the broker, so the leader leaves their
+// records out.
+
+import type { Chunk } from '../../../../common/base/chunk.ts';
+import { DecompressionError } from '../../../../common/port/compression.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchLastOffset,
+  batchProducerId,
+  batchRecordsCount,
+  isControlBatch,
+  isTransactionalBatch,
+} from '../../../../common/protocol/record-batch.ts';
+import { RecordCursor } from '../../../../common/protocol/record-cursor.ts';
+import type { OffsetSpan } from '../../../core/share/partition/offset-ranges.ts';
+import { decompressedPayload, storedBytesMax } from '../../../log/batch/decompressed-payload.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import { abortedBetween, nextOffsetOf, type ReadResult } from '../../../log/read/log-reader.ts';
+import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import type { ShareLeaderDependencies } from './share-dependencies.ts';
+
+/** A batch with records to deliver, at `bytes[start]`. */
+export interface DataBatch extends OffsetSpan {
+  readonly bytes: Uint8Array;
+  readonly start: number;
+  readonly length: number;
+}
+
+/** Within its span, only the batches have records to deliver. The span is empty if nothing could be read. */
+export interface BatchRead extends OffsetSpan {
+  readonly batches: readonly DataBatch[];
+  /** They own the memory of the batches. The reader releases each one once. */
+  readonly chunks: readonly Chunk[];
+  readonly hasFailed: boolean;
+}
+
+export function releaseChunks({ chunks }: Pick<BatchRead, 'chunks'>): void {
+  for (const chunk of chunks) chunk.release();
+}
+
+const emptyRead = (first: number, hasFailed: boolean): BatchRead => ({
+  first,
+  end: first,
+  batches: [],
+  chunks: [],
+  hasFailed,
+});
+
+export class ShareLog {
+  readonly #dependencies: ShareLeaderDependencies;
+  readonly leader: PartitionLeader;
+  /** The group has the isolation level read_committed. */
+  isCommitted = false;
+
+  constructor(dependencies: ShareLeaderDependencies, leader: PartitionLeader) {
+    this.#dependencies = dependencies;
+    this.leader = leader;
+  }
+
+  get startOffset(): number {
+    return this.leader.stored.log.logStartOffset;
+  }
+
+  /** The end of the records that members may get. */
+  get limit(): number {
+    const { leader } = this;
+    return Math.min(this.isCommitted ? leader.lastStableOffset : leader.highWatermark, leader.fetches.withheldFrom);
+  }
+
+  /** Reads at least one batch from `first` on. Returns a promise, which never rejects, if it is not in memory. */
+  read(first: number, maxBytes: number, limit: number = this.limit): BatchRead | Promise<BatchRead> {
+    const { log } = this.leader.stored;
+    // An empty batch that compaction has left may begin below the limit and end above it.
+    const range = { offset: first, limitOffset: log.writtenOffset, maxBytes, minOneBatch: true };
+    const read = this.#dependencies.readPath.read(log, range);
+    if (!(read instanceof Promise)) return this.#batchesOf(read, first, limit);
+    return read.then(
+      (result) => this.#batchesOf(result, first, limit),
+      (error: unknown) => this.#failed(first, error),
+    );
+  }
+
+  #batchesOf(read: ReadResult, from: number, limit: number): BatchRead {
+    const { log } = this.leader.stored;
+    // A segment that was removed during the read has lost its list of aborted transactions.
+    if (read.bytes === 0 || log.closed || from < log.logStartOffset || read.end?.segment.removed === true) {
+      releaseChunks(read);
+      return emptyRead(from, false);
+    }
+    const to = Math.max(from, Math.min(limit, nextOffsetOf(read.parts)));
+    const aborted = this.isCommitted ? abortedBetween(log, from, to) : [];
+    const batches: DataBatch[] = [];
+    for (const bytes of read.parts)
+      for (let start = 0; start < bytes.length; start += batchBytes(bytes, start)) {
+        const first = batchBaseOffset(bytes, start);
+        if (first >= to) break;
+        if (isControlBatch(bytes, start) || batchRecordsCount(bytes, start) === 0) continue;
+        if (aborted.length > 0 && isTransactionalBatch(bytes, start)) {
+          const id = batchProducerId(bytes, start);
+          if (aborted.some((one) => one.producerId === id && one.firstOffset <= first && first <= one.lastOffset))
+            continue;
+        }
+        const end = Math.min(to, batchLastOffset(bytes, start) + 1);
+        batches.push({ first, end, bytes, start, length: batchBytes(bytes, start) });
+      }
+    return { first: from, end: to, batches, chunks: read.chunks, hasFailed: false };
+  }
+
+  #failed(first: number, error: unknown): BatchRead {
+    if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
+    const { log } = this.leader.stored;
+    if (log.closed) return emptyRead(first, false);
+    const { topic, partition } = log;
+    // Members read a damaged position again and again. One log line is enough.
+    if (error instanceof DiskError || log.quarantine(error))
+      this.#dependencies.logger.error('read failed', { topic, partition, reason: error.message });
+    return emptyRead(first, true);
+  }
+
+  /** Calls `visit` for each record. Returns false if the producer has sent a batch that cannot be decoded. */
+  async visitRecords(batch: DataBatch, visit: (offset: number, record: RecordCursor) => void): Promise<boolean> {
+    const { compression, logger } = this.#dependencies;
+    const { config, topic, partition } = this.leader.stored.log;
+    try {
+      const payload = await decompressedPayload(batch, compression, storedBytesMax(config));
+      const cursor = new RecordCursor().open(batch.bytes, batch.start, payload);
+      while (cursor.next()) visit(batch.first + cursor.offsetDelta, cursor);
+      return true;
+    } catch (error) {
+      if (!(error instanceof DecompressionError) && !(error instanceof ProtocolError)) throw error;
+      logger.warn('a share group cannot decode a batch', { topic, partition, offset: batch.first, reason: error.message });
+      return false;
+    }
+  }
+}

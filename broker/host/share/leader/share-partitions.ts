@@ -1,0 +1,71 @@
+// The share partitions that this broker leads. One exists from the first request for it until its leader epoch ends or it is idle.
+
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import { type ShareSettings, shareSettingsOf } from '../../../core/share/share-settings.ts';
+import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
+import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import { LedSharePartition } from './led-share-partition.ts';
+import type { ShareLeaderDependencies } from './share-dependencies.ts';
+import { notLeader } from './stored-state.ts';
+
+const idOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `${topicId}:${partition}:${groupId}`;
+
+export class SharePartitions {
+  readonly #dependencies: ShareLeaderDependencies;
+  readonly #partitions = new Map<string, LedSharePartition>();
+  #isClosed = false;
+
+  constructor(dependencies: ShareLeaderDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  all(): MapIterator<LedSharePartition> {
+    return this.#partitions.values();
+  }
+
+  settingsOf(groupId: string): ShareSettings {
+    const { config, image } = this.#dependencies;
+    return shareSettingsOf(config(), image(), groupId);
+  }
+
+  leaderOf({ topicId, partition }: SharePartitionKey): PartitionLeader | StateResult {
+    const { replicas } = this.#dependencies;
+    const topic = replicas.topicById(topicId);
+    if (topic === undefined) return { errorCode: errorCode.UNKNOWN_TOPIC_ID, errorMessage: null };
+    const leader = replicas.leaderOf(topic, partition);
+    if ('errorCode' in leader) return { errorCode: leader.errorCode, errorMessage: leader.message };
+    return this.#isClosed ? notLeader : leader;
+  }
+
+  get(key: SharePartitionKey): LedSharePartition | undefined {
+    return this.#partitions.get(idOf(key));
+  }
+
+  /** Returns the share partition, which is created if necessary, or the reason why this broker does not lead it. */
+  open(key: SharePartitionKey): LedSharePartition | StateResult {
+    const leader = this.leaderOf(key);
+    if ('errorCode' in leader) return leader;
+    const id = idOf(key);
+    let partition = this.#partitions.get(id);
+    if (partition === undefined) {
+      const settings = this.settingsOf(key.groupId);
+      const onEnd = (): void => void this.#partitions.delete(id);
+      partition = new LedSharePartition({ dependencies: this.#dependencies, key, leader, settings, onEnd });
+      this.#partitions.set(id, partition);
+    }
+    return partition;
+  }
+
+  /** The settings of groups may have changed. */
+  configure(): void {
+    for (const [groupId, partitions] of Map.groupBy(this.all(), ({ key }) => key.groupId)) {
+      const settings = this.settingsOf(groupId);
+      for (const partition of partitions) partition.configure(settings);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const partition of this.all()) partition.end(notLeader);
+  }
+}

@@ -1,0 +1,92 @@
+// The share sessions of this broker. A session ends when its member closes it, or with the connection that has opened it.
+//
+// A client selects its member id, and others can see it. So a session belongs to a principal: the same id from another principal is
+// another member. Other connections of the same principal may use the session, because some clients acknowledge on a second one.
+
+import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
+import { shareLimits } from '../../../limits.ts';
+import { ShareSession } from './share-session.ts';
+
+export interface SessionName {
+  readonly principal: string;
+  readonly groupId: string;
+  readonly memberId: string;
+}
+
+export interface SessionConnection {
+  readonly id: number;
+  whenClosed(callback: () => void): void;
+}
+
+export const sessionEpoch = { open: 0, close: -1 } as const;
+
+const ownerOf = ({ principal, groupId, memberId }: SessionName): string =>
+  `${principal.length}:${principal}${memberId.length}:${memberId}${groupId}`;
+
+export class ShareSessions {
+  readonly #sessionsMax: () => number;
+  readonly #sessions = new Map<string, ShareSession>();
+  readonly #ofConnection = new Map<number, Set<ShareSession>>();
+
+  constructor(sessionsMax: () => number) {
+    this.#sessionsMax = sessionsMax;
+  }
+
+  get size(): number {
+    return this.#sessions.size;
+  }
+
+  all(): MapIterator<ShareSession> {
+    return this.#sessions.values();
+  }
+
+  /** Opens a session without partitions. A member that had one keeps its locks. The connection must be open. */
+  open(name: SessionName, connection: SessionConnection): ShareSession | ErrorCode {
+    const owner = ownerOf(name);
+    const known = this.#sessions.get(owner);
+    if (known === undefined && this.#sessions.size >= this.#sessionsMax()) return errorCode.SHARE_SESSION_LIMIT_REACHED;
+    const session = known ?? new ShareSession(name.groupId, owner);
+    this.#sessions.set(owner, session);
+    session.forgetAll();
+    session.epoch = 1;
+    this.#ofConnection.get(session.connectionId)?.delete(session);
+    session.connectionId = connection.id;
+    this.#sessionsOf(connection).add(session);
+    return session;
+  }
+
+  #sessionsOf(connection: SessionConnection): Set<ShareSession> {
+    const known = this.#ofConnection.get(connection.id);
+    if (known !== undefined) return known;
+    const sessions = new Set<ShareSession>();
+    this.#ofConnection.set(connection.id, sessions);
+    connection.whenClosed(() => {
+      for (const session of sessions) this.close(session, true);
+      this.#ofConnection.delete(connection.id);
+    });
+    return sessions;
+  }
+
+  /** Returns the session of a later request, and advances its epoch. */
+  resume(name: SessionName, epoch: number): ShareSession | ErrorCode {
+    const session = this.#sessions.get(ownerOf(name));
+    if (session === undefined) return errorCode.SHARE_SESSION_NOT_FOUND;
+    if (epoch === sessionEpoch.close) return session;
+    if (epoch !== session.epoch) return errorCode.INVALID_SHARE_SESSION_EPOCH;
+    session.advanceEpoch();
+    return session;
+  }
+
+  /** True if the sessions may have `count` more partitions. */
+  hasRoomFor(count: number): boolean {
+    let total = count;
+    for (const { partitions } of this.#sessions.values()) total += partitions.size;
+    return total <= shareLimits.sessionPartitionsMax;
+  }
+
+  close(session: ShareSession, isLost: boolean): void {
+    this.#sessions.delete(session.owner);
+    this.#ofConnection.get(session.connectionId)?.delete(session);
+    session.close(isLost);
+  }
+}

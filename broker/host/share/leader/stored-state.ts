@@ -1,0 +1,76 @@
+// Reads the state of a share partition. If the group has no start offset yet, `share.auto.offset.reset` selects one.
+
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { AutoOffsetReset } from '../../../core/config/offset-reset.ts';
+import {
+  type ReadStateResult,
+  type SharePartitionKey,
+  type StateResult,
+  stateFailure,
+  uninitializedOffset,
+} from '../../../core/share/state/share-state.ts';
+import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import type { ShareLeaderDependencies } from './share-dependencies.ts';
+
+export interface StateRead {
+  readonly key: SharePartitionKey;
+  readonly leader: PartitionLeader;
+  readonly reset: AutoOffsetReset;
+  /** False: no member has asked, so a selected start offset is not stored. */
+  readonly mayStart: boolean;
+  readonly isWanted: () => boolean;
+}
+
+export const isFenced = ({ errorCode: code }: StateResult): boolean =>
+  code === errorCode.FENCED_LEADER_EPOCH || code === errorCode.FENCED_STATE_EPOCH;
+
+export const notLeader: StateResult = { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: null };
+
+/** Returns the error for clients. They fail on most errors of the share coordinator, but retry after these. */
+export function clientErrorOf(result: StateResult): StateResult {
+  if (isFenced(result)) return notLeader;
+  switch (result.errorCode) {
+    case errorCode.INVALID_REQUEST:
+    case errorCode.GROUP_ID_NOT_FOUND:
+      return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: 'The group has no state for this partition.' };
+    case errorCode.UNKNOWN_TOPIC_OR_PARTITION:
+    case errorCode.NOT_LEADER_OR_FOLLOWER:
+    case errorCode.OFFSET_NOT_AVAILABLE:
+    case errorCode.KAFKA_STORAGE_ERROR:
+      return { errorCode: result.errorCode, errorMessage: result.errorMessage };
+    default:
+      return { errorCode: errorCode.UNKNOWN_SERVER_ERROR, errorMessage: result.errorMessage };
+  }
+}
+
+async function startOffsetOf(
+  { lookUps, clock }: ShareLeaderDependencies,
+  { leader, reset }: StateRead,
+): Promise<number | ReadStateResult> {
+  if (reset.kind === 'earliest') return leader.stored.log.logStartOffset;
+  if (!leader.knowsHighWatermark) return stateFailure(errorCode.OFFSET_NOT_AVAILABLE);
+  const end = leader.highWatermark;
+  if (reset.kind !== 'by_duration') return end;
+  const found = await lookUps.find(leader, Math.max(0, clock.wall() - reset.durationMs), end);
+  return typeof found === 'number' ? stateFailure(found) : (found?.offset ?? end);
+}
+
+/** Fences earlier leaders. */
+export async function readStoredState(
+  dependencies: ShareLeaderDependencies,
+  read: StateRead,
+): Promise<{ readonly stored: ReadStateResult; readonly isPreview: boolean }> {
+  const { shareStates } = dependencies;
+  const { key, leader, mayStart, isWanted } = read;
+  const target = { ...key, leaderEpoch: leader.leaderEpoch };
+  const stored = await shareStates.read(target, isWanted);
+  if (stored.errorCode !== errorCode.NONE || stored.startOffset !== uninitializedOffset)
+    return { stored, isPreview: false };
+  const startOffset = isWanted() ? await startOffsetOf(dependencies, read) : stateFailure(notLeader.errorCode);
+  if (typeof startOffset !== 'number') return { stored: startOffset, isPreview: false };
+  if (!mayStart) return { stored: { ...stored, startOffset }, isPreview: true };
+  // The next leader would select a later offset, and the records between the two would be lost.
+  const start = { stateEpoch: stored.stateEpoch, startOffset, deliveryCompleteCount: 0, stateBatches: [] };
+  const written = await shareStates.write({ ...target, ...start }, isWanted);
+  return { stored: { ...stored, ...written, startOffset }, isPreview: false };
+}

@@ -1,0 +1,57 @@
+// Delivers the records of the partitions that this broker leads to share groups. The code is loaded with the first request.
+
+import type { ShareLeader } from '../host/share/leader/share-leader.ts';
+import type { ShareStates } from '../host/share/share-states.ts';
+import { ReadPath } from '../host/replication/read/read-path.ts';
+import { storageLimits } from '../limits.ts';
+import { describeSharePartitionsRoute } from '../server/api/share/describe-share-partitions.ts';
+import { shareAcknowledgeRoute } from '../server/api/share/share-acknowledge.ts';
+import { shareFetchRoute } from '../server/api/share/share-fetch.ts';
+import type { ShareRequests, WithShareRequests } from '../server/api/share/share-requests.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+import type { PartitionsPart } from './partitions.ts';
+
+export interface ShareLeaderPart extends Part {
+  /** Undefined before the first request. */
+  readonly shareLeader: () => ShareLeader | undefined;
+}
+
+export function shareLeaderPart(
+  context: BrokerContext,
+  { replicas, lookUps }: PartitionsPart,
+  shareStates: ShareStates,
+): ShareLeaderPart {
+  const { ports, storage, cluster, deadlines, internalTopics, image, config, traffic } = context;
+  let requests: ShareRequests | undefined;
+  let loading: Promise<ShareRequests> | undefined;
+  let isStopped = false;
+  const load = async (): Promise<ShareRequests> => {
+    const module = await import('../server/api/share/share-requests.ts');
+    const readPath = new ReadPath({ pool: storage.pool, crc32c: ports.crc32c, coldReadsMax: storageLimits.coldReadsMax });
+    const peers = cluster.peers?.('dead-letters');
+    const parts = { replicas, shareStates, readPath, lookUps, deadlines, internalTopics, peers };
+    requests = new module.ShareRequests({ ...ports, ...parts, image, config }, traffic);
+    if (isStopped) requests.leader.close();
+    return requests;
+  };
+  const withRequests: WithShareRequests = (use) =>
+    requests === undefined ? (loading ??= load()).then(use) : use(requests);
+  const shareLeader = (): ShareLeader | undefined => requests?.leader;
+  return {
+    shareLeader,
+    routes: [
+      shareFetchRoute(withRequests),
+      shareAcknowledgeRoute(withRequests),
+      describeSharePartitionsRoute(withRequests),
+    ],
+    onMetadata({ before }) {
+      const { configs, features } = image();
+      if (before.configs !== configs || before.features !== features) shareLeader()?.configure();
+    },
+    stop() {
+      isStopped = true;
+      shareLeader()?.close();
+    },
+  };
+}
