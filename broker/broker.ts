@@ -33,6 +33,7 @@ import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { type ProtectionPart, protectionPart } from './parts/protection.ts';
 import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
+import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
 
 export class Broker {
@@ -58,6 +59,7 @@ export class Broker {
   readonly transactions: TransactionsPart['transactions'];
   readonly protection: ProtectionPart['protection'];
   readonly sessions: DataPart['sessions'];
+  readonly shareLeader: ShareLeaderPart['shareLeader'];
   readonly absences: AdminPart['absences'];
   readonly endpoint: EndpointPart['endpoint'];
   readonly routes: EndpointPart['served'];
@@ -72,6 +74,7 @@ export class Broker {
     const { folds } = this.#add(foldsPart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions } = this.#add(dataPart(context, partitions, folds, housekeeping));
+    const { shareLeader } = this.#add(shareLeaderPart(context, partitions, shareStates));
     const { absences } = this.#add(adminPart(context, partitions, protection));
     // It serves the routes of the parts before it, so it is the last one.
     const { endpoint, served } = this.#add(endpointPart(context, partitions, this.#parts));
@@ -93,6 +96,7 @@ export class Broker {
     this.transactions = transactions;
     this.protection = protection;
     this.sessions = sessions;
+    this.shareLeader = shareLeader;
     this.absences = absences;
     this.endpoint = endpoint;
     this.routes = served;

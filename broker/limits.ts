@@ -185,6 +185,24 @@ export const foldLimits: Readonly<Record<'forwardedBytesMax' | 'keyMapBytesMax' 
     copiedBytesMax: 8 * mib,
   };
 
+/** Limits of the leaders of share partitions. */
+export const shareLimits = {
+  /** Partitions in all share sessions, about 400 bytes each. A fetch that exceeds it loses its session. */
+  sessionPartitionsMax: 500_000,
+  /** A share partition without members and locks is dropped after one to two such periods. The next request loads it again. */
+  idlePartitionMs: 120_000,
+  /** Reads of one partition for one response. Further ready records go to the next fetch. */
+  readsPerFetch: 32,
+  /** With order per key, the bytes of one read that looks for keys. One batch may exceed it. */
+  scanBytes: 131_072,
+  /** Keys that such a read keeps, 16 bytes each. One batch may exceed it. */
+  scanRecords: 4_096,
+  /** Dead letters of one share partition in flight. One record may exceed it. */
+  deadLetterBatchBytes: 524_288,
+  /** Partitions in one DescribeSharePartitions request. More are refused. */
+  describedPartitionsMax: 10_000,
+} as const;
+
 /** Limits of the change feed of the admin endpoint. */
 export const changeFeedLimits = {
   /**

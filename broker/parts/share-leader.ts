@@ -28,7 +28,11 @@ export function shareLeaderPart(
   let isStopped = false;
   const load = async (): Promise<ShareRequests> => {
     const module = await import('../server/api/share/share-requests.ts');
-    const readPath = new ReadPath({ pool: storage.pool, crc32c: ports.crc32c, coldReadsMax: storageLimits.coldReadsMax });
+    const readPath = new ReadPath({
+      pool: storage.pool,
+      crc32c: ports.crc32c,
+      coldReadsMax: storageLimits.coldReadsMax,
+    });
     const peers = cluster.peers?.('dead-letters');
     const parts = { replicas, shareStates, readPath, lookUps, deadlines, internalTopics, peers };
     requests = new module.ShareRequests({ ...ports, ...parts, image, config }, traffic);

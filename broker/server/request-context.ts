@@ -32,6 +32,8 @@ export interface ConnectionInfo {
   /** Name and version of the client software, from ApiVersions; empty before that request. */
   readonly clientSoftware: string;
   setClientSoftware(text: string): void;
+  /** Calls back once, when the connection closes. It must still be open. */
+  whenClosed(callback: () => void): void;
 }
 
 export interface RequestContext {

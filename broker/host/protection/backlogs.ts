@@ -2,8 +2,7 @@
 
 import { bytesFrom } from '../../log/read/bytes-behind.ts';
 import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
-import type { PartitionLog } from '../../log/partition-log.ts';
-import { timestampNear } from '../../log/read/record-age.ts';
+import { writtenAt } from '../../log/read/record-age.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
@@ -14,13 +13,6 @@ import {
   describeBacklogsResponseBacklog as backlog,
 } from '../../../common/protocol/generated/describe-backlogs.ts';
 import type { ReaderDependencies } from './reader-dependencies.ts';
-
-/** The time of a record. After a restart of the broker, it may be unknown until retention has looked at the segment. */
-function writtenAt(log: PartitionLog, offset: number): number | undefined {
-  const { newestTime, firstTimestamp } = log.segments[log.segmentIndexFor(offset)]!;
-  const near = timestampNear(log, offset) ?? newestTime ?? firstTimestamp;
-  return near < 0 ? undefined : Math.min(near, newestTime ?? near);
-}
 
 async function backlogAt(
   { replicas, readPath, clock }: ReaderDependencies,

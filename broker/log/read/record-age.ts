@@ -16,6 +16,13 @@ export function timestampNear(log: PartitionLog, offset: number): number | undef
   return near === undefined || near < 0 ? undefined : near;
 }
 
+/** The time of a record. After a restart of the broker, it may be unknown until retention has looked at the segment. */
+export function writtenAt(log: PartitionLog, offset: number): number | undefined {
+  const { newestTime, firstTimestamp } = log.segments[log.segmentIndexFor(offset)]!;
+  const near = timestampNear(log, offset) ?? newestTime ?? firstTimestamp;
+  return near < 0 ? undefined : Math.min(near, newestTime ?? near);
+}
+
 function inTail(log: PartitionLog, offset: number): number | undefined {
   const index = log.tail.find(offset);
   const run = index < 0 ? undefined : log.tail.at(index);

@@ -67,3 +67,9 @@ export const deleteRecords: Guard<DeleteRecordsRequest, DeleteRecordsResponse> =
         call.onChanged(`Topic:${name}`, `partition ${partitionIndex} starts at offset ${lowWatermark}`);
   },
 );
+
+/** For ShareFetch and ShareAcknowledge. Their handler checks the topics, and refuses a request without a group. */
+export const shareMember = <Request extends { readonly groupId: string | null }, Response>(): Guard<
+  Request,
+  Response
+> => whole(({ groupId }, call) => denial(call, 'Read', 'Group', groupId ?? ''));

@@ -111,6 +111,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
   #ending = false;
   #endReason: ConnectionEnd = 'stop';
   #closed = false;
+  #whenClosed: (() => void)[] | undefined;
 
   constructor(options: ConnectionOptions) {
     const { id, listenerName, stream, services, onGone } = options;
@@ -158,6 +159,10 @@ export class Connection implements StreamHandler, ConnectionInfo {
 
   setClientSoftware(text: string): void {
     this.#clientSoftware = text;
+  }
+
+  whenClosed(callback: () => void): void {
+    (this.#whenClosed ??= []).push(callback);
   }
 
   onAuthenticated(principal: Principal): void {
@@ -478,6 +483,7 @@ export class Connection implements StreamHandler, ConnectionInfo {
     this.sasl?.close();
     this.#pipeline.abandon();
     this.#sender.close();
+    for (const callback of this.#whenClosed ?? []) callback();
     this.#services.observer.onConnectionEnd(this.listenerName, reason);
     this.#onGone(this);
   }

@@ -105,6 +105,7 @@ function contextOf(apiKey: number, apiVersion: number): RequestContext {
       principal: anonymous,
       clientSoftware: 'test',
       setClientSoftware: () => undefined,
+      whenClosed: () => undefined,
     },
     receivedAt: 0 as MonotonicMs,
     chunk: undefined,

@@ -18,7 +18,10 @@ export interface Acknowledgement extends OffsetSpan {
 }
 
 /** Returns why the batches are invalid, or undefined. `mayRenew`: the request says that it renews locks. */
-export function batchesProblem(batches: readonly AcknowledgementBatch[], mayRenew: boolean): string | undefined {
+export function batchesProblem(
+  batches: readonly AcknowledgementBatch[],
+  mayRenew: boolean,
+): string | undefined {
   let end = 0;
   for (const { firstOffset, lastOffset, acknowledgeTypes: types } of batches) {
     if (firstOffset < end || lastOffset < firstOffset || lastOffset >= Number.MAX_SAFE_INTEGER)
@@ -35,7 +38,11 @@ export function batchesProblem(batches: readonly AcknowledgementBatch[], mayRene
 }
 
 /** Returns the runs of equal types in a valid batch. */
-export function runsOf({ firstOffset, lastOffset, acknowledgeTypes: types }: AcknowledgementBatch): Acknowledgement[] {
+export function runsOf({
+  firstOffset,
+  lastOffset,
+  acknowledgeTypes: types,
+}: AcknowledgementBatch): Acknowledgement[] {
   const runs: Acknowledgement[] = [];
   let first = firstOffset;
   for (let index = 0; index < types.length; index++) {

@@ -41,7 +41,11 @@ export class Claim {
   }
 
   /** Adds up to `room` offsets from the start of the range. Returns their number. */
-  take({ first, end, deliveryCount, delivery }: OffsetRange, room: number, deliveryCountLimit: number): number {
+  take(
+    { first, end, deliveryCount, delivery }: OffsetRange,
+    room: number,
+    deliveryCountLimit: number,
+  ): number {
     const suspectCount = 2 * deliveryCount >= deliveryCountLimit ? deliveryCount : 0;
     if (this.size === 0 && suspectCount > 0) {
       const half = Math.ceil((delivery?.size ?? end - first) / 2);
@@ -55,7 +59,12 @@ export class Claim {
     this.delivery.size += count;
     const last = this.acquired.at(-1);
     if (last?.lastOffset === first - 1 && last.deliveryCount === deliveryCount + 1) last.lastOffset += count;
-    else this.acquired.push({ firstOffset: first, lastOffset: first + count - 1, deliveryCount: deliveryCount + 1 });
+    else
+      this.acquired.push({
+        firstOffset: first,
+        lastOffset: first + count - 1,
+        deliveryCount: deliveryCount + 1,
+      });
     return count;
   }
 }

@@ -66,7 +66,13 @@ const clipped = (range: OffsetRange, first: number, end: number): OffsetRange =>
 
 export class OffsetRanges {
   readonly #ranges: OffsetRange[] = [];
-  readonly #counts: Record<RangeKind, number> = { ready: 0, blocked: 0, delayed: 0, acquired: 0, archiving: 0 };
+  readonly #counts: Record<RangeKind, number> = {
+    ready: 0,
+    blocked: 0,
+    delayed: 0,
+    acquired: 0,
+    archiving: 0,
+  };
   readonly #locks = new Map<string, number>();
   #size = 0;
   /** No offset below it is ready. */

@@ -93,10 +93,16 @@ export class SharePartition {
     this.#highestDeliveryCount = Math.max(this.#highestDeliveryCount, deliveryCount);
     if (isFinished(batch)) return;
     const range = { ...undelivered(first, end), deliveryCount };
-    if (batch.deliveryState !== deliveryState.archiving) return this.#ranges.append(this.#delayed(range, now));
+    if (batch.deliveryState !== deliveryState.archiving)
+      return this.#ranges.append(this.#delayed(range, now));
     this.#ranges.append({ ...range, state: 'archiving' });
     // The cause is not stored.
-    this.#dead.push({ first, end, deliveryCount, isRejected: deliveryCount < this.#settings.deliveryCountLimit });
+    this.#dead.push({
+      first,
+      end,
+      deliveryCount,
+      isRejected: deliveryCount < this.#settings.deliveryCountLimit,
+    });
   }
 
   configure(settings: DeliverySettings): void {
@@ -133,6 +139,10 @@ export class SharePartition {
     return Math.max(0, this.#settings.partitionMaxRecordLocks - this.#ranges.size - uncommitted);
   }
 
+  locksOf(owner: string): number {
+    return this.#ranges.locksOf(owner);
+  }
+
   /** Number of further locks that a member may hold. Each member has an equal share, so that a few cannot take all. */
   roomOf({ owner, members }: Pick<ClaimTerms, 'owner' | 'members'>): number {
     const limit = this.#settings.partitionMaxRecordLocks;
@@ -166,7 +176,8 @@ export class SharePartition {
     const room = Math.min(this.roomOf(claim.terms), isExact ? recordsMax - claim.size : Infinity);
     const before = claim.size;
     // The rest of a batch would be sent again with all its bytes, so only the first batch is split.
-    const isSplit = (fresh?.end ?? end) < end || parts.reduce((sum, part) => sum + part.end - part.first, 0) > room;
+    const isSplit =
+      (fresh?.end ?? end) < end || parts.reduce((sum, part) => sum + part.end - part.first, 0) > room;
     if (isSplit && !isExact && before > 0) claim.isFull = true;
     for (const part of parts) {
       if (claim.isFull) break;
@@ -202,7 +213,9 @@ export class SharePartition {
    */
   skip(first: number, end: number): void {
     this.#ranges.update(first, Math.min(end, this.#endOffset), (part) =>
-      part.state === 'available' || part.state === 'delayed' ? this.#finished(part, deliveryState.archived) : part,
+      part.state === 'available' || part.state === 'delayed'
+        ? this.#finished(part, deliveryState.archived)
+        : part,
     );
     if (first > this.#endOffset || end <= this.#endOffset) return;
     this.#changes.add({ first: this.#endOffset, end }, deliveryState.archived, 0);
@@ -223,7 +236,8 @@ export class SharePartition {
     assert(this.#keys !== undefined && offset === this.scanOffset, 'a key was added out of order');
     this.#keys.scannedOffset = offset + 1;
     const isBlocked = key !== undefined && this.#keys.add(offset, key);
-    if (offset === this.#endOffset) this.#ranges.append({ ...undelivered(offset, ++this.#endOffset), isBlocked });
+    if (offset === this.#endOffset)
+      this.#ranges.append({ ...undelivered(offset, ++this.#endOffset), isBlocked });
     else if (isBlocked) this.#ranges.update(offset, offset + 1, (part) => ({ ...part, isBlocked }));
   }
 
@@ -245,7 +259,10 @@ export class SharePartition {
 
   #ownerRefusal(owner: string, first: number, end: number): StateResult | undefined {
     if (first < this.#endOffset && end > this.#endOffset && this.#ranges.size > 0)
-      return { errorCode: errorCode.INVALID_REQUEST, errorMessage: 'The batch ends after the acquired records.' };
+      return {
+        errorCode: errorCode.INVALID_REQUEST,
+        errorMessage: 'The batch ends after the acquired records.',
+      };
     let owned = 0;
     for (const part of this.#ranges.between(first, end))
       if (part.state === 'acquired' && part.delivery!.owner === owner) owned += part.end - part.first;
@@ -283,7 +300,8 @@ export class SharePartition {
 
   #delayed(part: OffsetRange, now: number): OffsetRange {
     const { backoffMs, backoffMaxMs } = this.#settings;
-    if (backoffMs === 0 || part.deliveryCount === 0) return { ...part, state: 'available', deadline: Infinity };
+    if (backoffMs === 0 || part.deliveryCount === 0)
+      return { ...part, state: 'available', deadline: Infinity };
     const waitMs = Math.min(backoffMs * 2 ** (part.deliveryCount - 1), backoffMaxMs);
     return { ...part, state: 'delayed', deadline: this.#deadlineAt(now + waitMs) };
   }
@@ -364,7 +382,10 @@ export class SharePartition {
     const stateBatches =
       deliveryCompleteCount <= this.#settings.partitionMaxRecordLocks
         ? batches
-        : joinFinished(batches, this.#ranges, { endOffset: this.#endOffset, deliveryCount: this.#highestDeliveryCount });
+        : joinFinished(batches, this.#ranges, {
+            endOffset: this.#endOffset,
+            deliveryCount: this.#highestDeliveryCount,
+          });
     // The field has 32 bits.
     return { startOffset, stateBatches, deliveryCompleteCount: Math.min(deliveryCompleteCount, 2 ** 31 - 1) };
   }
@@ -379,7 +400,8 @@ export class SharePartition {
     for (const { first, end } of finished)
       for (let offset = first; offset < Math.min(end, this.#keys.scannedOffset); offset++) {
         const next = this.#keys.remove(offset);
-        if (next !== undefined) this.#ranges.update(next, next + 1, (part) => ({ ...part, isBlocked: false }));
+        if (next !== undefined)
+          this.#ranges.update(next, next + 1, (part) => ({ ...part, isBlocked: false }));
       }
   }
 

@@ -42,7 +42,8 @@ export async function deadLetterTopic(
     : 'the topic does not have errors.deadletterqueue.group.enable=true';
 }
 
-export const letterBatchBytesMax = ({ config }: HostedTopic): number => Math.min(config.maxMessageBytes, batchBytesMax);
+export const letterBatchBytesMax = ({ config }: HostedTopic): number =>
+  Math.min(config.maxMessageBytes, batchBytesMax);
 
 export interface LetterBatch {
   readonly topic: HostedTopic;
@@ -61,7 +62,8 @@ export async function appendLetters(
   const index = sourcePartition % writableCount(topic.image);
   const leader = replicas.leaderOf(topic, index);
   if (!('errorCode' in leader)) {
-    if (!hasAllKeys && isCompacted(leader.stored.log.config)) return 'the topic is compacted, and a record has no key';
+    if (!hasAllKeys && isCompacted(leader.stored.log.config))
+      return 'the topic is compacted, and a record has no key';
     return problemOf(await appendHere(dependencies, leader, bytes));
   }
   const leaderId = topic.image.partitions[index]!.leader;
@@ -77,7 +79,8 @@ export async function appendLetters(
   }
 }
 
-const problemOf = (code: number): string | undefined => (code === errorCode.NONE ? undefined : errorName(code));
+const problemOf = (code: number): string | undefined =>
+  code === errorCode.NONE ? undefined : errorName(code);
 
 function appendHere(
   { replicas }: ShareLeaderDependencies,
@@ -91,7 +94,10 @@ function appendHere(
   return new Promise((resolve) =>
     leader.awaitAck(
       nextOffset,
-      { onAcknowledged: () => resolve(errorCode.NONE), onRefused: (_, reason) => resolve(ackErrorCode[reason]) },
+      {
+        onAcknowledged: () => resolve(errorCode.NONE),
+        onRefused: (_, reason) => resolve(ackErrorCode[reason]),
+      },
       0,
     ),
   );

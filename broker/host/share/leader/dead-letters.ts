@@ -86,13 +86,23 @@ export class DeadLetters {
     }
     counts.failedDeadLetterWrites++;
     const { topic, partition: index } = log.leader;
-    const fields = { group: groupId, topic, partition: index, deadLetterTopic: settings.topicName, reason: result };
-    if (result !== this.problem) dependencies.logger.warn('dead letters cannot be written: their records wait', fields);
+    const fields = {
+      group: groupId,
+      topic,
+      partition: index,
+      deadLetterTopic: settings.topicName,
+      reason: result,
+    };
+    if (result !== this.problem)
+      dependencies.logger.warn('dead letters cannot be written: their records wait', fields);
     this.problem = result;
-    this.#retry = dependencies.timers.after(Math.min(retryMs.first * 2 ** this.#failures++, retryMs.max), () => {
-      this.#retry = undefined;
-      onChange();
-    });
+    this.#retry = dependencies.timers.after(
+      Math.min(retryMs.first * 2 ** this.#failures++, retryMs.max),
+      () => {
+        this.#retry = undefined;
+        onChange();
+      },
+    );
   }
 
   /** Returns the number of committed dead letters, or the reason why there are none. */
@@ -116,7 +126,7 @@ export class DeadLetters {
     const letters: KafkaRecord[] = [];
     let contents: RecordContents | undefined;
     let bytes = 0;
-    for (const range of [...partition.dead])
+    for (const range of partition.dead)
       for (let offset = range.first; offset < range.end; offset++) {
         const isCopied = copyRecord && offset >= log.startOffset;
         if (isCopied && (contents === undefined || offset < contents.first || offset >= contents.end)) {
@@ -124,12 +134,16 @@ export class DeadLetters {
           if (contents.end <= offset) return letters;
         }
         const headers = this.#headersOf(range, offset);
-        const headerBytes = headers.reduce((sum, { key, value }) => sum + key.length + value!.length, framingBytes);
+        const headerBytes = headers.reduce(
+          (sum, { key, value }) => sum + key.length + value!.length,
+          framingBytes,
+        );
         const whole = contents?.byOffset.get(offset) ?? noContent;
         // The headers still tell where a record is that the topic would never take.
         const content = headerBytes + bytesOf(whole) > bytesMax ? noContent : whole;
         bytes += headerBytes + bytesOf(content);
-        if (letters.length > 0 && bytes > Math.min(bytesMax, shareLimits.deadLetterBatchBytes)) return letters;
+        if (letters.length > 0 && bytes > Math.min(bytesMax, shareLimits.deadLetterBatchBytes))
+          return letters;
         letters.push({ offset: letters.length, timestamp, ...content, headers });
       }
     return letters;
@@ -144,7 +158,8 @@ export class DeadLetters {
       await log.visitRecords(batch, (offset, { bytes, keyStart, keyEnd, valueStart, valueEnd }) => {
         const copy = (start: number, end: number): Uint8Array | null =>
           start < 0 ? null : new Uint8Array(bytes.subarray(start, end));
-        if (offset >= first) byOffset.set(offset, { key: copy(keyStart, keyEnd), value: copy(valueStart, valueEnd) });
+        if (offset >= first)
+          byOffset.set(offset, { key: copy(keyStart, keyEnd), value: copy(valueStart, valueEnd) });
       });
     releaseChunks(read);
     return { first, end: read.end, byOffset };

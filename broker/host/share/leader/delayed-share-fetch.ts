@@ -55,7 +55,8 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
       else this.#changed.clear();
       if (isLast || this.#results.size > 0) break;
       this.#bucket ??= deadlines.add(this, deadline);
-      if (this.#changed.size === 0 && !this.#isDue) await new Promise<void>((resolve) => (this.#wake = resolve));
+      if (this.#changed.size === 0 && !this.#isDue)
+        await new Promise<void>((resolve) => (this.#wake = resolve));
     }
     for (const partition of this.#partitions) partition.waiters.delete(this);
     if (this.#bucket !== undefined) deadlines.remove(this, this.#bucket);

@@ -35,7 +35,8 @@ export class FetchedRecords {
   add(batch: DataBatch): void {
     const { bytes, start, length } = batch;
     const last = this.#last;
-    const joinedBytes = last?.bytes === bytes && last.start + last.length === start ? this.parts.pop()!.length : 0;
+    const joinedBytes =
+      last?.bytes === bytes && last.start + last.length === start ? this.parts.pop()!.length : 0;
     this.parts.push(bytes.subarray(start - joinedBytes, start + length));
     this.#last = batch;
     this.bytes += length;

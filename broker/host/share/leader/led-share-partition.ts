@@ -168,7 +168,12 @@ export class LedSharePartition implements FetchWaiter {
 
   #onWriteFailed(result: StateResult): void {
     const { dependencies, key, leader } = this.#options;
-    const fields = { group: key.groupId, topic: leader.topic, partition: key.partition, errorCode: result.errorCode };
+    const fields = {
+      group: key.groupId,
+      topic: leader.topic,
+      partition: key.partition,
+      errorCode: result.errorCode,
+    };
     if (!isFenced(result)) dependencies.logger.warn('the state of a share partition was not stored', fields);
     if (result.errorCode !== errorCode.FENCED_STATE_EPOCH) return this.end(clientErrorOf(result));
     this.#unload(notLeader);

@@ -5,7 +5,11 @@ import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { AcknowledgementBatch } from '../../../core/share/partition/acknowledgements.ts';
 import { type DeliveryCounts, SharePartition } from '../../../core/share/partition/share-partition.ts';
 import type { ShareSettings } from '../../../core/share/share-settings.ts';
-import type { ReadStateResult, SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
+import type {
+  ReadStateResult,
+  SharePartitionKey,
+  StateResult,
+} from '../../../core/share/state/share-state.ts';
 import { shareLimits } from '../../../limits.ts';
 import { bytesFrom } from '../../../log/read/bytes-behind.ts';
 import { type DeadLetterCounts, DeadLetters } from './dead-letters.ts';
@@ -58,7 +62,14 @@ export class LoadedPartition {
     this.partition = partition;
     this.writer = new StateWriter({ dependencies, partition, target, onCommitted: onChange, onFailed });
     this.scanner = new KeyScanner(partition, log, dependencies.crc32c);
-    this.deadLetters = new DeadLetters({ dependencies, groupId: key.groupId, partition, log, counts, onChange });
+    this.deadLetters = new DeadLetters({
+      dependencies,
+      groupId: key.groupId,
+      partition,
+      log,
+      counts,
+      onChange,
+    });
     this.settle();
   }
 
@@ -143,7 +154,14 @@ export class LoadedPartition {
     const { log } = this.#options;
     const { claim, budget } = fetched;
     fetched.hasFailed ||= this.scanner.hasFailed;
-    while (!this.isClosed && !budget.isCancelled && !claim.isFull && fetched.reads < shareLimits.readsPerFetch) {
+    // Repeats a read of keys that has found nothing.
+    this.scanner.advance(this.onChange);
+    while (
+      !this.isClosed &&
+      !budget.isCancelled &&
+      !claim.isFull &&
+      fetched.reads < shareLimits.readsPerFetch
+    ) {
       this.#skipDeleted();
       const next = this.partition.nextReady(fetched.nextOffset, log.limit);
       const room = Math.min(this.partition.roomOf(claim.terms), claim.terms.recordsMax - claim.size);

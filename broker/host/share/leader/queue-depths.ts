@@ -53,5 +53,7 @@ export async function describeQueue(
   };
   await Promise.race([inspect(), timeout]);
   timer.cancel();
-  return led.error ?? queueStatusOf(led) ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
+  return (
+    led.error ?? queueStatusOf(led) ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null }
+  );
 }

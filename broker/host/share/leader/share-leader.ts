@@ -62,10 +62,15 @@ export class ShareLeader {
   }
 
   /** Opens or continues the session of a fetch, and adds the partitions of the request. */
-  sessionFor(name: SessionName, request: ShareFetchRequest, connection: SessionConnection): ShareSession | ErrorCode {
+  sessionFor(
+    name: SessionName,
+    request: ShareFetchRequest,
+    connection: SessionConnection,
+  ): ShareSession | ErrorCode {
     const { sessions } = this;
     const epoch = request.shareSessionEpoch;
-    const session = epoch === sessionEpoch.open ? sessions.open(name, connection) : sessions.resume(name, epoch);
+    const session =
+      epoch === sessionEpoch.open ? sessions.open(name, connection) : sessions.resume(name, epoch);
     if (typeof session === 'number' || epoch === sessionEpoch.close) return session;
     const { size } = session.partitions;
     for (const { topicId, partitions } of request.topics)
@@ -78,7 +83,11 @@ export class ShareLeader {
   }
 
   /** Applies the acknowledgements at once, and resolves when they are committed. The last request of a session then closes it. */
-  async acknowledge(session: ShareSession, request: AcknowledgingRequest, mayRead: MayRead): Promise<PartitionOutcomes> {
+  async acknowledge(
+    session: ShareSession,
+    request: AcknowledgingRequest,
+    mayRead: MayRead,
+  ): Promise<PartitionOutcomes> {
     const outcomes: PartitionOutcomes = new Map();
     const batchesOf = new Map<PartitionOutcome, AcknowledgementBatch[]>();
     for (const { topicId, partitions } of request.topics)
@@ -95,7 +104,8 @@ export class ShareLeader {
       return this.#acknowledgeOne(session, { groupId: session.groupId, topicId, partition }, batches);
     });
     if (request.shareSessionEpoch === sessionEpoch.close) this.sessions.close(session, false);
-    for (const [index, outcome] of [...batchesOf.keys()].entries()) outcome.acknowledged = await results[index]!;
+    for (const [index, outcome] of [...batchesOf.keys()].entries())
+      outcome.acknowledged = await results[index]!;
     return outcomes;
   }
 
@@ -111,7 +121,11 @@ export class ShareLeader {
   }
 
   /** Returns the partitions that have something to tell. */
-  async fetch(session: ShareSession, request: ShareFetchRequest, call: ShareFetchCall): Promise<PartitionOutcome[]> {
+  async fetch(
+    session: ShareSession,
+    request: ShareFetchRequest,
+    call: ShareFetchCall,
+  ): Promise<PartitionOutcome[]> {
     const topics = request.topics.map(({ topicId, partitions }) => ({
       topicId,
       partitions: partitions.filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0),

@@ -67,7 +67,10 @@ export class ShareLog {
   /** The end of the records that members may get. */
   get limit(): number {
     const { leader } = this;
-    return Math.min(this.isCommitted ? leader.lastStableOffset : leader.highWatermark, leader.fetches.withheldFrom);
+    return Math.min(
+      this.isCommitted ? leader.lastStableOffset : leader.highWatermark,
+      leader.fetches.withheldFrom,
+    );
   }
 
   /** Reads at least one batch from `first` on. Returns a promise, which never rejects, if it is not in memory. */
@@ -100,7 +103,11 @@ export class ShareLog {
         if (isControlBatch(bytes, start) || batchRecordsCount(bytes, start) === 0) continue;
         if (aborted.length > 0 && isTransactionalBatch(bytes, start)) {
           const id = batchProducerId(bytes, start);
-          if (aborted.some((one) => one.producerId === id && one.firstOffset <= first && first <= one.lastOffset))
+          if (
+            aborted.some(
+              (one) => one.producerId === id && one.firstOffset <= first && first <= one.lastOffset,
+            )
+          )
             continue;
         }
         const end = Math.min(to, batchLastOffset(bytes, start) + 1);
@@ -121,7 +128,10 @@ export class ShareLog {
   }
 
   /** Calls `visit` for each record. Returns false if the producer has sent a batch that cannot be decoded. */
-  async visitRecords(batch: DataBatch, visit: (offset: number, record: RecordCursor) => void): Promise<boolean> {
+  async visitRecords(
+    batch: DataBatch,
+    visit: (offset: number, record: RecordCursor) => void,
+  ): Promise<boolean> {
     const { compression, logger } = this.#dependencies;
     const { config, topic, partition } = this.leader.stored.log;
     try {
@@ -131,7 +141,12 @@ export class ShareLog {
       return true;
     } catch (error) {
       if (!(error instanceof DecompressionError) && !(error instanceof ProtocolError)) throw error;
-      logger.warn('a share group cannot decode a batch', { topic, partition, offset: batch.first, reason: error.message });
+      logger.warn('a share group cannot decode a batch', {
+        topic,
+        partition,
+        offset: batch.first,
+        reason: error.message,
+      });
       return false;
     }
   }

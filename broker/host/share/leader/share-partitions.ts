@@ -8,7 +8,8 @@ import { LedSharePartition } from './led-share-partition.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { notLeader } from './stored-state.ts';
 
-const idOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `${topicId}:${partition}:${groupId}`;
+const idOf = ({ groupId, topicId, partition }: SharePartitionKey): string =>
+  `${topicId}:${partition}:${groupId}`;
 
 export class SharePartitions {
   readonly #dependencies: ShareLeaderDependencies;

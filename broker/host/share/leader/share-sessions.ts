@@ -44,7 +44,8 @@ export class ShareSessions {
   open(name: SessionName, connection: SessionConnection): ShareSession | ErrorCode {
     const owner = ownerOf(name);
     const known = this.#sessions.get(owner);
-    if (known === undefined && this.#sessions.size >= this.#sessionsMax()) return errorCode.SHARE_SESSION_LIMIT_REACHED;
+    if (known === undefined && this.#sessions.size >= this.#sessionsMax())
+      return errorCode.SHARE_SESSION_LIMIT_REACHED;
     const session = known ?? new ShareSession(name.groupId, owner);
     this.#sessions.set(owner, session);
     session.forgetAll();
@@ -77,11 +78,10 @@ export class ShareSessions {
     return session;
   }
 
-  /** True if the sessions may have `count` more partitions. */
-  hasRoomFor(count: number): boolean {
-    let total = count;
+  get hasTooManyPartitions(): boolean {
+    let total = 0;
     for (const { partitions } of this.#sessions.values()) total += partitions.size;
-    return total <= shareLimits.sessionPartitionsMax;
+    return total > shareLimits.sessionPartitionsMax;
   }
 
   close(session: ShareSession, isLost: boolean): void {

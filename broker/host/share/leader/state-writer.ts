@@ -38,7 +38,8 @@ export class StateWriter {
     if (this.#next === undefined) {
       this.#next = Promise.withResolvers();
       // All requests of this turn share the write.
-      if (this.#inFlight === undefined) this.#options.dependencies.timers.atEndOfTurn(() => void this.#writeAll());
+      if (this.#inFlight === undefined)
+        this.#options.dependencies.timers.atEndOfTurn(() => void this.#writeAll());
     }
     return this.#next.promise;
   }

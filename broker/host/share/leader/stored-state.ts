@@ -32,7 +32,10 @@ export function clientErrorOf(result: StateResult): StateResult {
   switch (result.errorCode) {
     case errorCode.INVALID_REQUEST:
     case errorCode.GROUP_ID_NOT_FOUND:
-      return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: 'The group has no state for this partition.' };
+      return {
+        errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        errorMessage: 'The group has no state for this partition.',
+      };
     case errorCode.UNKNOWN_TOPIC_OR_PARTITION:
     case errorCode.NOT_LEADER_OR_FOLLOWER:
     case errorCode.OFFSET_NOT_AVAILABLE:
@@ -66,7 +69,9 @@ export async function readStoredState(
   const stored = await shareStates.read(target, isWanted);
   if (stored.errorCode !== errorCode.NONE || stored.startOffset !== uninitializedOffset)
     return { stored, isPreview: false };
-  const startOffset = isWanted() ? await startOffsetOf(dependencies, read) : stateFailure(notLeader.errorCode);
+  const startOffset = isWanted()
+    ? await startOffsetOf(dependencies, read)
+    : stateFailure(notLeader.errorCode);
   if (typeof startOffset !== 'number') return { stored: startOffset, isPreview: false };
   if (!mayStart) return { stored: { ...stored, startOffset }, isPreview: true };
   // The next leader would select a later offset, and the records between the two would be lost.

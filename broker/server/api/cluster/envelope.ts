@@ -67,6 +67,7 @@ const clientOf = (
   principal: principalIn(requestPrincipal),
   clientSoftware: '',
   setClientSoftware: () => undefined,
+  whenClosed: () => undefined,
 });
 
 /** Returns the response with its header, as the client would get it. */

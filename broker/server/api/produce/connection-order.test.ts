@@ -13,6 +13,7 @@ const connection = (id: number): ConnectionInfo => ({
   principal: anonymous,
   clientSoftware: '',
   setClientSoftware() {},
+  whenClosed() {},
 });
 
 test('work of one connection runs in order; a failed preparation or pending work does not delay the work behind it', async () => {

@@ -33,7 +33,9 @@ import { CurrentLeaders } from '../current-leaders.ts';
 import type { FetchObserver } from '../fetch/fetch.ts';
 
 /** Loads the code with the first request. */
-export type WithShareRequests = <Response>(use: (requests: ShareRequests) => Promise<Response>) => Promise<Response>;
+export type WithShareRequests = <Response>(
+  use: (requests: ShareRequests) => Promise<Response>,
+) => Promise<Response>;
 
 interface RequestRefusal {
   readonly errorCode: number;
@@ -43,7 +45,10 @@ interface RequestRefusal {
 const memberIdLengthMax = 36;
 const acquireMode = { batchOptimized: 0, recordLimit: 1 } as const;
 
-const invalid = (errorMessage: string): RequestRefusal => ({ errorCode: errorCode.INVALID_REQUEST, errorMessage });
+const invalid = (errorMessage: string): RequestRefusal => ({
+  errorCode: errorCode.INVALID_REQUEST,
+  errorMessage,
+});
 
 function fetchRefusal(request: ShareFetchRequest): RequestRefusal | undefined {
   const { shareAcquireMode, isRenewAck, maxWaitMs, minBytes, maxBytes, maxRecords, topics } = request;
@@ -52,7 +57,10 @@ function fetchRefusal(request: ShareFetchRequest): RequestRefusal | undefined {
   if (isRenewAck && [maxWaitMs, minBytes, maxBytes, maxRecords].some((value) => value !== 0))
     return invalid('With IsRenewAck, MaxWaitMs, MinBytes, MaxBytes and MaxRecords must be 0.');
   const opens = request.shareSessionEpoch === sessionEpoch.open;
-  if (opens && topics.some(({ partitions }) => partitions.some((one) => one.acknowledgementBatches.length > 0)))
+  if (
+    opens &&
+    topics.some(({ partitions }) => partitions.some((one) => one.acknowledgementBatches.length > 0))
+  )
     return invalid('The first request of a share session cannot acknowledge records.');
   return undefined;
 }
@@ -115,7 +123,8 @@ export class ShareRequests {
     const session = this.#sessionOf(request, context);
     if ('errorCode' in session) {
       // Clients ask again at once.
-      if (session.errorCode === errorCode.SHARE_SESSION_LIMIT_REACHED) await this.#pause(request.maxWaitMs, context);
+      if (session.errorCode === errorCode.SHARE_SESSION_LIMIT_REACHED)
+        await this.#pause(request.maxWaitMs, context);
       return shareFetchResponse(session);
     }
     const outcomes = await this.leader.fetch(session, request, {
@@ -161,13 +170,18 @@ export class ShareRequests {
     });
   }
 
-  async acknowledge(request: ShareAcknowledgeRequest, context: RequestContext): Promise<ShareAcknowledgeResponse> {
+  async acknowledge(
+    request: ShareAcknowledgeRequest,
+    context: RequestContext,
+  ): Promise<ShareAcknowledgeResponse> {
     const { replicas } = this.#dependencies;
     const name = this.#nameOf(request, context);
     if ('errorCode' in name) return shareAcknowledgeResponse(name);
     const epoch = request.shareSessionEpoch;
     const session =
-      epoch === sessionEpoch.open ? errorCode.INVALID_SHARE_SESSION_EPOCH : this.leader.sessions.resume(name, epoch);
+      epoch === sessionEpoch.open
+        ? errorCode.INVALID_SHARE_SESSION_EPOCH
+        : this.leader.sessions.resume(name, epoch);
     if (typeof session === 'number') return shareAcknowledgeResponse({ errorCode: session });
     const outcomes = await this.leader.acknowledge(session, request, this.#rightOf(context, 'Read'));
     const leaders = new CurrentLeaders(replicas.brokers, context.connection.listenerName);
@@ -177,14 +191,19 @@ export class ShareRequests {
       currentLeader: leaders.forError(acknowledged!.errorCode, replicas.topicById(topicId), partition),
     }));
     const acquisitionLockTimeoutMs = this.leader.lockDurationOf(session);
-    return shareAcknowledgeResponse({ acquisitionLockTimeoutMs, responses, nodeEndpoints: leaders.endpoints });
+    return shareAcknowledgeResponse({
+      acquisitionLockTimeoutMs,
+      responses,
+      nodeEndpoints: leaders.endpoints,
+    });
   }
 
   async describe(
     { groupId, partitions: asked }: DescribeSharePartitionsRequest,
     context: RequestContext,
   ): Promise<DescribeSharePartitionsResponse> {
-    if (!this.#isEnabled) return describeSharePartitionsResponse({ errorCode: errorCode.UNSUPPORTED_VERSION });
+    if (!this.#isEnabled)
+      return describeSharePartitionsResponse({ errorCode: errorCode.UNSUPPORTED_VERSION });
     if (groupId === '' || asked.length > shareLimits.describedPartitionsMax)
       return describeSharePartitionsResponse({ errorCode: errorCode.INVALID_REQUEST });
     const mayDescribe = this.#rightOf(context, 'Describe');
