@@ -242,6 +242,8 @@ export const metricSeriesMax = 100_000;
 export const groupsShownMax = 10_000;
 /** Group partitions that metrics show individually, with three lines of about 100 bytes each. */
 export const groupPartitionsShownMax = 20_000;
+/** Share partitions that metrics show, with 15 lines of about 100 bytes each. */
+export const sharePartitionsShownMax = 4_000;
 /** Clients that are counted separately, for each kind of quota, with up to 1 kB each. Further ones share their quota. */
 export const quotaAccountsMax = 10_000;
 /** Clients that metrics show, for each kind of quota. */

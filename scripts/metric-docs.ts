@@ -13,6 +13,7 @@ import { foldMetrics } from '../broker/observe/tables/fold-metrics.ts';
 import { groupMetrics } from '../broker/observe/tables/group-metrics.ts';
 import { quotaMetrics } from '../broker/observe/tables/quota-metrics.ts';
 import { shareStateMetrics } from '../broker/observe/tables/share-state-metrics.ts';
+import { shareLeaderMetrics } from '../broker/observe/tables/share-leader-metrics.ts';
 import { transactionMetrics } from '../broker/observe/tables/transaction-metrics.ts';
 import {
   clientMetrics,
@@ -33,6 +34,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['Disk and logs', storageMetrics],
   ['Compaction', cleanerMetrics],
   ['Consumer groups', groupMetrics],
+  ['Share groups: leaders of partitions', shareLeaderMetrics],
   ['Transactions', transactionMetrics],
   ['State of share groups', shareStateMetrics],
   ['Fewer partitions', foldMetrics],

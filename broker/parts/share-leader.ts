@@ -4,6 +4,7 @@ import type { ShareLeader } from '../host/share/leader/share-leader.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { storageLimits } from '../limits.ts';
+import { observeShareLeader } from '../observe/share-leader-gauges.ts';
 import { describeSharePartitionsRoute } from '../server/api/share/describe-share-partitions.ts';
 import { shareAcknowledgeRoute } from '../server/api/share/share-acknowledge.ts';
 import { shareFetchRoute } from '../server/api/share/share-fetch.ts';
@@ -49,6 +50,7 @@ export function shareLeaderPart(
       shareAcknowledgeRoute(withRequests),
       describeSharePartitionsRoute(withRequests),
     ],
+    observe: (registry) => observeShareLeader(shareLeader, registry, ports.clock),
     onMetadata({ before }) {
       const { configs, features } = image();
       if (before.configs !== configs || before.features !== features) shareLeader()?.configure();

@@ -10,6 +10,7 @@ import { foldMetrics } from './fold-metrics.ts';
 import { groupMetrics } from './group-metrics.ts';
 import { quotaMetrics } from './quota-metrics.ts';
 import { shareStateMetrics } from './share-state-metrics.ts';
+import { shareLeaderMetrics } from './share-leader-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
 
@@ -385,6 +386,7 @@ export const allMetrics: readonly MetricDefinition[] = [
   storageMetrics,
   cleanerMetrics,
   groupMetrics,
+  shareLeaderMetrics,
   transactionMetrics,
   shareStateMetrics,
   foldMetrics,

@@ -14,7 +14,7 @@ import { type AcknowledgementBatch, type AcknowledgeType, runsOf } from './ackno
 import type { Claim, ClaimTerms } from './claim.ts';
 import { KeyOrder } from './key-order.ts';
 import { isReady, type OffsetRange, OffsetRanges, type OffsetSpan, undelivered } from './offset-ranges.ts';
-import { type DeadRange, isFinished, joinFinished, StateChanges } from './state-changes.ts';
+import { type DeadRange, StateChanges } from './state-changes.ts';
 
 export type DeliverySettings = Pick<
   ShareSettings,
@@ -71,7 +71,6 @@ export class SharePartition {
   #writtenStartOffset: number;
   /** Their state `archiving` is committed. */
   readonly #dead: DeadRange[] = [];
-  #highestDeliveryCount = 0;
   #nextDeadline = Infinity;
 
   /** `counts` gets the events of this partition. */
@@ -85,15 +84,14 @@ export class SharePartition {
   }
 
   #load(batch: StateBatch, now: number): void {
-    const { deliveryCount } = batch;
+    const { deliveryCount, deliveryState: state } = batch;
     const [first, end] = [Math.max(batch.firstOffset, this.#endOffset), batch.lastOffset + 1];
     if (first >= end) return;
     if (first > this.#endOffset) this.#ranges.append(undelivered(this.#endOffset, first));
     this.#endOffset = end;
-    this.#highestDeliveryCount = Math.max(this.#highestDeliveryCount, deliveryCount);
-    if (isFinished(batch)) return;
+    if (state === deliveryState.acknowledged || state === deliveryState.archived) return;
     const range = { ...undelivered(first, end), deliveryCount };
-    if (batch.deliveryState !== deliveryState.archiving)
+    if (state !== deliveryState.archiving)
       return this.#ranges.append(this.#delayed(range, now));
     this.#ranges.append({ ...range, state: 'archiving' });
     // The cause is not stored.
@@ -193,7 +191,6 @@ export class SharePartition {
     const deliveryCount = part.deliveryCount + 1;
     const deadline = this.#deadlineAt(now + this.#settings.recordLockDurationMs);
     const locked: OffsetRange = { ...part, state: 'acquired', deliveryCount, delivery, deadline };
-    this.#highestDeliveryCount = Math.max(this.#highestDeliveryCount, deliveryCount);
     if (part.first < this.#endOffset) this.#ranges.update(part.first, part.end, () => locked);
     else {
       this.#ranges.append(locked);
@@ -375,17 +372,10 @@ export class SharePartition {
     this.#writtenStartOffset = startOffset;
     this.#writing = this.#changes;
     this.#changes = new StateChanges();
-    const batches = this.#writing.batches
+    const stateBatches = this.#writing.batches
       .filter(({ lastOffset }) => lastOffset >= startOffset)
       .map((batch) => ({ ...batch, firstOffset: Math.max(batch.firstOffset, startOffset) }));
     const deliveryCompleteCount = this.#endOffset - startOffset - this.#ranges.size;
-    const stateBatches =
-      deliveryCompleteCount <= this.#settings.partitionMaxRecordLocks
-        ? batches
-        : joinFinished(batches, this.#ranges, {
-            endOffset: this.#endOffset,
-            deliveryCount: this.#highestDeliveryCount,
-          });
     // The field has 32 bits.
     return { startOffset, stateBatches, deliveryCompleteCount: Math.min(deliveryCompleteCount, 2 ** 31 - 1) };
   }

@@ -1,8 +1,7 @@
 // Appends dead letters to their topic (KIP-1191), on this broker or on another one. The topic must have the prefix of the cluster, and
 // must allow dead letters. So the settings of a group cannot make the broker write to any other topic.
 
-import { PeerError } from '../../../../common/peer/peer-connection.ts';
-import { ConnectError } from '../../../../common/port/network.ts';
+import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
 import { produceApi, produceRequest } from '../../../../common/protocol/generated/produce.ts';
 import { writableCount } from '../../../core/metadata/fold.ts';
@@ -74,7 +73,7 @@ export async function appendLetters(
     const { responses } = await peers.call(leaderId, produceApi, { request, timeoutMs: 2 * timeoutMs });
     return problemOf(responses[0]?.partitionResponses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR);
   } catch (error) {
-    if (!(error instanceof PeerError) && !(error instanceof ConnectError)) throw error;
+    if (!isPeerFailure(error)) throw error;
     return error.message;
   }
 }

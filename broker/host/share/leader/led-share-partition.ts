@@ -6,15 +6,26 @@
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type { QueueDepth } from '../../../core/share/partition/share-partition.ts';
 import type { ShareSettings } from '../../../core/share/share-settings.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
 import { shareLimits } from '../../../limits.ts';
+import { writtenAt } from '../../../log/read/record-age.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { FetchWaiter } from '../../replication/read/pending-fetches.ts';
 import { LoadedPartition, type ShareCounts } from './loaded-partition.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { ShareLog } from './share-log.ts';
 import { clientErrorOf, isFenced, notLeader, readStoredState } from './stored-state.ts';
+
+export interface QueueStatus extends QueueDepth {
+  readonly startOffset: number;
+  readonly members: number;
+  /** The approximate time of the oldest unfinished record. -1 without one, or if it is not known. */
+  readonly oldestTimestamp: number;
+  /** Why the last write of dead letters has failed. */
+  readonly deadLetterError: string | null;
+}
 
 export interface ShareWaiter {
   /** The partition has ready records, or has ended. */
@@ -77,6 +88,21 @@ export class LedSharePartition implements FetchWaiter {
   get memberCount(): number {
     return this.#members.size;
   }
+
+/** Undefined while the state is not loaded. */
+get status(): QueueStatus | undefined {
+const { loaded, log, memberCount } = this;
+  if (loaded === undefined) return undefined;
+  const { startOffset } = loaded.partition;
+  const oldest = Math.max(startOffset, log.startOffset);
+  return {
+    ...loaded.partition.depth(log.limit),
+    startOffset,
+    members: memberCount,
+    oldestTimestamp: (oldest < log.limit ? writtenAt(log.leader.stored.log, oldest) : undefined) ?? -1,
+    deadLetterError: loaded.deadLetters.problem ?? null,
+  };
+}
 
   /** Undefined while the member must wait for the state. */
   loadedFor(owner: string): LoadedPartition | undefined {

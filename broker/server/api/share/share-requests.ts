@@ -21,7 +21,7 @@ import {
   shareFetchResponse,
 } from '../../../../common/protocol/generated/share-fetch.ts';
 import { hasShareGroups } from '../../../core/metadata/features.ts';
-import { describeQueue } from '../../../host/share/leader/queue-depths.ts';
+import { describeQueue } from '../../../host/share/leader/queue-description.ts';
 import type { ShareLeaderDependencies } from '../../../host/share/leader/share-dependencies.ts';
 import { type PartitionOutcome, ShareLeader } from '../../../host/share/leader/share-leader.ts';
 import { releaseChunks } from '../../../host/share/leader/share-log.ts';

@@ -1,38 +1,13 @@
 // The unfinished records of a share partition, for people and for the operator.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
-import type { QueueDepth } from '../../../core/share/partition/share-partition.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
-import { writtenAt } from '../../../log/read/record-age.ts';
-import { LedSharePartition } from './led-share-partition.ts';
+import { LedSharePartition, type QueueStatus } from './led-share-partition.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import type { SharePartitions } from './share-partitions.ts';
 
-export interface QueueStatus extends QueueDepth {
-  readonly startOffset: number;
-  readonly members: number;
-  /** The approximate time of the oldest unfinished record. -1 without one, or if it is not known. */
-  readonly oldestTimestamp: number;
-  /** Why the last write of dead letters has failed. */
-  readonly deadLetterError: string | null;
-}
-
 /** Longest wait for the share coordinator. */
 const checkTimeoutMs = 5_000;
-
-/** Undefined while the state is not loaded. */
-export function queueStatusOf({ loaded, log, memberCount }: LedSharePartition): QueueStatus | undefined {
-  if (loaded === undefined) return undefined;
-  const { startOffset } = loaded.partition;
-  const oldest = Math.max(startOffset, log.startOffset);
-  return {
-    ...loaded.partition.depth(log.limit),
-    startOffset,
-    members: memberCount,
-    oldestTimestamp: (oldest < log.limit ? writtenAt(log.leader.stored.log, oldest) : undefined) ?? -1,
-    deadLetterError: loaded.deadLetters.problem ?? null,
-  };
-}
 
 /** Loads the share partition if necessary, so it also answers for a group without members. */
 export async function describeQueue(
@@ -54,6 +29,6 @@ export async function describeQueue(
   await Promise.race([inspect(), timeout]);
   timer.cancel();
   return (
-    led.error ?? queueStatusOf(led) ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null }
+    led.error ?? led.status ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null }
   );
 }
