@@ -9,12 +9,20 @@ import { sharePartitionsShownMax } from '../limits.ts';
 import { shareLeaderMetrics as metrics } from './tables/share-leader-metrics.ts';
 
 /** One value, or one for each value of the last label. */
-type PartitionValues = (status: QueueStatus, counts: ShareCounts) => number | Readonly<Record<string, number>>;
+type PartitionValues = (
+  status: QueueStatus,
+  counts: ShareCounts,
+) => number | Readonly<Record<string, number>>;
 
-export function observeShareLeader(leader: () => ShareLeader | undefined, registry: MetricRegistry, clock: Clock): void {
+export function observeShareLeader(
+  leader: () => ShareLeader | undefined,
+  registry: MetricRegistry,
+  clock: Clock,
+): void {
   const observe = (metric: MetricDefinition, valuesOf: PartitionValues): void =>
-    registry.observe(metric, function* (): Generator<MetricSample> {
-      for (const { key, log, status, counts } of leader()?.partitions.all().take(sharePartitionsShownMax) ?? []) {
+    void registry.observe(metric, function* (): Generator<MetricSample> {
+      for (const { key, log, status, counts } of leader()?.partitions.all().take(sharePartitionsShownMax) ??
+        []) {
         if (status === undefined) continue;
         const labels = [key.groupId, log.leader.topic, String(key.partition)];
         const values = valuesOf(status, counts);
@@ -34,7 +42,13 @@ export function observeShareLeader(leader: () => ShareLeader | undefined, regist
   observe(metrics.oldestSeconds, ({ oldestTimestamp }) =>
     oldestTimestamp < 0 ? 0 : Math.max(0, clock.wall() - oldestTimestamp) / 1_000,
   );
-  observe(metrics.acknowledged, (_, { accept, release, reject, renew, gap }) => ({ accept, release, reject, renew, gap }));
+  observe(metrics.acknowledged, (_, { accept, release, reject, renew, gap }) => ({
+    accept,
+    release,
+    reject,
+    renew,
+    gap,
+  }));
   observe(metrics.expiredLocks, (_, { expired }) => expired);
   observe(metrics.deadLetters, (_, { deadLetters }) => deadLetters);
   observe(metrics.failedDeadLetterWrites, (_, { failedDeadLetterWrites }) => failedDeadLetterWrites);

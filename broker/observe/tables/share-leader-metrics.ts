@@ -16,7 +16,10 @@ type ShareLeaderMetric =
   | 'failedDeadLetterWrites';
 
 export const shareLeaderMetrics: Readonly<Record<ShareLeaderMetric, MetricDefinition>> = {
-  sessions: gauge('caudal_share_sessions', 'Share sessions on this broker. The limit is `group.share.max.share.sessions`.'),
+  sessions: gauge(
+    'caudal_share_sessions',
+    'Share sessions on this broker. The limit is `group.share.max.share.sessions`.',
+  ),
   records: gauge(
     'caudal_share_records',
     'Unfinished records of a share group, by state: `ready`, `locked`, or waiting for a `backoff`, a `key` or a `dead_letter`.',
@@ -27,7 +30,11 @@ export const shareLeaderMetrics: Readonly<Record<ShareLeaderMetric, MetricDefini
     'Records that could be locked at the same time. With order per key, each key counts once.',
     labels,
   ),
-  oldestSeconds: gauge('caudal_share_oldest_record_age_seconds', 'Age of the oldest unfinished record; 0 without one.', labels),
+  oldestSeconds: gauge(
+    'caudal_share_oldest_record_age_seconds',
+    'Age of the oldest unfinished record; 0 without one.',
+    labels,
+  ),
   acknowledged: counter(
     'caudal_share_acknowledged_records_total',
     'Records that members have acknowledged, by type: `accept`, `release`, `reject`, `renew` or `gap`.',

@@ -2,6 +2,7 @@
 // A simulation does not wait for files, so the code that a broker loads for share state must be there before.
 import '../../../broker/host/share/state/share-coordinator.ts';
 import '../../../broker/host/share/state/state-router.ts';
+import '../../../broker/server/api/share/share-requests.ts';
 import { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';

@@ -16,7 +16,10 @@ import {
 import { batchBytes, batchHeader } from '../../../common/protocol/record-batch.ts';
 import { batchPayload, decodeRecords, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
-import { type AcknowledgeType, acknowledgeTypes } from '../../../broker/core/share/partition/acknowledgements.ts';
+import {
+  type AcknowledgeType,
+  acknowledgeTypes,
+} from '../../../broker/core/share/partition/acknowledgements.ts';
 import { brokerPort } from './sim-broker.ts';
 import { askOn } from './sim-request.ts';
 
@@ -60,21 +63,33 @@ const timeoutMs = 30_000;
 export const verdicts = (records: readonly SharedRecord[], type: AcknowledgeType): RecordVerdict[] =>
   records.map((record) => ({ ...record, type }));
 
-const firstError = (codes: readonly number[]): string => errorName(codes.find((code) => code !== 0) ?? errorCode.NONE);
-const textOf = (bytes: Uint8Array | null | undefined): string | null => (bytes ? Buffer.from(bytes).toString() : null);
+const firstError = (codes: readonly number[]): string =>
+  errorName(codes.find((code) => code !== 0) ?? errorCode.NONE);
+const textOf = (bytes: Uint8Array | null | undefined): string | null =>
+  bytes ? Buffer.from(bytes).toString() : null;
 
 /** A partition without verdicts is only named. */
 function topicsOf(items: readonly (SharedPartition | RecordVerdict)[]): ShareFetchRequest['topics'] {
-  return Array.from(Map.groupBy(items, ({ topicId }) => topicId), ([topicId, ofTopic]) => ({
-    topicId,
-    partitions: Array.from(Map.groupBy(ofTopic, ({ partition }) => partition), ([partitionIndex, ofPartition]) => ({
-      partitionIndex,
-      acknowledgementBatches: ofPartition
-        .filter((item) => 'type' in item)
-        .sort((one, other) => one.offset - other.offset)
-        .map(({ offset, type }) => ({ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [acknowledgeTypes.indexOf(type)] })),
-    })),
-  }));
+  return Array.from(
+    Map.groupBy(items, ({ topicId }) => topicId),
+    ([topicId, ofTopic]) => ({
+      topicId,
+      partitions: Array.from(
+        Map.groupBy(ofTopic, ({ partition }) => partition),
+        ([partitionIndex, ofPartition]) => ({
+          partitionIndex,
+          acknowledgementBatches: ofPartition
+            .filter((item) => 'type' in item)
+            .sort((one, other) => one.offset - other.offset)
+            .map(({ offset, type }) => ({
+              firstOffset: offset,
+              lastOffset: offset,
+              acknowledgeTypes: [acknowledgeTypes.indexOf(type)],
+            })),
+        }),
+      ),
+    }),
+  );
 }
 
 /** Throws if the response acquires an offset that is in none of its batches. */
@@ -86,15 +101,24 @@ function recordsOf({ responses }: ShareFetchResponse): SharedRecord[] {
       const inBatches = new Map<number, KafkaRecord | undefined>();
       for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
         const header = batchHeader(bytes, at);
-        for (let delta = 0; delta <= header.lastOffsetDelta; delta++) inBatches.set(header.baseOffset + delta, undefined);
+        for (let delta = 0; delta <= header.lastOffsetDelta; delta++)
+          inBatches.set(header.baseOffset + delta, undefined);
         for (const record of decodeRecords(header, batchPayload(bytes, at, batchBytes(bytes, at))))
           inBatches.set(record.offset, record);
       }
       for (const { firstOffset, lastOffset, deliveryCount } of acquiredRecords)
         for (let offset = firstOffset; offset <= lastOffset; offset++) {
-          if (!inBatches.has(offset)) throw new Error(`offset ${offset} is acquired, but is not in the response`);
+          if (!inBatches.has(offset))
+            throw new Error(`offset ${offset} is acquired, but is not in the response`);
           const record = inBatches.get(offset);
-          found.push({ topicId, partition, offset, deliveryCount, key: textOf(record?.key), value: textOf(record?.value) });
+          found.push({
+            topicId,
+            partition,
+            offset,
+            deliveryCount,
+            key: textOf(record?.key),
+            value: textOf(record?.value),
+          });
         }
     }
   return found;
@@ -112,12 +136,19 @@ export class SimShareSession {
   }
 
   /** Rejects with ConnectError. Requests reject with PeerError. */
-  static async connect(ports: PeerPorts, address: string, membership: ShareMembership): Promise<SimShareSession> {
+  static async connect(
+    ports: PeerPorts,
+    address: string,
+    membership: ShareMembership,
+  ): Promise<SimShareSession> {
     const endpoint = { host: address, port: brokerPort, timeoutMs: 1_000 };
     return new SimShareSession(await PeerConnection.open(ports, endpoint, membership.memberId), membership);
   }
 
-  async fetch(fields: Partial<ShareFetchRequest> = {}, acknowledged: readonly RecordVerdict[] = []): Promise<ShareFetched> {
+  async fetch(
+    fields: Partial<ShareFetchRequest> = {},
+    acknowledged: readonly RecordVerdict[] = [],
+  ): Promise<ShareFetched> {
     const { groupId, memberId, partitions, version = 2 } = this.#membership;
     const request = shareFetchRequest({
       groupId,
@@ -142,7 +173,10 @@ export class SimShareSession {
   }
 
   /** Returns the name of the first error, or NONE. */
-  async acknowledge(acknowledged: readonly RecordVerdict[], fields: Partial<ShareAcknowledgeRequest> = {}): Promise<string> {
+  async acknowledge(
+    acknowledged: readonly RecordVerdict[],
+    fields: Partial<ShareAcknowledgeRequest> = {},
+  ): Promise<string> {
     const { groupId, memberId, version = 2 } = this.#membership;
     const request = shareAcknowledgeRequest({
       groupId,

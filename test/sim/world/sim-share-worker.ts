@@ -3,7 +3,12 @@ import { isPeerFailure, type PeerPorts } from '../../../common/peer/peer-connect
 import { sleep } from '../../../common/port/timers.ts';
 import type { ShareFetchRequest } from '../../../common/protocol/generated/share-fetch.ts';
 import type { AcknowledgeType } from '../../../broker/core/share/partition/acknowledgements.ts';
-import { type RecordVerdict, type SharedRecord, type ShareMembership, SimShareSession } from './sim-share-session.ts';
+import {
+  type RecordVerdict,
+  type SharedRecord,
+  type ShareMembership,
+  SimShareSession,
+} from './sim-share-session.ts';
 
 export interface ShareWorkerOptions extends ShareMembership {
   /** The address of the current leader. Undefined while there is none. */

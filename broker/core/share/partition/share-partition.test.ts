@@ -23,10 +23,19 @@ const defaults: DeliverySettings = {
 const empty: PartitionState = { startOffset: 0, stateBatches: [] };
 
 const open = (settings: Partial<DeliverySettings> = {}, stored = empty, now = 0): SharePartition =>
-  new SharePartition(stored, { ...defaults, ...settings }, { gap: 0, accept: 0, release: 0, reject: 0, renew: 0, expired: 0 }, now);
+  new SharePartition(
+    stored,
+    { ...defaults, ...settings },
+    { gap: 0, accept: 0, release: 0, reject: 0, renew: 0, expired: 0 },
+    now,
+  );
 
 /** Acquires from a log with batches of `batch` records. */
-function acquire(partition: SharePartition, owner: string, { recordsMax = 500, batch = 10, now = 0, members = 1, isExact = true } = {}): AcquiredRange[] {
+function acquire(
+  partition: SharePartition,
+  owner: string,
+  { recordsMax = 500, batch = 10, now = 0, members = 1, isExact = true } = {},
+): AcquiredRange[] {
   const claim = new Claim({ owner, members, recordsMax, isExact });
   for (let next = partition.nextReady(0, Infinity); next !== undefined && !claim.isFull; ) {
     const first = next.first - (next.first % batch);
@@ -42,7 +51,9 @@ const batchOf = (firstOffset: number, lastOffset: number, type: AcknowledgeType)
   acknowledgeTypes: [acknowledgeTypes.indexOf(type)],
 });
 const offsetsOf = (ranges: readonly Pick<StateBatch, 'firstOffset' | 'lastOffset'>[]): number[] =>
-  ranges.flatMap(({ firstOffset, lastOffset }) => Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => firstOffset + index));
+  ranges.flatMap(({ firstOffset, lastOffset }) =>
+    Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => firstOffset + index),
+  );
 
 function commit(partition: SharePartition): void {
   partition.beginWrite();
@@ -75,19 +86,27 @@ class PartitionModel {
   }
 
   #at(offset: number): ModelRecord {
-    while (this.#records.length <= offset) this.#records.push({ state: 'available', count: 0, owner: '', until: 0 });
+    while (this.#records.length <= offset)
+      this.#records.push({ state: 'available', count: 0, owner: '', until: 0 });
     return this.#records[offset]!;
   }
 
   #isStoredFinished(offset: number): boolean {
     const state = this.#stored[offset]?.deliveryState;
-    return offset < this.#storedStart || state === deliveryState.acknowledged || state === deliveryState.archived;
+    return (
+      offset < this.#storedStart || state === deliveryState.acknowledged || state === deliveryState.archived
+    );
   }
 
   #mayDeliver(offset: number): boolean {
     const { state, until } = this.#at(offset);
     const key = this.#settings.ordering === 'key' ? keyOf(offset) : undefined;
-    const waits = key !== undefined && this.#records.some(({ isDeleted }, other) => !isDeleted && other < offset && keyOf(other) === key && !this.#isStoredFinished(other));
+    const waits =
+      key !== undefined &&
+      this.#records.some(
+        ({ isDeleted }, other) =>
+          !isDeleted && other < offset && keyOf(other) === key && !this.#isStoredFinished(other),
+      );
     return state === 'available' && until <= this.#now && !waits;
   }
 
@@ -98,30 +117,46 @@ class PartitionModel {
     record.until = this.#now + Math.min(backoffMs * 2 ** (record.count - 1), backoffMaxMs);
   }
 
+  #scan(): void {
+    const partition = this.#partition;
+    for (let at = partition.scanOffset; at !== undefined; at = partition.scanOffset)
+      partition.addKey(at, keyOf(at));
+  }
+
   acquire(owner: string, recordsMax: number, isExact: boolean): void {
     const partition = this.#partition;
-    for (let at = partition.scanOffset; at !== undefined; at = partition.scanOffset) partition.addKey(at, keyOf(at));
+    this.#scan();
     const first = this.#records.findIndex(({ count }, offset) => count > 0 && this.#mayDeliver(offset));
     const hasRoom = partition.roomOf({ owner, members: 2 }) > 0;
     const acquired = acquire(partition, owner, { recordsMax, isExact, batch: 3, now: this.#now, members: 2 });
-    if (first >= 0 && hasRoom) assert.ok(acquired[0]!.firstOffset <= first, 'the oldest ready record comes first');
+    if (first >= 0 && hasRoom)
+      assert.ok(acquired[0]!.firstOffset <= first, 'the oldest ready record comes first');
     if (isExact) assert.ok(offsetsOf(acquired).length <= recordsMax);
     for (const range of acquired)
       for (const offset of offsetsOf([range])) {
         assert.ok(this.#mayDeliver(offset), `offset ${offset} was not ready`);
         const record = this.#at(offset);
         assert.equal(range.deliveryCount, ++record.count);
-        Object.assign(record, { state: 'acquired', owner, until: this.#now + this.#settings.recordLockDurationMs });
+        Object.assign(record, {
+          state: 'acquired',
+          owner,
+          until: this.#now + this.#settings.recordLockDurationMs,
+        });
       }
     assert.ok(partition.locksOf(owner) <= 6);
   }
 
   /** Acknowledges from one of the member's records on. */
   acknowledge(owner: string, pick: number, types: readonly AcknowledgeType[]): void {
-    const owns = (offset: number): boolean => this.#at(offset).state === 'acquired' && this.#at(offset).owner === owner;
+    const owns = (offset: number): boolean =>
+      this.#at(offset).state === 'acquired' && this.#at(offset).owner === owner;
     const owned = [...this.#records.keys()].filter(owns);
     const firstOffset = owned[pick % owned.length] ?? pick;
-    const batch = { firstOffset, lastOffset: firstOffset + types.length - 1, acknowledgeTypes: types.map((type) => acknowledgeTypes.indexOf(type)) };
+    const batch = {
+      firstOffset,
+      lastOffset: firstOffset + types.length - 1,
+      acknowledgeTypes: types.map((type) => acknowledgeTypes.indexOf(type)),
+    };
     const refusal = this.#partition.acknowledge(owner, [batch], this.#now);
     assert.equal(refusal === undefined, offsetsOf([batch]).every(owns));
     if (refusal !== undefined) return;
@@ -145,14 +180,16 @@ class PartitionModel {
   wait(ms: number): void {
     this.#now += ms;
     this.#partition.expire(this.#now);
-    for (const record of this.#records) if (record.state === 'acquired' && record.until <= this.#now) this.#fail(record);
+    for (const record of this.#records)
+      if (record.state === 'acquired' && record.until <= this.#now) this.#fail(record);
   }
 
   deleteRecords(count: number): void {
     const first = this.#partition.startOffset;
     this.#partition.skip(first, first + count);
     for (let offset = first; offset < first + count; offset++)
-      if (this.#at(offset).state === 'available') Object.assign(this.#at(offset), { state: 'finished', isDeleted: true });
+      if (this.#at(offset).state === 'available')
+        Object.assign(this.#at(offset), { state: 'finished', isDeleted: true });
   }
 
   archive(): void {
@@ -168,42 +205,79 @@ class PartitionModel {
     this.#storedStart = startOffset;
     for (const batch of stateBatches)
       for (const offset of offsetsOf([batch])) {
-        assert.ok(!this.#isStoredFinished(offset) && batch.deliveryCount >= (this.#stored[offset]?.deliveryCount ?? 0));
+        assert.ok(
+          !this.#isStoredFinished(offset) &&
+            batch.deliveryCount >= (this.#stored[offset]?.deliveryCount ?? 0),
+        );
         this.#stored[offset] = batch;
       }
     this.#partition.commitWrite();
-    for (const [offset, { state }] of this.#records.entries()) assert.equal(this.#isStoredFinished(offset), state === 'finished');
-    assert.equal(deliveryCompleteCount, this.#records.slice(startOffset).filter(({ state }) => state === 'finished').length);
+    for (const [offset, { state }] of this.#records.entries())
+      assert.equal(this.#isStoredFinished(offset), state === 'finished');
+    assert.equal(
+      deliveryCompleteCount,
+      this.#records.slice(startOffset).filter(({ state }) => state === 'finished').length,
+    );
   }
 
   /** A new leader knows only what is stored. */
   reload(): void {
-    const stateBatches = this.#stored.flatMap((one, offset) => ({ ...one, firstOffset: offset, lastOffset: offset }));
+    const stateBatches = this.#stored.flatMap((one, offset) => ({
+      ...one,
+      firstOffset: offset,
+      lastOffset: offset,
+    }));
     this.#partition = open(this.#settings, { startOffset: this.#storedStart, stateBatches }, this.#now);
+    this.#scan();
     for (const [offset, record] of this.#records.entries()) {
       const stored = this.#stored[offset];
-      Object.assign(record, { state: 'available', count: stored?.deliveryCount ?? 0, until: 0, isDeleted: false });
+      Object.assign(record, {
+        state: 'available',
+        count: stored?.deliveryCount ?? 0,
+        until: 0,
+        isDeleted: false,
+      });
       if (this.#isStoredFinished(offset)) record.state = 'finished';
       else if (stored !== undefined) this.#fail(record, stored.deliveryState === deliveryState.archiving);
     }
   }
 
   compare(): void {
-    const count = (isCounted: (record: ModelRecord) => boolean): number => this.#records.filter(isCounted).length;
+    const count = (isCounted: (record: ModelRecord) => boolean): number =>
+      this.#records.filter(isCounted).length;
     const { locked, waitingForBackoff, waitingForDeadLetter } = this.#partition.depth(0);
-    assert.equal(locked, count(({ state }) => state === 'acquired'));
-    assert.equal(waitingForBackoff, count(({ state, until }) => state === 'available' && until > this.#now));
-    assert.equal(waitingForDeadLetter, count(({ state }) => state === 'archiving'));
+    assert.equal(
+      locked,
+      count(({ state }) => state === 'acquired'),
+    );
+    assert.equal(
+      waitingForBackoff,
+      count(({ state, until }) => state === 'available' && until > this.#now),
+    );
+    assert.equal(
+      waitingForDeadLetter,
+      count(({ state }) => state === 'archiving'),
+    );
     const unfinished = this.#records.findIndex(({ state }) => state !== 'finished');
     assert.equal(this.#partition.startOffset, unfinished < 0 ? this.#records.length : unfinished);
-    assert.ok(this.#partition.ranges.reduce((sum, { first, end }) => sum + end - first, 0) <= 24, 'memory has a limit');
+    assert.ok(
+      this.#partition.ranges.reduce((sum, { first, end }) => sum + end - first, 0) <= 24,
+      'memory has a limit',
+    );
   }
 }
 
 test('random requests, expired locks and new leaders give the same results as a model of single offsets', () => {
   const owner = fc.constantFrom('a', 'b', 'c');
-  const types = fc.array(fc.constantFrom<AcknowledgeType>(...acknowledgeTypes, 'accept', 'release'), { minLength: 1, maxLength: 4 });
-  const step = <Method extends keyof PartitionModel>(weight: number, method: Method, args: fc.Arbitrary<Parameters<PartitionModel[Method]>>) => ({
+  const types = fc.array(fc.constantFrom<AcknowledgeType>(...acknowledgeTypes, 'accept', 'release'), {
+    minLength: 1,
+    maxLength: 4,
+  });
+  const step = <Method extends keyof PartitionModel>(
+    weight: number,
+    method: Method,
+    args: fc.Arbitrary<Parameters<PartitionModel[Method]>>,
+  ) => ({
     weight,
     arbitrary: args.map((values): readonly [keyof PartitionModel, readonly unknown[]] => [method, values]),
   });
@@ -246,13 +320,16 @@ test('an acknowledgement below a moved log start does not move the start offset 
 });
 
 test('acquired ranges leave out the finished offsets of the stored state, and keep the stored counts', () => {
-  const partition = open({}, {
-    startOffset: 3,
-    stateBatches: [
-      { firstOffset: 5, lastOffset: 6, deliveryState: deliveryState.acknowledged, deliveryCount: 1 },
-      { firstOffset: 8, lastOffset: 8, deliveryState: deliveryState.available, deliveryCount: 2 },
-    ],
-  });
+  const partition = open(
+    {},
+    {
+      startOffset: 3,
+      stateBatches: [
+        { firstOffset: 5, lastOffset: 6, deliveryState: deliveryState.acknowledged, deliveryCount: 1 },
+        { firstOffset: 8, lastOffset: 8, deliveryState: deliveryState.available, deliveryCount: 2 },
+      ],
+    },
+  );
   assert.deepEqual(acquire(partition, 'a', { recordsMax: 1, isExact: false }), [
     { firstOffset: 3, lastOffset: 4, deliveryCount: 1 },
     { firstOffset: 7, lastOffset: 7, deliveryCount: 1 },
@@ -273,7 +350,11 @@ test('from half of the delivery limit on, each attempt halves the range, and the
   const partition = open({ deliveryCountLimit: 8 });
   const sizes = Array.from({ length: 8 }, () => {
     const ranges = acquire(partition, 'a', { recordsMax: 64 });
-    partition.acknowledge('a', ranges.map((one) => batchOf(one.firstOffset, one.lastOffset, 'release')), 0);
+    partition.acknowledge(
+      'a',
+      ranges.map((one) => batchOf(one.firstOffset, one.lastOffset, 'release')),
+      0,
+    );
     return offsetsOf(ranges).length;
   });
   assert.deepEqual(sizes, [64, 64, 64, 64, 32, 16, 8, 1]);
@@ -318,11 +399,20 @@ test('one wrong batch refuses all acknowledgements of the partition', () => {
 
 test('batches with wrong offsets or types are invalid', () => {
   const valid = batchOf(3, 5, 'accept');
-  assert.equal(batchesProblem([valid, { firstOffset: 6, lastOffset: 7, acknowledgeTypes: [0, 4] }], true), undefined);
+  assert.equal(
+    batchesProblem([valid, { firstOffset: 6, lastOffset: 7, acknowledgeTypes: [0, 4] }], true),
+    undefined,
+  );
   assert.match(batchesProblem([valid, batchOf(5, 6, 'accept')], true)!, /overlap/);
-  for (const [first, last] of [[-1, 0], [2, 1], [0, 2 ** 63]] as const)
+  for (const [first, last] of [
+    [-1, 0],
+    [2, 1],
+    [0, 2 ** 63],
+  ] as const)
     assert.match(batchesProblem([batchOf(first, last, 'accept')], true)!, /ascend/);
-  for (const types of [[], [1, 1]]) assert.match(batchesProblem([{ ...valid, acknowledgeTypes: types }], true)!, /one for each/);
-  for (const type of [-1, 5]) assert.match(batchesProblem([{ ...valid, acknowledgeTypes: [type] }], true)!, /not known/);
+  for (const types of [[], [1, 1]])
+    assert.match(batchesProblem([{ ...valid, acknowledgeTypes: types }], true)!, /one for each/);
+  for (const type of [-1, 5])
+    assert.match(batchesProblem([{ ...valid, acknowledgeTypes: [type] }], true)!, /not known/);
   assert.match(batchesProblem([batchOf(0, 0, 'renew')], false)!, /IsRenewAck/);
 });

@@ -91,8 +91,7 @@ export class SharePartition {
     this.#endOffset = end;
     if (state === deliveryState.acknowledged || state === deliveryState.archived) return;
     const range = { ...undelivered(first, end), deliveryCount };
-    if (state !== deliveryState.archiving)
-      return this.#ranges.append(this.#delayed(range, now));
+    if (state !== deliveryState.archiving) return this.#ranges.append(this.#delayed(range, now));
     this.#ranges.append({ ...range, state: 'archiving' });
     // The cause is not stored.
     this.#dead.push({

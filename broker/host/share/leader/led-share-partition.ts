@@ -89,20 +89,20 @@ export class LedSharePartition implements FetchWaiter {
     return this.#members.size;
   }
 
-/** Undefined while the state is not loaded. */
-get status(): QueueStatus | undefined {
-const { loaded, log, memberCount } = this;
-  if (loaded === undefined) return undefined;
-  const { startOffset } = loaded.partition;
-  const oldest = Math.max(startOffset, log.startOffset);
-  return {
-    ...loaded.partition.depth(log.limit),
-    startOffset,
-    members: memberCount,
-    oldestTimestamp: (oldest < log.limit ? writtenAt(log.leader.stored.log, oldest) : undefined) ?? -1,
-    deadLetterError: loaded.deadLetters.problem ?? null,
-  };
-}
+  /** Undefined while the state is not loaded. */
+  get status(): QueueStatus | undefined {
+    const { loaded, log, memberCount } = this;
+    if (loaded === undefined) return undefined;
+    const { startOffset } = loaded.partition;
+    const oldest = Math.max(startOffset, log.startOffset);
+    return {
+      ...loaded.partition.depth(log.limit),
+      startOffset,
+      members: memberCount,
+      oldestTimestamp: (oldest < log.limit ? writtenAt(log.leader.stored.log, oldest) : undefined) ?? -1,
+      deadLetterError: loaded.deadLetters.problem ?? null,
+    };
+  }
 
   /** Undefined while the member must wait for the state. */
   loadedFor(owner: string): LoadedPartition | undefined {

@@ -28,7 +28,5 @@ export async function describeQueue(
   };
   await Promise.race([inspect(), timeout]);
   timer.cancel();
-  return (
-    led.error ?? led.status ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null }
-  );
+  return led.error ?? led.status ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
 }

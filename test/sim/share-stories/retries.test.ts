@@ -1,0 +1,252 @@
+// Back-off, dead letters and order per key.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { openBatch } from '../../../client/batch-decoder.ts';
+import { MetricRegistry } from '../../../common/base/metrics.ts';
+import { prometheusText } from '../../../common/telemetry/prometheus.ts';
+import { observeShareLeader } from '../../../broker/observe/share-leader-gauges.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
+import { noCompression } from '../world/no-compression.ts';
+import { type SharedRecord, verdicts } from '../world/sim-share-session.ts';
+import { offsetsOf, QueueStage, span } from './queue-stage.ts';
+
+const letterTopic = 'dlq.jobs';
+const takesLetters = { 'errors.deadletterqueue.group.enable': 'true' };
+const withLetters = { 'errors.deadletterqueue.topic.name': letterTopic };
+const withCopies = { ...withLetters, 'errors.deadletterqueue.copy.record.enable': 'true' };
+
+const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();
+
+/** Returns the key, the value and the headers of each dead letter, when no record waits for one. */
+async function lettersOf(stage: QueueStage): Promise<Record<string, string | null>[]> {
+  while ((await stage.describe()).waitingForDeadLetter > 0) await stage.sleep(500);
+  const leader = stage.three.broker(stage.leaderId(letterTopic));
+  const end = leader.replicas.topicByName(letterTopic)!.replicas[0]!.highWatermark;
+  const consumer = await stage.three.client.consumer(letterTopic);
+  const letters: Record<string, string | null>[] = [];
+  for await (const { batch } of consumer.batches([{ partition: 0, start: 0, end }]))
+    for (const { key, value, headers } of await openBatch(batch, letterTopic, noCompression)) {
+      const named = headers.map((one) => [one.key.replace('__dlq.errors.', '_'), textOf(one.value)] as const);
+      letters.push({ key: textOf(key), value: textOf(value), ...Object.fromEntries(named) });
+    }
+  return letters;
+}
+
+function metricsOf(stage: QueueStage): string {
+  const registry = new MetricRegistry(1_000);
+  observeShareLeader(stage.leader.shareLeader, registry, stage.three.machines[0]!.clock);
+  return [...prometheusText(registry)].join('').replaceAll('group="workers",topic="jobs",partition="0"', '');
+}
+
+for (const [where, broker] of [
+  ['this broker', 2],
+  ['another broker', 3],
+] as const)
+  test(`rejected and exhausted records become dead letters with Kafka's headers, on ${where}`, () =>
+    QueueStage.play({ group: { ...withCopies, 'share.delivery.count.limit': '2' } }, async (stage) => {
+      await stage.three.create(letterTopic, [broker, 1], { ...takesLetters, 'max.message.bytes': '2000' });
+      await stage.produce(2, { keyOf: (index) => (index === 0 ? 'a' : null) });
+      await stage.append(batchOf([record('x'.repeat(3_000), { timestamp: 1 })]));
+      const ada = await stage.member('ada');
+      const [rejected, released, large] = (await ada.fetch()).records;
+      const again = await ada.fetch({}, [
+        ...verdicts([rejected!, large!], 'reject'),
+        ...verdicts([released!], 'release'),
+      ]);
+      await ada.acknowledge(verdicts(again.records, 'release'));
+      const source = { _topic: 'jobs', _partition: '0', _group: 'workers' };
+      const rejection = { ...source, '_delivery.count': '1', _message: 'Offset rejected by client.' };
+      const exhaustion = {
+        ...source,
+        '_delivery.count': '2',
+        _message: 'Offset delivery count exceeded the threshold.',
+      };
+      assert.deepEqual(await lettersOf(stage), [
+        { ...rejection, _offset: '0', key: 'a', value: 'job-0' },
+        { ...rejection, _offset: '2', key: null, value: null },
+        { ...exhaustion, _offset: '1', key: null, value: 'job-1' },
+      ]);
+      assert.equal(await stage.storedStart(), 3);
+      assert.match(metricsOf(stage), /^caudal_share_dead_letters_total\{\} 3$/m);
+      assert.match(metricsOf(stage), /^caudal_share_acknowledged_records_total\{,type="release"\} 2$/m);
+    }));
+
+test('a record waits while its dead-letter topic has the wrong name, is missing or does not allow dead letters', () =>
+  QueueStage.play(
+    { group: { 'errors.deadletterqueue.topic.name': 'jobs' }, configs: takesLetters },
+    async (stage) => {
+      await stage.produce(1);
+      const ada = await stage.member('ada');
+      assert.equal(await ada.acknowledge(verdicts((await ada.fetch()).records, 'reject')), 'NONE');
+      const problem = async (): Promise<string> => {
+        await stage.sleep(6_000);
+        assert.equal(await stage.storedStart(), 0);
+        return (await stage.describe()).deadLetterError!;
+      };
+      assert.match(await problem(), /does not begin with dlq\./);
+      await stage.configure(withLetters);
+      assert.match(await problem(), /does not exist/);
+      await stage.three.create(letterTopic, 1);
+      assert.match(await problem(), /errors\.deadletterqueue\.group\.enable/);
+      assert.match(metricsOf(stage), /^caudal_share_records\{,state="dead_letter"\} 1$/m);
+      assert.match(metricsOf(stage), /^caudal_share_dead_letter_failures_total\{\} [1-9]/m);
+      await stage.configure(takesLetters, 'topic', letterTopic);
+      assert.deepEqual(
+        (await lettersOf(stage)).map(({ _offset, value }) => [_offset, value]),
+        [['0', null]],
+      );
+    },
+  ));
+
+test('with dead letters, a lost connection counts as a delivery, and the broker can create their topic', () =>
+  QueueStage.play(
+    { group: withLetters, brokers: ['errors.deadletterqueue.auto.create.topics.enable=true'] },
+    async (stage) => {
+      await stage.produce(1);
+      const polite = await stage.member('polite');
+      await polite.fetch();
+      await polite.close();
+      for (const attempt of span(1, 6)) {
+        const member = await stage.member(`member-${attempt}`);
+        assert.equal((await member.fetch()).records[0]!.deliveryCount, attempt);
+        member.disconnect();
+      }
+      await stage.sleep(100);
+      assert.deepEqual(
+        (await lettersOf(stage)).map((letter) => letter['_delivery.count']),
+        ['5'],
+      );
+    },
+  ));
+
+test('retries wait longer each time and block nothing, and their dead letters outlast an outage and a killed leader', () =>
+  QueueStage.play({ group: { ...withLetters, 'caudal.share.backoff.ms': '1000' } }, async (stage) => {
+    const [count, failing] = [10_000, span(0, 10).map((index) => index * 1_000)];
+    await stage.three.create(letterTopic, [3], takesLetters);
+    stage.kill(3);
+    await stage.three.until(
+      () => stage.three.partition('jobs').isr.length === 2 && stage.leaderId('__share_group_state') !== 3,
+    );
+    for (let batch = 0; batch < count / 200; batch++) await stage.produce(200);
+    const times = new Map(failing.map((offset) => [offset, [] as number[]]));
+    const began = stage.now;
+    let [accepted, acceptedAt] = [0, 0];
+    await stage.work(4, {
+      process({ offset }) {
+        times.get(offset)?.push(stage.now);
+        if (times.has(offset)) return 'release';
+        [accepted, acceptedAt] = [accepted + 1, stage.now];
+        return 'accept';
+      },
+      isDone: () => times.values().every(({ length }) => length === 5),
+    });
+    assert.equal(accepted, count - failing.length);
+    assert.ok(acceptedAt - began < 1_000, 'all others are accepted before the first retry');
+    for (const at of times.values())
+      assert.deepEqual(
+        at.slice(1).map((time, index) => Math.floor((time - at[index]!) / 1_000)),
+        [1, 2, 4, 8],
+      );
+    await stage.sleep(5_000);
+    assert.equal((await stage.describe()).waitingForDeadLetter, failing.length);
+    const restarted = stage.three.start([3]);
+    stage.kill(2);
+    await restarted;
+    await stage.three.until(() => stage.leaderId() !== 2 && stage.leaderId(letterTopic) === 3);
+    await stage.sleep(10_000);
+    assert.deepEqual(
+      new Set((await lettersOf(stage)).map(({ _offset }) => Number(_offset))),
+      new Set(failing),
+    );
+    assert.equal(await stage.storedStart(), count);
+  }));
+
+test('records in their back-off count for the lock limit, so an outage holds the backlog back and adds no workers', () =>
+  QueueStage.play(
+    { group: { 'caudal.share.backoff.ms': '5000', 'share.partition.max.record.locks': '100' } },
+    async (stage) => {
+      await stage.produce(300);
+      const ada = await stage.member('ada');
+      await ada.acknowledge(verdicts((await ada.fetch()).records, 'release'));
+      assert.deepEqual((await ada.fetch()).records, []);
+      const { ready, waitingForBackoff, usefulWorkers } = await stage.describe();
+      assert.deepEqual([ready, waitingForBackoff, usefulWorkers], [200, 100, 0]);
+      assert.deepEqual(offsetsOf(await ada.fetch({ maxWaitMs: 20_000 })), span(0, 100));
+    },
+  ));
+
+test('with order per key, one key keeps one worker busy, null keys have no order, and the setting applies at once', () =>
+  QueueStage.play({ group: { 'caudal.share.ordering': 'key' } }, async (stage) => {
+    await stage.produce(3_000, { keyOf: (index) => (index === 1 || index === 2 ? null : 'a') });
+    const { waitingForKey, usefulWorkers } = await stage.describe();
+    assert.deepEqual([waitingForKey, usefulWorkers], [1_997, 3]);
+    const ada = await stage.member('ada');
+    const first = await ada.fetch();
+    assert.deepEqual(offsetsOf(first), [0, 1, 2]);
+    const second = await ada.fetch({}, verdicts(first.records, 'accept'));
+    assert.deepEqual(offsetsOf(second), [3]);
+    assert.equal((await stage.describe()).usefulWorkers, 1);
+    assert.deepEqual(offsetsOf(await ada.fetch({}, verdicts(second.records, 'release'))), [3]);
+    await stage.configure({ 'caudal.share.ordering': 'none' });
+    assert.deepEqual(offsetsOf(await ada.fetch({ maxRecords: 2, shareAcquireMode: 1 })), [4, 5]);
+  }));
+
+test('with order per key, a batch that cannot be decoded does not stop the partition', () =>
+  QueueStage.play({ group: { 'caudal.share.ordering': 'key' }, placement: [2] }, async (stage) => {
+    const { replicas } = stage.leader;
+    const leader = replicas.topicByName('jobs')!.replicas[0]!.leader!;
+    replicas.append(
+      leader,
+      batchOf([record('a'), record('b')], { payload: new Uint8Array(20).fill(255) }),
+      undefined,
+    );
+    await stage.produce(2, { keyOf: () => 'a' });
+    const { ready, waitingForKey } = await stage.describe();
+    assert.deepEqual([ready, waitingForKey], [3, 1]);
+  }));
+
+/** 50 workers need 20 ms for each record, and release one of 100. Returns the deliveries that came too early, and the speed-up. */
+async function raceOfWorkers(
+  stage: QueueStage,
+  isKilled: boolean,
+): Promise<{ early: number; speedUp: number }> {
+  const [count, keys, workMs] = [4_000, 1_000, 20];
+  const keyOf = (offset: number): string => `key-${offset % keys}`;
+  for (let first = 0; first < count; first += 100)
+    await stage.produce(100, { keyOf: (index) => keyOf(first + index) });
+  const { prng } = stage.three.world;
+  const accepted = new Set<number>();
+  const isEarly = ({ offset }: SharedRecord): boolean => offset >= keys && !accepted.has(offset - keys);
+  const began = stage.now;
+  let [early, endedAt, mayKill] = [0, 0, isKilled];
+  await stage.work(50, {
+    fetch: { maxRecords: 10 },
+    onDelivered: (records) => (early += records.filter(isEarly).length),
+    process: () => stage.sleep(workMs).then(() => (prng.chance(0.01) ? 'release' : 'accept')),
+    onSent(sent) {
+      for (const { offset, type } of sent) if (type === 'accept') accepted.add(offset);
+      if (accepted.size === count) endedAt ||= stage.now;
+      if (!mayKill || accepted.size < count / 2) return;
+      mayKill = false;
+      stage.kill(2);
+    },
+    isDone: () => accepted.size === count,
+  });
+  return { early, speedUp: (count * workMs) / (endedAt - began) };
+}
+
+test('with order per key, 50 workers get no record before its predecessor was accepted, also if the leader is killed', () =>
+  QueueStage.play({ group: { 'caudal.share.ordering': 'key' } }, async (stage) => {
+    assert.equal((await raceOfWorkers(stage, true)).early, 0);
+    assert.notEqual(stage.leaderId(), 2);
+  }));
+
+test('with order per key and 1,000 keys, 50 workers are more than 30 times as fast as one', () =>
+  QueueStage.play({ group: { 'caudal.share.ordering': 'key' } }, async (stage) => {
+    const { speedUp } = await raceOfWorkers(stage, false);
+    assert.ok(speedUp > 30, `${speedUp}`);
+  }));
+
+test('without order per key, the same workers get records too early', () =>
+  QueueStage.play({}, async (stage) => assert.ok((await raceOfWorkers(stage, false)).early > 0)));

@@ -1,0 +1,217 @@
+// Share sessions and share partitions while connections, leaders and the stored state change.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { shareLimits } from '../../../broker/limits.ts';
+import { createAcls, deleteAcls } from '../../../client/admin/acls.ts';
+import { createTopics } from '../../../client/admin/admin.ts';
+import { alterQuotas } from '../../../client/admin/quotas.ts';
+import { errorName } from '../../../common/protocol/error-codes.ts';
+import { rule } from '../access/rules.ts';
+import { play, untilRules } from '../access/secured-cluster.ts';
+import { verdicts } from '../world/sim-share-session.ts';
+import { offsetsOf, queueSettings, QueueStage, span, topic } from './queue-stage.ts';
+
+test('a wrong epoch, id or mode gets its error and changes nothing, and the sessions have a limit', () =>
+  QueueStage.play({ brokers: ['group.share.max.share.sessions=1'] }, async (stage) => {
+    await stage.produce(2);
+    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    assert.equal((await ada.fetch({ shareSessionEpoch: 1 })).error, 'SHARE_SESSION_NOT_FOUND');
+    assert.equal(await ada.close(), 'SHARE_SESSION_NOT_FOUND');
+    const { records } = await ada.fetch();
+    const accepted = verdicts(records, 'accept');
+    for (const wrong of [
+      { shareSessionEpoch: 0 },
+      { groupId: null },
+      { memberId: '' },
+      { memberId: 'x'.repeat(37) },
+      { shareAcquireMode: 2 },
+    ])
+      assert.equal((await ada.fetch(wrong, accepted)).error, 'INVALID_REQUEST');
+    for (const shareSessionEpoch of [0, 2, -2])
+      assert.equal(await ada.acknowledge(accepted, { shareSessionEpoch }), 'INVALID_SHARE_SESSION_EPOCH');
+    assert.equal((await bob.fetch()).error, 'SHARE_SESSION_LIMIT_REACHED');
+    ada.epoch = 0;
+    assert.deepEqual((await ada.fetch()).records, [], 'a new session of the member keeps its locks');
+    assert.equal(await ada.close(accepted.slice(0, 1)), 'NONE');
+    assert.deepEqual((await bob.fetch()).records, records.slice(1));
+  }));
+
+test('a closed connection ends its session and releases its records, also those of a partition that it has left', () =>
+  QueueStage.play({}, async (stage) => {
+    await stage.produce(3);
+    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const { records } = await ada.fetch();
+    await ada.fetch({ forgottenTopicsData: [{ topicId: stage.keys[0]!.topicId, partitions: [0] }] });
+    const waiting = bob.fetch({ maxWaitMs: 20_000 });
+    await stage.sleep(500);
+    ada.disconnect();
+    assert.deepEqual((await waiting).records, records, 'the lost delivery does not count');
+    assert.equal(stage.leader.shareLeader()!.sessions.size, 1);
+  }));
+
+test('a change of the leader answers a waiting fetch at once, with the new leader, which has the confirmed state', () =>
+  QueueStage.play({}, async (stage) => {
+    await stage.produce(4);
+    const [ada, bob] = [await stage.member('ada'), await stage.member('bob')];
+    const { records } = await ada.fetch();
+    await ada.acknowledge([...verdicts([records[1]!], 'accept'), ...verdicts([records[2]!], 'release')]);
+    assert.deepEqual(offsetsOf(await bob.fetch()), [2]);
+    const waiting = bob.fetch({ maxWaitMs: 20_000 });
+    await stage.sleep(500);
+    const began = stage.now;
+    const stopped = stage.leader.stop();
+    const { error, response } = await waiting;
+    assert.equal(error, 'NOT_LEADER_OR_FOLLOWER');
+    assert.ok(stage.now - began < 1_000);
+    assert.equal(response.responses[0]!.partitions[0]!.currentLeader.leaderId, 3);
+    assert.deepEqual(
+      response.nodeEndpoints.map(({ host }) => host),
+      ['10.0.0.3'],
+    );
+    await stopped;
+    const again = await (await stage.member('ada')).fetch({ maxWaitMs: 10_000 });
+    assert.deepEqual(
+      again.records.map(({ offset, deliveryCount }) => [offset, deliveryCount]),
+      [
+        [0, 1],
+        [2, 2],
+        [3, 1],
+      ],
+    );
+  }));
+
+test('an acknowledgement is confirmed only when its state is committed, and one write is in flight', () =>
+  QueueStage.play({}, async (stage) => {
+    await stage.produce(10);
+    const members = await Promise.all(span(0, 10).map((index) => stage.member(`member-${index}`)));
+    const fetched = await Promise.all(
+      members.map((member) => member.fetch({ maxRecords: 1, shareAcquireMode: 1 })),
+    );
+    const { shareStates } = stage.leader;
+    const write = shareStates.write.bind(shareStates);
+    let writes = 0;
+    shareStates.write = async (command, isWanted) => {
+      writes++;
+      await stage.sleep(1_000);
+      return write(command, isWanted);
+    };
+    const began = stage.now;
+    const waits = members.map(async (member, index) => {
+      await stage.sleep(10 * index);
+      assert.equal(await member.acknowledge(verdicts(fetched[index]!.records, 'accept')), 'NONE');
+      return Math.floor((stage.now - began) / 1_000);
+    });
+    assert.deepEqual(await Promise.all(waits), [1, ...Array<number>(9).fill(2)]);
+    assert.equal(writes, 2);
+    assert.equal(await stage.storedStart(), 10);
+  }));
+
+test('after a reset, a new member gets the records from the new start, and an old session is fenced', () =>
+  QueueStage.play({}, async (stage) => {
+    await stage.produce(6);
+    const ada = await stage.member('ada');
+    await ada.close(verdicts((await ada.fetch()).records, 'accept'));
+    await stage.reset(2);
+    const bob = await stage.member('bob');
+    const { records } = await bob.fetch();
+    assert.deepEqual(offsetsOf({ records }), span(2, 6));
+    await stage.reset(1);
+    assert.equal(await bob.acknowledge(verdicts(records, 'accept')), 'NOT_LEADER_OR_FOLLOWER');
+    assert.deepEqual(offsetsOf(await bob.fetch()), span(1, 6));
+  }));
+
+test('a group that was deleted delivers nothing, and starts again if it returns with the same state epoch', () =>
+  QueueStage.play({}, async (stage) => {
+    await stage.produce(3);
+    const consumeAll = async (): Promise<number[]> => {
+      const member = await stage.member('ada');
+      const fetched = await member.fetch();
+      await member.close(verdicts(fetched.records, 'accept'));
+      return offsetsOf(fetched);
+    };
+    assert.deepEqual(await consumeAll(), [0, 1, 2]);
+    await stage.leader.shareStates.delete(stage.keys[0]!);
+    await stage.reset(-1, 1);
+    assert.deepEqual(await consumeAll(), [0, 1, 2]);
+    await stage.leader.shareStates.delete(stage.keys[0]!);
+    await stage.produce(1);
+    assert.equal((await (await stage.member('bob')).fetch()).error, 'UNKNOWN_TOPIC_OR_PARTITION');
+  }));
+
+test('an idle share partition is dropped, and a description loads it again', (t) =>
+  QueueStage.play({ placement: [2] }, async (stage) => {
+    const { idlePartitionMs } = shareLimits;
+    t.after(() => Object.assign(shareLimits, { idlePartitionMs }));
+    Object.assign(shareLimits, { idlePartitionMs: 2_000 });
+    const written = stage.three.machines[0]!.clock.wall();
+    await stage.produce(10);
+    const ada = await stage.member('ada');
+    await ada.close(verdicts((await ada.fetch()).records.slice(1, 5), 'accept'));
+    const { partitions } = stage.leader.shareLeader()!;
+    await stage.three.world.when(() => partitions.all().next().done === true);
+    const { ready, locked, members, usefulWorkers, oldestTimestamp } = await stage.describe();
+    assert.deepEqual(
+      { ready, locked, members, usefulWorkers, oldestTimestamp },
+      { ready: 6, locked: 0, members: 0, usefulWorkers: 6, oldestTimestamp: written },
+    );
+    assert.equal(errorName((await stage.describe('unknown')).errorCode), 'UNKNOWN_TOPIC_OR_PARTITION');
+    assert.equal(
+      errorName((await stage.describe('workers', '10.0.0.1')).errorCode),
+      'NOT_LEADER_OR_FOLLOWER',
+    );
+    assert.equal(partitions.all().toArray().length, 1);
+  }));
+
+test('consumer_byte_rate throttles the members of a share group', () =>
+  QueueStage.play({}, async (stage) => {
+    await alterQuotas(stage.three.client.cluster, { 'client-id': 'ada' }, { consumer_byte_rate: 1_000 });
+    await stage.produce(2_000);
+    const { response } = await (await stage.member('ada')).fetch();
+    assert.ok(response.throttleTimeMs > 1_000);
+  }));
+
+test('a member needs Read on the group and the topic, and its id gives another user no power over its records', () =>
+  play(async (three, { admin, ada, eve }) => {
+    const { cluster } = admin.client;
+    await createTopics(cluster, [{ name: topic, partitions: 1, replicationFactor: 3, configs: new Map() }]);
+    await three.until(() => three.isInSync(topic));
+    const stage = new QueueStage(three, admin.ports, cluster);
+    await stage.reset(0);
+    await stage.produce(2);
+    const [owner, twin, stranger] = [
+      await stage.member('id', {}, ada.ports),
+      await stage.member('id', {}, ada.ports),
+      await stage.member('id', {}, eve.ports),
+    ];
+    assert.equal((await owner.fetch()).error, 'GROUP_AUTHORIZATION_FAILED');
+    await createAcls(cluster, [rule('Group', { operation: 'Read' })]);
+    await untilRules(three, 1);
+    assert.equal((await owner.fetch()).error, 'TOPIC_AUTHORIZATION_FAILED');
+    assert.equal(
+      errorName((await new QueueStage(three, eve.ports, cluster).describe()).errorCode),
+      'TOPIC_AUTHORIZATION_FAILED',
+    );
+    await createAcls(cluster, [rule('Topic', { operation: 'Read' })]);
+    await untilRules(three, 2);
+    const [first, second] = verdicts((await owner.fetch()).records, 'accept');
+
+    assert.equal(
+      await stranger.acknowledge([first!], { shareSessionEpoch: owner.epoch }),
+      'SHARE_SESSION_NOT_FOUND',
+    );
+    assert.deepEqual((await stranger.fetch()).records, []);
+    assert.equal(await stranger.close([first!]), 'INVALID_RECORD_STATE');
+    assert.equal(await twin.acknowledge([first!], { shareSessionEpoch: owner.epoch++ }), 'NONE');
+    twin.disconnect();
+
+    await deleteAcls(cluster, [{ resourceType: 'Topic' }]);
+    await untilRules(three, 1);
+    await stage.produce(1);
+    const { records, error, acknowledgeError } = await owner.fetch({}, [second!]);
+    assert.deepEqual(
+      [records, error, acknowledgeError],
+      [[], 'TOPIC_AUTHORIZATION_FAILED', 'TOPIC_AUTHORIZATION_FAILED'],
+    );
+    assert.equal((await stage.describe()).locked, 1);
+  }, queueSettings));
