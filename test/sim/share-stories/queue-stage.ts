@@ -81,7 +81,7 @@ export class QueueStage {
     return partitions.map((_, partition) => ({ groupId, topicId: id, partition }));
   }
 
-  leaderId(name = topic, partition = 0): number {
+  leaderId(name: string = topic, partition = 0): number {
     return this.#witness.metadata.image().topics.byName.get(name)!.partitions[partition]!.leader;
   }
 
@@ -106,14 +106,14 @@ export class QueueStage {
   async configure(
     settings: Readonly<Record<string, string>>,
     type: 'group' | 'topic' = 'group',
-    name = groupId,
+    name: string = groupId,
   ): Promise<void> {
     await alterConfigs(this.#admin, { type, name }, { set: new Map(Object.entries(settings)), remove: [] });
     await this.sleep(100);
   }
 
   /** Replaces the state, as the group coordinator does for a new topic and for a reset. */
-  async reset(startOffset: number, stateEpoch = ++this.#stateEpoch): Promise<void> {
+  async reset(startOffset: number, stateEpoch: number = ++this.#stateEpoch): Promise<void> {
     for (const key of this.keys) {
       const result = await this.#witness.shareStates.initialize({ ...key, stateEpoch, startOffset });
       assert.equal(errorName(result.errorCode), 'NONE');
@@ -153,7 +153,7 @@ export class QueueStage {
   member(
     memberId: string,
     fields: Partial<ShareMembership> = {},
-    ports = this.ports,
+    ports: PeerPorts = this.ports,
   ): Promise<SimShareSession> {
     return SimShareSession.connect(ports, this.address, {
       groupId,
@@ -177,7 +177,7 @@ export class QueueStage {
     );
   }
 
-  async describe(group = groupId, address = this.address): Promise<DescribeSharePartitionsResponsePartition> {
+  async describe(group: string = groupId, address: string = this.address): Promise<DescribeSharePartitionsResponsePartition> {
     const request = { groupId: group, partitions: [this.keys[0]!] };
     const asked = { api: describeSharePartitionsApi, version: 0, request, timeoutMs: 10_000 };
     return (await askBroker(this.ports, address, asked)).partitions[0]!;

@@ -121,7 +121,7 @@ export class ShareLeader {
   }
 
   /** Returns the partitions that have something to tell. */
-  async fetch(
+  async shareFetch(
     session: ShareSession,
     request: ShareFetchRequest,
     call: ShareFetchCall,

@@ -33,6 +33,6 @@ export const shareFetchRoute = (withRequests: WithShareRequests): AnyRoute =>
       bytesOf: recordBytesOf,
     },
     isWrite: false,
-    handle: (request, context) => withRequests((requests) => requests.fetch(request, context)),
+    handle: (request, context) => withRequests((requests) => requests.shareFetch(request, context)),
     failure: (_, errorCode) => shareFetchResponse({ errorCode }),
   });

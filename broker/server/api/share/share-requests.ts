@@ -118,7 +118,7 @@ export class ShareRequests {
     return typeof session === 'number' ? { errorCode: session } : session;
   }
 
-  async fetch(request: ShareFetchRequest, context: RequestContext): Promise<ShareFetchResponse> {
+  async shareFetch(request: ShareFetchRequest, context: RequestContext): Promise<ShareFetchResponse> {
     const { replicas, config } = this.#dependencies;
     const session = this.#sessionOf(request, context);
     if ('errorCode' in session) {
@@ -127,7 +127,7 @@ export class ShareRequests {
         await this.#pause(request.maxWaitMs, context);
       return shareFetchResponse(session);
     }
-    const outcomes = await this.leader.fetch(session, request, {
+    const outcomes = await this.leader.shareFetch(session, request, {
       mayRead: this.#rightOf(context, 'Read'),
       maxBytes: Math.min(request.maxBytes, config().fetchMaxBytes),
       isExact: request.shareAcquireMode === acquireMode.recordLimit,
