@@ -177,7 +177,10 @@ export class QueueStage {
     );
   }
 
-  async describe(group: string = groupId, address: string = this.address): Promise<DescribeSharePartitionsResponsePartition> {
+  async describe(
+    group: string = groupId,
+    address: string = this.address,
+  ): Promise<DescribeSharePartitionsResponsePartition> {
     const request = { groupId: group, partitions: [this.keys[0]!] };
     const asked = { api: describeSharePartitionsApi, version: 0, request, timeoutMs: 10_000 };
     return (await askBroker(this.ports, address, asked)).partitions[0]!;
