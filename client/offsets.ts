@@ -14,7 +14,8 @@ import { byLeader } from './route.ts';
 /** Special values of `timestamp`, for the end and the start of the log. */
 export const latestTimestamp = -1;
 export const earliestTimestamp = -2;
-const maxTimestamp = -3;
+/** The record with the highest timestamp. */
+export const maxTimestamp = -3;
 
 export interface OffsetQuery {
   readonly topic: string;

@@ -20,3 +20,7 @@ export const int64 = (description: string): Type.TString =>
 /** All times of the API have this form. Their names end with `Ms`. */
 export const epochMs = (description: string): Type.TInteger =>
   Type.Integer({ description: `${description} In milliseconds since 1970 (UTC).` });
+
+/** A time that the caller gives: from 1970 to the last date of JavaScript. */
+export const epochMsInput = (description: string): Type.TInteger =>
+  Object.assign(epochMs(description), { minimum: 0, maximum: 8.64e15 });

@@ -1,10 +1,19 @@
 /** All resources of the API. */
 import { clusterRoutes } from './cluster.ts';
 import type { Routes } from './http/routes.ts';
+import { partitionCountRoutes } from './topics/partition-count.ts';
+import { topicSettingsRoutes } from './topics/settings.ts';
+import { timelineRoutes } from './topics/timeline.ts';
+import { topicLifeRoutes, topicRoutes } from './topics/topics.ts';
 
 export type Resource = (routes: Routes) => void;
 
 export const resources: readonly Resource[] = [
   // One line for each resource.
   clusterRoutes,
+  topicRoutes,
+  topicLifeRoutes,
+  topicSettingsRoutes,
+  partitionCountRoutes,
+  timelineRoutes,
 ];

@@ -3,4 +3,12 @@ import type { Page } from './shell/router.tsx';
 
 export const pages: readonly Page[] = [
   // One line for each page.
+  { path: '/topics', section: 'Topics', load: () => import('./pages/topics/list.tsx') },
+  {
+    path: '/topics/:topic/partitions',
+    section: 'Topics',
+    load: () => import('./pages/topics/partitions.tsx'),
+  },
+  { path: '/topics/:topic/groups', section: 'Topics', load: () => import('./pages/topics/readers.tsx') },
+  { path: '/topics/:topic/settings', section: 'Topics', load: () => import('./pages/topics/settings.tsx') },
 ];

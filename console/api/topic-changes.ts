@@ -1,0 +1,162 @@
+/** Creating and deleting topics, their settings, and their number of partitions. */
+import { Type } from 'typebox';
+
+import { epochMs, epochMsInput, schema, type Schema } from './schema.ts';
+
+const closed = { additionalProperties: false };
+const force = Type.Optional(
+  Type.Boolean({
+    description: 'Also change a topic that a Kubernetes resource owns. Without it, that gets 409.',
+  }),
+);
+const partitionCount = (description: string): Type.TInteger =>
+  Type.Integer({ minimum: 1, maximum: 100_000, description });
+const settings = Type.Record(Type.String(), Type.String({ maxLength: 32_000 }), {
+  propertyNames: { maxLength: 249 },
+  description: 'Values by their Kafka names, such as retention.ms.',
+});
+
+export interface TopicCreation {
+  readonly name: string;
+  readonly partitionCount?: number;
+  readonly replicationFactor?: number;
+  readonly settings?: Record<string, string>;
+}
+
+export const topicCreationSchema: Schema<TopicCreation> = schema(
+  Type.Object(
+    {
+      name: Type.String({ minLength: 1, maxLength: 249 }),
+      partitionCount: Type.Optional(partitionCount('By default, num.partitions of the brokers.')),
+      replicationFactor: Type.Optional(
+        Type.Integer({ minimum: 1, maximum: 32_767, description: 'By default, that of the brokers.' }),
+      ),
+      settings: Type.Optional(settings),
+    },
+    closed,
+  ),
+);
+
+export interface TopicIdentity {
+  readonly name: string;
+  readonly topicId: string;
+}
+
+export const topicIdentitySchema: Schema<TopicIdentity> = schema(
+  Type.Object({ name: Type.String(), topicId: Type.String() }),
+);
+
+export interface TopicDeletion {
+  readonly force?: boolean;
+}
+
+export const topicDeletionSchema: Schema<TopicDeletion> = schema(Type.Object({ force }, closed));
+
+export interface TopicSetting {
+  readonly name: string;
+  readonly value?: string;
+  readonly defaultValue?: string;
+  readonly isOverridden: boolean;
+}
+
+export interface TopicSettings {
+  readonly settings: TopicSetting[];
+}
+
+export const topicSettingsSchema: Schema<TopicSettings> = schema(
+  Type.Object({
+    settings: Type.Array(
+      Type.Object({
+        name: Type.String(),
+        value: Type.Optional(Type.String({ description: 'Missing if it has none, or is secret.' })),
+        defaultValue: Type.Optional(
+          Type.String({ description: 'What applies without an override, if that is known.' }),
+        ),
+        isOverridden: Type.Boolean({ description: 'The topic has a value of its own.' }),
+      }),
+      { description: 'Sorted by name.' },
+    ),
+  }),
+);
+
+export interface TopicSettingsChange {
+  readonly set?: Record<string, string>;
+  readonly reset?: string[];
+  readonly force?: boolean;
+}
+
+export const topicSettingsChangeSchema: Schema<TopicSettingsChange> = schema(
+  Type.Object(
+    {
+      set: Type.Optional(settings),
+      reset: Type.Optional(
+        Type.Array(Type.String({ maxLength: 249 }), {
+          description: 'Settings that get their default again.',
+        }),
+      ),
+      force,
+    },
+    closed,
+  ),
+);
+
+export interface PartitionWish {
+  readonly count: number;
+  readonly drainUntilMs?: number;
+}
+
+const wish = {
+  count: partitionCount('A higher number grows the topic. A divisor folds it. The old number undoes a fold.'),
+  drainUntilMs: Type.Optional(
+    epochMsInput('For a fold: when the records that are left in closed partitions are deleted.'),
+  ),
+};
+
+export const partitionWishSchema: Schema<PartitionWish> = schema(Type.Object(wish, closed));
+
+export interface PartitionCountChange extends PartitionWish {
+  readonly approvedGroups?: string[];
+  readonly force?: boolean;
+}
+
+export const partitionCountChangeSchema: Schema<PartitionCountChange> = schema(
+  Type.Object(
+    {
+      ...wish,
+      approvedGroups: Type.Optional(
+        Type.Array(Type.String({ maxLength: 32_767 }), {
+          description:
+            'A fold begins only if this names each Kafka Streams application that reads the topic.',
+        }),
+      ),
+      force,
+    },
+    closed,
+  ),
+);
+
+export interface PartitionCountPlan {
+  readonly kind: 'grow' | 'fold' | 'undo';
+  readonly from: number;
+  readonly to: number;
+  readonly isFinal: boolean;
+  readonly effects: string[];
+  readonly obstacles: string[];
+  readonly groups: { readonly groupId: string; readonly needsApproval: boolean }[];
+  readonly goneAtMs?: number;
+}
+
+export const partitionPlanSchema: Schema<PartitionCountPlan> = schema(
+  Type.Object({
+    kind: Type.Enum(['grow', 'fold', 'undo']),
+    from: Type.Integer(),
+    to: Type.Integer(),
+    isFinal: Type.Boolean({ description: 'The change cannot be undone, or deletes records early.' }),
+    effects: Type.Array(Type.String(), { description: 'Sentences about the consequences.' }),
+    obstacles: Type.Array(Type.String(), { description: 'Why the change would be refused.' }),
+    groups: Type.Array(Type.Object({ groupId: Type.String(), needsApproval: Type.Boolean() }), {
+      description: 'The groups that a fold affects.',
+    }),
+    goneAtMs: Type.Optional(epochMs('When the partitions that a fold closes are empty.')),
+  }),
+);

@@ -1,0 +1,142 @@
+/** The routes that list, describe, create and delete topics. */
+import { createTopics, deleteTopics } from '../../../client/admin/admin.ts';
+import { describeFolds } from '../../../client/admin/folds.ts';
+import { topicCreationSchema, topicDeletionSchema, topicIdentitySchema } from '../../api/topic-changes.ts';
+import {
+  topicListSchema,
+  topicParamsSchema,
+  type TopicPartition,
+  topicSchema,
+  type TopicSummary,
+} from '../../api/topics.ts';
+import type { Routes } from '../http/routes.ts';
+import { samplerOf } from '../sampler/sampler.ts';
+import { type SampledPartition, type SampledTopic, sumOf } from '../sampler/snapshot.ts';
+import { findTopic, known, policyOf, readerOf, readersOf, untilSampled } from './lookup.ts';
+import { refuseIfOwned } from './owner.ts';
+
+const rounded = (rate: number | undefined): number | undefined => rate && Number(rate.toPrecision(4));
+
+function summaryOf(topic: SampledTopic, groupCount: number): TopicSummary {
+  const { name, topicId, isInternal, partitions } = topic;
+  const offsets = sumOf(partitions, ({ start, end }) =>
+    start === undefined || end === undefined ? undefined : end - start,
+  );
+  return {
+    name,
+    topicId,
+    isInternal,
+    partitionCount: partitions.length,
+    replicationFactor: partitions[0]!.replicas.length,
+    underReplicatedPartitions: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+    offlinePartitions: partitions.filter(({ leader }) => leader < 0).length,
+    groupCount,
+    ...known({
+      offsetCount: offsets?.toString(),
+      sizeBytes: topic.sizeBytes?.toString(),
+      offsetsPerSecond: rounded(topic.rate),
+    }),
+  };
+}
+
+const partitionOf = (one: SampledPartition): TopicPartition => ({
+  partition: one.partition,
+  replicas: [...one.replicas],
+  inSyncReplicas: [...one.isr],
+  ...known({
+    leader: one.leader < 0 ? undefined : one.leader,
+    startOffset: one.start?.toString(),
+    endOffset: one.end?.toString(),
+    sizeBytes: one.sizeBytes?.toString(),
+    offsetsPerSecond: rounded(one.rate),
+  }),
+});
+
+export function topicRoutes(routes: Routes): void {
+  routes.json({
+    method: 'GET',
+    path: '/topics',
+    operationId: 'listTopics',
+    summary: 'List the topics that the caller may describe',
+    writes: false,
+    response: topicListSchema,
+    async handle({ identity }) {
+      const { atMs, silent, topics, groups } = await samplerOf(identity).snapshot();
+      const readers = new Map<string, number>();
+      for (const { positions } of groups.values())
+        for (const name of new Set(positions.map(({ topic }) => topic)))
+          readers.set(name, (readers.get(name) ?? 0) + 1);
+      const summaries = [...topics.keys()]
+        .sort()
+        .map((name) => summaryOf(topics.get(name)!, readers.get(name) ?? 0));
+      return { sampledAtMs: atMs, gaps: silent, topics: summaries };
+    },
+  });
+  routes.json({
+    method: 'GET',
+    path: '/topics/:topic',
+    operationId: 'getTopic',
+    summary: 'Describe a topic, its partitions and the groups that read it',
+    writes: false,
+    params: topicParamsSchema,
+    response: topicSchema,
+    async handle({ identity, cluster, params: { topic: name } }) {
+      const found = await findTopic(identity, name);
+      const { snapshot, topic } = found;
+      const [policy, folds] = await Promise.all([policyOf(cluster, name), describeFolds(cluster, [name])]);
+      const groups = readersOf(found).map(readerOf);
+      return {
+        ...summaryOf(topic, groups.length),
+        ...policy,
+        ...known({ fold: folds.get(name) }),
+        sampledAtMs: snapshot.atMs,
+        gaps: snapshot.silent,
+        partitions: topic.partitions.map(partitionOf),
+        groups,
+        rateHistory: samplerOf(identity).topicHistory(topic.topicId),
+      };
+    },
+  });
+}
+
+export function topicLifeRoutes(routes: Routes): void {
+  routes.json({
+    method: 'POST',
+    path: '/topics',
+    operationId: 'createTopic',
+    summary: 'Create a topic',
+    writes: true,
+    body: topicCreationSchema,
+    response: topicIdentitySchema,
+    status: 201,
+    async handle({
+      identity,
+      cluster,
+      body: { name, partitionCount = -1, replicationFactor = -1, settings = {} },
+    }) {
+      const configs = new Map(Object.entries(settings));
+      const [created] = await createTopics(cluster, [
+        { name, partitions: partitionCount, replicationFactor, configs },
+      ]);
+      if (created!.error !== undefined) throw created!.error;
+      await untilSampled(identity, name, (topic) => topic !== undefined);
+      return { name, topicId: created!.topicId };
+    },
+  });
+  routes.json({
+    method: 'DELETE',
+    path: '/topics/:topic',
+    operationId: 'deleteTopic',
+    summary: 'Delete a topic',
+    description: 'This is final, unless the cluster keeps deleted topics (caudal.topic.undelete.ms).',
+    writes: true,
+    params: topicParamsSchema,
+    query: topicDeletionSchema,
+    async handle({ identity, cluster, params: { topic: name }, query }) {
+      await refuseIfOwned(cluster, name, query.force);
+      const [deleted] = await deleteTopics(cluster, [name]);
+      if (deleted!.error !== undefined) throw deleted!.error;
+      await untilSampled(identity, name, (topic) => topic === undefined);
+    },
+  });
+}

@@ -1,0 +1,109 @@
+/** What all tabs of a topic share: its header, its notices and the tabs. */
+import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { TopicDetail, TopicSummary } from '../../../api/topics.ts';
+import { path } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { Button } from '../../ui/controls.tsx';
+import { formatBytes, formatCount, formatDuration, formatRate, plural } from '../../ui/format.ts';
+import { GapNotice } from '../../ui/gaps.tsx';
+import { Badge, PageHeader, Tabs } from '../../ui/layout.tsx';
+import { Loaded, Notice, OwnedNotice } from '../../ui/states.tsx';
+import { DeleteDialog } from './delete-dialog.tsx';
+
+const tabs = {
+  Timeline: '',
+  Records: '/records',
+  Partitions: '/partitions',
+  Groups: '/groups',
+  Settings: '/settings',
+};
+
+export function Health({ topic }: { topic: TopicSummary }): JSX.Element {
+  if (topic.offlinePartitions > 0)
+    return <Badge tone="bad">{formatCount(topic.offlinePartitions)} offline</Badge>;
+  if (topic.underReplicatedPartitions > 0)
+    return <Badge tone="warn">{formatCount(topic.underReplicatedPartitions)} not in sync</Badge>;
+  return <Badge tone="good">In sync</Badge>;
+}
+
+const factsOf = (topic: TopicDetail): string =>
+  [
+    plural(topic.partitionCount, 'partition'),
+    plural(topic.replicationFactor, 'replica'),
+    topic.offsetCount !== undefined && `${formatCount(topic.offsetCount)} offsets`,
+    topic.sizeBytes !== undefined && formatBytes(topic.sizeBytes),
+    topic.offsetsPerSecond !== undefined && formatRate(topic.offsetsPerSecond),
+    topic.retentionMs !== undefined && `kept for ${formatDuration(topic.retentionMs)}`,
+    topic.retentionBytes !== undefined && `at most ${formatBytes(topic.retentionBytes)} a partition`,
+  ]
+    .filter(Boolean)
+    .join(' · ');
+
+function foldText({ from, to, phase }: NonNullable<TopicDetail['fold']>): string {
+  if (phase === 'undo') return `The fold is being undone. All ${from} partitions take writes again.`;
+  if (phase === 'gone') return 'The closed partitions are gone. Restart producers that use librdkafka.';
+  return `Partitions from ${to} on are closed, and their writes go to the others. They stay readable until they are empty.`;
+}
+
+interface FrameProps {
+  readonly name: string;
+  readonly tab: keyof typeof tabs;
+  readonly children: (topic: TopicDetail, refresh: () => void) => ComponentChildren;
+}
+
+export function TopicFrame({ name, tab, children }: FrameProps): JSX.Element {
+  const address = path`/topics/${name}`;
+  const poll = usePoll<TopicDetail>(address);
+  const [isDeleting, setDeleting] = useState(false);
+  const topic = poll.data;
+  return (
+    <>
+      <PageHeader
+        title={name}
+        parent={{ label: 'Topics', to: '/topics' }}
+        description={topic ? factsOf(topic) : '\u00a0'}
+        badges={
+          topic && (
+            <>
+              <Health topic={topic} />
+              {topic.isCompacted && <Badge>Compacted</Badge>}
+              {topic.isInternal && <Badge>Internal</Badge>}
+              {topic.owner && <Badge tone="info">Kubernetes</Badge>}
+            </>
+          )
+        }
+        actions={
+          topic?.isInternal === false && (
+            <Button icon="trash" writes onClick={() => setDeleting(true)}>
+              Delete
+            </Button>
+          )
+        }
+      />
+      <Tabs
+        label="Topic"
+        current={tab}
+        tabs={Object.entries(tabs).map(([label, end]) => ({ label, to: address + end }))}
+      />
+      <Loaded from={poll}>
+        {(detail) => (
+          <>
+            <GapNotice gaps={detail.gaps} missing="Some offsets and groups are missing." />
+            {detail.fold && (
+              <Notice title={`Fold from ${detail.fold.from} to ${detail.fold.to} partitions`}>
+                {foldText(detail.fold)}
+              </Notice>
+            )}
+            {detail.owner && (tab === 'Settings' || tab === 'Partitions') && (
+              <OwnedNotice owner={detail.owner} />
+            )}
+            {children(detail, poll.refresh)}
+          </>
+        )}
+      </Loaded>
+      {isDeleting && topic && <DeleteDialog topic={topic} onClose={() => setDeleting(false)} />}
+    </>
+  );
+}

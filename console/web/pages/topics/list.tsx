@@ -1,0 +1,115 @@
+/** All topics. */
+import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+
+import type { TopicList, TopicSummary } from '../../../api/topics.ts';
+import { path } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { Link, useQuery } from '../../shell/router.tsx';
+import { Button, SelectField } from '../../ui/controls.tsx';
+import { formatBytes, formatCount, formatRate, plural } from '../../ui/format.ts';
+import { GapNotice } from '../../ui/gaps.tsx';
+import { Card, PageHeader } from '../../ui/layout.tsx';
+import { Empty, Loaded } from '../../ui/states.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { numberColumn } from './columns.ts';
+import { CreateDialog } from './create-dialog.tsx';
+import { Health } from './frame.tsx';
+
+const columns: readonly Column<TopicSummary>[] = [
+  {
+    id: 'name',
+    title: 'Name',
+    sort: ({ name }) => name,
+    cell: ({ name }) => <Link to={path`/topics/${name}`}>{name}</Link>,
+  },
+  {
+    id: 'health',
+    title: 'Replicas',
+    sort: (topic) => -(1e6 * topic.offlinePartitions + topic.underReplicatedPartitions),
+    cell: (topic) => (
+      <span class="topic-replicas">
+        <span class="muted">{topic.replicationFactor}×</span> <Health topic={topic} />
+      </span>
+    ),
+  },
+  { ...numberColumn('Partitions', (topic) => topic.partitionCount, formatCount), optional: true },
+  { ...numberColumn('Groups', (topic) => topic.groupCount, formatCount), optional: true },
+  { ...numberColumn('Offsets', (topic) => topic.offsetCount, formatCount), optional: true },
+  { ...numberColumn('Rate', (topic: TopicSummary) => topic.offsetsPerSecond, formatRate), optional: true },
+  numberColumn('Size', (topic) => topic.sizeBytes, formatBytes),
+];
+
+const filters: readonly { value: string; label: string; fits: (topic: TopicSummary) => boolean }[] = [
+  { value: '', label: 'Without internal topics', fits: ({ isInternal }) => !isInternal },
+  { value: 'all', label: 'With internal topics', fits: () => true },
+  {
+    value: 'unhealthy',
+    label: 'Not in sync',
+    fits: (topic) => topic.underReplicatedPartitions + topic.offlinePartitions > 0,
+  },
+];
+
+function summaryOf(topics: readonly TopicSummary[]): string {
+  const own = topics.filter(({ isInternal }) => !isInternal);
+  const partitions = own.reduce((sum, topic) => sum + topic.partitionCount, 0);
+  return `${plural(own.length, 'topic')} · ${plural(partitions, 'partition')}`;
+}
+
+export default function Topics(): JSX.Element {
+  const poll = usePoll<TopicList>('/topics');
+  const [isCreating, setCreating] = useState(false);
+  const [show, setShow] = useQuery('show');
+  const filter = filters.find(({ value }) => value === show) ?? filters[0]!;
+  const rows = useMemo(() => poll.data?.topics.filter(filter.fits) ?? [], [poll.data, filter]);
+  const empty =
+    show === 'unhealthy' ? (
+      <Empty icon="good" title="All partitions are in sync" />
+    ) : (
+      <Empty icon="topic" title="No topics">
+        Create one. On a secured cluster, you see only the topics that you may describe.
+      </Empty>
+    );
+  return (
+    <>
+      <PageHeader
+        title="Topics"
+        description={poll.data ? summaryOf(poll.data.topics) : '\u00a0'}
+        actions={
+          <>
+            <Button kind="primary" icon="plus" writes onClick={() => setCreating(true)}>
+              Create topic
+            </Button>
+          </>
+        }
+      />
+      <Loaded from={poll}>
+        {({ gaps }) => (
+          <>
+            <GapNotice gaps={gaps} missing="Offsets, rates and groups may be too low." />
+            <Card flush>
+              <Table
+                label="Topics"
+                rows={rows}
+                columns={columns}
+                rowKey={({ name }) => name}
+                search={({ name }) => name}
+                toolbar={
+                  <SelectField
+                    label="Show"
+                    hideLabel
+                    value={filter.value}
+                    options={filters}
+                    onChange={setShow}
+                  />
+                }
+                empty={empty}
+              />
+            </Card>
+          </>
+        )}
+      </Loaded>
+      {isCreating && <CreateDialog onClose={() => setCreating(false)} />}
+    </>
+  );
+}

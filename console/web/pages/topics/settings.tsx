@@ -1,0 +1,180 @@
+/** The tab with the settings of a topic, against their defaults. */
+import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+
+import type { TopicSetting, TopicSettings } from '../../../api/topic-changes.ts';
+import type { TopicDetail } from '../../../api/topics.ts';
+import { path, request } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import type { PageProps } from '../../shell/router.tsx';
+import { Button, Checkbox, TextField } from '../../ui/controls.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { formatBytes, formatDuration } from '../../ui/format.ts';
+import { Badge, Card } from '../../ui/layout.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { toast } from '../../ui/toasts.tsx';
+import { TopicFrame } from './frame.tsx';
+import { OwnedChange } from './owned.tsx';
+
+/** The operator or the brokers write these. */
+const recorded = new Set(['caudal.owner', 'caudal.ordering.barrier', 'caudal.ordering.outcome']);
+
+/** A duration or a size in a larger unit. */
+function meaningOf(name: string, value = ''): string | undefined {
+  if (!/\.(ms|bytes)$/.test(name) || !/^(-1|\d+)$/.test(value)) return undefined;
+  if (value === '9223372036854775807' || (value === '-1' && name.includes('retention'))) return 'no limit';
+  if (Number(value) < 1000) return undefined;
+  return name.endsWith('.ms') ? formatDuration(Number(value)) : formatBytes(value);
+}
+
+const Value = ({ name, value }: { name: string; value: string | undefined }): JSX.Element => (
+  <>
+    {value ? <code>{value}</code> : <span class="muted">{value === '' ? 'empty' : '–'}</span>}{' '}
+    <span class="muted topic-meaning">{meaningOf(name, value)}</span>
+  </>
+);
+
+const limitOf = (value = ''): number => (Number(value) < 0 ? Infinity : Number(value));
+
+/** True if the brokers may delete records that they would have kept. */
+function deletesRecords({ name, value }: TopicSetting, next: string | undefined): boolean {
+  if (name === 'cleanup.policy')
+    return ['delete', 'compact'].some((word) => (next?.includes(word) ?? true) && !value?.includes(word));
+  return /^retention\.(ms|bytes)$/.test(name) && (next === undefined || limitOf(next) < limitOf(value));
+}
+
+interface EditProps {
+  readonly topic: TopicDetail;
+  readonly setting: TopicSetting;
+  readonly onDone: () => void;
+  readonly onClose: () => void;
+}
+
+function EditDialog({ topic, setting, onDone, onClose }: EditProps): JSX.Element {
+  const { name, defaultValue } = setting;
+  const [value, setValue] = useState(setting.value ?? '');
+  const [isReset, setReset] = useState(false);
+  const [force, setForce] = useState(false);
+  const [typed, setTyped] = useState('');
+  const run = async (): Promise<void> => {
+    const body = { ...(isReset ? { reset: [name] } : { set: { [name]: value } }), force };
+    await request(path`/topics/${topic.name}/settings`, { method: 'PATCH', body });
+    toast(`Changed ${name}.`, 'good');
+    onDone();
+  };
+  const next = isReset ? defaultValue : value;
+  const danger = deletesRecords(setting, next) && topic.offsetCount !== '0';
+  const disabled = (topic.owner !== undefined && !force) || (danger && typed !== topic.name);
+  const spec = [
+    'config:',
+    isReset ? `  ${name}: null # remove this line` : `  ${name}: ${JSON.stringify(value)}`,
+  ];
+  return (
+    <Dialog title={name} onClose={onClose} submit={{ label: 'Save', run, danger, disabled }}>
+      <TextField
+        label="Value"
+        autofocus
+        disabled={isReset}
+        value={next ?? ''}
+        onChange={setValue}
+        hint={meaningOf(name, next)}
+      />
+      <p>
+        Default: <Value name={name} value={defaultValue} />
+      </p>
+      {setting.isOverridden && <Checkbox label="Use the default" value={isReset} onChange={setReset} />}
+      <OwnedChange owner={topic.owner} spec={spec} force={force} onForce={setForce} />
+      {danger && (
+        <>
+          <Notice tone="warn">The brokers may delete records at once. That cannot be undone.</Notice>
+          <TextField
+            label="Type the name to confirm"
+            hint={<code>{topic.name}</code>}
+            value={typed}
+            onChange={setTyped}
+          />
+        </>
+      )}
+    </Dialog>
+  );
+}
+
+const columnsOf = (edit: (setting: TopicSetting) => void): Column<TopicSetting>[] => [
+  {
+    id: 'name',
+    title: 'Setting',
+    cell: ({ name, isOverridden }) => (
+      <>
+        <code>{name}</code> {isOverridden && <Badge tone="info">Changed</Badge>}
+      </>
+    ),
+  },
+  { id: 'value', title: 'Value', cell: ({ name, value }) => <Value name={name} value={value} /> },
+  {
+    id: 'default',
+    title: 'Default',
+    optional: true,
+    cell: ({ name, defaultValue, isOverridden }) =>
+      isOverridden ? <Value name={name} value={defaultValue} /> : <span class="muted">the same</span>,
+  },
+  {
+    id: 'edit',
+    title: 'Edit',
+    numeric: true,
+    cell: (setting) =>
+      !recorded.has(setting.name) && (
+        <Button
+          kind="quiet"
+          icon="edit"
+          label={`Edit ${setting.name}`}
+          writes
+          onClick={() => edit(setting)}
+        />
+      ),
+  },
+];
+
+function SettingsTable({ topic, onChange }: { topic: TopicDetail; onChange: () => void }): JSX.Element {
+  const poll = usePoll<TopicSettings>(path`/topics/${topic.name}/settings`, 15_000);
+  const [edited, setEdited] = useState<TopicSetting>();
+  const rows = useMemo(
+    () =>
+      poll.data?.settings.toSorted((left, right) => Number(right.isOverridden) - Number(left.isOverridden)) ??
+      [],
+    [poll.data],
+  );
+  const onDone = (): void => {
+    poll.refresh();
+    onChange();
+  };
+  return (
+    <Loaded from={poll}>
+      {() => (
+        <Card flush>
+          <div class="topic-settings">
+            <Table
+              label="Settings"
+              rows={rows}
+              columns={columnsOf(setEdited)}
+              rowKey={({ name }) => name}
+              search={({ name }) => name}
+              pageSize={100}
+            />
+          </div>
+          {edited && (
+            <EditDialog topic={topic} setting={edited} onDone={onDone} onClose={() => setEdited(undefined)} />
+          )}
+        </Card>
+      )}
+    </Loaded>
+  );
+}
+
+export default function Settings({ params }: PageProps): JSX.Element {
+  return (
+    <TopicFrame name={params['topic']!} tab="Settings">
+      {(topic, refresh) => <SettingsTable topic={topic} onChange={refresh} />}
+    </TopicFrame>
+  );
+}
