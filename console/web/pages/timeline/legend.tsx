@@ -1,0 +1,126 @@
+/** Explains a timeline, and says in words what its marks show. */
+import type { JSX } from 'preact';
+
+import type { Timeline, TimelineGroup } from '../../../api/timeline.ts';
+import type { TopicDetail } from '../../../api/topics.ts';
+import { path } from '../../data/api.ts';
+import { Link } from '../../shell/router.tsx';
+import { formatCount, formatDuration, formatRate, plural } from '../../ui/format.ts';
+import { Badge, Time } from '../../ui/layout.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { between, colourOfGroup, type Geometry } from './geometry.ts';
+
+/** Clocks of producers may be a little ahead. */
+const skewMs = 60_000;
+
+function edgeText(
+  { retentionEdgeMs, fromMs }: Timeline,
+  { retentionMs, isCompacted }: TopicDetail,
+): string | undefined {
+  if (retentionEdgeMs === undefined)
+    return isCompacted === undefined ? undefined : 'Records do not expire by age';
+  return retentionEdgeMs < fromMs
+    ? `The retention edge is ${formatDuration(fromMs - retentionEdgeMs)} further left`
+    : `Older than ${formatDuration(retentionMs)}: may be deleted`;
+}
+
+function remarksOf({ partitions, nowMs, toMs }: Timeline, topic: TopicDetail): string[] {
+  const early = partitions.filter(({ newestMs = 0 }) => newestMs > Math.max(toMs, nowMs + skewMs));
+  const later = early.reduce((sum, { offsets, endOffset }) => sum + between(offsets.at(-1), endOffset), 0);
+  return [
+    topic.isCompacted &&
+      'The topic is compacted. Shades count all offsets that were written, also those whose records are gone.',
+    later > 0 &&
+      `Timestamps are in the future in partition ${early.map(({ partition }) => partition).join(', ')}. From there on, ${plural(later, 'offset')} cannot be shown before that time.`,
+  ].filter((one) => typeof one === 'string');
+}
+
+export function Legend({ at, topic }: { at: Geometry; topic: TopicDetail }): JSX.Element {
+  const { timeline, rateMax } = at;
+  const isEdgeShown = (timeline.retentionEdgeMs ?? -1) >= timeline.fromMs;
+  return (
+    <div class="timeline-legend muted">
+      <div class="timeline-keys">
+        {rateMax > 0 && (
+          <span>
+            0 <i class="timeline-ramp" /> {formatRate(rateMax, 'offsets')}
+          </span>
+        )}
+        {at.marks.length > 0 && (
+          <span>
+            <i class="timeline-swatch" /> Where a group reads
+          </span>
+        )}
+        <span>
+          {isEdgeShown && <i class="timeline-expired" />} {edgeText(timeline, topic)}
+        </span>
+      </div>
+      {remarksOf(timeline, topic).map((remark) => (
+        <p key={remark}>{remark}</p>
+      ))}
+      <p id="timeline-help">
+        Click to open records, drag to zoom, or drag a group to prepare a reset.
+        <span class="timeline-keyboard"> Arrow keys move, Enter opens, + and − zoom.</span>
+      </p>
+    </div>
+  );
+}
+
+function Outlook({ group, nowMs }: { group: TimelineGroup; nowMs: number }): JSX.Element {
+  const { expiresAtMs, expiredOffsets, lag } = group;
+  if (expiredOffsets !== '0')
+    return <span class="bad">{formatCount(expiredOffsets)} offsets were deleted unread</span>;
+  if (expiresAtMs === undefined)
+    return <span class="muted">{lag === '0' ? 'Has read everything' : 'No loss is forecast'}</span>;
+  if (expiresAtMs <= nowMs) return <span class="bad">Past the edge: unread records may be deleted now</span>;
+  return (
+    <span class={expiresAtMs - nowMs < 3_600_000 ? 'bad' : 'warn'}>
+      Falls off the edge at <Time ms={expiresAtMs} />
+    </span>
+  );
+}
+
+export function GroupTable({ timeline }: { timeline: Timeline }): JSX.Element {
+  const columns: Column<TimelineGroup>[] = [
+    {
+      id: 'group',
+      title: 'Group',
+      cell: ({ groupId }) => (
+        <>
+          <i class="timeline-swatch" style={{ background: colourOfGroup(timeline, groupId) }} />{' '}
+          <Link to={path`/groups/${groupId}`}>{groupId}</Link>
+        </>
+      ),
+    },
+    {
+      id: 'state',
+      title: 'State',
+      optional: true,
+      cell: ({ state }) => <Badge tone={state === 'Stable' ? 'good' : 'neutral'}>{state}</Badge>,
+    },
+    { id: 'outlook', title: 'Outlook', cell: (group) => <Outlook group={group} nowMs={timeline.nowMs} /> },
+    {
+      id: 'lag',
+      title: 'Lag in offsets',
+      numeric: true,
+      optional: true,
+      cell: ({ lag }) => formatCount(lag),
+    },
+    {
+      id: 'age',
+      title: 'Lag in time',
+      numeric: true,
+      optional: true,
+      cell: ({ lagMs }) => formatDuration(lagMs),
+    },
+  ];
+  return (
+    <Table
+      label="Groups"
+      id="groups"
+      rows={timeline.groups}
+      columns={columns}
+      rowKey={({ groupId }) => groupId}
+    />
+  );
+}
