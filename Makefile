@@ -21,7 +21,7 @@ build: dist/caudal.js
 
 ## run: starts a broker on 127.0.0.1:9092, with the admin endpoint on 127.0.0.1:9644 and its data in ./data
 run: build
-	@exec bin/caudal dev --data-dir $(DATA)
+	@exec bin/caudal dev --data-dir $(DATA) --set caudal.topic.undelete.ms=86400000
 
 ## cluster: starts three brokers on this machine, with their data and logs in ./data/cluster; prints commands to try
 cluster: build

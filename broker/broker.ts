@@ -35,6 +35,7 @@ import { type ProtectionPart, protectionPart } from './parts/protection.ts';
 import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
+import { undeletePart } from './parts/undelete.ts';
 
 export class Broker {
   readonly #context: BrokerContext;
@@ -72,6 +73,7 @@ export class Broker {
     const { transactions } = this.#add(transactionsPart(context, partitions, groups.groups));
     const { protection } = this.#add(protectionPart(context, partitions, groups, shareStates));
     const { folds } = this.#add(foldsPart(context, partitions));
+    this.#add(undeletePart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions } = this.#add(dataPart(context, partitions, folds, housekeeping));
     const { shareLeader } = this.#add(shareLeaderPart(context, partitions, shareStates));

@@ -24,6 +24,7 @@ import {
   reflectorMetrics,
 } from '../operator/runtime/runtime-metrics.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
+import { undeleteMetrics } from '../broker/observe/tables/undelete-metrics.ts';
 
 const sections: readonly (readonly [string, Readonly<Record<string, MetricDefinition>>])[] = [
   ['Traffic of topics', topicMetrics],
@@ -38,6 +39,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['Transactions', transactionMetrics],
   ['State of share groups', shareStateMetrics],
   ['Fewer partitions', foldMetrics],
+  ['Deleted topics', undeleteMetrics],
   ['Quotas', quotaMetrics],
   ['Process', processMetrics],
   ['Operator: reconciliations', reconcileMetrics],

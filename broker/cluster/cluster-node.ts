@@ -54,6 +54,10 @@ import { noObserver } from '../server/request-observer.ts';
 import { voterForwardingRoutes } from '../server/cluster/voter-forwarding.ts';
 import { voterRoutes } from '../server/cluster/voter-routes.ts';
 import { type PeerNetworks, peerNetworks } from './peer-networks.ts';
+import { deleteTopicsApi } from '../../common/protocol/generated/delete-topics.ts';
+import { unlessRefused } from '../server/api/topics/delete-topics.ts';
+import { keepingError } from '../core/controller/topics/topic-undeletion.ts';
+import type { ApiError } from '../core/controller/api-error.ts';
 
 export interface ClusterNodeOptions {
   readonly ports: BrokerPorts;
@@ -383,8 +387,15 @@ export class ClusterNode {
   commandRoutes(dependencies: AdminDependencies): AnyRoute[] {
     const forwarding = this.#controller!;
     const withQuorum = { ...dependencies, ...this.#quorumDependencies() };
+    const { metadata, configs } = dependencies;
+    const undeleteError = (): ApiError | undefined =>
+      keepingError({ image: metadata.image(), configs }, this.#voterIds());
     return [
-      ...clusterCommandRoutes(withQuorum).map((command) => forwarded(command, forwarding)),
+      ...clusterCommandRoutes(withQuorum)
+        .map((command) => forwarded(command, forwarding))
+        .map((command) =>
+          command.api === deleteTopicsApi ? unlessRefused(command, undeleteError) : command,
+        ),
       ...voterForwardingRoutes(forwarding),
     ];
   }

@@ -19,6 +19,8 @@ import { roundUp } from '../log/wal/wal-format.ts';
 import type { WalLimits } from '../log/wal/wal-ring.ts';
 import { WriteAheadLog } from '../log/wal/write-ahead-log.ts';
 import type { BrokerPorts } from '../ports.ts';
+import { storedTopic } from '../core/metadata/topics.ts';
+import { undeleteVersion } from '../core/metadata/features.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
   readonly ports: Pick<BrokerPorts, 'disk' | 'crc32c' | 'clock' | 'random' | 'logger'>;
@@ -49,7 +51,7 @@ const walLimits: Omit<WalLimits, 'fileBytes'> = {
 function knownPartitions(image: MetadataImage, configs: ConfigCache): OpenStoreOptions['known'] {
   const known = new Map<TopicId, KnownPartition>();
   return (topicId, partition) => {
-    const topic = image.topics.byId.get(topicId);
+    const topic = storedTopic(image.topics, topicId);
     if (topic?.partitions[partition] === undefined) return undefined;
     let found = known.get(topicId);
     if (found === undefined) {
@@ -96,8 +98,9 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
       removed,
       onStep: options.onStep,
       known: knownPartitions(image, configs),
+      mayHaveRenames: image.features.has(undeleteVersion),
       isRetired: (topicId, partition) =>
-        isRetired(image.topics.byId.get(topicId) ?? { partitions: [] }, partition),
+        isRetired(storedTopic(image.topics, topicId) ?? { partitions: [] }, partition),
     });
     return { ...opened, pool, isFirstStart: foreign };
   } catch (error) {

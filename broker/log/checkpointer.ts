@@ -297,7 +297,7 @@ export class Checkpointer {
       const { topic, partition, logStartOffset, cleanedOffset } = stored.log;
       // A later truncation lowers both.
       const highWatermark = Math.min(stored.highWatermark, point.offset) as Offset;
-      points.push({ ...point, logStartOffset, cleanedOffset, highWatermark });
+      points.push({ ...point, topic, logStartOffset, cleanedOffset, highWatermark });
       committed.push({ topic, partition, offset: highWatermark });
       segments.push([stored, point.segment]);
       if (cleanedOffset > 0) cleaned.push({ topic, partition, offset: cleanedOffset });

@@ -7,12 +7,16 @@ import type { Checkpointer } from './checkpointer.ts';
 import { setAside } from './files/folder-changes.ts';
 import type { LogStore, PartitionIdentity } from './log-store.ts';
 import { partitionFolderName } from './files/partition-folder.ts';
+import type { FolderOwner } from './folder-moves.ts';
+import type { TopicId } from '../../common/base/brand.ts';
 
 export interface Damage {
   readonly reason: string;
   /** Records from `start` to `end` were durable. */
   readonly start: number;
   readonly end: number;
+  /** The path of the folder, if there is one. */
+  readonly directory?: string | undefined;
 }
 
 /** No segment has this base offset, so a start scans the whole log. */
@@ -21,6 +25,8 @@ const unknownPosition = { segment: -1, position: 0, firstTimestamp: -1, epochs: 
 export class DamagedPartitions extends Map<string, string> {
   readonly #store: LogStore;
   readonly #checkpointer: Checkpointer;
+  /** With the same keys. */
+  readonly #folders = new Map<string, FolderOwner>();
 
   constructor(store: LogStore, checkpointer: Checkpointer) {
     super();
@@ -28,9 +34,11 @@ export class DamagedPartitions extends Map<string, string> {
     this.#checkpointer = checkpointer;
   }
 
-  mark({ topic, topicId, partition }: PartitionIdentity, { reason, start, end }: Damage): void {
+  mark({ topic, topicId, partition }: PartitionIdentity, { reason, start, end, directory }: Damage): void {
     const name = partitionFolderName(topic, partition);
     this.set(name, reason);
+    if (directory !== undefined)
+      this.#track({ topic, topicId, partition, hasFolder: true, context: { directory } });
     const walGroup = this.#store.wal.durableGroup;
     const place = { ...unknownPosition, offset: end, logStartOffset: start, walGroup };
     this.#checkpointer.kept.set(name, { topic, topicId, partition, ...place });
@@ -40,12 +48,43 @@ export class DamagedPartitions extends Map<string, string> {
     });
   }
 
+  #track(folder: FolderOwner): void {
+    this.#folders.set(partitionFolderName(folder.topic, folder.partition), folder);
+    this.#store.folders.track(folder);
+  }
+
+  #forget(name: string): void {
+    const folder = this.#folders.get(name);
+    if (folder !== undefined) this.#store.folders.forget(folder);
+    this.#folders.delete(name);
+    this.#checkpointer.kept.delete(name);
+    this.delete(name);
+  }
+
+  /** The damage follows topics to their new names. Damage of a removed topic does not pass to the next owner of its name. */
+  rename(names: ReadonlyMap<TopicId, string>): void {
+    const { kept } = this.#checkpointer;
+    const newNames = new Set(names.values());
+    const affected = [...kept]
+      .filter(([, { topicId, topic }]) => names.has(topicId) || newNames.has(topic))
+      .map(([name, point]) => ({ name, point, reason: this.get(name)!, folder: this.#folders.get(name) }));
+    for (const { name } of affected) this.#forget(name);
+    for (const { point, reason, folder } of affected) {
+      const topic = names.get(point.topicId);
+      if (topic === undefined) continue;
+      const name = partitionFolderName(topic, point.partition);
+      this.set(name, reason);
+      kept.set(name, { ...point, topic });
+      if (folder !== undefined) this.#track({ ...folder, topic });
+    }
+  }
+
   /** The cluster does not need this copy. Resolves when the partition can be added again, without records. Rejects with DiskError. */
   async replace(identity: PartitionIdentity): Promise<void> {
     const name = partitionFolderName(identity.topic, identity.partition);
-    setAside(this.#store.context, identity);
-    this.#checkpointer.kept.delete(name);
-    this.delete(name);
+    const folder = this.#folders.get(name);
+    if (folder !== undefined) setAside(this.#store.context, folder.context.directory);
+    this.#forget(name);
     await this.#store.forget(identity.topicId, identity.partition);
   }
 }

@@ -73,6 +73,8 @@ export class Housekeeping {
   }
 
   async checkpoint(): Promise<void> {
+    // A full disk may have refused to rename folders.
+    void this.#store.folders.run();
     this.#store.checkpointAsked = false;
     this.#checkpointedBytes = this.#store.durableBytes;
     this.#checkpointedAt = this.#store.context.clock.monotonic();

@@ -21,6 +21,9 @@ import { ScheduledDeletions } from './scheduled-deletions.ts';
 import { StoredPartition } from './stored-partition.ts';
 import type { TailCache } from './read/tail-cache.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
+import { FolderMoves } from './folder-moves.ts';
+import type { SegmentContext } from './segment/segment.ts';
+import { idInHiddenName } from '../../common/protocol/hidden-name.ts';
 
 export interface LogStoreContext extends FolderContext {
   readonly files: FilePool;
@@ -37,6 +40,9 @@ export interface PartitionIdentity {
   readonly partition: number;
 }
 
+/** `context` is that of the segments. */
+export type LoadedLog = PartitionLogState & { readonly context: SegmentContext };
+
 export class LogStore {
   readonly context: LogStoreContext;
   readonly wal: WriteAheadLog;
@@ -49,6 +55,7 @@ export class LogStore {
   readonly #offlineWaiters = new Set<() => void>();
   readonly truncator: LogTruncator = new LogTruncator(this);
   readonly deletions: ScheduledDeletions;
+  readonly folders: FolderMoves = new FolderMoves(this);
   /** Called when the disk goes offline, becomes full or has space again. */
   onStateChange: () => void = () => {};
   /** Called when a checkpoint may become due: after writes, and when an operation asks for one. */
@@ -96,20 +103,19 @@ export class LogStore {
   }
 
   /** Adds a new partition, or one that was loaded from its folder. */
-  add(identity: PartitionIdentity, config: LogConfig, state?: PartitionLogState): StoredPartition {
+  add(identity: PartitionIdentity, config: LogConfig, state?: LoadedLog): StoredPartition {
     const { topic, topicId, partition } = identity;
     const name = partitionFolderName(topic, partition);
     assert(!this.#partitions.has(name), 'a partition was added twice');
     const { disk, files, crc32c, tail } = this.context;
-    const directory = `${this.context.directory}/${name}`;
+    const context = state?.context ?? { disk, files, crc32c, directory: this.folders.pathFor(identity) };
     const log = new PartitionLog(
       {
         topic,
         topicId,
         partition,
-        directory,
         config,
-        context: { disk, files, crc32c, directory },
+        context,
         crc32c,
         tail,
       },
@@ -123,7 +129,19 @@ export class LogStore {
     });
     this.#partitions.set(name, stored);
     this.#byTopicId.set(`${topicId}/${partition}`, stored);
+    this.folders.track(log);
     return stored;
+  }
+
+  /** Gives logs the new names of their topics, which may swap them. `folders.run` moves their folders. */
+  rename(names: ReadonlyMap<StoredPartition, string>): void {
+    for (const { log } of names.keys()) this.#partitions.delete(log.name);
+    for (const [stored, topic] of names) {
+      stored.log.topic = topic;
+      assert(!this.#partitions.has(stored.log.name), 'the new name of a log is free');
+      this.#partitions.set(stored.log.name, stored);
+      this.folders.track(stored.log);
+    }
   }
 
   /** The first write to a log creates its folder, which is slow. Beyond `newFoldersMax`, such logs wait: the result is then false. */
@@ -160,6 +178,7 @@ export class LogStore {
     this.endOfTurn();
     this.#health.isClosed = true;
     await this.wal.close();
+    await this.folders.run();
     // These entries found no space. Their logs may be half changed, so the next start must recover.
     if (this.#offlineWaiters.size > 0) this.goOffline(noSpaceForWal(this.context.directory));
     await this.truncator.untilEnded();
@@ -292,9 +311,11 @@ export class LogStore {
 
   #giveUpFolder(log: PartitionLog, isKept: boolean): void {
     try {
-      if (isKept) return setAside(this.context, log);
+      if (isKept) return setAside(this.context, log.directory);
       const path = markAsDeleted(this.context, log);
-      this.deletions.addFolders([path], this.context.clock.wall() + log.config.fileDeleteDelayMs);
+      // No consumer reads a topic with a hidden name, and a full disk may wait for its space.
+      const delayMs = idInHiddenName(log.topic) === undefined ? log.config.fileDeleteDelayMs : 0;
+      this.deletions.addFolders([path], this.context.clock.wall() + delayMs);
     } catch (error) {
       // The deletion is committed: the next start finds the orphaned folder and deletes it.
       if (!(error instanceof DiskError)) throw error;
@@ -307,6 +328,7 @@ export class LogStore {
     const { log } = stored;
     this.#partitions.delete(log.name);
     this.#byTopicId.delete(`${log.topicId}/${log.partition}`);
+    this.folders.forget(log);
     log.closed = true;
   }
 }

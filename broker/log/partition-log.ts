@@ -38,7 +38,6 @@ export interface PartitionLogOptions {
   readonly topic: string;
   readonly partition: number;
   readonly topicId: TopicId;
-  readonly directory: string;
   readonly config: LogConfig;
   readonly context: SegmentContext;
   readonly crc32c: Crc32c;
@@ -66,10 +65,10 @@ const relativeOffsetMax = 0x7fffffff;
 const quarantinedMax = 64;
 
 export class PartitionLog {
-  readonly topic: string;
+  /** A deletion that keeps the topic changes it, and so does an undelete. */
+  topic: string;
   readonly partition: number;
   readonly topicId: TopicId;
-  readonly directory: string;
   config: LogConfig;
   readonly context: SegmentContext;
   readonly epochs: LeaderEpochs;
@@ -109,7 +108,6 @@ export class PartitionLog {
     this.topic = options.topic;
     this.partition = options.partition;
     this.topicId = options.topicId;
-    this.directory = options.directory;
     this.config = options.config;
     this.context = options.context;
     this.#crc32c = options.crc32c;
@@ -126,6 +124,10 @@ export class PartitionLog {
     this.hasFolder = state !== undefined;
     this.metadataSynced = state !== undefined;
     this.producers.keep();
+  }
+
+  get directory(): string {
+    return this.context.directory;
   }
 
   get name(): string {

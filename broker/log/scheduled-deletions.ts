@@ -25,6 +25,15 @@ export class ScheduledDeletions {
     for (const path of paths) this.#waiting.push({ path, isFolder: true, at });
   }
 
+  /** `moves` has the new paths of folders by their old ones. */
+  onFoldersMoved(moves: ReadonlyMap<string, string>): void {
+    this.#waiting = this.#waiting.map((deletion) => {
+      const end = deletion.path.lastIndexOf('/');
+      const folder = moves.get(deletion.path.slice(0, end));
+      return folder === undefined ? deletion : { ...deletion, path: folder + deletion.path.slice(end) };
+    });
+  }
+
   /** Deletes what is due. Throws DiskError; the next start then deletes the rest. */
   run(now: number): void {
     const due = this.#waiting.filter(({ at }) => at <= now);

@@ -7,6 +7,7 @@ import type { MetadataImage } from '../core/metadata/image.ts';
 import { originalReplicas, targetReplicas } from '../core/metadata/partition-image.ts';
 import type { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
 import type { BrokerOverview, ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
+import { storedTopics } from '../core/metadata/topics.ts';
 
 /** Maximum number of topics that are named. */
 const namedMax = 20;
@@ -33,7 +34,7 @@ export function clusterOverview(image: MetadataImage, quorum: QuorumMetadata | u
   };
   let replicationFactorMax = 0;
   let topicsAtMax = new Set<string>();
-  for (const { name, partitions } of image.topics.byName.values())
+  for (const { name, partitions } of storedTopics(image.topics))
     for (const partition of partitions) {
       contentOf(partition.leader).leaders++;
       for (const id of partition.replicas) contentOf(id).replicas++;

@@ -74,7 +74,7 @@ function observeTotals(sources: PartitionSources, registry: MetricRegistry): voi
     ],
     [metrics.offlinePartitions, () => countPartitions(sources, (image) => image.leader === noLeader)],
     [metrics.topics, () => topics().byName.size],
-    [metrics.allPartitions, () => topics().partitionCount],
+    [metrics.allPartitions, () => countPartitions(sources, () => true)],
     [metrics.brokers, () => [...metadata.image().brokers.values()].filter(({ fenced }) => !fenced).length],
   ];
   // A single broker is always the controller. In a cluster, cluster-gauges.ts has these values.

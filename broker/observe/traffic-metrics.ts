@@ -165,7 +165,7 @@ export class TrafficMetrics implements TrafficObserver {
   /** Call it after the broker has started. The requests that a deletion ends are then counted before their series go. */
   forgetDeletedTopics(metadata: MetadataView): void {
     metadata.subscribe((_, { topics }) => {
-      for (const { name } of topics.deleted.values()) {
+      for (const { name } of [...topics.deleted.values(), ...topics.renamed().map(({ before }) => before)]) {
         this.#topics.get(name)?.release();
         this.#topics.delete(name);
       }

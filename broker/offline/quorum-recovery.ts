@@ -15,6 +15,7 @@ import {
 import { createLogger } from '../../common/telemetry/logs.ts';
 import { portsFor } from '../process/adaptors.ts';
 import { reportStartError } from '../process/start-error.ts';
+import { storedTopics } from '../core/metadata/topics.ts';
 
 export interface QuorumRecoveryArguments {
   readonly dataDir: string;
@@ -57,7 +58,7 @@ function textOf({ clusterId, nodeId }: LogDirIdentity, quorum: StoredQuorum): st
     ...isr,
     ...eligibleLeaderReplicas,
   ];
-  const elsewhere = [...image.topics.byName.values()].flatMap(({ name, partitions }) =>
+  const elsewhere = [...storedTopics(image.topics)].flatMap(({ name, partitions }) =>
     partitions.flatMap((partition, index) =>
       inSync(partition).includes(nodeId) ? [] : [`  ${name}-${index}: ${inSync(partition).join(', ')}`],
     ),

@@ -85,4 +85,4 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
 }
 
 export const topicNames = (replicas: ReplicaManager): string[] =>
-  Array.from(replicas.topics(), ({ name }) => name);
+  Array.from(replicas.storedTopics(), ({ name }) => name);

@@ -32,7 +32,7 @@ export function transactionsPart(
 ): TransactionsPart {
   const { ports, brokerId, metadata, controller, config, image, cluster } = context;
   const producerIds = new ProducerIdAllocator({ metadata, controller, brokerId });
-  const markers = new TransactionMarkers({ ...ports, replicas, groups });
+  const markers = new TransactionMarkers({ ...ports, replicas, groups, image: context.image });
   const transactions = new Transactions({
     ...ports,
     brokerId,

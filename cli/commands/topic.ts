@@ -4,6 +4,7 @@ import { Command } from 'commander';
 import type { DeleteOptions } from '../delete-options.ts';
 import type { AlterOptions } from '../topic/alter.ts';
 import type { CreateOptions } from '../topic/create.ts';
+import type { PurgeOptions, UndeleteOptions } from '../topic/deleted.ts';
 import type { ElectLeaderOptions } from '../topic/elect-leader.ts';
 import {
   newClientCommand as verb,
@@ -17,12 +18,15 @@ const replicationFactorMax = 32_767;
 
 export function topicCommand(): Command {
   return new Command('topic')
-    .description('list, create, describe, alter and delete topics')
+    .description('list, create, describe, alter, delete and undelete topics')
     .addCommand(listVerb())
     .addCommand(createVerb())
     .addCommand(describeVerb())
     .addCommand(alterVerb())
     .addCommand(deleteVerb())
+    .addCommand(listDeletedVerb())
+    .addCommand(undeleteVerb())
+    .addCommand(purgeVerb())
     .addCommand(electLeaderVerb());
 }
 
@@ -101,6 +105,37 @@ function deleteVerb(): Command {
     .action(async (names: string[], options: Common & DeleteOptions) => {
       const { deleteCommand } = await import('../topic/delete.ts');
       await withCluster(options, (cluster) => deleteCommand(cluster, names, options));
+    });
+}
+
+function listDeletedVerb(): Command {
+  return verb('list-deleted', 'list the deleted topics that can be undeleted, with size and deadline').action(
+    async (options: Common) => {
+      const { listDeletedCommand } = await import('../topic/deleted.ts');
+      await withCluster(options, (cluster) => listDeletedCommand(cluster, options));
+    },
+  );
+}
+
+function undeleteVerb(): Command {
+  return verb('undelete', 'bring a deleted topic back with its records, configuration and committed offsets')
+    .argument('<name>', 'name of the deleted topic')
+    .option('--as <name>', 'give the topic another name')
+    .option('--id <topic-id>', 'one of several deleted topics with this name')
+    .action(async (name: string, options: Common & UndeleteOptions) => {
+      const { undeleteCommand } = await import('../topic/deleted.ts');
+      await withCluster(options, (cluster) => undeleteCommand(cluster, name, options));
+    });
+}
+
+function purgeVerb(): Command {
+  return verb('purge', 'remove a deleted topic for good, before its deadline')
+    .argument('<name>', 'name of the deleted topic')
+    .option('--id <topic-id>', 'one of several deleted topics with this name')
+    .option('-y, --yes', 'do not ask for confirmation', false)
+    .action(async (name: string, options: Common & PurgeOptions) => {
+      const { purgeCommand } = await import('../topic/deleted.ts');
+      await withCluster(options, (cluster) => purgeCommand(cluster, name, options));
     });
 }
 

@@ -7,6 +7,11 @@ import type { DeleteOptions } from '../delete-options.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
+import { undeleteMs } from '../../client/admin/deleted-topics.ts';
+import { durationText } from '../cluster/status-text.ts';
+
+/** The brokers never keep their internal topics. */
+const isInternal = (name: string): boolean => name.startsWith('__');
 
 export async function deleteCommand(
   cluster: Cluster,
@@ -18,14 +23,19 @@ export async function deleteCommand(
   if (!dryRun && !yes && !(await confirmed(`Delete ${topics.join(', ')} with all records?`))) {
     throw new CommandError('nothing was deleted');
   }
+  const keptMs = dryRun ? 0 : await undeleteMs(cluster);
   const results: readonly TopicResult[] = dryRun
     ? await describeTopics(cluster, topics)
     : await deleteTopics(cluster, topics);
+  const hintFor = (name: string): string =>
+    keptMs === 0 || isInternal(name)
+      ? ''
+      : ` 'caudal topic undelete ${name}' brings it back within ${durationText(keptMs)}.`;
   const outcomes: Outcome[] = [];
   const failures: Failed[] = [];
   for (const { name, error } of results) {
     if (error === undefined) {
-      const text = dryRun ? `Would delete topic ${name}.` : `Deleted topic ${name}.`;
+      const text = dryRun ? `Would delete topic ${name}.` : `Deleted topic ${name}.${hintFor(name)}`;
       outcomes.push({ name, text, value: { deleted: !dryRun } });
     } else if (ifExists && error.code === errorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       outcomes.push({ name, text: `There is no topic ${name}.`, value: { deleted: false } });

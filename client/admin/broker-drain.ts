@@ -12,6 +12,7 @@ import {
 import type { Cluster } from '../cluster.ts';
 import { describeCluster } from './cluster-description.ts';
 import { alterConfigs } from './configs.ts';
+import { deletedTopicsOn } from './deleted-topics.ts';
 
 const drainConfig = 'broker.drain';
 const pauseMs = 1_000;
@@ -75,6 +76,12 @@ async function contentOf(cluster: Cluster, id: number): Promise<BrokerContent> {
     const replicationFactor = Math.max(...factors);
     if (replicationFactor <= others) movable += here;
     else if (here > 0) stuck.push({ name: name ?? '', replicationFactor });
+  }
+  const deleted = await deletedTopicsOn(await cluster.admin());
+  for (const { name, partitions, replicationFactor } of deleted?.topics ?? []) {
+    const here = partitions.filter(({ replicas }) => replicas.includes(id)).length;
+    if (replicationFactor <= others) movable += here;
+    else if (here > 0) stuck.push({ name: `${name} (deleted)`, replicationFactor });
   }
   return { movable, stuck, others };
 }

@@ -36,6 +36,8 @@ spec:
     # Clients cannot create a topic by a typing error: topics are declared as resources.
     auto.create.topics.enable: "false"
     num.partitions: 6
+    # For a day, `caudal topic undelete` brings a deleted topic back.
+    caudal.topic.undelete.ms: 86400000
   listeners:
     - name: internal
       type: Internal

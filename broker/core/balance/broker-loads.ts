@@ -10,6 +10,7 @@ import {
   type PartitionImage,
   targetReplicas,
 } from '../metadata/partition-image.ts';
+import { storedTopics } from '../metadata/topics.ts';
 
 export interface BrokerLoad {
   /** Replicas, as if all current reassignments had ended. */
@@ -44,7 +45,7 @@ export function surveyPartitions({ brokers, topics }: MetadataImage): PartitionS
   };
   let moving = 0;
   let isAtRest = true;
-  for (const { partitions } of topics.byName.values()) {
+  for (const { partitions } of storedTopics(topics)) {
     for (const partition of partitions) {
       const target = targetReplicas(partition);
       for (const id of target) countersOf(id).replicas++;

@@ -5,7 +5,7 @@
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader, targetReplicas } from '../metadata/partition-image.ts';
-import type { TopicImage, TopicsImage } from '../metadata/topics.ts';
+import { storedTopics, type TopicImage, type TopicsImage } from '../metadata/topics.ts';
 import type { MovePlan } from './move-plan.ts';
 
 export interface Evacuation {
@@ -15,12 +15,12 @@ export interface Evacuation {
 }
 
 export function planEvacuation(
-  { byName }: TopicsImage,
+  topics: TopicsImage,
   plan: MovePlan,
   { leaving, remaining }: Evacuation,
 ): void {
   if (leaving.size === 0) return;
-  for (const topic of byName.values()) {
+  for (const topic of storedTopics(topics)) {
     if (plan.isFull) return;
     if (replicationFactorOf(topic) <= remaining) evacuateTopic(topic, plan, leaving);
   }

@@ -7,7 +7,7 @@
 // these moves come to an end. A disk with little room gets replicas only from a disk that is at least as full.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
-import type { TopicsImage } from '../metadata/topics.ts';
+import { storedTopics, type TopicsImage } from '../metadata/topics.ts';
 import type { PartitionRef } from './balance-requests.ts';
 import type { MovePlan } from './move-plan.ts';
 
@@ -16,19 +16,15 @@ const isClearlyBelow = (replicas: number, average: number): boolean =>
   average - replicas > Math.max(1, average / 10);
 
 /** No partition may be reassigned at the moment. Only brokers in `steady` get replicas. */
-export function planFairShares(
-  { byName, partitionCount }: TopicsImage,
-  plan: MovePlan,
-  steady: ReadonlySet<BrokerId>,
-): void {
+export function planFairShares(topics: TopicsImage, plan: MovePlan, steady: ReadonlySet<BrokerId>): void {
   const { length } = plan.takers;
   const total = plan.takers.reduce((sum, { id }) => sum + plan.held(id).replicas, 0);
-  const averages = { replicas: total / length, preferred: partitionCount / length };
+  const averages = { replicas: total / length, preferred: topics.partitionCount / length };
   const takers = plan.takers.map(({ id }) => id).filter((id) => steady.has(id));
   const below = takers.filter((id) => isClearlyBelow(plan.held(id).replicas, averages.replicas));
   const hasZones = new Set(takers.map((id) => plan.zoneOf(id))).size > 1;
   if (!hasZones && below.length === 0) return;
-  for (const { name: topic, partitions } of byName.values()) {
+  for (const { name: topic, partitions } of storedTopics(topics)) {
     for (const [partition, { replicas }] of partitions.entries()) {
       if (plan.isFull) return;
       const swap =

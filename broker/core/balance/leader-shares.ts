@@ -4,21 +4,17 @@
 // No record is copied. The new preferred leader has fewer partitions than the old one, also afterwards. So these changes come to an end.
 
 import type { BrokerId } from '../../../common/base/brand.ts';
-import type { TopicsImage } from '../metadata/topics.ts';
+import { storedTopics, type TopicsImage } from '../metadata/topics.ts';
 import type { MovePlan } from './move-plan.ts';
 
 /** No partition may be reassigned at the moment. Only brokers in `steady` become preferred leaders. */
-export function planLeaderShares(
-  { byName, partitionCount }: TopicsImage,
-  plan: MovePlan,
-  steady: ReadonlySet<BrokerId>,
-): void {
-  const average = partitionCount / plan.takers.length;
+export function planLeaderShares(topics: TopicsImage, plan: MovePlan, steady: ReadonlySet<BrokerId>): void {
+  const average = topics.partitionCount / plan.takers.length;
   // A fifth more than the average is normal, and so are three partitions.
   const leadsTooMany = (id: BrokerId): boolean =>
     plan.held(id).preferred - average > Math.max(3, average / 5);
   if (!plan.takers.some(({ id }) => leadsTooMany(id))) return;
-  for (const { name: topic, partitions } of byName.values()) {
+  for (const { name: topic, partitions } of storedTopics(topics)) {
     for (const [partition, { replicas }] of partitions.entries()) {
       if (plan.isFull) return;
       if (!leadsTooMany(replicas[0]!)) continue;

@@ -3,17 +3,17 @@
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { noLeader } from '../metadata/partition-image.ts';
-import type { TopicsImage } from '../metadata/topics.ts';
+import { storedTopics, type TopicsImage } from '../metadata/topics.ts';
 import type { PartitionRef } from './balance-requests.ts';
 
 /** Returns at most `max` partitions, which other brokers lead. Only the brokers in `steady` get leaderships. */
 export function preferredElections(
-  { byName }: TopicsImage,
+  topics: TopicsImage,
   steady: ReadonlySet<BrokerId>,
   max: number,
 ): PartitionRef[] {
   const elections: PartitionRef[] = [];
-  for (const { name, partitions } of byName.values()) {
+  for (const { name, partitions } of storedTopics(topics)) {
     for (const [index, { replicas, isr, leader }] of partitions.entries()) {
       if (elections.length >= max) return elections;
       const [preferred] = replicas;

@@ -4,7 +4,7 @@
 
 import type { BrokerId } from '../../../common/base/brand.ts';
 import { isReassigning, sameItems, targetReplicas } from '../metadata/partition-image.ts';
-import type { TopicsImage } from '../metadata/topics.ts';
+import { storedTopicNamed, type TopicsImage } from '../metadata/topics.ts';
 import type { Move } from './balance-requests.ts';
 
 interface Repair extends Move {
@@ -19,7 +19,7 @@ export class Repairs {
   /** Remembers those of the planned moves that replace brokers in `gone`. */
   add(moves: readonly Move[], topics: TopicsImage, gone: ReadonlySet<BrokerId>): void {
     const repairs = moves.map((move) => {
-      const before = targetReplicas(topics.byName.get(move.topic)!.partitions[move.partition]!);
+      const before = targetReplicas(storedTopicNamed(topics, move.topic)!.partitions[move.partition]!);
       const replaced = before.filter((id) => gone.has(id) && !move.replicas.includes(id));
       return { ...move, before, replaced };
     });
@@ -29,7 +29,7 @@ export class Repairs {
   /** Returns the moves that undo repairs which are no longer needed, because all replaced brokers are back. */
   takeBack(topics: TopicsImage, isBack: (id: BrokerId) => boolean): Move[] {
     const current = this.#repairs.filter(({ topic, partition, replicas }) => {
-      const image = topics.byName.get(topic)?.partitions[partition];
+      const image = storedTopicNamed(topics, topic)?.partitions[partition];
       return image !== undefined && isReassigning(image) && sameItems(targetReplicas(image), replicas);
     });
     const needless = current.filter(({ replaced }) => replaced.every(isBack));

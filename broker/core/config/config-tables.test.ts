@@ -92,6 +92,7 @@ const ownBrokerConfigs = [
   'admin.ssl.enable',
   'admin.administrators',
   'admin.readers',
+  'caudal.topic.undelete.ms',
   'max.broker.partitions',
   'super.users',
   'allow.everyone.if.no.acl.found',

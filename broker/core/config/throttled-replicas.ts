@@ -4,6 +4,7 @@
 import type { BrokerId, TopicId } from '../../../common/base/brand.ts';
 import { topicOverridesOf } from './config-layers.ts';
 import type { MetadataImage } from '../metadata/image.ts';
+import { storedTopic } from '../metadata/topics.ts';
 
 export interface CopiedPartition {
   readonly topicId: TopicId;
@@ -17,7 +18,7 @@ export function isThrottled(
   follower: BrokerId,
   owner: BrokerId,
 ): boolean {
-  const topic = image.topics.byId.get(topicId);
+  const topic = storedTopic(image.topics, topicId);
   const replicas = topic?.partitions[partition];
   if (topic === undefined || replicas === undefined || replicas.isr.includes(follower)) return false;
   if (replicas.addingReplicas.includes(follower)) return true;

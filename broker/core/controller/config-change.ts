@@ -29,6 +29,7 @@ import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
 import { stateIn } from './state-configs.ts';
+import { storedTopics } from '../metadata/topics.ts';
 
 export type ConfigOperation = 'set' | 'delete' | 'append' | 'subtract';
 
@@ -102,7 +103,7 @@ function withPartitionChanges(
   );
   if (decisive.length === 0) return records;
   const changes = new PartitionChanges(view, records);
-  for (const topic of view.image.topics.byName.values()) {
+  for (const topic of storedTopics(view.image.topics)) {
     const isConcerned = decisive.some(
       ({ resourceType, resourceName }) =>
         resourceType === configResourceType.broker || resourceName === topic.name,

@@ -26,6 +26,14 @@ import type {
   ElectLeadersResponse,
 } from '../../../common/protocol/generated/elect-leaders.ts';
 import type { AccessControlEntryRecord } from '../../../common/protocol/generated/record/access-control-entry-record.ts';
+import type {
+  PurgeTopicsRequest,
+  PurgeTopicsResponseTopic,
+} from '../../../common/protocol/generated/purge-topics.ts';
+import type {
+  UndeleteTopicsRequest,
+  UndeleteTopicsResponseTopic,
+} from '../../../common/protocol/generated/undelete-topics.ts';
 import type { UnregisterControllerRequest } from '../../../common/protocol/generated/unregister-controller.ts';
 import { ConfigCache, type ConfigOwner } from '../config/config-cache.ts';
 import { abortTransaction, MetadataDelta } from '../metadata/delta.ts';
@@ -90,12 +98,15 @@ import {
   type ImportTopicResult,
   type ImportTopicsCommand,
 } from './topics/topic-import.ts';
+import { decidePurge, decideUndeletion } from './topics/topic-undeletion.ts';
 
 /** Every command of the controller with its response. */
 export type ControllerCommands = {
   createTopics: { command: CreateTopicsCommand; response: readonly CreateTopicResult[] };
   importTopics: { command: ImportTopicsCommand; response: readonly ImportTopicResult[] };
   deleteTopics: { command: DeleteTopicsCommand; response: readonly DeleteTopicResult[] };
+  undeleteTopics: { command: UndeleteTopicsRequest; response: readonly UndeleteTopicsResponseTopic[] };
+  purgeTopics: { command: PurgeTopicsRequest; response: readonly PurgeTopicsResponseTopic[] };
   createPartitions: { command: CreatePartitionsCommand; response: readonly CreatePartitionsResult[] };
   foldPartitions: { command: FoldCommand; response: ApiError };
   stepFold: { command: FoldStepCommand; response: void };
@@ -135,6 +146,8 @@ const handlers: CommandHandlers = {
   createTopics: decideTopicCreation,
   importTopics: decideTopicImport,
   deleteTopics: decideTopicDeletion,
+  undeleteTopics: decideUndeletion,
+  purgeTopics: decidePurge,
   createPartitions: decidePartitionGrowth,
   foldPartitions: decideFold,
   stepFold: decideFoldStep,

@@ -15,6 +15,7 @@ import {
   levelRecord,
   metadataVersion,
   quorumVersion,
+  undeleteVersion,
   type FeaturesImage,
 } from '../metadata/features.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -22,6 +23,7 @@ import { controllersIn } from '../metadata/keyed-records.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
+import { storedTopics } from '../metadata/topics.ts';
 
 export interface FeatureUpdateCommand extends UpdateFeaturesRequest {
   /** Ids of the nodes that may become the active controller. */
@@ -72,6 +74,7 @@ function invalidUpdate(
   const problem =
     typeProblem(image.features, update) ??
     foldProblem(image, update) ??
+    undeleteProblem(image.features, update) ??
     supportProblem(image, update, voterIds);
   if (problem === undefined) return undefined;
   return `Invalid update version ${update.maxVersionLevel} for feature ${update.feature}. ${problem}`;
@@ -83,9 +86,18 @@ function foldProblem(
   { feature, maxVersionLevel: level }: UpdateFeaturesRequestFeatureUpdate,
 ): string | undefined {
   if (feature !== foldVersion || level > 0) return undefined;
-  const folded = topics.byName.values().find(({ fold }) => fold !== undefined);
+  const folded = storedTopics(topics).find(({ fold }) => fold !== undefined);
   return folded && `The topic ${folded.name} has folded.`;
 }
+
+/** A node without the feature would misread the renames in the log, and the folders and offsets with hidden names. */
+const undeleteProblem = (
+  features: FeaturesImage,
+  { feature, maxVersionLevel: level }: UpdateFeaturesRequestFeatureUpdate,
+): string | undefined =>
+  feature === undeleteVersion && level < levelOf(features, feature)
+    ? 'The metadata may have records of deleted topics.'
+    : undefined;
 
 function typeProblem(
   features: FeaturesImage,

@@ -17,7 +17,7 @@ import {
 import { brokerStateOf, type BrokersImage } from '../metadata/brokers.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import type { PartitionImage } from '../metadata/partition-image.ts';
-import type { TopicImage } from '../metadata/topics.ts';
+import { storedTopic, type TopicImage } from '../metadata/topics.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
 
@@ -34,7 +34,7 @@ export function decideIsrChange(
   const changes = new PartitionChanges(view);
   const response = alterPartitionResponse({
     topics: request.topics.map(({ topicId, partitions }) => {
-      const topic = topics.byId.get(topicId);
+      const topic = storedTopic(topics, topicId);
       return {
         topicId,
         partitions: partitions.map((proposal) =>

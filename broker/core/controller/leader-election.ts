@@ -10,7 +10,7 @@ import {
 } from '../../../common/protocol/generated/elect-leaders.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { noLeader } from '../metadata/partition-image.ts';
-import type { TopicImage } from '../metadata/topics.ts';
+import { storedTopicNamed, type TopicImage } from '../metadata/topics.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
@@ -26,16 +26,16 @@ export function decideLeaderElection(
   if (type === undefined) {
     return { records: [], response: electLeadersResponse({ errorCode: errorCode.INVALID_REQUEST }) };
   }
-  const { byName } = view.image.topics;
+  const { topics } = view.image;
   const changes = new PartitionChanges(view);
   const elect = (name: string, partitions: Iterable<number>): ElectLeadersResponsePartitionResult[] =>
     Array.from(partitions, (partitionId) => ({
       partitionId,
-      ...electLeader(changes, byName.get(name), partitionId, type),
+      ...electLeader(changes, storedTopicNamed(topics, name), partitionId, type),
     }));
   const replicaElectionResults =
     topicPartitions === null
-      ? Array.from(byName.values(), ({ name, partitions }) => ({
+      ? Array.from(topics.byName.values(), ({ name, partitions }) => ({
           topic: name,
           partitionResult: elect(name, partitions.keys()).filter(
             (result) => result.errorCode !== errorCode.ELECTION_NOT_NEEDED,

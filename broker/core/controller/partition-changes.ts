@@ -9,7 +9,7 @@ import { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { partitionChanged, type PartitionImage } from '../metadata/partition-image.ts';
-import type { TopicImage } from '../metadata/topics.ts';
+import { storedTopics, type TopicImage } from '../metadata/topics.ts';
 import type { ControllerView } from './controller-view.ts';
 import { partitionChange, type WantedChange } from './partition-change.ts';
 
@@ -79,7 +79,7 @@ export class PartitionChanges {
     broker: BrokerId,
     wantedOf: (partition: PartitionImage) => WantedChange = () => ({}),
   ): void {
-    for (const topic of this.#image.topics.byName.values()) {
+    for (const topic of storedTopics(this.#image.topics)) {
       for (const [index, partition] of topic.partitions.entries()) {
         if (partition.replicas.includes(broker)) this.change(topic, index, wantedOf(partition));
       }

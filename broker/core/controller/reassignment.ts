@@ -25,6 +25,7 @@ import type { ReplicaAssignment } from './partition-change.ts';
 import { PartitionChanges } from './partition-changes.ts';
 import { PartitionLimit } from './topics/partition-limit.ts';
 import { manualAssignmentProblem } from './topics/placement.ts';
+import { storedTopicNamed } from '../metadata/topics.ts';
 
 export function decideReassignment(
   view: ControllerView,
@@ -60,7 +61,7 @@ function reassign(
   name: string,
   { partitionIndex, replicas }: AlterPartitionReassignmentsRequestPartition,
 ): ApiError {
-  const topic = state.view.image.topics.byName.get(name);
+  const topic = storedTopicNamed(state.view.image.topics, name);
   if (topic === undefined) {
     return apiError('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find a topic named ${name}.`);
   }

@@ -5,7 +5,7 @@ import { barrierConfig, outcomeConfig } from '../../../common/base/order-barrier
 import { absenceConfig, drainConfig } from '../config/broker-marks.ts';
 import type { ConfigValues } from '../metadata/configs.ts';
 
-const ownerConfig = 'caudal.owner';
+export const ownerConfig = 'caudal.owner';
 
 const stateConfigs: ReadonlySet<string> = new Set([
   'ssl.client.certificate.ids',

@@ -110,6 +110,7 @@ import {
   type StateWork,
   type StateWorkDone,
 } from './share/share-state-work.ts';
+import { decideTopicsRenamed, type TopicsRenamedCommand } from './offsets/offset-moves.ts';
 
 /** Every command with its response. An undefined response means that the request is pending. */
 export type GroupCommands = {
@@ -142,6 +143,7 @@ export type GroupCommands = {
   topicReaders: { command: string; response: readonly DescribeTopicReadersResponseGroup[] };
   deleteGroups: { command: DeleteGroupsCommand; response: readonly ErrorCode[] };
   topicsDeleted: { command: TopicsDeletedCommand; response: void };
+  topicsRenamed: { command: TopicsRenamedCommand; response: void };
   partitionsGone: { command: TopicId; response: void };
   announce: { command: Omit<AnnounceChangesRequest, 'shards'>; response: void };
   expireOffsets: { command: ExpireOffsetsCommand; response: void };
@@ -210,6 +212,7 @@ const handlers: CommandHandlers = {
   deleteGroups: decideDeleteGroups,
   topicsDeleted: withShareGroups(decideTopicsDeleted),
   partitionsGone: withShareGroups(decidePartitionsGone),
+  topicsRenamed: decideTopicsRenamed,
   announce: (view, { growths, expiries }, now) =>
     answered(undefined, [
       ...growths.flatMap((growth) => firstOffsets(view, growth, now)),

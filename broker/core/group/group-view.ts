@@ -31,7 +31,7 @@ export interface GroupView {
   readonly consumers: ReadonlyMap<string, ConsumerGroup>;
   readonly shares: ReadonlyMap<string, ShareGroup>;
   readonly offsets: Pick<CommittedOffsets, 'get' | 'topics' | 'groupIds' | 'has'>;
-  readonly pending: Pick<PendingOffsets, 'isPending' | 'hasGroup' | 'records'>;
+  readonly pending: Pick<PendingOffsets, 'isPending' | 'hasGroup' | 'records' | 'recordsInOrder'>;
   readonly deadlines: Pick<Deadlines, 'next' | 'due' | 'get'>;
   /** Last subscription check of each group. This is only a cache: it does not influence decisions. */
   readonly checks: Map<string, SubscriptionCheck>;

@@ -25,6 +25,12 @@ export interface TopicCatalog {
   readonly version: unknown;
   byName(name: string): CatalogTopic | undefined;
   byId(topicId: TopicId): CatalogTopic | undefined;
+  /** Also finds a deleted topic that can be undeleted. */
+  storedById(topicId: TopicId): CatalogTopic | undefined;
+  /** The present name of a topic that was ever deleted and kept: its hidden name, or the name from its undelete. */
+  renamedTo(topicId: TopicId): string | undefined;
+  /** The topic that had the name at this time, if a deletion has taken the name away since. */
+  formerOwner(name: string, atMs: number): TopicId | undefined;
   /**
    * Returns the names of all topics that the RE2 expression matches as a whole, sorted. As in Kafka, internal topics are included.
    * For an invalid expression, returns the error message.

@@ -11,6 +11,7 @@ import {
   type PartitionImage,
   targetReplicas,
 } from './partition-image.ts';
+import { storedTopics, type TopicImage } from './topics.ts';
 
 export interface QuorumState {
   /** Without a leader, the metadata of this node may be outdated. */
@@ -53,10 +54,10 @@ class Problems {
   }
 
   addPartitions(
-    { image }: ClusterState,
+    topics: Iterable<TopicImage>,
     kindOf: (partition: PartitionImage, topic: string) => Kind | undefined,
   ): void {
-    for (const { name, partitions } of image.topics.byName.values())
+    for (const { name, partitions } of topics)
       for (const [index, partition] of partitions.entries()) {
         const kind = kindOf(partition, name);
         if (kind !== undefined) this.add(kind, `${name}-${index}`);
@@ -80,7 +81,7 @@ export function lossesWithout(
       problems.add('unknown-broker', String(id));
   addQuorumProblems(problems, quorum, nodes);
   const isActive = (id: BrokerId): boolean => brokerStateOf(image.brokers, id) === 'active';
-  problems.addPartitions(cluster, (partition, topic) =>
+  problems.addPartitions(image.topics.byName.values(), (partition, topic) =>
     partition.leader !== noLeader && partition.replicas.some((id) => nodes.has(id))
       ? lossOf(partition, { nodes, isActive, minInsyncReplicas: minInsyncReplicas(topic) })
       : undefined,
@@ -97,7 +98,7 @@ export function waitHelps(nodes: ReadonlySet<number>, cluster: ClusterState): bo
   const least = new Problems();
   const voters = quorum.voters.map(({ id }) => ({ id, isRunning: true }));
   addQuorumProblems(least, { hasLeader: true, voters }, nodes);
-  least.addPartitions(cluster, (partition, topic) => {
+  least.addPartitions(cluster.image.topics.byName.values(), (partition, topic) => {
     const whole = { ...partition, isr: targetReplicas(partition) };
     if (partition.leader === noLeader || !partition.replicas.some((id) => nodes.has(id))) return undefined;
     return lossOf(whole, { nodes, isActive: () => true, minInsyncReplicas: minInsyncReplicas(topic) });
@@ -131,11 +132,13 @@ function lossOf(partition: PartitionImage, { nodes, isActive, minInsyncReplicas 
 /** Returns what is missing until all partitions have all replicas in sync, and all voters run. */
 export function missingParts(cluster: ClusterState): readonly AvailabilityProblem[] {
   const { quorum } = cluster;
+  const { topics } = cluster.image;
   const problems = new Problems();
   if (!quorum.hasLeader) problems.add('no-quorum-leader', 'metadata');
   for (const { id, isRunning } of quorum.voters) if (!isRunning) problems.add('missing-voters', String(id));
-  problems.addPartitions(cluster, (partition) => {
-    if (partition.leader === noLeader) return 'offline-partitions';
+  problems.addPartitions(storedTopics(topics), (partition, topic) => {
+    // No client misses a deleted topic, but its replicas must be complete before the next disk is replaced.
+    if (partition.leader === noLeader) return topics.byName.has(topic) ? 'offline-partitions' : undefined;
     return partition.isr.length < originalReplicas(partition).length ? 'under-replicated' : undefined;
   });
   return problems.list();

@@ -1,14 +1,13 @@
 // Stores the fold of a topic in the metadata, and answers questions about it. `common/protocol/fold.ts` explains the terms and phases.
 //
 // KRaft has no record for a fold, so the fold is a tagged field of TopicRecord. Each change of the fold writes the TopicRecord of the topic
-// again. A second tagged field says how many of the existing partitions the topic keeps.
+// again.
 
 import { decodeFold, encodeFold, everyWriter, type Fold } from '../../../common/protocol/fold.ts';
-import { topicRecord, type TopicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
-import { numberIn, numberTag } from '../../../common/protocol/number-tag.ts';
+import type { TopicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
+import type { UnknownTag } from '../../../common/protocol/reader.ts';
 
 const foldTag = 10_000;
-const keptPartitionsTag = 10_001;
 
 /** The part of a topic that these functions need. */
 export interface FoldedTopic {
@@ -17,25 +16,12 @@ export interface FoldedTopic {
   readonly fold?: Fold;
 }
 
-/** With `keptPartitions` 0, the record creates the topic without partitions, so a PartitionRecord for each must follow. */
-export const recordWithFold = (
-  { name, topicId }: TopicRecord,
-  fold: Fold,
-  keptPartitions: number,
-): TopicRecord =>
-  topicRecord({
-    name,
-    topicId,
-    unknownTags: [{ tag: foldTag, bytes: encodeFold(fold) }, numberTag(keptPartitionsTag, keptPartitions)],
-  });
+export const foldField = (fold: Fold): UnknownTag => ({ tag: foldTag, bytes: encodeFold(fold) });
 
 export function foldIn({ unknownTags }: TopicRecord): Fold | undefined {
   const field = unknownTags?.find(({ tag }) => tag === foldTag);
   return field && decodeFold(field.bytes);
 }
-
-export const keptPartitionsIn = ({ unknownTags }: TopicRecord): number =>
-  numberIn(unknownTags, keptPartitionsTag) ?? 0;
 
 /** True while writes to the sources go to their targets. */
 export const isForwarding = (fold: Fold | undefined): boolean =>

@@ -11,37 +11,56 @@ import {
 import type { PartitionRecord } from '../../../common/protocol/generated/record/partition-record.ts';
 import type { RemoveTopicRecord } from '../../../common/protocol/generated/record/remove-topic-record.ts';
 import type { TopicRecord } from '../../../common/protocol/generated/record/topic-record.ts';
-import { foldIn, keptPartitionsIn } from './fold.ts';
+import type { TopicRenames } from '../../../common/protocol/generated/record/topic-renames.ts';
+import { renamesIn } from './deleted-topics.ts';
+import { foldIn } from './fold.ts';
 import { partitionChanged, partitionFromRecord, type PartitionImage } from './partition-image.ts';
-import { topicsWith, topicsWithout, type TopicImage, type TopicsImage } from './topics.ts';
+import {
+  keptPartitionsIn,
+  storedTopic,
+  storedTopics,
+  topicsWith,
+  topicsWithout,
+  type TopicImage,
+  type TopicsImage,
+} from './topics.ts';
 
 export class TopicDelta {
   /** The topic before the change; undefined for a new topic. */
   readonly before: TopicImage | undefined;
   /** Indices of new and changed partitions. */
   readonly changedPartitions: Set<number> = new Set();
-  readonly #name: string;
+  #name: string;
   readonly #id: TopicId;
   readonly #partitions: PartitionImage[];
   #fold: Fold | undefined;
+  #renames: TopicRenames | undefined;
 
   constructor(name: string, id: TopicId, before: TopicImage | undefined) {
     this.#name = name;
     this.#id = id;
     this.before = before;
     this.#fold = before?.fold;
+    this.#renames = before?.renames;
     this.#partitions = before === undefined ? [] : [...before.partitions];
   }
 
   /** The topic after the records so far. Final once `toImage` was called. */
   get after(): TopicImage {
-    const topic = { name: this.#name, id: this.#id, partitions: this.#partitions };
-    return this.#fold === undefined ? topic : { ...topic, fold: this.#fold };
+    return {
+      name: this.#name,
+      id: this.#id,
+      partitions: this.#partitions,
+      ...(this.#fold && { fold: this.#fold }),
+      ...(this.#renames && { renames: this.#renames }),
+    };
   }
 
   /** Removes the partitions from index `kept` on. */
-  applyFold(fold: Fold, kept: number): void {
-    this.#fold = fold;
+  applyTopic(record: TopicRecord, kept: number): void {
+    this.#name = record.name;
+    this.#fold = foldIn(record);
+    this.#renames = renamesIn(record.unknownTags);
     while (this.#partitions.length > kept) {
       this.#partitions.pop();
       this.changedPartitions.delete(this.#partitions.length);
@@ -66,7 +85,7 @@ export class TopicsDelta {
   readonly #before: TopicsImage;
   /** New and changed topics. */
   readonly changed: Map<TopicId, TopicDelta> = new Map();
-  /** Deleted topics that existed before this delta, with their last image. */
+  /** Topics that existed before this delta and are removed for good, with their image from before. */
   readonly deleted: Map<TopicId, TopicImage> = new Map();
   /**
    * Topic ids of all removal records, including topics that were created and deleted within this delta. After a restart, a folder
@@ -81,8 +100,15 @@ export class TopicsDelta {
   applyTopic(record: TopicRecord): void {
     const kept = keptPartitionsIn(record);
     if (kept === 0) this.changed.set(record.topicId, new TopicDelta(record.name, record.topicId, undefined));
-    const fold = foldIn(record);
-    if (fold !== undefined) this.#topic(record.topicId).applyFold(fold, kept);
+    this.#topic(record.topicId).applyTopic(record, kept);
+  }
+
+  /** Topics that a deletion or an undelete has given another name. They are in `changed` too. */
+  renamed(): { readonly before: TopicImage; readonly after: TopicImage }[] {
+    return [...this.changed.values()].flatMap(({ after }) => {
+      const before = after.renames && storedTopic(this.#before, after.id);
+      return before === undefined || before.name === after.name ? [] : [{ before, after }];
+    });
   }
 
   applyPartition(record: PartitionRecord): void {
@@ -95,7 +121,7 @@ export class TopicsDelta {
 
   /** Forgets the eligible leader replicas of a topic, or of all topics if the name is empty. */
   clearElr(topicName: string): void {
-    const topics = new Map(this.#before.byId.entries());
+    const topics = new Map(storedTopics(this.#before).map((topic) => [topic.id, topic]));
     for (const id of this.deleted.keys()) topics.delete(id);
     for (const [id, { after }] of this.changed) topics.set(id, after);
     for (const { id: topicId, name, partitions } of topics.values()) {
@@ -113,7 +139,7 @@ export class TopicsDelta {
     const name = this.#topic(record.topicId).after.name;
     this.changed.delete(record.topicId);
     this.removedIds.add(record.topicId);
-    const before = this.#before.byId.get(record.topicId);
+    const before = storedTopic(this.#before, record.topicId);
     if (before !== undefined) this.deleted.set(record.topicId, before);
     return name;
   }
@@ -121,7 +147,7 @@ export class TopicsDelta {
   #topic(id: TopicId): TopicDelta {
     let topic = this.changed.get(id);
     if (topic === undefined) {
-      const before = this.deleted.has(id) ? undefined : this.#before.byId.get(id);
+      const before = this.deleted.has(id) ? undefined : storedTopic(this.#before, id);
       assert(before !== undefined, 'the topic of a record must exist');
       topic = new TopicDelta(before.name, id, before);
       this.changed.set(id, topic);
@@ -132,6 +158,11 @@ export class TopicsDelta {
   toImage(): TopicsImage {
     let topics = this.#before;
     for (const topic of this.deleted.values()) topics = topicsWithout(topics, topic);
+    // All old names leave before a new one comes: topics may have swapped their names.
+    for (const [id, { after }] of this.changed) {
+      const before = storedTopic(this.#before, id);
+      if (before !== undefined && before.renames !== after.renames) topics = topicsWithout(topics, before);
+    }
     for (const topic of this.changed.values()) topics = topicsWith(topics, topic.after);
     return topics;
   }

@@ -2,7 +2,7 @@
 // issues. Requests of administrators are forwarded as they are (server/cluster/forwarding.ts).
 //
 // All these requests may be repeated: epochs fence AlterPartition, a topic that exists is as good as a new one, and a block of producer ids
-// may remain unused. A configuration that is set twice has the same value.
+// may remain unused. A configuration that is set twice has the same value. A purge removes only a topic that is deleted.
 
 import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
 import type { CreateTopicResult, CreateTopicsCommand } from '../../core/controller/topics/topic-creation.ts';
@@ -41,6 +41,7 @@ import { ControllerChannel } from './controller-channel.ts';
 import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataArrival } from '../metadata/metadata-arrival.ts';
 import { configsRequest, configsResults } from './remote-configs.ts';
+import { purgeTopicsApi, type PurgeTopicsResponse } from '../../../common/protocol/generated/purge-topics.ts';
 
 export interface RemoteControllerOptions {
   readonly ports: PeerPorts & { readonly clock: Clock };
@@ -82,6 +83,12 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
       return { errorCode: code as ErrorCode, errorMessage };
     },
     createTopics: (command) => this.#createTopics(command),
+    purgeTopics: async (request) => {
+      const codeOf = ({ topics }: PurgeTopicsResponse): number => topics[0]?.errorCode ?? errorCode.NONE;
+      return (
+        await orProposalError(this.#others.call(purgeTopicsApi, { request, codeOf, isRepeatable: true }))
+      ).topics;
+    },
     alterConfigs: async (command) =>
       configsResults(
         await orProposalError(

@@ -30,6 +30,8 @@ import { groupConfigOf } from './group-settings.ts';
 import { MetadataCatalog } from './metadata-catalog.ts';
 import type { PartitionVerifier } from './partition-verifier.ts';
 import { offsetsTopicName } from './internal-topics.ts';
+import { undeleteVersion } from '../../core/metadata/features.ts';
+import { storedTopic } from '../../core/metadata/topics.ts';
 
 export interface CoordinatorHostOptions {
   readonly metadata: MetadataView;
@@ -88,6 +90,7 @@ export class CoordinatorHost {
         (topic) => replicas.topicByName(topic)?.config,
       ),
       catalog: new MetadataCatalog(() => metadata.image()),
+      mayHaveRenames: () => metadata.image().features.has(undeleteVersion),
     };
     this.#shards = new CoordinatorShards({
       topicName: offsetsTopicName,
@@ -113,10 +116,14 @@ export class CoordinatorHost {
   onMetadata(delta: MetadataDelta): void {
     this.#shards.onMetadata(delta);
     const { changed, deleted } = delta.topics;
+    const topics = [...deleted].map(([topicId, { name }]) => ({ name, topicId }));
+    if (topics.length > 0) for (const shard of this.shards()) shard.topicsDeleted(topics);
+    const lostNames = delta.topics.renamed().map(({ before }) => before.name);
+    if (lostNames.length > 0) for (const shard of this.shards()) shard.topicsRenamed(lostNames);
     // The growth was announced before. This covers groups that have joined since, and a growth through a node of Apache Kafka.
     const counts = Array.from(changed.values(), ({ after }) => ({
       topicId: after.id,
-      from: listedCount(delta.before.topics.byId.get(after.id) ?? after),
+      from: listedCount(storedTopic(delta.before.topics, after.id) ?? after),
       to: listedCount(after),
     }));
     for (const { topicId } of counts.filter(({ from, to }) => from > to))
@@ -125,9 +132,6 @@ export class CoordinatorHost {
     if (growths.length > 0)
       for (const shard of this.shards())
         void shard.afterLoad(() => shard.ask('announce', { growths, expiries: [] }));
-    if (deleted.size === 0) return;
-    const topics = [...deleted].map(([topicId, { name }]) => ({ name, topicId }));
-    for (const shard of this.shards()) shard.topicsDeleted(topics);
   }
 
   /** Returns the partition of `__consumer_offsets` that stores the group; undefined while the topic does not exist. */

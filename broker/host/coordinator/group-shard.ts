@@ -22,7 +22,7 @@ import {
 } from './coordinator-shard.ts';
 import { groupFormat } from './group-format.ts';
 import type { GroupObserver } from './group-observer.ts';
-import { markerOf, replayGroups, storedRecords, transactionHeader } from './group-transactions.ts';
+import { markerOf, replayGroups, storedRuns } from './group-transactions.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
 import { applyObserved } from './observed-apply.ts';
 
@@ -31,6 +31,8 @@ export interface GroupShardDependencies extends ShardDependencies {
   readonly config: GroupConfig;
   readonly catalog: TopicCatalog;
   readonly rights?: ReadRights | undefined;
+  /** False until the cluster has kept a deleted topic. A load then need not look at each offset again. */
+  readonly mayHaveRenames: () => boolean;
 }
 
 type CommitCommand = GroupCommands['commit']['command'];
@@ -74,6 +76,7 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
       this.decide('topicsDeleted', { topics: this.#deletedDuringLoad });
       this.#deletedDuringLoad = [];
     }
+    if (this.#dependencies.mayHaveRenames()) this.decide('topicsRenamed', { names: null });
     this.#dependencies.observer.onGroupsLoaded(seconds);
   }
 
@@ -81,8 +84,9 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
     const { crc32c } = this.#dependencies;
     const marker = markerOf(records, now, crc32c);
     if (marker !== undefined) return [marker];
-    const tools = { crc32c, writer: this.#writer, header: transactionHeader(records) };
-    return encodeBatches(storedRecords(records), now, groupFormat, tools);
+    return storedRuns(records).flatMap(({ header, records: run }) =>
+      encodeBatches(run, now, groupFormat, { crc32c, writer: this.#writer, header }),
+    );
   }
 
   protected override apply(
@@ -135,6 +139,11 @@ export class GroupShard extends CoordinatorShard<GroupMachine, GroupCommands, Gr
   topicsDeleted(topics: DeletedTopics): void {
     if (this.state === 'active') this.decide('topicsDeleted', { topics });
     else if (this.#deletedDuringLoad.length < deletedTopicsKept) this.#deletedDuringLoad.push(...topics);
+  }
+
+  /** Must be called in the turn of the rename: a commit for a new topic of that name would replace the offsets. */
+  topicsRenamed(names: readonly string[]): void {
+    this.decide('topicsRenamed', { names });
   }
 
   /** Removes expired offsets, for `sweptGroups` groups at a time. `next` schedules the next portion. */

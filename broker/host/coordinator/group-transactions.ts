@@ -2,7 +2,12 @@
 // in the same partition ends the transaction.
 
 import type { GroupMachine } from '../../core/group/group-machine.ts';
-import { type GroupRecord, isStored, type StoredRecord } from '../../core/group/group-records.ts';
+import {
+  type PendingOffsetRecord,
+  type GroupRecord,
+  isStored,
+  type StoredRecord,
+} from '../../core/group/group-records.ts';
 import type { Crc32c } from '../../../common/port/checksum.ts';
 import {
   attribute,
@@ -26,22 +31,33 @@ export function markerOf(
   return record?.type === 'TransactionEnd' ? encodeMarker(record.marker, now, crc32c) : undefined;
 }
 
-/** Header fields for the batch of a decision that commits offsets in a transaction; undefined for others. */
-export function transactionHeader(records: readonly GroupRecord[]): Partial<BatchHeader> | undefined {
-  const pending = records.find((record) => record.type === 'PendingOffset');
-  if (pending === undefined) return undefined;
-  const { producerId, producerEpoch } = pending;
-  return { attributes: attribute.transactional, producerId, producerEpoch, baseSequence: 0 };
+/** Records that may share a batch. */
+export interface RecordRun {
+  /** Header fields if the records belong to a transaction. */
+  readonly header: Partial<BatchHeader> | undefined;
+  readonly records: StoredRecord[];
 }
 
-/** The records for the log. Offsets of a transaction have the same format as others. */
-export const storedRecords = (records: readonly GroupRecord[]): StoredRecord[] =>
-  records
-    .map(
-      (record): GroupRecord =>
-        record.type === 'PendingOffset' ? { ...record, type: 'OffsetCommit' } : record,
-    )
-    .filter(isStored);
+/** The records for the log, in their order. Offsets of a transaction have the same format as others, but batches of their own. */
+export function storedRuns(records: readonly GroupRecord[]): RecordRun[] {
+  const runs: RecordRun[] = [];
+  for (const record of records) {
+    const pending = record.type === 'PendingOffset' ? record : undefined;
+    const stored: GroupRecord = pending === undefined ? record : { ...pending, type: 'OffsetCommit' };
+    if (!isStored(stored)) continue;
+    const last = runs.at(-1);
+    if (last !== undefined && last.header?.producerId === pending?.producerId) last.records.push(stored);
+    else runs.push({ header: pending && transactionHeader(pending), records: [stored] });
+  }
+  return runs;
+}
+
+const transactionHeader = ({ producerId, producerEpoch }: PendingOffsetRecord): Partial<BatchHeader> => ({
+  attributes: attribute.transactional,
+  producerId,
+  producerEpoch,
+  baseSequence: 0,
+});
 
 /** Applies all batches of the partition, also those of transactions. */
 export function replayGroups(

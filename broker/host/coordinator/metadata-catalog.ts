@@ -6,7 +6,8 @@ import { TopicPattern } from '../../core/group/pattern/topic-pattern.ts';
 import { listedCount } from '../../core/metadata/fold.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
-import type { TopicImage } from '../../core/metadata/topics.ts';
+import { formerOwnersOf, storedTopic, type TopicImage } from '../../core/metadata/topics.ts';
+import { undeleteVersion } from '../../core/metadata/features.ts';
 
 type TopicsImage = MetadataImage['topics'];
 
@@ -42,6 +43,20 @@ export class MetadataCatalog implements TopicCatalog {
 
   byId(topicId: TopicId): CatalogTopic | undefined {
     return catalogTopic(this.#image().topics.byId.get(topicId));
+  }
+
+  storedById(topicId: TopicId): CatalogTopic | undefined {
+    return catalogTopic(storedTopic(this.#image().topics, topicId));
+  }
+
+  renamedTo(topicId: TopicId): string | undefined {
+    const { features, topics } = this.#image();
+    const topic = features.has(undeleteVersion) ? storedTopic(topics, topicId) : undefined;
+    return topic?.renames && topic.name;
+  }
+
+  formerOwner(name: string, atMs: number): TopicId | undefined {
+    return formerOwnersOf(this.#image().topics, name).find(({ untilMs }) => untilMs >= atMs)?.topic.id;
   }
 
   matching(text: string): readonly string[] | string {

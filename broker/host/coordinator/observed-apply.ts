@@ -26,7 +26,8 @@ export function applyObserved(
     if (record.value === null) (maybeGone ??= new Set()).add(groupOf(record));
     else if (record.type === 'OffsetCommit' || record.type === 'PendingOffset') committed++;
   }
-  if (committed > 0 && command !== 'announce') observer.onOffsetsCommitted(committed);
+  if (committed > 0 && command !== 'announce' && command !== 'topicsRenamed')
+    observer.onOffsetsCommitted(committed);
   for (const [groupId, group] of before) {
     const after = machine.anyGroup(groupId);
     const reason = after === undefined ? undefined : rebalanceReason(command, group, after);

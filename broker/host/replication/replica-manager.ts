@@ -3,13 +3,15 @@
 //
 // Creating and dropping a log costs much more, so a large change does that over several turns. Until its turn, a new partition answers
 // NOT_LEADER_OR_FOLLOWER. The order is kept: the logs of a deleted topic are dropped before those of a new topic of its name are created.
+//
+// A deleted topic that can be undeleted keeps its replicas and their roles. Only `storedTopic` and `storedTopics` return it.
 
 import { brokerId, type BrokerId, type Offset, type TopicId } from '../../../common/base/brand.ts';
 import type { Chunk } from '../../../common/base/chunk.ts';
 import type { MetadataDelta } from '../../core/metadata/delta.ts';
 import type { MetadataImage } from '../../core/metadata/image.ts';
 import type { BrokersImage } from '../../core/metadata/brokers.ts';
-import type { TopicImage } from '../../core/metadata/topics.ts';
+import { storedTopics, type TopicImage } from '../../core/metadata/topics.ts';
 import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { replicaLimits } from '../../limits.ts';
 import type { DamagedPartitions } from '../../log/damaged-partitions.ts';
@@ -31,9 +33,11 @@ import { ReplicaRoles, type RolePeers } from './replica-roles.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { withheldFrom, withhold, type WithholdingTopic } from './withheld-records.ts';
+import { isDeleted } from '../../core/metadata/deleted-topics.ts';
+import { idInHiddenName } from '../../../common/protocol/hidden-name.ts';
 
 export interface HostedTopic extends WithholdingTopic {
-  readonly name: string;
+  name: string;
   readonly id: TopicId;
   config: TopicConfig;
   /** Indexed by partition. An entry is undefined if this broker has no replica of the partition, or a damaged one. */
@@ -126,7 +130,16 @@ export class ReplicaManager {
   }
 
   topicById(id: TopicId): HostedTopic | undefined {
+    const topic = this.#byId.get(id);
+    return topic === undefined || isDeleted(topic.image) ? undefined : topic;
+  }
+
+  storedTopic(id: TopicId): HostedTopic | undefined {
     return this.#byId.get(id);
+  }
+
+  storedTopics(): IterableIterator<HostedTopic> {
+    return this.#byId.values();
   }
 
   topics(): IterableIterator<HostedTopic> {
@@ -188,7 +201,7 @@ export class ReplicaManager {
 
   /** Creates all partitions of an image, at start-up. */
   load(image: MetadataImage): void {
-    for (const topic of image.topics.byName.values()) this.#applyTopic(topic);
+    for (const topic of storedTopics(image.topics)) this.#applyTopic(topic);
     if (this.#options.peers !== undefined) this.#dropMoved();
     this.#logChanges.finish();
   }
@@ -218,19 +231,44 @@ export class ReplicaManager {
   }
 
   apply(delta: MetadataDelta): void {
-    for (const [id, topic] of delta.topics.deleted) this.#remove(id, topic, delta.isFromSnapshot);
+    for (const [id, topic] of delta.topics.deleted)
+      this.#remove(id, topic, delta.isFromSnapshot && !isDeleted(topic));
+    const renamed = delta.topics.renamed().map(({ after }) => after);
+    if (renamed.length > 0) this.#rename(renamed);
     for (const topic of delta.topics.changed.values()) this.#applyTopic(topic.after, topic.changedPartitions);
     // After the registration of this broker, the roles of all partitions can begin.
     if (this.#options.peers !== undefined && delta.brokers.changed.has(this.#brokerId))
-      for (const topic of this.#byName.values())
+      for (const topic of this.#byId.values())
         for (const index of topic.replicas.keys()) this.#applyRole(topic, index);
+  }
+
+  /** Topics may swap their names, or take that of a removed topic. So all logs lose their old names first. */
+  #rename(images: readonly TopicImage[]): void {
+    const { store, damaged } = this.#options;
+    this.#logChanges.finish();
+    const logs = new Map<StoredPartition, string>();
+    for (const { id } of images) this.#byName.delete(this.#byId.get(id)!.name);
+    for (const image of images) {
+      const { id, name } = image;
+      const topic = this.#byId.get(id)!;
+      topic.name = name;
+      if (!isDeleted(image)) this.#byName.set(name, topic);
+      for (const index of topic.replicas.keys()) {
+        const stored = store.byTopicId(id, index);
+        if (stored !== undefined) logs.set(stored, name);
+      }
+    }
+    store.rename(logs);
+    damaged.rename(new Map(images.map(({ id, name }) => [id, name])));
+    void store.folders.run();
   }
 
   /** Called when configurations of topics, or defaults that they inherit, have changed. */
   refreshConfigs(names: Iterable<string>): void {
     for (const name of names) {
-      const topic = this.#byName.get(name);
-      if (topic === undefined) continue;
+      const hiddenId = idInHiddenName(name);
+      const topic = hiddenId === undefined ? this.#byName.get(name) : this.#byId.get(hiddenId);
+      if (topic?.name !== name) continue;
       topic.config = this.#options.topicConfig(name);
       for (const replica of topic.replicas) {
         if (replica === undefined) continue;
@@ -246,7 +284,7 @@ export class ReplicaManager {
       const { name, id } = topic;
       hosted = { name, id, config: this.#options.topicConfig(name), replicas: [], image: topic };
       this.#byId.set(id, hosted);
-      this.#byName.set(name, hosted);
+      if (!isDeleted(topic)) this.#byName.set(name, hosted);
     }
     hosted.image = topic;
     // A fold has removed partitions.
@@ -332,7 +370,7 @@ export class ReplicaManager {
    * records from their leaders.
    */
   damagedReplicas(): readonly PartitionsOfTopic[] {
-    return Array.from(this.#byName.values(), (topic) => ({
+    return Array.from(this.#byId.values(), (topic) => ({
       topicId: topic.id,
       partitions: [...topic.replicas.keys()].filter(
         (index) => this.#damageOf(topic, index) === 'in-isr-or-elr',

@@ -3,6 +3,9 @@
 //
 // Markers may arrive twice: after a lost response, or if the partition or the coordinator has moved. Partitions accept this, and reject
 // the markers of earlier coordinators.
+//
+// A transaction knows its topics only by name. So a topic that has lost the name by a deletion gets the marker too, under its hidden name.
+// Otherwise the transaction would still be open after an undelete.
 
 import type { BrokerId, LeaderEpoch } from '../../../common/base/brand.ts';
 import { listedCount } from '../../core/metadata/fold.ts';
@@ -18,6 +21,9 @@ import {
   type WriteTxnMarkersRequest,
   type WriteTxnMarkersResponse,
 } from '../../../common/protocol/generated/write-txn-markers.ts';
+import { formerOwnersOf, storedTopicNamed } from '../../core/metadata/topics.ts';
+import { hiddenName } from '../../../common/protocol/hidden-name.ts';
+import type { Clock } from '../../../common/port/clock.ts';
 
 export interface EndedTransaction {
   /** Its result is committed to the log. */
@@ -31,6 +37,7 @@ export interface EndedTransaction {
 
 export interface MarkerSenderOptions {
   readonly image: () => MetadataImage;
+  readonly clock: Pick<Clock, 'wall'>;
   readonly timers: Timers;
   readonly logger: Logger;
   /** Sends a request to a broker, possibly to this one. Rejects if its result is unknown. */
@@ -41,6 +48,8 @@ interface PendingTransaction {
   readonly ended: EndedTransaction;
   /** Number of partitions without a marker. */
   missing: number;
+  /** The partitions of former owners that have a `Marker`, as `<hidden name>-<partition>`. */
+  formerOwners?: Set<string>;
 }
 
 interface Marker {
@@ -50,7 +59,15 @@ interface Marker {
   /** The leader that gets the marker. A response of a former leader counts too, but only the present one is asked again. */
   leader: BrokerId;
   isWritten: boolean;
+  /** For a partition that has almost certainly no record of the transaction: after this time, a failure is the last attempt. */
+  readonly untilMs?: number;
 }
+
+/**
+ * A transaction may begin after a deletion and still write to the deleted topic: its leader may learn of the deletion late, and clocks
+ * differ. But an offline partition of a deleted topic must not block the transactions of its successor for longer than this.
+ */
+const lateWriteMs = 120_000;
 
 const retryMsMin = 20;
 const retryMsMax = 1_000;
@@ -103,12 +120,32 @@ export class MarkerSender {
 
   /** Returns undefined if the topic was deleted, or the partition is gone. Such a partition has no open transaction. */
   #leaderOf({ topic, partition }: Marker): BrokerId | undefined {
-    const image = this.#options.image().topics.byName.get(topic);
+    const image = storedTopicNamed(this.#options.image().topics, topic);
     return image && partition < listedCount(image) ? image.partitions[partition]?.leader : undefined;
   }
 
+  /** Returns the markers that are still missing for the topics which had the name during the transaction. */
+  #ofFormerOwners({ pending, topic: name, partition }: Marker): Marker[] {
+    const { startMs } = pending.ended.transaction;
+    const markers: Marker[] = [];
+    const { topics } = this.#options.image();
+    const owners = formerOwnersOf(topics, name);
+    for (const [at, { topic: owner, untilMs: deletedAtMs }] of owners.entries()) {
+      // Without a successor, no clock is needed to know that the transaction means this topic.
+      const untilMs = at === owners.length - 1 && !topics.byName.has(name) ? Infinity : deletedAtMs;
+      const topic = hiddenName(name, owner.id);
+      const known = (pending.formerOwners ??= new Set());
+      if (startMs > untilMs + lateWriteMs || known.has(`${topic}-${partition}`)) continue;
+      known.add(`${topic}-${partition}`);
+      const marker = { pending, topic, partition, leader: noLeader, isWritten: false };
+      markers.push(startMs > untilMs ? { ...marker, untilMs: untilMs + lateWriteMs } : marker);
+    }
+    pending.missing += markers.length;
+    return markers;
+  }
+
   #enqueue(markers: readonly Marker[]): void {
-    for (const marker of markers) {
+    for (const marker of markers.flatMap((one) => [one, ...this.#ofFormerOwners(one)])) {
       const leader = this.#leaderOf(marker);
       if (leader === undefined) {
         this.#onWritten(marker);
@@ -182,7 +219,10 @@ export class MarkerSender {
   }
 
   #fail(markers: readonly Marker[]): void {
-    this.#failed.push(...markers);
+    const now = this.#options.clock.wall();
+    for (const marker of markers)
+      if (now > (marker.untilMs ?? Infinity)) this.#onWritten(marker);
+      else this.#failed.push(marker);
     if (this.#retry !== undefined || this.#isClosed) return;
     this.#retry = this.#options.timers.after(this.#retryMs, () => this.#retryFailed());
     this.#retryMs = Math.min(retryMsMax, this.#retryMs * 2);

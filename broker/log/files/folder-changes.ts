@@ -4,12 +4,7 @@ import type { Disk } from '../../../common/port/disk.ts';
 import type { Logger } from '../../../common/port/logger.ts';
 import type { Random } from '../../../common/port/random.ts';
 import { writeCheckedFile } from './atomic-file.ts';
-import {
-  deletedFolderName,
-  type PartitionFolder,
-  partitionFolderName,
-  strayFolderName,
-} from './partition-folder.ts';
+import { deletedFolderName, parsePartitionFolder, strayFolderName } from './partition-folder.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { encodePartitionMetadata, partitionMetadataName } from './partition-metadata.ts';
 
@@ -27,7 +22,7 @@ export interface FolderContext {
 export function ensureFolder(context: FolderContext, log: PartitionLog): void {
   if (log.hasFolder) return;
   const { disk } = context;
-  setAside(context, log);
+  setAside(context, log.directory);
   disk.makeDirectory(log.directory);
   const metadata = new TextEncoder().encode(encodePartitionMetadata(log.topicId));
   writeCheckedFile(disk, `${log.directory}/${partitionMetadataName}`, metadata);
@@ -35,12 +30,13 @@ export function ensureFolder(context: FolderContext, log: PartitionLog): void {
 }
 
 /** Renames the folder of a partition, if there is one. The broker neither uses nor deletes it. */
-export function setAside(context: FolderContext, { topic, partition }: PartitionFolder): void {
+export function setAside(context: FolderContext, path: string): void {
   const { disk, directory, random, logger } = context;
-  const name = partitionFolderName(topic, partition);
-  if (!disk.exists(`${directory}/${name}`)) return;
+  if (!disk.exists(path)) return;
+  const name = path.slice(directory.length + 1);
+  const { topic, partition } = parsePartitionFolder(name)!;
   const strayName = strayFolderName(topic, partition, random.uuid());
-  disk.rename(`${directory}/${name}`, `${directory}/${strayName}`);
+  disk.rename(path, `${directory}/${strayName}`);
   logger.warn('folder renamed; the broker no longer uses it', { from: name, to: strayName });
 }
 

@@ -1,5 +1,6 @@
 // Names of partition folders: `<topic>-<partition>`, and `<topic>-<partition>.<id>-delete` after the partition was deleted. A file
-// name has at most 255 bytes and a topic name up to 249, so the name of a deleted folder truncates the topic.
+// name has at most 255 bytes and a topic name up to 249, so the name of a deleted folder truncates the topic. A topic that can be undeleted has
+// its hidden name, with a `~`.
 
 const fileNameMax = 255;
 
@@ -12,7 +13,7 @@ export const partitionFolderName = (topic: string, partition: number): string =>
 
 /** Returns undefined if the name is not that of a partition folder. */
 export function parsePartitionFolder(name: string): PartitionFolder | undefined {
-  const match = /^([a-zA-Z0-9._-]{1,249})-(\d{1,10})$/.exec(name);
+  const match = /^([a-zA-Z0-9._~-]{1,249})-(\d{1,10})$/.exec(name);
   if (match === null) return undefined;
   return { topic: match[1]!, partition: Number(match[2]) };
 }

@@ -11,11 +11,10 @@ import { type Damage, DamagedPartitions } from '../damaged-partitions.ts';
 import { Checkpointer, logStartCheckpointName, recoveryPointCheckpointName } from '../checkpointer.ts';
 import type { LogConfig } from '../log-config.ts';
 import { type LoggedTruncations, readLoggedTruncations } from './logged-truncations.ts';
-import { LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
+import { type LoadedLog, LogStore, type LogStoreContext, type PartitionIdentity } from '../log-store.ts';
 import { readOffsetCheckpoint } from '../files/offset-checkpoint.ts';
 import { processInParallel } from '../parallel-work.ts';
 import { deletedFolderName, isDeletedFolder, parsePartitionFolder } from '../files/partition-folder.ts';
-import { decodePartitionMetadata, partitionMetadataName } from '../files/partition-metadata.ts';
 import {
   DamagedLogError,
   eagerIndexBytes,
@@ -36,6 +35,8 @@ import { rebuildProducers } from '../truncation.ts';
 import type { WalEntry } from '../wal/wal-format.ts';
 import { walKey } from '../wal/wal-history.ts';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
+import { misplacedFolders, topicIdIn, withPresentNames } from './renamed-topics.ts';
+import type { PartitionLog } from '../partition-log.ts';
 
 /** The quorum keeps the log of this topic, not the store. */
 const metadataTopic = '__cluster_metadata';
@@ -59,6 +60,8 @@ export interface OpenStoreOptions {
   readonly removed: ReadonlySet<TopicId>;
   /** True for a partition that a fold has removed. Its folder is deleted too. */
   readonly isRetired?: (topicId: TopicId, partition: number) => boolean;
+  /** True once the cluster has kept a deleted topic. Before, a folder with another name than its topic is a stray. */
+  readonly mayHaveRenames?: boolean;
   /** A step of the recovery begins. `progress` tells at any time how far it is. */
   readonly onStep?: ((progress: () => string) => void) | undefined;
 }
@@ -80,6 +83,8 @@ interface Opening {
   readonly checkpointer: Checkpointer;
   readonly wasClean: boolean;
   readonly points: ReadonlyMap<string, RecoveryPoint>;
+  /** The names of misplaced folders, by the names that they should have. */
+  readonly misplaced: ReadonlyMap<string, string>;
   readonly recoveryOffsets: ReadonlyMap<string, Offset>;
   readonly startOffsets: ReadonlyMap<string, Offset>;
   /** The keys are those of `walKey`. */
@@ -120,7 +125,7 @@ function optionsFor(
   const truncatedTo = truncations?.lowestAfter(point?.walGroup) ?? Infinity;
   const startOffset = (foreign ? opening.startOffsets.get(name) : point?.logStartOffset) ?? 0;
   return {
-    context: { disk, files, crc32c, directory: `${directory}/${name}` },
+    context: { disk, files, crc32c, directory: `${directory}/${opening.misplaced.get(name) ?? name}` },
     reads: opening.reads,
     clean: opening.wasClean,
     foreign,
@@ -136,29 +141,38 @@ async function openFolder(opening: Opening, name: string): Promise<void> {
   const { disk, directory } = opening.options.context;
   const folder = parsePartitionFolder(name);
   if (folder === undefined || folder.topic === metadataTopic) return;
-  const text = readTextIfAny(disk, `${directory}/${name}/${partitionMetadataName}`);
   // The topic id is also in a checkpoint that covers records of the folder. If both sources lack it, no checkpoint has covered the
   // folder. Then the write-ahead log has all its acknowledged records, and the folder may be the rest of an older topic with that
   // name.
   const point = opening.points.get(name);
   const covered = point !== undefined && point.offset > 0 ? point.topicId : undefined;
-  const topicId = (text === undefined ? undefined : decodePartitionMetadata(text)) ?? covered;
+  const topicId = topicIdIn(disk, `${directory}/${name}`) ?? covered;
   const known = topicId === undefined ? undefined : opening.options.known(topicId, folder.partition);
-  if (topicId === undefined || known?.topic !== folder.topic) {
+  const rightName = `${known?.topic}-${folder.partition}`;
+  if (
+    topicId === undefined ||
+    known === undefined ||
+    name !== (opening.misplaced.get(rightName) ?? rightName)
+  ) {
     opening.strays.set(name, topicId);
     const { removed, isRetired } = opening.options;
     if (topicId !== undefined && (removed.has(topicId) || isRetired?.(topicId, folder.partition) === true))
       dropStray(opening, topicId, folder.partition);
     return;
   }
-  const identity: PartitionIdentity = { topic: folder.topic, topicId, partition: folder.partition };
+  const identity: PartitionIdentity = { topic: known.topic, topicId, partition: folder.partition };
   try {
     const { config } = known;
-    const opened = await openPartition(optionsFor(opening, identity, config));
+    const options = optionsFor(opening, identity, config);
+    const opened = { ...(await openPartition(options)), context: options.context };
     addOpened(opening, { identity, config, opened });
   } catch (error) {
     if (!(error instanceof DamagedLogError)) throw error;
-    opening.damaged.mark(identity, { ...durableRange(opening, identity), reason: error.message });
+    opening.damaged.mark(identity, {
+      ...durableRange(opening, identity),
+      reason: error.message,
+      directory: `${directory}/${name}`,
+    });
   }
 }
 
@@ -178,7 +192,7 @@ function durableRange(
 interface OpenedFolder {
   readonly identity: PartitionIdentity;
   readonly config: LogConfig;
-  readonly opened: OpenedPartition;
+  readonly opened: OpenedPartition & LoadedLog;
 }
 
 function addOpened(opening: Opening, { identity, config, opened }: OpenedFolder): void {
@@ -268,12 +282,14 @@ async function forgetAbsent({ store, options, points, unknown, damaged }: Openin
   await Promise.all(absent.map(({ topicId, partition }) => store.forget(topicId, partition)));
 }
 
+const folderOf = (log: PartitionLog): string | undefined => (log.hasFolder ? log.directory : undefined);
+
 /** Marks a partition as damaged if its log ends below the last checkpoint after the replay: the disk has lost durable records. */
 function checkEnd(opening: Opening, stored: StoredPartition, { offset: end }: RecoveryPoint): void {
   const { log } = stored;
   if (log.closed || log.logEndOffset >= end) return;
   const reason = `it ends at ${log.logEndOffset}, but records up to offset ${end} were durable`;
-  opening.damaged.mark(log, { start: log.logStartOffset, end, reason });
+  opening.damaged.mark(log, { start: log.logStartOffset, end, reason, directory: folderOf(log) });
   opening.store.takeOutOfService(stored);
 }
 
@@ -339,10 +355,22 @@ export function readClosedAt(disk: Disk, directory: string): number | undefined 
   return group === undefined ? undefined : Number(group);
 }
 
+function namesOf({
+  context,
+  known,
+  mayHaveRenames,
+}: OpenStoreOptions): Pick<Opening, 'points' | 'misplaced'> {
+  const { disk, directory, crc32c } = context;
+  const points = readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c);
+  return mayHaveRenames === true
+    ? { points: withPresentNames(points, known), misplaced: misplacedFolders(context, known) }
+    : { points, misplaced: new Map() };
+}
+
 /** Opens the store. Rejects with DiskError, DamagedLogError and WalDamagedError. */
 export async function openLogStore(options: OpenStoreOptions): Promise<OpenedStore> {
   const { context, wal } = options;
-  const { disk, directory, crc32c } = context;
+  const { disk, directory } = context;
   const store = new LogStore(context, wal);
   const checkpointer = new Checkpointer(store);
   const cleanPath = `${directory}/${cleanShutdownName}`;
@@ -354,7 +382,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     store,
     checkpointer,
     wasClean,
-    points: readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c),
+    ...namesOf(options),
     recoveryOffsets: foreignOffsets(recoveryPointCheckpointName),
     startOffsets: foreignOffsets(logStartCheckpointName),
     truncations: await readLoggedTruncations(wal),
@@ -378,7 +406,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
     onDamage: ({ log }, reason) => {
       const logged = wal.history.endOf(log.topicId, log.partition);
       const end = Math.max(logged, log.logEndOffset + 1);
-      opening.damaged.mark(log, { start: log.logStartOffset, end, reason });
+      opening.damaged.mark(log, { start: log.logStartOffset, end, reason, directory: folderOf(log) });
     },
   });
   options.onStep?.(
@@ -394,6 +422,7 @@ export async function openLogStore(options: OpenStoreOptions): Promise<OpenedSto
   }
   await startWriteAhead(opening, replay.truncated);
   await forgetAbsent(opening);
+  void store.folders.run();
   const { strays, damaged } = opening;
   return {
     store,

@@ -82,6 +82,12 @@ export class FilePool {
     else entry.file.close();
   }
 
+  /** The same for all files in these folders. */
+  dropFolders(folders: { has(path: string): boolean }): void {
+    for (const path of this.#entries.keys())
+      if (folders.has(path.slice(0, path.lastIndexOf('/')))) this.drop(path);
+  }
+
   closeAll(): void {
     for (const path of this.#entries.keys()) this.drop(path);
   }

@@ -32,7 +32,8 @@ export interface SegmentContext {
   readonly disk: Disk;
   readonly files: FilePool;
   readonly crc32c: Crc32c;
-  readonly directory: string;
+  /** Changes when the folder is moved (`folder-moves.ts`). So no path may be kept across an `await`. */
+  directory: string;
 }
 
 /** The newest timestamp of a segment, and the last offset of the batch that carries it. */
@@ -97,6 +98,7 @@ export class Segment {
   #stage: SegmentStage = '';
   /** Each write looks up its file by this path. A new string would have to be hashed again. */
   #logPath: string | undefined;
+  #logDirectory = '';
   /** Number of times that batches were removed at the end. Other batches may have their offsets and positions now. */
   truncations = 0;
   /** The files were renamed or deleted: nothing of this segment may be opened any more. */
@@ -116,6 +118,8 @@ export class Segment {
   }
 
   get logPath(): string {
+    if (this.#logDirectory !== this.#context.directory) this.#logPath = undefined;
+    this.#logDirectory = this.#context.directory;
     return (this.#logPath ??= this.path('.log'));
   }
 

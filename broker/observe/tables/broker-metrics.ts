@@ -13,6 +13,7 @@ import { shareStateMetrics } from './share-state-metrics.ts';
 import { shareLeaderMetrics } from './share-leader-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
+import { undeleteMetrics } from './undelete-metrics.ts';
 
 const topic = ['topic'] as const;
 const partition = ['topic', 'partition'] as const;
@@ -390,6 +391,7 @@ export const allMetrics: readonly MetricDefinition[] = [
   transactionMetrics,
   shareStateMetrics,
   foldMetrics,
+  undeleteMetrics,
   quotaMetrics,
   processMetrics,
 ].flatMap((table) => Object.values(table));

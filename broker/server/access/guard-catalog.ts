@@ -8,6 +8,7 @@ import * as records from './record-guards.ts';
 import * as shareGroups from './share-group-guards.ts';
 import * as topics from './topic-guards.ts';
 import * as transactions from './transaction-guards.ts';
+import * as undelete from './undelete-guards.ts';
 
 export type Guards = Pick<typeof rules, 'onCluster' | 'onGroup' | 'onTransaction'> &
   typeof cluster &
@@ -15,7 +16,8 @@ export type Guards = Pick<typeof rules, 'onCluster' | 'onGroup' | 'onTransaction
   typeof records &
   typeof shareGroups &
   typeof topics &
-  typeof transactions;
+  typeof transactions &
+  typeof undelete;
 
 export const guards: Guards = {
   ...rules,
@@ -25,4 +27,5 @@ export const guards: Guards = {
   ...shareGroups,
   ...topics,
   ...transactions,
+  ...undelete,
 };

@@ -19,6 +19,8 @@ import { unregisterBrokerRoute } from '../api/cluster/unregister-broker.ts';
 import { unregisterControllerRoute } from '../api/cluster/unregister-controller.ts';
 import { updateFeaturesRoute } from '../api/cluster/update-features.ts';
 import { withMutationQuota } from '../quota/mutation-quota.ts';
+import { purgeTopicsRoute } from '../api/undelete/purge-topics.ts';
+import { undeleteTopicsRoute } from '../api/undelete/undelete-topics.ts';
 
 export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] =>
   [
@@ -34,6 +36,8 @@ export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] =>
     electLeadersRoute(dependencies),
     foldPartitionsRoute(dependencies),
     incrementalAlterConfigsRoute(dependencies),
+    purgeTopicsRoute(dependencies),
+    undeleteTopicsRoute(dependencies),
     updateFeaturesRoute(dependencies),
   ].map((command) => withMutationQuota(command, dependencies));
 

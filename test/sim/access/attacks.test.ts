@@ -42,8 +42,8 @@ import {
 } from '../../../common/protocol/generated/produce.ts';
 import type { Api } from '../../../common/protocol/schema.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts';
-import { createPartitions } from '../../../client/admin/admin.ts';
-import { alterTopicConfigs } from '../../../client/admin/configs.ts';
+import { deleteTopics, createPartitions } from '../../../client/admin/admin.ts';
+import { alterConfigs, alterTopicConfigs } from '../../../client/admin/configs.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { brokerPort, startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
@@ -53,6 +53,9 @@ import { recordRequest } from '../../process/transactions/requests.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { withLog } from './logged-machine.ts';
 import { errorsIn, flagsOf, resourceTypes, rule, withAuthorizer } from './rules.ts';
+import { describeDeletedTopicsApi } from '../../../common/protocol/generated/describe-deleted-topics.ts';
+import { undeleteTopicsApi } from '../../../common/protocol/generated/undelete-topics.ts';
+import { purgeTopicsApi } from '../../../common/protocol/generated/purge-topics.ts';
 
 const [address, adminAddress, eveAddress] = ['10.0.0.1', '10.0.0.9', '10.6.6.6'];
 const settings = flagsOf({
@@ -308,6 +311,47 @@ test('the audit log names the author of each denial and change, and no value of 
           request: 'CreateAcls',
           reason: 'allow User:* from 10.6.0.0/16 to Read Topic literal orders',
         },
+      ],
+    );
+  }));
+
+test('a deleted topic is listed, undeleted and purged only with the rights on its former name', () =>
+  play([forEve('Topic', 'mine', 'All')], async (scene) => {
+    const { cluster } = scene.admin;
+    const topicId = scene.idOf('salaries');
+    await alterConfigs(
+      cluster,
+      { type: 'broker', name: '' },
+      { set: new Map([['caudal.topic.undelete.ms', '600000']]), remove: [] },
+    );
+    const [produce, fetch] = [scene.produceRequest('salaries'), scene.fetchRequest('salaries', 0, {})];
+    await deleteTopics(cluster, ['salaries']);
+    const listed = async (): Promise<string[]> =>
+      (await scene.eve(describeDeletedTopicsApi, 0, {})).topics.map(({ name }) => name);
+    const undelete = async (name: string): Promise<string[]> =>
+      errorsIn(await scene.eve(undeleteTopicsApi, 0, { topics: [{ topicId, name }] }));
+    assert.deepEqual(errorsIn(await scene.eve(produceApi, 13, produce)), ['UNKNOWN_TOPIC_ID']);
+    assert.deepEqual(errorsIn(await scene.eve(fetchApi, 17, fetch)), ['UNKNOWN_TOPIC_ID']);
+    assert.deepEqual([await listed(), await undelete('mine')], [[], denied]);
+    assert.deepEqual(errorsIn(await scene.eve(purgeTopicsApi, 0, { topicIds: [topicId] })), denied);
+
+    await createAcls(cluster, [forEve('Topic', 'salaries', 'Delete')]);
+    assert.deepEqual(
+      [await listed(), await undelete('mine'), await undelete('salaries')],
+      [['salaries'], denied, denied],
+    );
+    await createAcls(cluster, [forEve('Topic', 'salaries', 'Read')]);
+    assert.deepEqual(await undelete('mine'), []);
+    await deleteTopics(cluster, ['mine']);
+    assert.deepEqual(errorsIn(await scene.eve(purgeTopicsApi, 0, { topicIds: [topicId] })), []);
+    const changes = scene.lines.filter(
+      ({ audit, remoteAddress }) => audit === 'changed' && remoteAddress === eveAddress,
+    );
+    assert.deepEqual(
+      changes.map(({ request, resource, reason }) => [request, resource, reason]),
+      [
+        ['UndeleteTopics', 'Topic:mine', `was salaries, with id ${topicId}`],
+        ['PurgeTopics', 'Topic:mine', `id ${topicId}`],
       ],
     );
   }));

@@ -38,6 +38,7 @@ const neverDenied = {
   9092: [
     'ApiVersions',
     'DescribeCluster',
+    'DescribeDeletedTopics',
     'ListGroups',
     'ListTransactions',
     'SaslAuthenticate',

@@ -11,6 +11,7 @@ import { imageRecords, type MetadataImage } from '../../../broker/core/metadata/
 import type { PartitionLeader } from '../../../broker/host/replication/partition-leader.ts';
 import type { HostedTopic } from '../../../broker/host/replication/replica-manager.ts';
 import { Violation } from '../../support/violation.ts';
+import { storedTopics } from '../../../broker/core/metadata/topics.ts';
 
 /** One partition on one broker. */
 interface Copy {
@@ -97,8 +98,8 @@ export class BrokerAgreement {
 }
 
 function copiesOn(broker: Broker): Copy[] {
-  return [...broker.metadata.image().topics.byName.values()].flatMap(({ name, partitions }) => {
-    const topic = broker.replicas.topicByName(name)!;
+  return [...storedTopics(broker.metadata.image().topics)].flatMap(({ id, partitions }) => {
+    const topic = broker.replicas.storedTopic(id)!;
     return partitions.map((_, index) => ({ broker, topic, index, checked: undefined }));
   });
 }

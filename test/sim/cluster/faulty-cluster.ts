@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Broker } from '../../../broker/broker.ts';
 import type { Prng } from '../../../common/base/prng.ts';
-import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
+import { storedTopics, type TopicImage } from '../../../broker/core/metadata/topics.ts';
 import {
   describeQuorumApi,
   describeQuorumRequest,
@@ -110,11 +110,11 @@ export abstract class FaultyCluster {
     }
   }
 
-  /** The topics in the newest metadata. */
+  /** The topics in the newest metadata, also the deleted ones. */
   protected get topics(): readonly TopicImage[] {
     const images = this.brokers.map(({ metadata }) => metadata.image());
     const [newest] = images.toSorted((left, right) => right.lastContainedOffset - left.lastContainedOffset);
-    return [...(newest?.topics.byName.values() ?? [])];
+    return newest === undefined ? [] : [...storedTopics(newest.topics)];
   }
 
   get #areReplicasInSync(): boolean {
@@ -125,8 +125,10 @@ export abstract class FaultyCluster {
   /** True if all brokers serve, and all replicas are in sync and intact. */
   get hasAllCopies(): boolean {
     if (this.brokers.length < this.servers.length || !this.#areReplicasInSync || this.hasDamage) return false;
-    const replicas = this.brokers.flatMap((broker) => [...broker.replicas.replicas()]);
-    return !replicas.some(({ stored }) => stored.log.isDamaged);
+    const replicas = this.brokers.flatMap((broker) =>
+      [...broker.replicas.storedTopics()].flatMap((topic) => topic.replicas),
+    );
+    return !replicas.some((replica) => replica?.stored.log.isDamaged === true);
   }
 
   /** True if a disk can be lost now: no copy is missing, and the quorum has the present disks of all voters. */

@@ -54,6 +54,7 @@ class Bench extends CoordinatorBench {
   constructor(fixture?: LogFixture) {
     super(fixture, () => this.shard);
     this.shard = new GroupShard(this.partition, {
+      mayHaveRenames: () => false,
       ...this.dependencies,
       observer: noGroupObserver,
       config: testConfig,

@@ -3,9 +3,12 @@
 import type { TopicId } from '../../../common/base/brand.ts';
 import { TopicPattern } from '../../../broker/core/group/pattern/topic-pattern.ts';
 import type { CatalogTopic, TopicCatalog } from '../../../broker/core/group/topic-catalog.ts';
+import { hiddenName } from '../../../common/protocol/hidden-name.ts';
 
 export class TopicTable implements TopicCatalog {
   readonly #topics = new Map<string, CatalogTopic>();
+  readonly #renamed = new Map<TopicId, string>();
+  readonly #deletions: { name: string; topicId: TopicId; atMs: number }[] = [];
   version = 0;
 
   /** Creates the topic, or changes its partition count. A different id means a different topic. */
@@ -25,6 +28,31 @@ export class TopicTable implements TopicCatalog {
 
   byId(topicId: TopicId): CatalogTopic | undefined {
     return [...this.#topics.values()].find((topic) => topic.topicId === topicId);
+  }
+
+  storedById(topicId: TopicId): CatalogTopic | undefined {
+    return this.byId(topicId);
+  }
+
+  renamedTo(topicId: TopicId): string | undefined {
+    return this.#renamed.get(topicId);
+  }
+
+  formerOwner(name: string, atMs: number): TopicId | undefined {
+    return this.#deletions.find((one) => one.name === name && one.atMs >= atMs)?.topicId;
+  }
+
+  /** Deletes the topic, but keeps it for `undelete`. */
+  hide(name: string, atMs: number): void {
+    const { topicId } = this.#topics.get(name)!;
+    this.#renamed.set(topicId, hiddenName(name, topicId));
+    this.#deletions.push({ name, topicId, atMs });
+    this.delete(name);
+  }
+
+  undelete(name: string, topicId: TopicId, partitionCount = 1): void {
+    this.#renamed.set(topicId, name);
+    this.set(name, topicId, partitionCount);
   }
 
   names(): string[] {

@@ -58,7 +58,6 @@ export class LogFixture {
       topic: 't',
       partition: 0,
       topicId: '00000000-0000-0000-0000-000000000001' as TopicId,
-      directory,
       config: { ...plainConfig, ...config },
       context: { disk, files, crc32c, directory },
       crc32c,

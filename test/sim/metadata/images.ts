@@ -22,6 +22,8 @@ export function contentOf(image: MetadataImage): unknown {
     partitionCount: image.topics.partitionCount,
     collisions: [...image.topics.collisions.entries()].map(([key, names]) => [key, [...names].sort()]),
     byId: [...image.topics.byId.entries()].map(([id, topic]) => [id, topic.name]),
+    byName: [...image.topics.byName.entries()].map(([name, topic]) => [name, topic.id]),
+    formerOwners: [...image.topics.formerOwners.entries()],
     records: [...imageRecords(image)],
   };
 }

@@ -115,6 +115,16 @@ export const brokerEndpointConfigDefinitions = [
     documentation: 'Allows clients to delete topics.',
   },
   {
+    name: 'caudal.topic.undelete.ms',
+    type: 'long',
+    default: '0',
+    valid: { min: 0 },
+    importance: 'high',
+    scope: 'cluster-wide',
+    documentation:
+      'Time for which a deleted topic keeps its records, configuration and committed offsets, so that `caudal topic undelete` can bring it back. A nearly full disk ends it earlier. With 0, a deletion is final. A change applies to later deletions.',
+  },
+  {
     name: 'num.partitions',
     type: 'int',
     default: '1',

@@ -17,6 +17,7 @@ import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { absenceConfig, markDeletions } from '../../config/broker-marks.ts';
 import { type BrokerEndpoint, type BrokerImage, registrationRecord } from '../../metadata/brokers.ts';
 import {
+  undeleteVersion,
   foldVersion,
   levelRecord,
   maxLevelOf,
@@ -122,7 +123,9 @@ function firstFeatureLevels(
   const others = [...image.brokers.values()].filter(({ id }) => id !== brokerId);
   const levels = features
     .filter(
-      ({ name }) => ![quorumVersion, ownApisVersion, foldVersion].includes(name) && !image.features.has(name),
+      ({ name }) =>
+        ![quorumVersion, ownApisVersion, foldVersion, undeleteVersion].includes(name) &&
+        !image.features.has(name),
     )
     .filter(({ name }) => name !== shareVersion || image.brokers.size === 0)
     .map(({ name, maxSupportedVersion }) => ({

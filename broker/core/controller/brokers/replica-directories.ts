@@ -12,7 +12,7 @@ import type {
   AssignReplicasToDirsResponse,
 } from '../../../../common/protocol/generated/assign-replicas-to-dirs.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
-import type { TopicImage } from '../../metadata/topics.ts';
+import { storedTopic, type TopicImage } from '../../metadata/topics.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { PartitionChanges } from '../partition-changes.ts';
 
@@ -35,7 +35,7 @@ export function decideReplicaDirectories(
     topics: assigned.map(({ topicId, partitions }) => ({
       topicId,
       partitions: partitions.map(({ partitionIndex }) => {
-        const topic = topics.byId.get(topicId);
+        const topic = storedTopic(topics, topicId);
         const error =
           id === lostDirectoryId
             ? loseReplica(changes, topic, partitionIndex, sender)

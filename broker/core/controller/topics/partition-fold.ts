@@ -10,10 +10,10 @@ import type { Fold } from '../../../../common/protocol/fold.ts';
 import type { FoldPartitionsRequest } from '../../../../common/protocol/generated/fold-partitions.ts';
 import { topicFold, topicFoldIndexHistory } from '../../../../common/protocol/generated/record/topic-fold.ts';
 import { foldVersion, levelRecord } from '../../metadata/features.ts';
-import { isSource, recordWithFold } from '../../metadata/fold.ts';
+import { isSource } from '../../metadata/fold.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
-import type { TopicImage } from '../../metadata/topics.ts';
+import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
@@ -33,7 +33,7 @@ export interface FoldStepCommand {
 
 /** Returns the metadata records that store a changed fold. The step from `gone` to `done` also removes the sources. */
 export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRecord[] {
-  const { name, id: topicId, partitions, fold: before } = topic;
+  const { partitions, fold: before } = topic;
   const isRemoval = before?.phase === 'gone' && changed.phase === 'done';
   const fold: Fold = {
     ...changed,
@@ -47,8 +47,7 @@ export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): Meta
       return { ...one, leaderEpoch, firstLeaderEpoch };
     }),
   };
-  const value = recordWithFold({ name, topicId }, fold, isRemoval ? fold.to : partitions.length);
-  return [{ type: 'TopicRecord', value }];
+  return [recordOfTopic({ ...topic, fold }, isRemoval ? fold.to : partitions.length)];
 }
 
 /** The step has no effect if the fold has changed since the leaders were asked. */

@@ -1,6 +1,7 @@
 // Enforces `max.broker.partitions` for new and moved partitions. Partitions cost memory, and a broker that runs out of it would do so
 // again after each restart. So the controller refuses new partitions while it can still return a clear error. Existing partitions
-// stay and work, even if the limit is lowered below their number. Internal topics count, but are never refused.
+// stay and work, even if the limit is lowered below their number. Internal topics count, but are never refused. Deleted topics
+// count until they are purged, so an undelete always has room.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -8,6 +9,7 @@ import type { PartitionImage } from '../../metadata/partition-image.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { apiError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
+import { storedTopics, type TopicImage } from '../../metadata/topics.ts';
 
 /** Use one instance per request: the partitions of a request count together. */
 export class PartitionLimit {
@@ -42,21 +44,26 @@ export class PartitionLimit {
   }
 
   #refusal(wanted: ReadonlyMap<BrokerId, number>): ApiError | undefined {
-    this.#existingByBroker ??= replicasByBroker(partitionsOf(this.#image));
+    this.#existingByBroker ??= replicasByBroker(partitionsOf(storedTopics(this.#image.topics)));
     for (const [id, more] of wanted) {
       const count = (this.#existingByBroker.get(id) ?? 0) + (this.#acceptedByBroker.get(id) ?? 0);
       if (count + more <= this.#max) continue;
+      const deleted = replicasByBroker(partitionsOf(this.#image.topics.deleted.values())).get(id);
+      const hint =
+        deleted === undefined
+          ? ''
+          : ` ${deleted} belong to deleted topics, which 'caudal topic purge' removes.`;
       return apiError(
         'POLICY_VIOLATION',
-        `Broker ${id} would hold ${count + more} partitions, ${more} of them new: max.broker.partitions is ${this.#max}.`,
+        `Broker ${id} would hold ${count + more} partitions, ${more} of them new: max.broker.partitions is ${this.#max}.${hint}`,
       );
     }
     return undefined;
   }
 }
 
-function* partitionsOf({ topics }: MetadataImage): Generator<PartitionImage> {
-  for (const { partitions } of topics.byName.values()) yield* partitions;
+function* partitionsOf(topics: Iterable<TopicImage>): Generator<PartitionImage> {
+  for (const { partitions } of topics) yield* partitions;
 }
 
 function replicasByBroker(partitions: Iterable<Pick<PartitionImage, 'replicas'>>): Map<BrokerId, number> {

@@ -10,11 +10,11 @@ import { topicConfigsProblem } from '../../config/config-validation.ts';
 import { configResourceType, type ConfigValues } from '../../metadata/configs.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { recordOfPartition, type PartitionImage } from '../../metadata/partition-image.ts';
-import { collisionKey, mayCollide, metadataTopicName, topicNameProblem } from '../../metadata/topic-name.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { PartitionLimit } from './partition-limit.ts';
 import { manualAssignmentProblem, newPartitions, placeReplicas } from './placement.ts';
+import { FreeNames } from './free-names.ts';
 
 /** Maximum number of partitions that one request may create. It limits the size of the record batch. */
 export const partitionsPerRequestMax = 10_000;
@@ -56,10 +56,7 @@ interface RequestState {
   readonly view: ControllerView;
   readonly defaults: Defaults;
   readonly duplicates: ReadonlySet<string>;
-  /** Collision keys of the topics accepted so far, with their names. */
-  readonly newNames: Map<string, string>;
-  /** The names of all topics, also the new ones, by their lower case. Undefined unless the disk ignores case. */
-  readonly byLowerCase: Map<string, string> | undefined;
+  readonly names: FreeNames;
   readonly records: MetadataRecord[];
   readonly room: PartitionLimit;
   created: number;
@@ -93,8 +90,7 @@ export function decideTopicCreation(
     view,
     defaults,
     duplicates: duplicatesOf(command.topics.map((topic) => topic.name)),
-    newNames: new Map(),
-    byLowerCase: view.diskIgnoresCase ? namesByLowerCase(view) : undefined,
+    names: new FreeNames(view),
     records: [],
     room: new PartitionLimit(view),
     created: 0,
@@ -110,11 +106,6 @@ export function decideTopicCreation(
     response.push(decideTopic(state, topic));
   }
   return { records: command.validateOnly ? [] : state.records, response };
-}
-
-function namesByLowerCase({ image }: ControllerView): Map<string, string> {
-  const names = [metadataTopicName, ...Array.from(image.topics.byName.values(), ({ name }) => name)];
-  return new Map(names.map((name) => [name.toLowerCase(), name]));
 }
 
 export function duplicatesOf(names: readonly string[]): Set<string> {
@@ -134,7 +125,9 @@ function partitionsWanted(command: CreateTopicsCommand, defaults: Defaults): num
 }
 
 function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {
-  const refused = nameError(state, topic.name);
+  if (state.duplicates.has(topic.name))
+    return failed(topic, apiError('INVALID_REQUEST', 'Duplicate topic name.'));
+  const refused = state.names.errorOf(topic.name);
   if (refused !== undefined) return failed(topic, refused);
   const configs = configsOf(state, topic);
   if ('errorCode' in configs) return failed(topic, configs);
@@ -142,8 +135,7 @@ function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {
   if ('errorCode' in partitions) return failed(topic, partitions);
   const noRoom = state.room.take(topic.name, partitions);
   if (noRoom !== undefined) return failed(topic, noRoom);
-  state.newNames.set(collisionKey(topic.name), topic.name);
-  state.byLowerCase?.set(topic.name.toLowerCase(), topic.name);
+  state.names.take(topic.name);
   state.created++;
   pushRecords(state.records, topic, partitions, configs);
   return {
@@ -154,29 +146,6 @@ function decideTopic(state: RequestState, topic: NewTopic): CreateTopicResult {
     replicationFactor: partitions[0]?.replicas.length ?? 0,
     configs,
   };
-}
-
-function nameError(state: RequestState, name: string): ApiError | undefined {
-  if (state.duplicates.has(name)) return apiError('INVALID_REQUEST', 'Duplicate topic name.');
-  if (name === metadataTopicName) {
-    return apiError('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`);
-  }
-  const problem = topicNameProblem(name);
-  if (problem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', problem);
-  const { topics } = state.view.image;
-  if (topics.byName.has(name)) {
-    return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
-  }
-  const inOtherCase = state.byLowerCase?.get(name.toLowerCase());
-  if (inOtherCase !== undefined) {
-    const message = `Topic '${name}' collides with existing topic: ${inOtherCase}. The disk of the broker ignores case.`;
-    return apiError('INVALID_TOPIC_EXCEPTION', message);
-  }
-  if (!mayCollide(name)) return undefined;
-  const key = collisionKey(name);
-  const other = topics.collisions.get(key)?.[0] ?? state.newNames.get(key);
-  if (other === undefined) return undefined;
-  return apiError('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${other}`);
 }
 
 function configsOf(state: RequestState, topic: NewTopic): ConfigValues | ApiError {

@@ -1,17 +1,20 @@
 // DeleteTopics, by name or by id. A topic that is named in both ways gets an error and is not deleted. The configuration of a
-// deleted topic is deleted too.
+// deleted topic is deleted too. With `caudal.topic.undelete.ms`, all but internal topics are kept instead (`topic-undeletion.ts`).
 //
 // The files are deleted only because of the RemoveTopicRecord, which has the topic id. A topic that is only missing in an image
 // keeps its files.
 
-import type { TopicId } from '../../../../common/base/brand.ts';
+import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Decision } from '../../../../common/base/machine.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { removeTopicRecord } from '../../../../common/protocol/generated/record/remove-topic-record.ts';
+import { levelRecord, undeleteVersion } from '../../metadata/features.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { isInternalTopic } from '../../metadata/topic-name.ts';
 import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
+import { keepingError, keptDeletionRecords } from './topic-undeletion.ts';
 
 export interface TopicReference {
   /** Null if the topic is named by id. */
@@ -22,6 +25,8 @@ export interface TopicReference {
 
 export interface DeleteTopicsCommand {
   readonly topics: readonly TopicReference[];
+  /** Ids of the nodes that may become the active controller. */
+  readonly voterIds?: readonly number[];
 }
 
 export interface DeleteTopicResult extends ApiError {
@@ -32,9 +37,25 @@ export interface DeleteTopicResult extends ApiError {
 export function decideTopicDeletion(
   view: ControllerView,
   command: DeleteTopicsCommand,
+  now: WallMs,
 ): Decision<MetadataRecord, readonly DeleteTopicResult[]> {
   const records: MetadataRecord[] = [];
   const response: DeleteTopicResult[] = [];
+  const { image } = view;
+  const keptMs = view.configs.brokerConfig(image).caudalTopicUndeleteMs;
+  const refusal = keepingError(view, command.voterIds ?? []);
+  let hasFeature = image.features.has(undeleteVersion);
+  const remove = (topic: TopicImage): ApiError => {
+    if (keptMs === 0 || isInternalTopic(topic.name)) {
+      records.push({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId: topic.id }) });
+      return noError;
+    }
+    if (refusal !== undefined) return refusal;
+    if (!hasFeature) records.push(levelRecord(undeleteVersion, 1));
+    hasFeature = true;
+    for (const record of keptDeletionRecords(image, topic, now, keptMs)) records.push(record);
+    return noError;
+  };
   const idsGiven = new Set(command.topics.map((reference) => reference.topicId));
   const namesGiven = new Set(command.topics.map((reference) => reference.name));
   for (const { reference, count } of counted(command.topics)) {
@@ -48,8 +69,7 @@ export function decideTopicDeletion(
       const message = 'The provided topic name maps to an ID that was already supplied.';
       response.push({ name: topic.name, topicId: topic.id, ...apiError('INVALID_REQUEST', message) });
     } else if (!isNamedToo(namesGiven, topic.name, reference)) {
-      records.push({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId: topic.id }) });
-      response.push({ name: topic.name, topicId: topic.id, ...noError });
+      response.push({ name: topic.name, topicId: topic.id, ...remove(topic) });
     }
   }
   return { records, response };

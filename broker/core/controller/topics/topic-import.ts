@@ -15,6 +15,7 @@ import { recordOfPartition, type PartitionImage } from '../../metadata/partition
 import { metadataTopicName, topicNameProblem } from '../../metadata/topic-name.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
+import { storedTopic } from '../../metadata/topics.ts';
 
 export interface ImportedTopic {
   readonly name: string;
@@ -61,7 +62,7 @@ function problemOf(view: ControllerView, topic: ImportedTopic): ApiError | undef
   const { name, topicId, configs } = topic;
   const problem = name === metadataTopicName ? 'it is the metadata log' : topicNameProblem(name);
   if (problem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', problem);
-  if (topics.byName.has(name) || topics.byId.has(topicId))
+  if (topics.byName.has(name) || storedTopic(topics, topicId) !== undefined)
     return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
   if (topic.leaderEpochs.length === 0) return apiError('INVALID_PARTITIONS', 'it has no partition');
   if (configs.size === 0) return undefined;

@@ -6,6 +6,7 @@ import type { DescribeGroupRetentionResponseLoss as Loss } from '../../../../com
 import type { TopicOffsets } from './committed-offsets.ts';
 import type { OffsetCommitRecord } from '../group-records.ts';
 import type { CatalogTopic } from '../topic-catalog.ts';
+import type { OffsetCommitValue } from '../../../../common/protocol/generated/record/offset-commit-value.ts';
 
 export interface LossMark {
   readonly topicId: TopicId;
@@ -22,13 +23,18 @@ const markTopicId = 'caudal-loss-mark-00-AA' as TopicId;
 export const topicOfLossMark = (name: string): string | undefined =>
   name.startsWith(prefix) ? name.slice(prefix.length) : undefined;
 
+export const lossMarkName = (topic: string): string => prefix + topic;
+
+/** Returns undefined if the value is no mark. */
+export const lossMarkIn = (value: OffsetCommitValue | undefined): LossMark | undefined =>
+  value?.topicId === markTopicId ? (JSON.parse(value.metadata) as LossMark) : undefined;
+
 export function lossMarkOf(
   offsets: TopicOffsets,
   { name, topicId }: Pick<CatalogTopic, 'name' | 'topicId'>,
   partition: number,
 ): LossMark | undefined {
-  const value = offsets.get(prefix + name)?.get(partition);
-  const mark = value?.topicId === markTopicId ? (JSON.parse(value.metadata) as LossMark) : undefined;
+  const mark = lossMarkIn(offsets.get(prefix + name)?.get(partition));
   return mark?.topicId === topicId ? mark : undefined;
 }
 

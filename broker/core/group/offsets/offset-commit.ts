@@ -80,13 +80,15 @@ export function decideCommit(
         });
   const records: GroupRecord[] = [];
   const expireTimestamp = command.retentionTimeMs < 0 ? -1 : now + command.retentionTimeMs;
-  const codes = command.topics.map(({ name, topicId, partitions }) =>
-    partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
+  const codes = command.topics.map(({ name, topicId, partitions }) => {
+    // The command may have waited while its topic was renamed.
+    const topic = view.catalog.renamedTo(topicId) ?? name;
+    return partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
       const code = codeOf(topicId, partition);
       if (code !== errorCode.NONE) return code;
       const text = metadata ?? '';
       if (text.length > view.config.offsetMetadataMaxBytes) return errorCode.OFFSET_METADATA_TOO_LARGE;
-      const key = { group: command.groupId, topic: name, partition };
+      const key = { group: command.groupId, topic, partition };
       const value = { offset, leaderEpoch, metadata: text, commitTimestamp: now, expireTimestamp, topicId };
       records.push(
         transaction === undefined
@@ -96,8 +98,8 @@ export function decideCommit(
       const corrected = transaction === undefined ? smallerLoss(view, key, value, now) : undefined;
       if (corrected !== undefined) records.push(corrected);
       return errorCode.NONE;
-    }),
-  );
+    });
+  });
   const isMember =
     transaction === undefined && refusal === errorCode.NONE && group?.members.has(memberId) === true;
   if (isMember && group.state !== 'Empty') {

@@ -3,7 +3,7 @@
 // The retention time starts when the group becomes Empty. It starts at the commit if that time is unknown, and for topics that a
 // Stable consumer group no longer subscribes to. Offsets of subscribed topics do not expire. Offsets of a deleted topic are always
 // removed, because the broker may have crashed before it deleted them. A group without members and offsets is deleted too.
-// Offsets do not expire either while their topic keeps records for the group.
+// Offsets do not expire either while their topic keeps records for the group, or while it is deleted and can be undeleted.
 //
 // A tombstone also removes the pending offsets of open transactions. An offset does not expire while it has a pending successor.
 
@@ -22,6 +22,7 @@ import type { GroupView } from '../group-view.ts';
 import { lossMarkOf, topicOfLossMark } from './loss-mark.ts';
 import { isResetMark } from './reset-mark.ts';
 import { isOfCurrentTopic } from '../topic-catalog.ts';
+import { idInHiddenName } from '../../../../common/protocol/hidden-name.ts';
 
 export interface DeleteOffsetsCommand {
   readonly groupId: string;
@@ -161,6 +162,11 @@ function expiredOffsets(
   let isKept = view.pending.hasGroup(groupId);
   for (const [name, offsets] of view.offsets.topics(groupId)) {
     if (topicOfLossMark(name) !== undefined) continue;
+    const hiddenId = idInHiddenName(name);
+    if (hiddenId !== undefined && view.catalog.renamedTo(hiddenId) === name) {
+      isKept = true;
+      continue;
+    }
     const retentionStart: RetentionStart = view.config.holdsRetention(groupId, name)
       ? () => undefined
       : startOf(name);

@@ -49,7 +49,7 @@ export function decideResetOffsets(
   if (group === undefined) return answered({ ...nothingDone, errorCode: errorCode.GROUP_ID_NOT_FOUND });
   if (resetId !== undefined && lastResetId(view.offsets.topics(groupId)) === resetId)
     return answered({ ...nothingDone, alreadyDone: true });
-  const offsets = offsetRecords(command, now);
+  const offsets = offsetRecords(view, command, now);
   const fencedMembers = offsets.length === 0 ? 0 : group.members.size;
   const response = { ...nothingDone, fencedMembers };
   if (fencedMembers === 0) return answered(response, offsets);
@@ -62,12 +62,16 @@ export function decideResetOffsets(
   return { records: [...fenced.records, ...offsets, guard], response, released: fenced.released };
 }
 
-function offsetRecords({ groupId, topics, resetId }: ResetOffsetsCommand, now: WallMs): GroupRecord[] {
+function offsetRecords(
+  { catalog }: GroupView,
+  { groupId, topics, resetId }: ResetOffsetsCommand,
+  now: WallMs,
+): GroupRecord[] {
   const records = topics.flatMap(({ name, topicId, partitions }) =>
     partitions.map(
       ({ partition, offset, leaderEpoch, metadata }): GroupRecord => ({
         type: 'OffsetCommit',
-        key: { group: groupId, topic: name, partition },
+        key: { group: groupId, topic: catalog.renamedTo(topicId) ?? name, partition },
         value: {
           offset,
           leaderEpoch,

@@ -28,6 +28,12 @@ export class PendingOffsets {
     for (const transaction of this.#transactions.values()) yield* transaction.values();
   }
 
+  /** The records of each partition are in the order in which they were written. */
+  *recordsInOrder(): Iterable<PendingOffsetRecord> {
+    for (const [text, producers] of this.#writers)
+      for (const producerId of producers) yield this.#transactions.get(producerId)!.get(text)!;
+  }
+
   /** Groups with offsets in the open transaction of a producer. */
   groupIds(producerId: number): ReadonlySet<string> {
     return new Set(

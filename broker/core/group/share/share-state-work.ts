@@ -73,11 +73,11 @@ export function shareGroupDeletion(draft: ShareDraft): {
   return { isDone: false, records: draft.decision(undefined).records };
 }
 
-/** Forgets deleted topics, and partitions that a fold has hidden. The share coordinators delete their state by themselves. */
+/** Forgets topics that are deleted for good, and partitions that a fold has hidden. The share coordinators delete their state by themselves. */
 export function forgetGonePartitions(draft: ShareDraft): void {
   const { catalog } = draft.view;
   const { topics } = draft.group;
-  const countOf = (topicId: TopicId): number => catalog.byId(topicId)?.partitionCount ?? 0;
+  const countOf = (topicId: TopicId): number => catalog.storedById(topicId)?.partitionCount ?? 0;
   const counts = new Map(Array.from(topicIdsOf(topics), (topicId) => [topicId, countOf(topicId)]));
   const exists = (topicId: TopicId, partition: number): boolean => partition < counts.get(topicId)!;
   const initializing = filtered(topics.initializing, exists);
@@ -101,7 +101,7 @@ export function followTopics(
     const added = new Map<TopicId, ReadonlySet<number>>();
     for (const { topicId, from } of growths)
       if (group.topics.initialized.has(topicId))
-        added.set(topicId, partitionRange(from, view.catalog.byId(topicId)?.partitionCount ?? 0));
+        added.set(topicId, partitionRange(from, view.catalog.storedById(topicId)?.partitionCount ?? 0));
     if (requestState(draft, added)) draft.raiseEpoch();
     return draft.decision(undefined).records;
   });
@@ -110,7 +110,7 @@ export function followTopics(
 /** `share.auto.offset.reset` applies to a topic that is new to the group. A new partition of a known topic is read from its first record. */
 function firstOffsets(catalog: TopicCatalog, { topics }: ShareGroup): StartOffsets[] {
   return Array.from(topics.initializing, ([topicId, partitions]) => {
-    const history = catalog.byId(topicId)?.history;
+    const history = catalog.storedById(topicId)?.history;
     const offsetOf = (partition: number): number =>
       topics.initialized.has(topicId) ? (history?.[partition]?.startOffset ?? 0) : uninitializedOffset;
     return {
@@ -125,7 +125,7 @@ export function decideStateWork({ shares, catalog }: GroupView, groupId: string)
   if (group === undefined) return answered({ stateEpoch: 0, initializing: [], deleting: [] });
   const deleting = Array.from(group.topics.deleting, (topicId) => ({
     topicId,
-    partitions: [...partitionRange(0, catalog.byId(topicId)?.partitionCount ?? 0)],
+    partitions: [...partitionRange(0, catalog.storedById(topicId)?.partitionCount ?? 0)],
   }));
   return answered({ stateEpoch: group.epoch, initializing: firstOffsets(catalog, group), deleting });
 }

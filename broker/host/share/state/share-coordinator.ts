@@ -20,6 +20,7 @@ import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
 import type { StateRequest, StateResults } from './state-apis.ts';
 import { StateShard, type StateShardDependencies } from './state-shard.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
 
 export interface ShareCoordinatorOptions extends Omit<ShardDependencies, 'store' | 'scheduleFlush' | 'time'> {
   readonly metadata: Pick<MetadataView, 'image'>;
@@ -41,7 +42,7 @@ export class ShareCoordinator {
       config: {
         updatesPerSnapshot: config().shareCoordinatorSnapshotUpdateRecordsPerSnapshot,
         leaderEpochOf: (topicId, partition) =>
-          metadata.image().topics.byId.get(topicId)?.partitions[partition]?.leaderEpoch,
+          storedTopic(metadata.image().topics, topicId)?.partitions[partition]?.leaderEpoch,
       },
     };
     this.#shards = new CoordinatorShards({

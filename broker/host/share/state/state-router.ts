@@ -24,6 +24,7 @@ import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { IsWanted } from '../share-states.ts';
 import { RemoteStates, type StateAttempt } from './remote-states.ts';
 import type { ShareCoordinator } from './share-coordinator.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
 
 export interface StateRouterOptions {
   readonly brokerId: BrokerId;
@@ -80,7 +81,7 @@ export class StateRouter {
   #isRetriable({ errorCode: code }: StateResult, { topicId, partition }: SharePartitionKey): boolean {
     if (code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION) return retriable.has(code);
     // Either the coordinator or this broker will learn of a change.
-    return this.#options.metadata.image().topics.byId.get(topicId)?.partitions[partition] !== undefined;
+    return storedTopic(this.#options.metadata.image().topics, topicId)?.partitions[partition] !== undefined;
   }
 
   async #attempt(

@@ -15,7 +15,7 @@
 // - A consumer needs the right Read on each topic, at each request of a session. A follower needs ClusterAction.
 
 import { assert } from '../../../../common/base/assert.ts';
-import type { BrokerId } from '../../../../common/base/brand.ts';
+import type { TopicId, BrokerId } from '../../../../common/base/brand.ts';
 import {
   DelayedFetch,
   type FetchDependencies,
@@ -182,7 +182,7 @@ class FetchHandler {
     const { replicas } = this.#dependencies;
     const find = (topic: HostedTopic | undefined, partition: number): PartitionLeader | NotServed =>
       replicas.leaderOf(topic, partition);
-    const targets = this.#targets(plan, { usesTopicIds }, outcomes, find);
+    const targets = this.#targets(plan, { usesTopicIds, isFollower: true }, outcomes, find);
     return targets.filter((target) => reportFollower(follower, target, outcomes));
   }
 
@@ -205,14 +205,21 @@ class FetchHandler {
 
   #targets<Partition extends ReadablePartition>(
     plan: FetchPlan,
-    { usesTopicIds, access }: { readonly usesTopicIds: boolean } & Pick<RequestContext, 'access'>,
+    {
+      usesTopicIds,
+      isFollower,
+      access,
+    }: { readonly usesTopicIds: boolean; readonly isFollower?: true } & Pick<RequestContext, 'access'>,
     outcomes: Outcomes,
     find: (topic: HostedTopic | undefined, partition: number) => Partition | NotServed,
   ): WatchedTarget<Partition>[] {
     const { replicas } = this.#dependencies;
     const targets: WatchedTarget<Partition>[] = [];
+    // Followers also copy deleted topics.
+    const byId = (id: TopicId): HostedTopic | undefined =>
+      isFollower ? replicas.storedTopic(id) : replicas.topicById(id);
     for (const watched of plan.watched) {
-      const topic = usesTopicIds ? replicas.topicById(watched.topicId) : replicas.topicByName(watched.topic);
+      const topic = usesTopicIds ? byId(watched.topicId) : replicas.topicByName(watched.topic);
       const name = usesTopicIds ? topic?.name : watched.topic;
       if (name !== undefined && access?.check('Read', 'Topic', name) === false) {
         outcomes.set(watched, failedOutcome(errorCode.TOPIC_AUTHORIZATION_FAILED));

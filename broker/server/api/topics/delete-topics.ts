@@ -43,9 +43,9 @@ const quota: MutationQuota<DeleteTopicsRequest, DeleteTopicsResponse> = {
 };
 
 export function deleteTopicsRoute(
-  dependencies: Pick<AdminDependencies, 'metadata' | 'controller' | 'configs'>,
+  dependencies: Pick<AdminDependencies, 'metadata' | 'controller' | 'configs' | 'voterIds'>,
 ): AnyRoute {
-  const { metadata, controller, configs } = dependencies;
+  const { metadata, controller, configs, voterIds = () => [] } = dependencies;
   return route(deleteTopicsApi, {
     guard: (guards) => guards.deleteTopics(deletionByIdVersion),
     quota,
@@ -57,12 +57,29 @@ export function deleteTopicsRoute(
         const code = known ? errorCode.TOPIC_DELETION_DISABLED : errorCode.INVALID_REQUEST;
         return refused(topics, code, 'Topic deletion is disabled.');
       }
-      const work = controller.propose('deleteTopics', { topics }).then(responseOf);
+      const work = controller.propose('deleteTopics', { topics, voterIds: voterIds() }).then(responseOf);
       return orRefusal(work, (code, message) => refused(topics, code, message));
     },
     failure: (request, code, context) => refused(wantedTopics(request, context.apiVersion), code, null),
   });
 }
+
+/**
+ * Refuses all topics if `errorOf` returns an error. It is for a check before the forwarding: an active controller that runs Apache Kafka or an
+ * earlier release knows no undelete, and would delete for good.
+ */
+export const unlessRefused = (
+  command: AnyRoute,
+  errorOf: () => { readonly errorCode: number; readonly errorMessage: string | null } | undefined,
+): AnyRoute => ({
+  ...command,
+  handle(request, context) {
+    const error = errorOf();
+    if (error === undefined) return command.handle(request, context);
+    const topics = wantedTopics(request as DeleteTopicsRequest, context.apiVersion);
+    return refused(topics, error.errorCode, error.errorMessage);
+  },
+});
 
 type Wanted = Pick<DeleteTopicsRequestTopic, 'name' | 'topicId'>;
 

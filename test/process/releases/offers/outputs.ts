@@ -9,6 +9,8 @@ import { mustRun } from '../../../support/process.ts';
 import { foreignClient } from '../../../clients/releases/foreign-client.ts';
 import type { NamedOffer, Offers } from './offer.ts';
 import { outputOffers, schemaOfSample } from './schemas.ts';
+import { ownClient } from '../../../support/own-client.ts';
+import { alterConfigs } from '../../../../client/admin/configs.ts';
 
 /** Commands with `--output` that do not run here, with the reason. */
 export const notSampled: Readonly<Record<string, string>> = {
@@ -82,6 +84,17 @@ async function sampleTransactions(samples: Samples, bootstrap: string): Promise<
   }
 }
 
+async function sampleUndelete(samples: Samples, bootstrap: string): Promise<void> {
+  const cluster = ownClient(bootstrap);
+  const change = { set: new Map([['caudal.topic.undelete.ms', '600000']]), remove: [] };
+  await alterConfigs(cluster, { type: 'broker', name: '' }, change).finally(() => cluster.close());
+  await samples.run('topic create', 'kept purged');
+  await samples.run('topic delete', 'kept purged --yes');
+  await samples.take('topic list-deleted');
+  await samples.take('topic undelete', 'kept');
+  await samples.take('topic purge', 'purged --yes');
+}
+
 /** `commands` are the offers of the command line of the build. */
 export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<readonly NamedOffer[]> {
   const samples = new Samples(broker, commands);
@@ -103,5 +116,6 @@ export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<
     await samples.run('profile create', `local --bootstrap-server ${broker.bootstrap}`);
   await samples.take('profile list');
   await samples.take('topic delete', 'orders --yes');
+  if (samples.has('topic undelete')) await sampleUndelete(samples, broker.bootstrap);
   return samples.found;
 }

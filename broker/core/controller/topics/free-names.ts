@@ -1,0 +1,48 @@
+// Checks the names that a request gives to topics: each must be valid, and differ enough from all others.
+
+import { collisionKey, mayCollide, metadataTopicName, topicNameProblem } from '../../metadata/topic-name.ts';
+import type { TopicsImage } from '../../metadata/topics.ts';
+import { apiError, type ApiError } from '../api-error.ts';
+import type { ControllerView } from '../controller-view.ts';
+
+/** Use one instance per request: its names must not collide with each other either. */
+export class FreeNames {
+  readonly #topics: TopicsImage;
+  /** Names that this request has taken, by collision key. */
+  readonly #taken = new Map<string, string>();
+  /** All names, if the disk ignores case. */
+  readonly #byLowerCase: Map<string, string> | undefined;
+
+  constructor({ image: { topics }, diskIgnoresCase }: ControllerView) {
+    this.#topics = topics;
+    if (!diskIgnoresCase) return;
+    const names = [metadataTopicName, ...Array.from(topics.byName.values(), ({ name }) => name)];
+    this.#byLowerCase = new Map(names.map((name) => [name.toLowerCase(), name]));
+  }
+
+  errorOf(name: string): ApiError | undefined {
+    if (name === metadataTopicName) {
+      return apiError('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`);
+    }
+    const problem = topicNameProblem(name);
+    if (problem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', problem);
+    const key = collisionKey(name);
+    if (this.#topics.byName.has(name) || this.#taken.get(key) === name) {
+      return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
+    }
+    const inOtherCase = this.#byLowerCase?.get(name.toLowerCase());
+    if (inOtherCase !== undefined) {
+      const message = `Topic '${name}' collides with existing topic: ${inOtherCase}. The disk of the broker ignores case.`;
+      return apiError('INVALID_TOPIC_EXCEPTION', message);
+    }
+    if (!mayCollide(name)) return undefined;
+    const other = this.#topics.collisions.get(key)?.[0] ?? this.#taken.get(key);
+    if (other === undefined) return undefined;
+    return apiError('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${other}`);
+  }
+
+  take(name: string): void {
+    this.#taken.set(collisionKey(name), name);
+    this.#byLowerCase?.set(name.toLowerCase(), name);
+  }
+}

@@ -1,0 +1,51 @@
+// Topics may have been deleted or undeleted since the last checkpoint, or while this broker was down. Folders and checkpoints then have
+// other names than the metadata. Their topic ids say where they belong.
+
+import type { TopicId } from '../../../common/base/brand.ts';
+import type { Disk } from '../../../common/port/disk.ts';
+import { readTextIfAny } from '../files/atomic-file.ts';
+import { parsePartitionFolder, partitionFolderName } from '../files/partition-folder.ts';
+import { decodePartitionMetadata, partitionMetadataName } from '../files/partition-metadata.ts';
+import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
+
+type KnownNames = (topicId: TopicId, partition: number) => { readonly topic: string } | undefined;
+
+/** Returns undefined if the folder has no valid `partition.metadata`. Throws DiskError. */
+export function topicIdIn(disk: Disk, folder: string): TopicId | undefined {
+  const text = readTextIfAny(disk, `${folder}/${partitionMetadataName}`);
+  return text === undefined ? undefined : decodePartitionMetadata(text);
+}
+
+/** Returns the points by the present names of their partitions. */
+export function withPresentNames(
+  points: ReadonlyMap<string, RecoveryPoint>,
+  known: KnownNames,
+): Map<string, RecoveryPoint> {
+  const present = new Map<string, RecoveryPoint>();
+  for (const [name, point] of points) {
+    const topic = known(point.topicId, point.partition)?.topic;
+    if (topic !== undefined) present.set(partitionFolderName(topic, point.partition), { ...point, topic });
+    else if (!present.has(name)) present.set(name, point);
+  }
+  return present;
+}
+
+/** Returns the names of the misplaced folders, by the names that they should have. Throws DiskError. */
+export function misplacedFolders(
+  { disk, directory }: { readonly disk: Disk; readonly directory: string },
+  known: KnownNames,
+): Map<string, string> {
+  const found = new Map<string, string>();
+  const inPlace: string[] = [];
+  for (const { name, directory: isFolder } of disk.list(directory)) {
+    const folder = isFolder ? parsePartitionFolder(name) : undefined;
+    const topicId = folder && topicIdIn(disk, `${directory}/${name}`);
+    const topic = folder && topicId && known(topicId, folder.partition)?.topic;
+    if (folder === undefined || topic === undefined) continue;
+    if (topic === folder.topic) inPlace.push(name);
+    else found.set(partitionFolderName(topic, folder.partition), name);
+  }
+  // A copy that an administrator has made stays a stray.
+  for (const name of inPlace) found.delete(name);
+  return found;
+}
