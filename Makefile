@@ -19,7 +19,7 @@ dist/caudal.js: $(INSTALLED) $(SOURCES) scripts/build.ts scripts/build-console.t
 ## build: installs the packages and bundles the command; then run bin/caudal
 build: dist/caudal.js
 
-## run: starts a broker on 127.0.0.1:9092, with the admin endpoint on 127.0.0.1:9644 and its data in ./data
+## run: starts a broker on 127.0.0.1:9092, with the admin endpoint on 127.0.0.1:9644, the console on 127.0.0.1:9080 and its data in ./data
 run: build
 	@exec bin/caudal dev --data-dir $(DATA) --set caudal.topic.undelete.ms=86400000
 

@@ -27,6 +27,12 @@ export function devCommand(): Command {
     .option('-s, --set <key=value>', 'a broker setting by its Kafka name, repeatable', collectPairs)
     .option('--user <name=password>', 'require a SASL login, and create this user; repeatable', collectPairs)
     .option('--tls', 'require TLS, with a generated certificate authority', false)
+    .option(
+      '--console-port <number>',
+      'port of the web console (default: 9080, or a free port if that is in use or --port is 0)',
+      parseInteger({ min: 0, max: 65_535 }),
+    )
+    .option('--no-console', 'do not start the web console')
     .option('--demo', 'add sample topics with history, live traffic, and groups that lag')
     .option('--control', 'read requests as JSON lines from stdin, and stop when it is closed', false)
     .option('--timeout <duration>', 'fail if a start or a request takes longer', parseDurationMs)

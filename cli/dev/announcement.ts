@@ -19,6 +19,7 @@ export function addressesOf(cluster: LocalCluster): object {
     securityProtocol: security?.protocol ?? 'PLAINTEXT',
     caFile: security?.caFile,
     commandConfig: security?.commandConfig,
+    consoleUrl: cluster.console?.url,
     dataDir: resolve(folder),
     brokers: brokers.map(({ plan, pid, logFile }) => ({
       id: plan.id,
@@ -73,6 +74,8 @@ Ctrl-C stops them.
 export function instructions(cluster: LocalCluster, isTemporary: boolean): string {
   const { brokers, security } = cluster;
   const login = security === undefined ? '' : ` --command-config ${shellWord(security.commandConfig)}`;
-  const text = (brokers.length === 1 ? brokerText : clusterText)(cluster, commandName(), login);
+  const commands = (brokers.length === 1 ? brokerText : clusterText)(cluster, commandName(), login);
+  const text =
+    cluster.console === undefined ? commands : `${commands}The console is at ${cluster.console.url}\n`;
   return isTemporary ? `${text}The data is deleted at the end. To keep it, use --data-dir.\n` : text;
 }

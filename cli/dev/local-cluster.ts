@@ -1,5 +1,5 @@
 /**
- * The brokers of `caudal dev`: starts them, causes faults on request, and stops them.
+ * The brokers of `caudal dev`: starts them with their console and demo, causes faults on request, and stops them.
  * Invariant: after `stop`, no broker runs, none starts, and the temporary folder is gone.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import type { RunningConsole } from '../../console/main.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
 import { planBrokers } from './broker-plan.ts';
 import { type DevOptions, topicsOf } from './dev-options.ts';
@@ -21,6 +22,7 @@ const requestTimeoutMs = 60_000;
 export class LocalCluster {
   brokers: readonly LocalBroker[] = [];
   security: DevSecurity | undefined;
+  console: RunningConsole | undefined;
   /** Has the data of all brokers. */
   readonly folder: string;
   readonly #options: DevOptions;
@@ -57,8 +59,9 @@ export class LocalCluster {
       return new LocalBroker(plan, { logFile, guard: this.#guard, onFailure: this.#onFailure });
     });
     const serving = Promise.all(this.brokers.map((broker) => broker.start()));
-    // The client is loaded while the brokers start.
+    // The client and the console are loaded while the brokers start.
     const requests = isCluster || topics.length > 0 ? await import('./cluster-preparation.ts') : undefined;
+    const web = options.console === true ? await import('./dev-console.ts') : undefined;
     await serving;
     await requests?.prepareCluster({
       endpoints: plans.map(({ internal }) => internal),
@@ -73,6 +76,9 @@ export class LocalCluster {
         signal,
         onProblem: (message) => printMessage(`a client of the demo has failed, and tries again: ${message}`),
       });
+    this.console = await web?.startDevConsole(plans, this.security, options);
+    // `stop` has not seen this console.
+    if (signal.aborted) await this.console?.close();
   }
 
   /** Stops the broker if it runs, and starts it with the same data and addresses. */
@@ -127,6 +133,7 @@ export class LocalCluster {
 
   async stop(): Promise<void> {
     this.#stopping.abort();
+    await this.console?.close();
     // Temporary data needs no orderly shutdown.
     if (this.#options.dataDir === undefined)
       await Promise.all(this.brokers.map((broker) => broker.discard()));

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { wallMs } from '../../common/base/brand.ts';
-import type { SecurityProtocol } from '../../common/base/security-protocol.ts';
+import type { SecurityProtocol, SecuritySettings } from '../../common/base/security-protocol.ts';
 import { jaasLine } from '../../common/peer/sasl/jaas.ts';
 import { scramIterationsMin } from '../../common/protocol/scram-credential.ts';
 import type { DevOptions } from './dev-options.ts';
@@ -19,6 +19,8 @@ export interface DevSecurity {
   readonly caFile: string | undefined;
   /** A client.properties, with the first user. */
   readonly commandConfig: string;
+  /** The content of that file. */
+  readonly clientSettings: SecuritySettings;
 }
 
 const dayMs = 86_400_000;
@@ -97,5 +99,6 @@ export async function prepareSecurity({ user, tls, set }: DevOptions, folder: st
   }
   const lines = Object.entries(client).map(([key, value]) => `${key}=${propertyValue(value)}\n`);
   const commandConfig = writePrivate(folder, 'client.properties', lines.join(''));
-  return { protocol, settings, args, caFile: files?.caFile, commandConfig };
+  const clientSettings = new Map(Object.entries(client));
+  return { protocol, settings, args, caFile: files?.caFile, commandConfig, clientSettings };
 }

@@ -16,6 +16,7 @@ export interface DevAddresses {
   readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
   readonly caFile?: string;
   readonly commandConfig?: string;
+  readonly consoleUrl?: string;
   readonly dataDir: string;
   readonly brokers: readonly {
     readonly id: number;

@@ -26,6 +26,8 @@ export interface StartBrokerOptions {
   readonly users?: Readonly<Record<string, string>> | undefined;
   /** Clients must use TLS, and trust `ca`. */
   readonly tls?: boolean | undefined;
+  /** Starts the web console and its HTTP API, at `consoleUrl`. Default: false. */
+  readonly console?: boolean | undefined;
   /** Timeout for the start, and for each `restart` and `resume`. Default: 60,000. */
   readonly timeoutMs?: number | undefined;
 }
@@ -66,6 +68,8 @@ export interface TestCluster extends AsyncDisposable {
   readonly caFile: string | undefined;
   /** With `tls` or `users`: a client.properties with the first user, for `--command-config`. */
   readonly commandConfig: string | undefined;
+  /** With `console`: its address, with a slash at the end. */
+  readonly consoleUrl: string | undefined;
   /** The temporary folder. */
   readonly dataDir: string;
   readonly brokers: readonly TestBroker[];
@@ -111,12 +115,13 @@ function topicFlags([name, topic]: [string, number | TestTopic]): string[] {
 }
 
 function flagsOf(options: StartBrokerOptions): string[] {
-  requireKnown('options', options, ['brokers', 'topics', 'settings', 'users', 'tls', 'timeoutMs']);
+  requireKnown('options', options, ['brokers', 'topics', 'settings', 'users', 'tls', 'console', 'timeoutMs']);
   const { brokers = 1, topics, settings, users, tls = false, timeoutMs = defaultTimeoutMs } = options;
   if (![1, 3, 5].includes(brokers)) throw new RangeError('brokers must be 1, 3 or 5');
   if (!(timeoutMs >= 1 && timeoutMs <= timeoutMsMax))
     throw new RangeError(`timeoutMs must be 1 to ${timeoutMsMax}`);
   if (typeof tls !== 'boolean') throw new TypeError('tls must be true or false');
+  if (typeof (options.console ?? false) !== 'boolean') throw new TypeError('console must be true or false');
   return [
     `--brokers=${brokers}`,
     `--timeout=${timeoutMs}ms`,
@@ -124,6 +129,7 @@ function flagsOf(options: StartBrokerOptions): string[] {
     ...entriesOf('settings', settings).map(([key, value]) => pair('set', key, value)),
     ...entriesOf('users', users).map(([name, password]) => pair('user', name, password)),
     ...(tls ? ['--tls'] : []),
+    ...(options.console === true ? [] : ['--no-console']),
   ];
 }
 
@@ -153,7 +159,7 @@ function brokerOf(
 export async function startBroker(options: StartBrokerOptions = {}): Promise<TestCluster> {
   const dev = new DevProcess(flagsOf(options));
   const found = await dev.addresses();
-  const { bootstrapServers, securityProtocol, caFile, commandConfig, dataDir } = found;
+  const { bootstrapServers, securityProtocol, caFile, commandConfig, consoleUrl, dataDir } = found;
   const brokers = found.brokers.map((broker) => brokerOf(dev, broker));
   return {
     bootstrapServers,
@@ -162,6 +168,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Tes
     ca: caFile === undefined ? undefined : readFileSync(caFile, 'utf8'),
     caFile,
     commandConfig,
+    consoleUrl,
     dataDir,
     brokers,
     broker(id) {

@@ -11,7 +11,7 @@ import pytest
 def caudal_dev(*flags):
     """Runs `caudal dev` with further flags, and yields its addresses."""
     # With --control, the brokers stop when stdin is closed. So a killed pytest leaves none behind.
-    command = ["caudal", "dev", "--port", "0", "--output", "json", "--control", "--timeout", "2m", *flags]
+    command = ["caudal", "dev", "--port", "0", "--output", "json", "--control", "--no-console", "--timeout", "2m", *flags]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         line = process.stdout.readline()
         if not line:

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StartedTestContainer } from 'testcontainers';
 import { GenericContainer, Wait } from 'testcontainers';
 import manifest from '../../../package.json' with { type: 'json' };
+import { assertServesPage } from '../../support/console/page.ts';
 import { docker, type DockerEngine, skipWithoutDocker } from '../../support/programs/docker-engine.ts';
 import { installKcat, kcat } from '../../support/programs/kcat.ts';
 import { patienceMs } from '../../support/patience.ts';
@@ -19,6 +20,7 @@ process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
 
 const brokerPort = 9092;
 const adminPort = 9644;
+const consolePort = 8080;
 const stopSeconds = 10;
 
 /** A container with a read-only root file system, no capabilities, and ports that are published only on 127.0.0.1. */
@@ -155,6 +157,19 @@ suite('the image', { skip, timeout: imageTimeoutMs }, () => {
     for (const path of ['livez', 'readyz']) {
       assert.equal(await statusOf(`http://${adminAddress}/${path}`), 200, path);
     }
+  });
+
+  test('the console serves its page and its script', async (context) => {
+    const port = await reservePort();
+    const web = await new LockedDownContainer(tag, new Map([[consolePort, port]]))
+      .withCommand(['console', '--listen', `0.0.0.0:${consolePort}`])
+      .withWaitStrategy(Wait.forLogMessage(/console ready/))
+      .withStartupTimeout(60_000)
+      .start();
+    context.after(() => web.stop({ removeVolumes: true }));
+    const url = `http://127.0.0.1:${port}/`;
+    assert.equal(await statusOf(`${url}readyz`), 200);
+    await assertServesPage(url);
   });
 
   test('exits with code 0 on docker stop', async () => {

@@ -1,4 +1,4 @@
-/** `caudal dev` with one broker: its text and JSON, its data folder, its requests, and how it ends. */
+/** `caudal dev` with one broker: its text and JSON, its data folder, its console and demo, its requests, and how it ends. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,6 +15,7 @@ import { root } from '../../rules/tidy/repository.ts';
 
 interface Printed {
   readonly bootstrapServers: string;
+  readonly consoleUrl?: string;
   readonly dataDir: string;
   readonly brokers: readonly [{ readonly pid: number }];
 }
@@ -35,7 +36,9 @@ test('the printed commands work, Ctrl-C stops the broker cleanly, and the next s
   context.after(() => removeFolder(folder));
   for (const expected of [['hello'], ['hello', 'hello']]) {
     const command = dev(context, '--port', '0', '--data-dir', folder, '--topic', 'greetings=1');
-    await command.until(() => command.out.some((line) => line.includes('curl')));
+    await command.until(() =>
+      command.out.some((line) => line.startsWith('The console is at http://127.0.0.1:')),
+    );
     assert.match(command.out[0]!, /^caudal ready kafka=127\.0\.0\.1:\d+ admin=\S+ data=/);
     const pasted = command.out.filter((line) => line.startsWith('  ')).join('\n');
     const { stdout } = await mustRun('bash', ['-e', '-o', 'pipefail', '-c', pasted], { cwd: root });
@@ -49,7 +52,8 @@ test('the printed commands work, Ctrl-C stops the broker cleanly, and the next s
 test('--output json prints one line; the broker runs without stdin, and SIGTERM removes its folder', async (context) => {
   const command = dev(context, '--port', '0', '--output', 'json', '--topic', 'orders=2');
   command.child.stdin!.end();
-  const { bootstrapServers, dataDir, brokers } = await printed(command);
+  const { bootstrapServers, consoleUrl, dataDir, brokers } = await printed(command);
+  assert.match(await (await fetch(`${consoleUrl}api/v1/cluster`)).text(), /"isCaudal":true/);
   const list = ['topic', 'list', '--output', 'name', '--bootstrap-server', bootstrapServers];
   assert.equal((await mustRun(caudalCommand, list)).stdout.toString(), 'orders\n');
   command.child.kill('SIGTERM');
@@ -58,8 +62,10 @@ test('--output json prints one line; the broker runs without stdin, and SIGTERM 
 });
 
 test('the failure of a single broker ends the command with exit code 1', async (context) => {
-  const command = dev(context, '--port', '0', '--output', 'json');
-  process.kill((await printed(command)).brokers[0].pid, 'SIGKILL');
+  const command = dev(context, '--port', '0', '--output', 'json', '--no-console');
+  const { brokers, consoleUrl } = await printed(command);
+  assert.equal(consoleUrl, undefined);
+  process.kill(brokers[0].pid, 'SIGKILL');
   assert.equal(await command.ended, 1);
   assert.equal(command.err.at(-1), 'caudal: broker 1 has ended (SIGKILL)');
 });
@@ -69,9 +75,46 @@ test('a port that is in use ends the command with the reason', async (context) =
   const server = createServer().listen(port, '127.0.0.1');
   context.after(() => server.close());
   await once(server, 'listening');
-  const command = dev(context, '--port', String(port));
-  assert.equal(await command.ended, 1);
-  assert.match(command.err.at(-1)!, /^caudal: .*EADDRINUSE/);
+  for (const args of [['--port'], ['--port', '0', '--console-port']]) {
+    const command = dev(context, ...args, String(port));
+    assert.equal(await command.ended, 1);
+    assert.match(command.err.join('\n'), /^caudal: .*EADDRINUSE/m);
+  }
+});
+
+test('--demo has history, aborted records and lagging groups, and continues on the same folder', async (context) => {
+  const folder = await temporaryFolder('demo');
+  context.after(() => removeFolder(folder));
+  const counts: number[] = [];
+  for (const isFirst of [true, false]) {
+    const command = dev(context, '--port=0', '--data-dir', folder, '--output=json', '--demo', '--no-console');
+    const { bootstrapServers } = await printed(command);
+    const ask = async (...args: string[]): Promise<string> =>
+      (await mustRun(caudalCommand, [...args, '--bootstrap-server', bootstrapServers])).stdout.toString();
+    const payments = async (...more: string[]): Promise<number> =>
+      (await ask('consume', 'payments', '--from=start', '--exit', ...more)).match(/"paymentId":\d{19},/g)!
+        .length;
+    counts.push(await payments());
+    if (isFirst) {
+      assert.ok((await payments('--read-committed')) < counts[0]! * 0.99);
+      const groups = JSON.parse(await ask('group', 'describe', 'analytics', 'shipping', '--output=json')) as {
+        readonly totalLag: number;
+        readonly retention: readonly object[];
+      }[];
+      assert.deepEqual(
+        groups.map(({ totalLag, retention }) => [totalLag > 1000, retention.length]),
+        [
+          [true, 4],
+          [false, 0],
+        ],
+      );
+      assert.match(await ask('consume', 'page-views', '--max=1'), /^GET /);
+    }
+    command.child.kill('SIGINT');
+    assert.equal(await command.ended, 0);
+    assert.doesNotMatch(command.err.join('\n'), /^caudal: /m);
+  }
+  assert.ok(counts[0]! > 1000 && counts[1]! >= counts[0]! && counts[1]! < counts[0]! * 1.1, counts.join());
 });
 
 test('--control answers an invalid request with an error, and ends when stdin is closed', async (context) => {

@@ -8,6 +8,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
+import { assertServesPage } from '../../support/console/page.ts';
 import { mustRun } from '../../support/process.ts';
 import { root, trackedFiles } from '../../rules/tidy/repository.ts';
 import { installedPackage, npm, userEnv } from './installed.ts';
@@ -117,6 +118,16 @@ test('the operator starts, and connects to the server of its kubeconfig', async 
   assert.match(await (await fetch(`http://${operator.address('admin')}/metrics`)).text(), /^process_/m);
   operator.child.kill('SIGTERM');
   assert.equal(await operator.ended, 0);
+});
+
+test('`caudal dev` serves the page of the console and its script', async (context) => {
+  const caudal = { words: [installed.command], cwd: await folderFor(context) } as const;
+  const dev = await started(context, caudal, ['dev', '--port=0']);
+  const url = (): string | undefined => /^The console is at (\S+)$/m.exec(dev.out.join('\n'))?.[1];
+  await dev.until(() => url() !== undefined);
+  await assertServesPage(url()!);
+  dev.child.kill('SIGTERM');
+  assert.equal(await dev.ended, 0);
 });
 
 test("`import 'caudal'` and `require('caudal')` find the test library", async () => {

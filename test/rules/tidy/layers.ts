@@ -94,7 +94,7 @@ export const layers: readonly Layer[] = [
   ...rows('real', ['common', 'client', 'console/api'], 'console/server'),
   ...rows('real', ['common', 'client', 'console/server'], 'console/main.ts'),
   // `caudal dev` issues the certificates of its brokers.
-  ...rows('real', ['common', 'client', 'cli', 'operator/os'], 'cli/dev'),
+  ...rows('real', ['common', 'client', 'cli', 'operator/os', 'console/main.ts'], 'cli/dev'),
   // `caudal/testing` runs in the test process of a user, and users copy the examples. So both load no other code of Caudal.
   ...rows('real', [], 'cli/testing', 'examples'),
   ...rows(
