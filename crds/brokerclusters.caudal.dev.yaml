@@ -532,6 +532,219 @@ spec:
                   x-kubernetes-validations:
                     - rule: "!has(self.superUsers) || self.authorization"
                       message: "superUsers needs authorization: true"
+                console:
+                  type: object
+                  properties:
+                    listener:
+                      type: string
+                      maxLength: 15
+                      description: The listener of type Internal that the console uses. If omitted, one with scram-sha-512, or else one
+                        without authentication.
+                      minLength: 1
+                    allowWrites:
+                      type: boolean
+                      description: Whether the console accepts changes, such as the deletion of a topic. If omitted, only if people sign in.
+                    pathPrefix:
+                      type: string
+                      maxLength: 128
+                      description: The path of the console, such as /kafka. If omitted, the root.
+                      pattern: ^(/[-a-zA-Z0-9_~][-a-zA-Z0-9_.~]*)+$
+                    allowedHosts:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 253
+                        description: A host name.
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      x-kubernetes-list-type: set
+                      description: Further names by which browsers reach the console, such as that of your own proxy. The names of its
+                        Service, Ingress and HTTPRoute, localhost and IP addresses always work.
+                      maxItems: 16
+                    ingress:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                          maxLength: 253
+                          description: The host name that browsers use.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        className:
+                          type: string
+                          maxLength: 253
+                          description: The IngressClass. If omitted, the default class.
+                          minLength: 1
+                        tlsSecretName:
+                          type: string
+                          maxLength: 253
+                          description: The Secret with the certificate for the host. If omitted, the Ingress has no TLS.
+                          minLength: 1
+                        annotations:
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                          maxProperties: 64
+                          description: Annotations of the Ingress.
+                      required:
+                        - host
+                      description: An Ingress for the console.
+                    httpRoute:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                          maxLength: 253
+                          description: The host name that browsers use.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        parentRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              description: Its metadata.name.
+                              minLength: 1
+                            namespace:
+                              type: string
+                              maxLength: 253
+                              description: Its namespace. If omitted, that of the cluster.
+                              minLength: 1
+                            sectionName:
+                              type: string
+                              maxLength: 253
+                              description: One of its listeners. If omitted, all that fit the host.
+                              minLength: 1
+                          required:
+                            - name
+                          x-kubernetes-map-type: atomic
+                          description: The Gateway.
+                        scheme:
+                          type: string
+                          enum:
+                            - https
+                            - http
+                          description: "The protocol between browsers and the Gateway. Default: https."
+                          default: https
+                        annotations:
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                          maxProperties: 64
+                          description: Annotations of the HTTPRoute.
+                      required:
+                        - host
+                        - parentRef
+                      description: An HTTPRoute of the Gateway API for the console.
+                    networkPolicyPeers:
+                      type: array
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: "A peer, such as {namespaceSelector: ..., podSelector: ...}."
+                      x-kubernetes-list-type: atomic
+                      description: The clients that may connect to the console, as peers of a NetworkPolicy. If omitted, those of its
+                        listener.
+                      minItems: 1
+                      maxItems: 64
+                    schemaRegistry:
+                      type: object
+                      properties:
+                        url:
+                          type: string
+                          maxLength: 512
+                          description: Its address, without credentials.
+                          pattern: ^https?://[^@ ]+$
+                        basicAuthSecretName:
+                          type: string
+                          maxLength: 253
+                          description: A Secret with the keys username and password.
+                          minLength: 1
+                        tokenSecretName:
+                          type: string
+                          maxLength: 253
+                          description: A Secret with a bearer token in the key token.
+                          minLength: 1
+                        caSecretName:
+                          type: string
+                          maxLength: 253
+                          description: A Secret with the authorities of the registry in the key ca.crt.
+                          minLength: 1
+                      required:
+                        - url
+                      description: A Confluent-compatible schema registry. All users of the console share its credentials.
+                      x-kubernetes-validations:
+                        - rule: "!(has(self.basicAuthSecretName) && has(self.tokenSecretName))"
+                          message: choose basicAuthSecretName or tokenSecretName
+                    image:
+                      type: string
+                      maxLength: 512
+                      description: The image of the console. If omitted, that of the brokers.
+                      minLength: 1
+                    resources:
+                      type: object
+                      properties:
+                        requests:
+                          type: object
+                          additionalProperties:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
+                            maxLength: 32
+                            minimum: 0
+                            x-kubernetes-validations:
+                              - rule: type(self) == int || self.matches(r'^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
+                                message: must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB
+                          maxProperties: 16
+                          description: "Guaranteed resources. Without a request or limit: 50m CPU and 192Mi memory."
+                        limits:
+                          type: object
+                          additionalProperties:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
+                            maxLength: 32
+                            minimum: 0
+                            x-kubernetes-validations:
+                              - rule: type(self) == int || self.matches(r'^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$')
+                                message: must be a number with an optional unit, such as 500m for CPU or 2Gi for memory; write Gi or G, not GB
+                          maxProperties: 16
+                          description: "The most that it may use, such as {memory: 512Mi}."
+                      description: CPU and memory of the console.
+                    template:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: Labels added to the pods.
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: Annotations added to the pods.
+                          description: Metadata of the pods.
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          description: "Parts of a PodSpec, merged into the PodSpec of the operator: objects field by field; containers, volumes
+                            and environment variables by name."
+                      description: Additions to the pod of the console. Its container is named console.
+                  description: The web console and its HTTP API, as the Deployment and Service NAME-console. {} is enough. No change of it
+                    restarts a broker.
+                  x-kubernetes-validations:
+                    - rule: "!(has(self.ingress) && has(self.httpRoute))"
+                      message: choose ingress or httpRoute
                 template:
                   type: object
                   properties:
@@ -572,6 +785,9 @@ spec:
                     false."
                   default: false
               description: The desired state of the brokers.
+              x-kubernetes-validations:
+                - rule: "!has(self.console) || self.listeners.all(l, l.name != 'console' || l.type == 'Internal')"
+                  message: the Service of a listener named console would have the name of the Service of spec.console
               default: {}
             status:
               type: object
@@ -825,6 +1041,20 @@ spec:
                     - trustedCertificates
                     - authority
                   description: The state of encryption and authorization. Omitted if the cluster has neither.
+                console:
+                  type: object
+                  properties:
+                    url:
+                      type: string
+                      maxLength: 512
+                      description: The address inside the Kubernetes cluster.
+                    publicUrl:
+                      type: string
+                      maxLength: 512
+                      description: The address of its Ingress or HTTPRoute.
+                  required:
+                    - url
+                  description: The addresses of the console. The condition ConsoleReady tells whether it serves.
                 conditions:
                   type: array
                   items:

@@ -148,7 +148,7 @@ dashboards:
 cluster:
   create: false
   name: main
-  # -- The spec of the BrokerCluster, such as {storage: {size: 20Gi}}. If empty, all defaults.
+  # -- The spec of the BrokerCluster, such as {storage: {size: 20Gi}, console: {}}. If empty, all defaults.
   spec: {}
 # -- Topics of that cluster: specs of Topic resources without clusterRef, by name, such as {orders: {partitions: 6}}. The name is
 # used for the resource and, without topicName, for the Kafka topic.

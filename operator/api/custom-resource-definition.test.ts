@@ -92,6 +92,8 @@ test('only parts of built-in objects preserve unknown fields', () => {
     pathsWhere((schema) => schema['x-kubernetes-preserve-unknown-fields'] === true),
     [
       'BrokerCluster.spec.listeners[].networkPolicyPeers[]',
+      'BrokerCluster.spec.console.networkPolicyPeers[]',
+      'BrokerCluster.spec.console.template.spec',
       'BrokerCluster.spec.template.spec',
       'BrokerPool.spec.template.spec',
     ],

@@ -8,6 +8,7 @@ import {
   brokerClusters,
   brokerPools,
   configMaps,
+  deployments,
   disruptionBudgets,
   networkPolicies,
   nodes,
@@ -23,6 +24,7 @@ import { BrokerClusterReconciler, type ReconcilerDependencies } from './reconcil
 /** The types of the objects that belong to a cluster and are deleted with it. */
 export const createdTypes: readonly ResourceType[] = [
   statefulSets,
+  deployments,
   pods,
   services,
   configMaps,

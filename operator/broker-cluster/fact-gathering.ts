@@ -38,7 +38,15 @@ import { isOfFirstOperator, keepsImage } from './settings/first-release.ts';
 import { membersOf } from './plan/members.ts';
 import * as names from './objects/names.ts';
 import { nodeTlsIn, openListenerOf, wantedNodeTls, withOpenListener } from './security/node-tls.ts';
-import { brokerIdIn, hasLabels, isForeign, isOfOtherCluster, isOwned, kindAndName } from './ownership.ts';
+import {
+  brokerIdIn,
+  hasLabels,
+  isForeign,
+  isOfConsole,
+  isOfOtherCluster,
+  isOwned,
+  kindAndName,
+} from './ownership.ts';
 import type {
   ConfigMap,
   Node,
@@ -190,12 +198,12 @@ export class FactGatherer {
     return new Map(found.map((object) => [object.metadata.name, object]));
   }
 
-  /** Returns the objects with the labels of the cluster, sorted by name. */
+  /** Returns the objects with the labels of the cluster, without those of its console, sorted by name. */
   #ours<T extends KubeObject>(type: ResourceType, cluster: BrokerCluster): T[] {
     return this.#stores
       .of<T>(type)
       .list(cluster.metadata.namespace ?? '')
-      .filter((object) => hasLabels(object, cluster))
+      .filter((object) => hasLabels(object, cluster) && !isOfConsole(object))
       .toSorted(byName);
   }
 

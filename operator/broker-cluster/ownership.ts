@@ -11,7 +11,7 @@
 import { clusterLabel } from '../api/v1alpha1/group.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerCluster } from '../runtime/resources.ts';
-import { brokerIdOf, brokerIdOfPod } from './objects/names.ts';
+import { brokerIdOf, brokerIdOfPod, componentLabel, consoleComponent } from './objects/names.ts';
 import type { Pod } from './objects/objects.ts';
 
 export const isOwned = ({ metadata }: KubeObject, cluster: BrokerCluster): boolean =>
@@ -20,6 +20,9 @@ export const isOwned = ({ metadata }: KubeObject, cluster: BrokerCluster): boole
 export const hasLabels = ({ metadata: { labels } }: KubeObject, cluster: BrokerCluster): boolean =>
   labels?.[clusterLabel] === cluster.metadata.name &&
   labels['app.kubernetes.io/managed-by'] === 'caudal-operator';
+
+export const isOfConsole = ({ metadata }: KubeObject): boolean =>
+  metadata.labels?.[componentLabel] === consoleComponent;
 
 /** Returns true if the object must not be changed, even if the cluster needs its name. */
 export function isForeign(object: KubeObject, cluster: BrokerCluster): boolean {
@@ -41,7 +44,7 @@ export function brokerIdIn(pod: Pod, cluster: BrokerCluster): number | undefined
   const isOurs =
     controller === undefined ||
     (controller.kind === 'StatefulSet' && brokerIdOf(clusterName, controller.name) === id);
-  const component = labels?.['app.kubernetes.io/component'];
+  const component = labels?.[componentLabel];
   return isOurs && component === 'broker' && hasLabels(pod, cluster) ? id : undefined;
 }
 

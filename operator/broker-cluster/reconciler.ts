@@ -24,6 +24,7 @@ import { writeStatus } from '../runtime/status-writing.ts';
 import type { Stores } from '../runtime/store.ts';
 import { Applier, type Refusal } from './applying.ts';
 import type { BrokerAddress } from './broker-admin.ts';
+import { ConsoleKeeper } from './console/keeper.ts';
 import type { ClusterDefaults } from './objects/desired.ts';
 import { addressOf, FactGatherer, servingAddresses } from './fact-gathering.ts';
 import { type BrokerFacts, type ClusterFacts } from './facts.ts';
@@ -41,7 +42,7 @@ import { restartMark } from './plan/restart-marks.ts';
 import { forgetSecrets, type KeeperDependencies, keepSecrets } from './security/secret-keeper.ts';
 import type { StepProblems, SummaryInput } from './status/cluster-summary.ts';
 import type { Step } from './plan/steps.ts';
-import { statusOf } from './status/status.ts';
+import { type ClusterStatusInput, statusOf } from './status/status.ts';
 import { recordStatusEvents } from './status/status-events.ts';
 import type { RefusedVolumeChange } from './plan/storage-plan.ts';
 
@@ -101,7 +102,7 @@ const stepsText = (steps: readonly Contestable[]): string =>
 
 /** Returns the delay until the next reconciliation. */
 function requeueMs(
-  { conditions, replicas = 0, security }: BrokerClusterStatus,
+  { conditions, replicas = 0, security, console }: BrokerClusterStatus,
   { plan, outcome, facts: { secrets, absentPods } }: Omit<SummaryInput, 'cluster'>,
 ): number {
   if (outcome.refused.length > 0 || (plan.obstacle ?? absentPods?.refusal) !== undefined) return refusedMs;
@@ -113,7 +114,10 @@ function requeueMs(
   if (!isIdle || plan.taken.length > 0) return workingMs;
   // Nor does it report Secrets, or what the brokers have loaded from them.
   if (secrets.obstacle !== undefined || secrets.problem !== undefined) return refusedMs;
-  return replicas > 1 || security?.replacement !== undefined ? clusterResyncMs : resyncMs;
+  if (replicas > 1 || security?.replacement !== undefined) return clusterResyncMs;
+  // Nor does it report the Ingress or HTTPRoute of the console.
+  const isConsoleDown = conditionOf(conditions, 'ConsoleReady')?.status === 'False';
+  return isConsoleDown || console?.publicUrl !== undefined ? refusedMs : resyncMs;
 }
 
 export class BrokerClusterReconciler {
@@ -123,6 +127,7 @@ export class BrokerClusterReconciler {
   readonly #applier: Applier;
   readonly #admission: PodAdmission;
   readonly #turns: RestartLimiter;
+  readonly #console: ConsoleKeeper;
 
   constructor(deps: ReconcilerDependencies) {
     this.#deps = deps;
@@ -131,6 +136,7 @@ export class BrokerClusterReconciler {
     this.#applier = new Applier(deps.kubernetes);
     this.#admission = new PodAdmission(deps.kubernetes);
     this.#turns = new RestartLimiter(deps);
+    this.#console = new ConsoleKeeper(deps, this.#applier);
   }
 
   async reconcile(key: ObjectKey, signal: AbortSignal): Promise<Result> {
@@ -142,6 +148,7 @@ export class BrokerClusterReconciler {
       await writePoolStatuses(kubernetes, pools, { cluster, now: rfc3339(clock.wall()) });
       this.#conflicts.forget(keyText(key));
       this.#applier.forget(key.namespace, key.name);
+      this.#console.forget(key);
       forgetSecrets(this.#deps.cache, key);
       return done;
     }
@@ -156,8 +163,11 @@ export class BrokerClusterReconciler {
     const plan = await this.#admission.check(this.#turns.spread(cluster, facts, wanted), facts);
     if (plan.obstacle !== undefined) this.#turns.giveBack(cluster);
     const outcome = await this.#executeSteps(cluster, { plan, facts }, signal);
+    // The console gets the listeners of the spec. It must not offer one that is only open until the brokers have restarted.
+    const trusted = (facts.secrets.trust ?? found.status?.security)?.trustedCertificates;
+    const console = await this.#console.keep(specified, trusted, signal);
     signal.throwIfAborted();
-    const status = await this.#updateStatus(cluster, { facts, plan, outcome });
+    const status = await this.#updateStatus(cluster, { facts, plan, outcome, console });
     await writePoolStatuses(kubernetes, pools, { cluster: status, now: rfc3339(clock.wall()) });
     const backoffMs = this.#backoffMs(keyText(key), this.#contestable(plan));
     return { requeueAfterMs: Math.max(requeueMs(status, { facts, plan, outcome }), backoffMs) };
@@ -423,7 +433,7 @@ export class BrokerClusterReconciler {
 
   async #updateStatus(
     cluster: BrokerCluster,
-    judged: { readonly facts: ClusterFacts; readonly plan: ClusterPlan; readonly outcome: StepProblems },
+    judged: Pick<ClusterStatusInput, 'facts' | 'plan' | 'outcome' | 'console'>,
   ): Promise<BrokerClusterStatus> {
     const { kubernetes, clock, operatorVersion } = this.#deps;
     const status = statusOf({ ...judged, cluster, now: rfc3339(clock.wall()), operatorVersion });

@@ -88,6 +88,8 @@ export const networkPolicies: ResourceType = namespaced(
   'NetworkPolicy',
   'networkpolicies',
 );
+export const ingresses: ResourceType = namespaced('networking.k8s.io/v1', 'Ingress', 'ingresses');
+export const httpRoutes: ResourceType = namespaced('gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes');
 export const leases: ResourceType = namespaced('coordination.k8s.io/v1', 'Lease', 'leases');
 export const events: ResourceType = namespaced('events.k8s.io/v1', 'Event', 'events');
 export const nodes: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nodes', namespaced: false };

@@ -31,6 +31,7 @@ import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from 
 import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
 import { type Condition, conditions } from './conditions.ts';
+import { type ConsoleSpec, consoleSpec, type ConsoleStatus, consoleStatus } from './console.ts';
 import { listener, type ListenerSpec, type ListenerStatus, listenerStatus } from './listener.ts';
 import { type SecuritySpec, securitySpec, type SecurityStatus, securityStatus } from './security.ts';
 
@@ -66,6 +67,7 @@ export interface BrokerClusterSpec {
   readonly listeners: readonly ListenerSpec[];
   readonly clusterDomain?: string;
   readonly security?: SecuritySpec;
+  readonly console?: ConsoleSpec;
   readonly template?: TemplateSpec;
   readonly terminationGracePeriodSeconds: number;
   readonly paused: boolean;
@@ -110,6 +112,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly brokers?: readonly BrokerStatus[];
   readonly listeners?: readonly ListenerStatus[];
   readonly security?: SecurityStatus;
+  readonly console?: ConsoleStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -301,6 +304,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
       }),
     ),
     security: optional(securitySpec),
+    console: optional(consoleSpec),
     template: optional(template),
     terminationGracePeriodSeconds: int32({
       description: 'Seconds that a broker may take to shut down.',
@@ -310,7 +314,15 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     }),
     paused,
   },
-  { description: 'The desired state of the brokers.' },
+  {
+    description: 'The desired state of the brokers.',
+    rules: [
+      {
+        rule: "!has(self.console) || self.listeners.all(l, l.name != 'console' || l.type == 'Internal')",
+        message: 'the Service of a listener named console would have the name of the Service of spec.console',
+      },
+    ],
+  },
 );
 
 const broker: Field<BrokerStatus> = fields<BrokerStatus>(
@@ -364,6 +376,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
       keyedList(listenerStatus, { description: 'Where clients connect.', maxItems: 9, keys: ['name'] }),
     ),
     security: optional(securityStatus),
+    console: optional(consoleStatus),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the brokers.' },

@@ -53,26 +53,29 @@ export const resources: Field<ResourcesSpec> = fields<ResourcesSpec>(
   },
 );
 
-export const template: Field<TemplateSpec> = fields<TemplateSpec>(
-  {
-    metadata: optional(
-      fields<TemplateMetadata>(
-        {
-          labels: optional(stringMap({ description: 'Labels added to the pods.' })),
-          annotations: optional(stringMap({ description: 'Annotations added to the pods.' })),
-        },
-        { description: 'Metadata of the pods.' },
+export const templateFor = (description: string): Field<TemplateSpec> =>
+  fields<TemplateSpec>(
+    {
+      metadata: optional(
+        fields<TemplateMetadata>(
+          {
+            labels: optional(stringMap({ description: 'Labels added to the pods.' })),
+            annotations: optional(stringMap({ description: 'Annotations added to the pods.' })),
+          },
+          { description: 'Metadata of the pods.' },
+        ),
       ),
-    ),
-    spec: optional(
-      jsonObject({
-        description:
-          'Parts of a PodSpec, merged into the PodSpec of the operator: objects field by field; containers, volumes and environment variables by name.',
-      }),
-    ),
-  },
-  { description: 'Additions to the pods of the brokers.' },
-);
+      spec: optional(
+        jsonObject({
+          description:
+            'Parts of a PodSpec, merged into the PodSpec of the operator: objects field by field; containers, volumes and environment variables by name.',
+        }),
+      ),
+    },
+    { description },
+  );
+
+export const template: Field<TemplateSpec> = templateFor('Additions to the pods of the brokers.');
 
 /** The part of the status for the scale subresource. */
 export interface BrokerCounts {

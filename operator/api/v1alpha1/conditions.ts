@@ -10,7 +10,8 @@ import { type Field, fields, int64, keyedList, optional, text, time, word } from
  * - `Reconciling`: work is in progress.
  * - `Stalled`: nothing changes until somebody acts.
  *
- * Types of some kinds: `Paused`; `StorageMatches` (BrokerCluster); `Lagging`, `LosingRecords` and `ScaleActive` (ConsumerGroup).
+ * Types of some kinds: `Paused`; `StorageMatches` and `ConsoleReady` (BrokerCluster); `Lagging`, `LosingRecords` and
+ * `ScaleActive` (ConsumerGroup).
  */
 export type ConditionType =
   | 'Ready'
@@ -18,6 +19,7 @@ export type ConditionType =
   | 'Stalled'
   | 'Paused'
   | 'StorageMatches'
+  | 'ConsoleReady'
   | 'Lagging'
   | 'LosingRecords'
   | 'ScaleActive';

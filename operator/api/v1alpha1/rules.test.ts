@@ -44,6 +44,36 @@ test('BrokerCluster: rejects names that are too long for Services and pods', () 
   }
 });
 
+test('BrokerCluster: rejects a console whose fields contradict each other', () => {
+  const ingress = { host: 'example.org' };
+  const httpRoute = { ...ingress, parentRef: { name: 'public' } };
+  const schemaRegistry = { url: 'http://registry', tokenSecretName: 'a' };
+  const listeners = [
+    { name: 'a', port: 9092 },
+    { name: 'console', type: 'NodePort', port: 9093 },
+  ];
+  takes(brokerClusterKind, { console: { ingress, schemaRegistry } });
+  takes(brokerClusterKind, { listeners });
+  refuses(
+    brokerClusterKind,
+    [{ console: { ingress, httpRoute } }],
+    '.console',
+    'choose ingress or httpRoute',
+  );
+  refuses(
+    brokerClusterKind,
+    [{ console: { schemaRegistry: { ...schemaRegistry, basicAuthSecretName: 'b' } } }],
+    '.console.schemaRegistry',
+    'choose basicAuthSecretName or tokenSecretName',
+  );
+  refuses(
+    brokerClusterKind,
+    [{ listeners, console: {} }],
+    '',
+    'the Service of a listener named console would have the name of the Service of spec.console',
+  );
+});
+
 test('BrokerCluster: rejects security that would have no effect, or that the operator sets', () => {
   const listeners = (more: object): object => ({ listeners: [{ name: 'a', port: 9093, ...more }] });
   takes(brokerClusterKind, listeners({ tls: true, authentication: 'tls' }));

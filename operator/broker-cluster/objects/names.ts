@@ -99,6 +99,9 @@ export const keptByArgoCd: Readonly<Record<string, string>> = {
   'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
 };
 
+export const componentLabel = 'app.kubernetes.io/component';
+/** Value of the component label of all objects of the console. */
+export const consoleComponent = 'console';
 /** Value of the component label of ConfigMaps with settings. */
 export const settingsComponent = 'broker-settings';
 
@@ -124,6 +127,7 @@ export function brokerIdOf(cluster: string, statefulSet: string): number | undef
 /** The headless Service, which gives pods their host names. */
 export const headlessName = (cluster: string): string => `${cluster}-brokers`;
 export const bootstrapName = (cluster: string): string => `${cluster}-bootstrap`;
+export const consoleName = (cluster: string): string => `${cluster}-console`;
 export const listenerServiceName = (cluster: string, listener: string): string => `${cluster}-${listener}`;
 export const settingsName = (cluster: string, fingerprint: string): string =>
   `${cluster}-settings-${fingerprint}`;
@@ -183,7 +187,12 @@ export const withDomain = ({ spec }: BrokerCluster, host: string): string =>
 export const selectorLabels = (cluster: string): Readonly<Record<string, string>> => ({
   'app.kubernetes.io/name': 'caudal',
   'app.kubernetes.io/instance': cluster,
-  'app.kubernetes.io/component': 'broker',
+  [componentLabel]: 'broker',
+});
+
+export const consoleSelector = (cluster: string): Readonly<Record<string, string>> => ({
+  ...selectorLabels(cluster),
+  [componentLabel]: consoleComponent,
 });
 
 /** Labels that tell the objects of a pool from others; none for brokers outside of pools. */
@@ -195,7 +204,7 @@ export const poolOf = ({ metadata }: KubeObject): string | undefined => metadata
 
 export const labelsOf = (cluster: string, component = 'broker'): Readonly<Record<string, string>> => ({
   ...selectorLabels(cluster),
-  'app.kubernetes.io/component': component,
+  [componentLabel]: component,
   'app.kubernetes.io/part-of': 'caudal',
   'app.kubernetes.io/managed-by': 'caudal-operator',
   [clusterLabel]: cluster,

@@ -1,11 +1,13 @@
 /**
  * Builds the NetworkPolicy of a cluster. Listeners are open to everyone, or to the peers that the spec names. The brokers reach each other
  * on all ports. Only the operator and Prometheus reach the admin port. With TLS between the brokers, the operator uses their listener.
+ * The console reaches the one listener that it uses.
  *
  * The policy needs to know the pods of the operator, so there is none if the operator does not run in Kubernetes.
  */
 import type { JsonObject } from '../../api/schema.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
+import { consoleListener } from '../console/listener-choice.ts';
 import * as names from './names.ts';
 import type { NetworkPolicy, NetworkPolicyRule } from './objects.ts';
 
@@ -36,6 +38,8 @@ export function networkPolicy(
     ...spec.listeners.map(({ port }) => port),
     ...(hasNodeTls ? [names.interBrokerPort] : []),
   ];
+  const forConsole = consoleListener(cluster)?.port;
+  const consolePods = { podSelector: { matchLabels: names.consoleSelector(metadata.name) } };
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -48,6 +52,7 @@ export function networkPolicy(
         { from: [{ podSelector }] },
         { ports: forOperator.map(tcp), from: [operator] },
         ...(prometheus === undefined ? [] : [{ ports: [tcp(names.adminPort)], from: [prometheus] }]),
+        ...(forConsole === undefined ? [] : [{ ports: [tcp(forConsole)], from: [consolePods] }]),
       ],
     },
   };

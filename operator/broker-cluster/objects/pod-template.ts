@@ -42,6 +42,20 @@ export interface TemplateOptions {
   readonly security: StringMap;
 }
 
+export const podSecurity = ({ hasFixedUser }: Pick<TemplateOptions, 'hasFixedUser'>): JsonObject => ({
+  runAsNonRoot: true,
+  ...(hasFixedUser === false ? {} : fixedUser),
+  // Otherwise Kubernetes changes the group of all files on the volume at each start.
+  fsGroupChangePolicy: 'OnRootMismatch',
+  seccompProfile: { type: 'RuntimeDefault' },
+});
+
+export const containerSecurity: JsonObject = {
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  capabilities: { drop: ['ALL'] },
+};
+
 interface SecretMount {
   readonly name: string;
   readonly mountPath: string;
@@ -109,11 +123,7 @@ function brokerContainer(cluster: BrokerCluster, member: Member, options: Templa
     lifecycle: { preStop: { sleep: { seconds: drainSeconds } } },
     // The last log lines of a broker that could not start become the termination message of the pod.
     terminationMessagePolicy: 'FallbackToLogsOnError',
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ['ALL'] },
-    },
+    securityContext: containerSecurity,
     volumeMounts: [
       { name: names.dataVolume, mountPath: names.dataFolder },
       { name: names.settingsVolume, mountPath: names.settingsFolder, readOnly: true },
@@ -128,13 +138,13 @@ function brokerContainer(cluster: BrokerCluster, member: Member, options: Templa
 const defaultRequests = { cpu: '100m', memory: '512Mi' };
 
 /**
- * Adds default requests to the broker's container. A resource with a limit is skipped, since Kubernetes uses the limit as request.
+ * Adds default requests to a container. A resource with a limit is skipped, since Kubernetes uses the limit as request.
  */
-function withRequests(spec: JsonObject): JsonObject {
+export function withRequests(spec: JsonObject, containerName: string, defaults: StringMap): JsonObject {
   const containers = (spec['containers'] as readonly PodContainer[]).map((container) => {
-    if (container.name !== names.brokerContainer) return container;
+    if (container.name !== containerName) return container;
     const { requests, limits } = container.resources ?? {};
-    const missing = Object.entries(defaultRequests).filter(([name]) => limits?.[name] === undefined);
+    const missing = Object.entries(defaults).filter(([name]) => limits?.[name] === undefined);
     return {
       ...container,
       resources: { ...container.resources, requests: { ...Object.fromEntries(missing), ...requests } },
@@ -164,13 +174,7 @@ function podSpec(cluster: BrokerCluster, member: Member, options: TemplateOption
     // Otherwise environment variables for Services in the namespace could be mistaken for settings.
     enableServiceLinks: false,
     terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
-    securityContext: {
-      runAsNonRoot: true,
-      ...(options.hasFixedUser === false ? {} : fixedUser),
-      // Otherwise Kubernetes changes the group of all files on the volume at each start.
-      fsGroupChangePolicy: 'OnRootMismatch',
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
+    securityContext: podSecurity(options),
     topologySpreadConstraints: [spread(names.zoneLabel), spread(names.hostLabel)],
     containers: [brokerContainer(cluster, member, options)],
     volumes: [
@@ -205,7 +209,10 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
         [names.settingsAnnotation]: settings,
       },
     },
-    spec: withNodeAddressWait(cluster, withRequests(withZones(mergedWith(settings), cluster, member))),
+    spec: withNodeAddressWait(
+      cluster,
+      withRequests(withZones(mergedWith(settings), cluster, member), names.brokerContainer, defaultRequests),
+    ),
   });
   const template = templateWith(options.settings);
   // The settings have their own fingerprint, since most of them change without a restart.

@@ -1,4 +1,4 @@
-/** Records Events for changes of the conditions Ready, Stalled and StorageMatches. */
+/** Records Events for changes of the conditions Ready, Stalled, StorageMatches and ConsoleReady. */
 import type { BrokerClusterStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import { conditionOf } from '../../runtime/conditions.ts';
 import type { EventRecorder } from '../../runtime/kubernetes.ts';
@@ -21,10 +21,14 @@ export function recordStatusEvents(
     if (isBad) events.warning(cluster, now.reason, now.message);
     else if (before?.status !== 'True') events.normal(cluster, 'Ready', now.message);
   }
-  const now = conditionOf(status.conditions, 'StorageMatches');
-  const before = conditionOf(cluster.status?.conditions, 'StorageMatches');
-  const isRecorded = before?.reason === now?.reason && before?.message === now?.message;
-  const isInProgress = ['Growing', 'Migrating', 'Modifying'].includes(now?.reason ?? '');
-  if (now?.status === 'False' && !isInProgress && !isRecorded)
-    events.warning(cluster, now.reason, now.message);
+  for (const [type, harmless] of [
+    ['StorageMatches', ['Growing', 'Migrating', 'Modifying']],
+    ['ConsoleReady', ['Starting', 'Stopped']],
+  ] as const) {
+    const now = conditionOf(status.conditions, type);
+    const before = conditionOf(cluster.status?.conditions, type);
+    const isRecorded = before?.reason === now?.reason && before?.message === now?.message;
+    if (now?.status === 'False' && !harmless.some((reason) => reason === now.reason) && !isRecorded)
+      events.warning(cluster, now.reason, now.message);
+  }
 }

@@ -5,13 +5,14 @@
  * - `Ready`: all brokers are ready and match the spec, or `spec.replicas` is 0.
  * - `Reconciling`: the operator is working, or waits for something that will happen.
  * - `Stalled`: the user must act.
- * - `Paused` and `StorageMatches` do not affect the others.
+ * - `Paused`, `StorageMatches` and `ConsoleReady` do not affect the others. The last one only exists with a console.
  */
 import type { BrokerClusterStatus, BrokerState, BrokerStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
 import { mergeConditions } from '../../runtime/conditions.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { summaryConditions } from '../../runtime/summary.ts';
+import type { ConsoleState } from '../console/keeper.ts';
 import { listenerStatuses } from '../objects/addresses.ts';
 import { clusterIdOf } from '../plan/cluster-identity.ts';
 import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from '../facts.ts';
@@ -29,6 +30,7 @@ export interface ClusterStatusInput {
   readonly facts: ClusterFacts;
   readonly plan: ClusterPlan;
   readonly outcome: StepProblems;
+  readonly console: ConsoleState;
   /** Current time in RFC 3339 format. */
   readonly now: string;
   readonly operatorVersion: string;
@@ -85,7 +87,7 @@ const judge = (
   { reason, message }: Pick<NewCondition, 'reason' | 'message'>,
 ): NewCondition => ({ type, status, reason, message });
 
-function conditionsOf({ cluster, facts, plan, outcome }: ClusterStatusInput): NewCondition[] {
+function conditionsOf({ cluster, facts, plan, outcome, console }: ClusterStatusInput): NewCondition[] {
   const { paused } = cluster.spec;
   return [
     ...summaryConditions(summaryOf({ cluster, facts, plan, outcome })),
@@ -96,6 +98,7 @@ function conditionsOf({ cluster, facts, plan, outcome }: ClusterStatusInput): Ne
         })
       : judge('Paused', 'False', { reason: 'NotAsked', message: 'The operator applies the spec.' }),
     commonStorageCondition(cluster, facts, outcome.refusedVolumeChange),
+    ...(console.condition === undefined ? [] : [console.condition]),
   ];
 }
 
@@ -153,6 +156,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     brokers,
     listeners: listenerStatuses(cluster, facts),
     ...securityOf(input),
+    ...(input.console.addresses && { console: input.console.addresses }),
     conditions,
   };
 }

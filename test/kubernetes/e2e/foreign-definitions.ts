@@ -33,6 +33,14 @@ export const certificateDefinition = (): Promise<string> =>
     'deploy/crds/cert-manager.io_certificates.yaml',
   );
 
+/** Returns the path of the Gateway API's definition of HTTPRoute. */
+export const httpRouteDefinition = (): Promise<string> =>
+  fileOfModule(
+    'sigs.k8s.io/gateway-api@v1.3.0',
+    'h1:q6okN+/UKDATola4JY7zXzx40WO4VISk7i9DIfOvr9M=',
+    'config/crd/standard/gateway.networking.k8s.io_httproutes.yaml',
+  );
+
 async function fileOfModule(module: string, sum: string, file: string): Promise<string> {
   const workFolder = await temporaryFolder('module');
   try {

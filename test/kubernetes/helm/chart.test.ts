@@ -428,8 +428,8 @@ test('hook objects are deleted after success, and no hook is a resource of users
 });
 
 test('the notes show the next commands', options, async () => {
-  const notesOf = async (set: string): Promise<string> => {
-    const where = [chartFolder, '--namespace', 'streams', '--values', valuesPath(set)];
+  const notesOf = async (set: string, ...flags: string[]): Promise<string> => {
+    const where = [chartFolder, '--namespace', 'streams', '--values', valuesPath(set), ...flags];
     const { code, stdout, stderr } = await runHelm(['install', 'caudal-test', ...where, '--dry-run=client']);
     assert.equal(code, 0, stderr);
     return stdout.toString().split('NOTES:')[1] ?? '';
@@ -439,4 +439,9 @@ test('the notes show the next commands', options, async () => {
   assert.match(own, /helm test caudal-test -n streams/);
   const none = await notesOf('defaults');
   assert.match(none, /kind: BrokerCluster/);
+  assert.match(own, /upgrade with --set-json 'cluster.spec.console=\{\}'/);
+  const withConsole = await notesOf('cluster', '--set-json', 'cluster.spec.console={}');
+  assert.match(withConsole, /Open the console at http:\/\/localhost:8080\/ /);
+  for (const notes of [own, none, withConsole])
+    assert.match(notes, /\n {2}kubectl -n streams port-forward service\/main-console 8080\n/);
 });

@@ -10,7 +10,11 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { certificateDefinition, volumeSnapshotDefinition } from '../e2e/foreign-definitions.ts';
+import {
+  certificateDefinition,
+  httpRouteDefinition,
+  volumeSnapshotDefinition,
+} from '../e2e/foreign-definitions.ts';
 import { type AuditedRequest, readAuditLog } from '../../support/kubernetes/audit-log.ts';
 import { type ApiServer, apiServer } from '../../support/kubernetes/api-server.ts';
 import { kubectl } from '../../support/kubernetes/tools.ts';
@@ -167,6 +171,23 @@ class Scenario {
     await installation.patch('brokercluster/issued', { spec: { security: null } });
     await this.asked(['delete', 'certificates']);
     await installation.ask('delete', 'brokercluster/issued', waitFlag);
+  }
+
+  /** A console gets an Ingress, then an HTTPRoute, and is removed. It needs no broker for that. */
+  async consoleLife(installation: Installation): Promise<void> {
+    const definition = await httpRouteDefinition();
+    await installation.ask('create', '-f', definition);
+    await installation.ask('wait', '--for=condition=Established', '-f', definition, waitFlag);
+    const host = 'tools.example.com';
+    const spec = { replicas: 0, console: { ingress: { host } } };
+    await installation.apply({ apiVersion, kind: 'BrokerCluster', metadata: { name: 'viewed' }, spec });
+    await this.asked(['create', 'ingresses']);
+    const httpRoute = { host, parentRef: { name: 'public', namespace: 'gateways', sectionName: 'https' } };
+    await installation.patch('brokercluster/viewed', { spec: { console: { ingress: null, httpRoute } } });
+    await this.asked(['create', 'httproutes'], { code: 201 });
+    await installation.patch('brokercluster/viewed', { spec: { console: null } });
+    await this.asked(['delete', 'deployments', 'viewed-console']);
+    await installation.ask('delete', 'brokercluster/viewed', waitFlag);
   }
 
   /** A pool shows in its status that its cluster does not exist. */
@@ -379,6 +400,7 @@ async function runScenario(
         await timed('cluster', scenario.clusterLife(installation));
         await timed('volume', scenario.misplacedVolume(installation));
         await timed('certificate', scenario.certificateLife(installation));
+        await timed('console', scenario.consoleLife(installation));
         await timed('pool', scenario.poolWithoutCluster(installation));
         await timed('topics', scenario.topicLife(installation));
         await timed('user', scenario.vanishingUser(installation));

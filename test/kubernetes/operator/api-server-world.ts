@@ -10,6 +10,7 @@ import { systemClock } from '../../../common/os/clock.ts';
 import { systemRandom } from '../../../common/os/random.ts';
 import { systemTimers } from '../../../common/os/timers.ts';
 import { silentLogger } from '../../../common/port/logger.ts';
+import type { ConditionType } from '../../../operator/api/v1alpha1/conditions.ts';
 import { createBrokerClusterController } from '../../../operator/broker-cluster/controller.ts';
 import type { Pod, StatefulSet } from '../../../operator/broker-cluster/objects/objects.ts';
 import { HttpsTransport } from '../../../operator/os/https-transport.ts';
@@ -178,14 +179,14 @@ export class Cluster {
     return cluster;
   }
 
-  async condition(type: 'Ready' | 'Stalled' | 'StorageMatches'): Promise<string> {
+  async condition(type: ConditionType): Promise<string> {
     const { metadata, status } = await this.read();
     const condition = conditionOf(status?.conditions, type);
     const current = status?.observedGeneration === metadata.generation;
     return current ? `${condition?.status} ${condition?.reason}` : 'of an older generation';
   }
 
-  async becomes(wanted: string, type: 'Ready' | 'Stalled' | 'StorageMatches' = 'Ready'): Promise<void> {
+  async becomes(wanted: string, type: ConditionType = 'Ready'): Promise<void> {
     await until(
       `${this.key.namespace}: ${type} ${wanted}`,
       async () => (await this.condition(type)) === wanted,

@@ -1,5 +1,5 @@
-// The BrokerCluster controller with the disruption budgets, ResourceQuotas and LimitRanges of a real API server. Nodes and brokers are
-// simulated.
+// The BrokerCluster controller with the disruption budgets, ResourceQuotas, LimitRanges and Pod Security of a real API server. Nodes and
+// brokers are simulated.
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
@@ -7,10 +7,17 @@ import { after, before, describe, test } from 'node:test';
 import { fieldManager } from '../../../operator/api/v1alpha1/group.ts';
 import { selectorLabels } from '../../../operator/broker-cluster/objects/names.ts';
 import type { Pod, PodDisruptionBudget } from '../../../operator/broker-cluster/objects/objects.ts';
+import { isOfConsole } from '../../../operator/broker-cluster/ownership.ts';
 import { objectPath } from '../../../operator/kube/resource-path.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
-import type { KubeObject, ResourceType } from '../../../operator/runtime/kubernetes.ts';
-import { disruptionBudgets, pods } from '../../../operator/runtime/resources.ts';
+import { type KubeObject, keyOf, type ResourceType } from '../../../operator/runtime/kubernetes.ts';
+import {
+  deployments,
+  disruptionBudgets,
+  ingresses,
+  pods,
+  services,
+} from '../../../operator/runtime/resources.ts';
 import {
   administrator,
   brokers,
@@ -227,4 +234,37 @@ describe('quotas and LimitRanges', { skip, concurrency: true }, () => {
     await cluster.edit({ image: 'caudal:2' });
     await cluster.becomes('True Serving');
   });
+});
+
+test('the console runs under the restricted Pod Security level, reports its problems, and is removed', {
+  skip,
+}, async () => {
+  const schemaRegistry = {
+    url: 'https://registry',
+    basicAuthSecretName: 'login',
+    caSecretName: 'registry-ca',
+  };
+  const ingress = { host: 'tools.example.com', className: 'internal', tlsSecretName: 'tools' };
+  const cluster = await serving('console', { console: { ingress, schemaRegistry, pathPrefix: '/kafka' } });
+  const { uid } = (await cluster.pod()).metadata;
+  const objectsOf = async (...types: ResourceType[]): Promise<KubeObject[]> =>
+    (await Promise.all(types.map((type) => administrator.list(type, 'console')))).flat().filter(isOfConsole);
+  await until('the console has a pod', async () => (await objectsOf(pods)).length === 1);
+  const [pod] = await objectsOf(pods);
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  await administrator.patch(pods, keyOf(pod!), { part: 'status', patch: { status } });
+  await cluster.becomes('True Serving', 'ConsoleReady');
+  assert.equal((await objectsOf(ingresses)).length, 1);
+  const httpRoute = { host: ingress.host, parentRef: { name: 'public' } };
+  await cluster.edit({ console: { ingress: null, httpRoute } });
+  await cluster.becomes('False NoGatewayApi', 'ConsoleReady');
+  await cluster.edit({ console: { httpRoute: null, template: { spec: { hostPID: true } } } });
+  await cluster.becomes('False ObjectRefused', 'ConsoleReady');
+  assert.equal(await cluster.condition('Ready'), 'True Serving');
+  await cluster.edit({ console: null });
+  await until(
+    'the console is gone',
+    async () => (await objectsOf(deployments, services, ingresses, pods)).length === 0,
+  );
+  assert.equal((await cluster.pod()).metadata.uid, uid);
 });

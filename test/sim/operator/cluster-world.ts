@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 import type { Prng } from '../../../common/base/prng.ts';
+import type { ConditionType } from '../../../operator/api/v1alpha1/conditions.ts';
 import { createBrokerClusterController } from '../../../operator/broker-cluster/controller.ts';
 import type { Pod } from '../../../operator/broker-cluster/objects/objects.ts';
 import type { KeeperDependencies } from '../../../operator/broker-cluster/security/secret-keeper.ts';
@@ -109,12 +110,12 @@ export class ClusterWorld {
     return cluster;
   }
 
-  condition(type: 'Ready' | 'Reconciling' | 'Stalled' | 'Paused' | 'StorageMatches'): string {
+  condition(type: ConditionType): string {
     const condition = conditionOf(this.cluster.status?.conditions, type);
     return `${condition?.status} ${condition?.reason}`;
   }
 
-  message(type: 'Ready' | 'Stalled' | 'StorageMatches'): string {
+  message(type: ConditionType): string {
     return conditionOf(this.cluster.status?.conditions, type)?.message ?? '';
   }
 

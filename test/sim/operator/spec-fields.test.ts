@@ -106,6 +106,18 @@ const full: BrokerClusterSpec = {
     metadata: { labels: { a: 'b' }, annotations: { c: 'd' } },
     spec: { nodeSelector: { disk: 'ssd' } },
   },
+  console: {
+    listener: 'internal',
+    allowWrites: true,
+    pathPrefix: '/kafka',
+    allowedHosts: ['proxy.example.org'],
+    ingress: { host: 'example.org', className: 'a', tlsSecretName: 'b', annotations: { c: 'd' } },
+    networkPolicyPeers: [{ podSelector: {} }],
+    schemaRegistry: { url: 'https://registry', basicAuthSecretName: 'a', caSecretName: 'b' },
+    image: 'caudal:3',
+    resources: { requests: { cpu: '500m' }, limits: { memory: '1Gi' } },
+    template: { metadata: { labels: { a: 'b' }, annotations: { c: 'd' } }, spec: { hostNetwork: false } },
+  },
   terminationGracePeriodSeconds: 90,
   paused: false,
 };
@@ -127,7 +139,13 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
       ...old,
       metadata: { ...old.metadata, annotations },
     }));
-    world.edit(() => ({ restoreFrom: 'monday' }));
+    const parentRef = { name: 'a', namespace: 'b', sectionName: 'c' };
+    const httpRoute = { host: 'example.org', parentRef, scheme: 'http', annotations: { c: 'd' } } as const;
+    const schemaRegistry = { url: 'https://registry', tokenSecretName: 'a' };
+    world.edit(() => ({
+      restoreFrom: 'monday',
+      console: { listener: 'internal', httpRoute, schemaRegistry },
+    }));
     await world.settle();
     world.kubernetes.remove(brokerClusters, key);
   });

@@ -1,10 +1,14 @@
 /**
  * The way of a new user to records, with one broker. A BrokerCluster and a Topic are applied, pods produce and consume, a client connects
- * from outside of Kubernetes, and a ConsumerGroup shows its lag.
+ * from outside of Kubernetes, a ConsumerGroup shows its lag, and the console answers.
  */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { before, describe, test } from 'node:test';
 import kafkajs from 'kafkajs';
+import { parse } from 'yaml';
+import type { BrokerCluster } from '../../../../operator/runtime/resources.ts';
+import { example, fileOf } from '../example-files.ts';
 import type { Kube } from '../kube.ts';
 import { inventory } from '../leftovers.ts';
 import { skipOnOtherClusters } from '../platform.ts';
@@ -80,6 +84,10 @@ export function describeFirstSteps(shared: StoryPlatform): void {
       assert.match(await (await get({ authorization: `Bearer ${reader}` })).text(), /billing/);
     });
 
+    example(['console.yaml'], 'a pod reads the cluster id from the console, by its Service', false, () =>
+      visitConsole(kube),
+    );
+
     test('helm test succeeds', async () => {
       assert.match(await kube.helm(['test', 'caudal']), /Phase:\s+Succeeded/);
     });
@@ -104,6 +112,27 @@ export function testWithoutOperator(shared: StoryPlatform): void {
       [`PersistentVolumeClaim ${namespace} data-${clusterName}-1-0`],
     );
   });
+}
+
+/** Gives the running cluster the console of the example, and removes it again. */
+async function visitConsole(kube: Kube): Promise<void> {
+  const cluster = `brokercluster/${clusterName}`;
+  const { uid } = (await brokerPod(kube)).metadata;
+  const { spec } = parse(readFileSync(fileOf('console.yaml'), 'utf8')) as BrokerCluster;
+  await kube.patch(cluster, { console: spec.console });
+  await kube.wait('condition=ConsoleReady', cluster);
+  const { status } = await kube.get<BrokerCluster>(cluster);
+  const url = new URL('api/v1/cluster', status?.console?.url);
+  const output = await kube.runPod(
+    await bootstrapOf(kube, 'internal'),
+    // The nodes route the Service to a pod a moment after that is ready.
+    `until nc -z -w 1 ${url.hostname} ${url.port} 2>/dev/null; do sleep 0.2; done
+    node --eval 'fetch(process.argv[1]).then((response) => response.text()).then(console.log)' ${url.href}`,
+  );
+  assert.ok(output.includes(`"clusterId":"${status?.clusterId}"`), output);
+  await kube.patch(cluster, { console: null });
+  await kube.wait('delete', `deployment/${clusterName}-console`);
+  assert.equal((await brokerPod(kube)).metadata.uid, uid);
 }
 
 async function produce(kafka: kafkajs.Kafka, count: number): Promise<void> {

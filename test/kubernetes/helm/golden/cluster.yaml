@@ -202,6 +202,27 @@ rules:
     - get
     - list
     - watch
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - networking.k8s.io
+    resources:
+    - ingresses
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - gateway.networking.k8s.io
+    resources:
+    - httproutes
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
   - apiGroups:
     - apps
     resources:

@@ -347,6 +347,27 @@ rules:
     - get
     - list
     - watch
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - networking.k8s.io
+    resources:
+    - ingresses
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - gateway.networking.k8s.io
+    resources:
+    - httproutes
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
   - apiGroups:
     - apps
     resources:
@@ -518,6 +539,27 @@ rules:
     - get
     - list
     - watch
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - networking.k8s.io
+    resources:
+    - ingresses
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
+  - apiGroups:
+    - gateway.networking.k8s.io
+    resources:
+    - httproutes
+    verbs:
+    - get
+    - create
+    - patch
+    - delete
   - apiGroups:
     - apps
     resources:

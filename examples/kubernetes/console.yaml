@@ -1,0 +1,15 @@
+# The web console. `console: {}` is enough for `kubectl port-forward service/main-console 8080`.
+# This cluster has no sign-in, so its console is read-only, and everyone who reaches the Ingress can read all records.
+# With the listeners of security.yaml, people sign in with the name and password of a User.
+apiVersion: caudal.dev/v1alpha1
+kind: BrokerCluster
+metadata: { name: main }
+spec:
+  replicas: 3
+  console:
+    pathPrefix: /kafka
+    ingress: { host: tools.example.com, className: internal, tlsSecretName: tools-example-com }
+    # With the Gateway API, instead of ingress:
+    # httpRoute: { host: tools.example.com, parentRef: { name: internal, namespace: gateways } }
+    # schemaRegistry: { url: "http://registry:8081", basicAuthSecretName: registry-login }
+    resources: { limits: { memory: 512Mi } }

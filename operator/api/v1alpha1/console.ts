@@ -1,0 +1,200 @@
+/** The web console of a BrokerCluster, and the ways to reach it. */
+import {
+  type Field,
+  fields,
+  flag,
+  jsonObject,
+  type JsonObject,
+  list,
+  optional,
+  quantities,
+  set,
+  stringMap,
+  type StringMap,
+  text,
+  word,
+} from '../schema.ts';
+import { type ResourcesSpec, templateFor, type TemplateSpec } from './broker-spec.ts';
+
+export interface ConsoleIngress {
+  readonly host: string;
+  readonly className?: string;
+  readonly tlsSecretName?: string;
+  readonly annotations?: StringMap;
+}
+
+export interface GatewayRef {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly sectionName?: string;
+}
+
+export interface ConsoleRoute {
+  readonly host: string;
+  readonly parentRef: GatewayRef;
+  readonly scheme: 'https' | 'http';
+  readonly annotations?: StringMap;
+}
+
+export interface ConsoleRegistry {
+  readonly url: string;
+  readonly basicAuthSecretName?: string;
+  readonly tokenSecretName?: string;
+  readonly caSecretName?: string;
+}
+
+export interface ConsoleSpec {
+  readonly listener?: string;
+  readonly allowWrites?: boolean;
+  readonly pathPrefix?: string;
+  readonly allowedHosts?: readonly string[];
+  readonly ingress?: ConsoleIngress;
+  readonly httpRoute?: ConsoleRoute;
+  readonly networkPolicyPeers?: readonly JsonObject[];
+  readonly schemaRegistry?: ConsoleRegistry;
+  readonly image?: string;
+  readonly resources?: ResourcesSpec;
+  readonly template?: TemplateSpec;
+}
+
+export interface ConsoleStatus {
+  readonly url: string;
+  readonly publicUrl?: string;
+}
+
+const host = (description: string): Field<string> =>
+  text({ description, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$' });
+const publicHost = host('The host name that browsers use.');
+const name = (description: string): Field<string> => text({ description, minLength: 1 });
+
+const ingress = fields<ConsoleIngress>(
+  {
+    host: publicHost,
+    className: optional(name('The IngressClass. If omitted, the default class.')),
+    tlsSecretName: optional(
+      name('The Secret with the certificate for the host. If omitted, the Ingress has no TLS.'),
+    ),
+    annotations: optional(stringMap({ description: 'Annotations of the Ingress.' })),
+  },
+  { description: 'An Ingress for the console.' },
+);
+
+const httpRoute = fields<ConsoleRoute>(
+  {
+    host: publicHost,
+    parentRef: fields<GatewayRef>(
+      {
+        name: name('Its metadata.name.'),
+        namespace: optional(name('Its namespace. If omitted, that of the cluster.')),
+        sectionName: optional(name('One of its listeners. If omitted, all that fit the host.')),
+      },
+      { description: 'The Gateway.', atomic: true },
+    ),
+    scheme: word(['https', 'http'], {
+      description: 'The protocol between browsers and the Gateway.',
+      default: 'https',
+    }),
+    annotations: optional(stringMap({ description: 'Annotations of the HTTPRoute.' })),
+  },
+  { description: 'An HTTPRoute of the Gateway API for the console.' },
+);
+
+const schemaRegistry = fields<ConsoleRegistry>(
+  {
+    url: text({
+      description: 'Its address, without credentials.',
+      maxLength: 512,
+      pattern: '^https?://[^@ ]+$',
+    }),
+    basicAuthSecretName: optional(name('A Secret with the keys username and password.')),
+    tokenSecretName: optional(name('A Secret with a bearer token in the key token.')),
+    caSecretName: optional(name('A Secret with the authorities of the registry in the key ca.crt.')),
+  },
+  {
+    description: 'A Confluent-compatible schema registry. All users of the console share its credentials.',
+    rules: [
+      {
+        rule: '!(has(self.basicAuthSecretName) && has(self.tokenSecretName))',
+        message: 'choose basicAuthSecretName or tokenSecretName',
+      },
+    ],
+  },
+);
+
+export const consoleSpec: Field<ConsoleSpec> = fields<ConsoleSpec>(
+  {
+    listener: optional(
+      text({
+        description:
+          'The listener of type Internal that the console uses. If omitted, one with scram-sha-512, or else one without authentication.',
+        minLength: 1,
+        maxLength: 15,
+      }),
+    ),
+    allowWrites: optional(
+      flag({
+        description:
+          'Whether the console accepts changes, such as the deletion of a topic. If omitted, only if people sign in.',
+      }),
+    ),
+    pathPrefix: optional(
+      text({
+        description: 'The path of the console, such as /kafka. If omitted, the root.',
+        maxLength: 128,
+        pattern: '^(/[-a-zA-Z0-9_~][-a-zA-Z0-9_.~]*)+$',
+      }),
+    ),
+    allowedHosts: optional(
+      set(host('A host name.'), {
+        description:
+          'Further names by which browsers reach the console, such as that of your own proxy. The names of its Service, Ingress and HTTPRoute, localhost and IP addresses always work.',
+        maxItems: 16,
+      }),
+    ),
+    ingress: optional(ingress),
+    httpRoute: optional(httpRoute),
+    networkPolicyPeers: optional(
+      list(jsonObject({ description: 'A peer, such as {namespaceSelector: ..., podSelector: ...}.' }), {
+        description:
+          'The clients that may connect to the console, as peers of a NetworkPolicy. If omitted, those of its listener.',
+        minItems: 1,
+        maxItems: 64,
+      }),
+    ),
+    schemaRegistry: optional(schemaRegistry),
+    image: optional(
+      text({
+        description: 'The image of the console. If omitted, that of the brokers.',
+        maxLength: 512,
+        minLength: 1,
+      }),
+    ),
+    resources: optional(
+      fields<ResourcesSpec>(
+        {
+          requests: optional(
+            quantities({
+              description: 'Guaranteed resources. Without a request or limit: 50m CPU and 192Mi memory.',
+            }),
+          ),
+          limits: optional(quantities({ description: 'The most that it may use, such as {memory: 512Mi}.' })),
+        },
+        { description: 'CPU and memory of the console.' },
+      ),
+    ),
+    template: optional(templateFor('Additions to the pod of the console. Its container is named console.')),
+  },
+  {
+    description:
+      'The web console and its HTTP API, as the Deployment and Service NAME-console. {} is enough. No change of it restarts a broker.',
+    rules: [{ rule: '!(has(self.ingress) && has(self.httpRoute))', message: 'choose ingress or httpRoute' }],
+  },
+);
+
+export const consoleStatus: Field<ConsoleStatus> = fields<ConsoleStatus>(
+  {
+    url: text({ description: 'The address inside the Kubernetes cluster.', maxLength: 512 }),
+    publicUrl: optional(text({ description: 'The address of its Ingress or HTTPRoute.', maxLength: 512 })),
+  },
+  { description: 'The addresses of the console. The condition ConsoleReady tells whether it serves.' },
+);

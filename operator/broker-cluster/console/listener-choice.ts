@@ -1,0 +1,17 @@
+/** Chooses the listener of the console. The console has no credentials, so a listener that demands a certificate is of no use. */
+import type { ListenerSpec } from '../../api/v1alpha1/listener.ts';
+import type { BrokerCluster } from '../../runtime/resources.ts';
+
+export const hasSignIn = ({ authentication }: ListenerSpec): boolean => authentication === 'scram-sha-512';
+
+/** Undefined if the cluster has no console, or no listener for it. */
+export function consoleListener({ spec }: BrokerCluster): ListenerSpec | undefined {
+  if (spec.console === undefined) return undefined;
+  const usable = spec.listeners
+    .filter(({ type, authentication }) => type === 'Internal' && authentication !== 'tls')
+    .toSorted((left, right) => Number(right.tls === true) - Number(left.tls === true));
+  const { listener } = spec.console;
+  if (listener !== undefined) return usable.find(({ name }) => name === listener);
+  // With access rules, anonymous visitors would see an empty cluster.
+  return usable.find(hasSignIn) ?? (spec.security?.authorization === true ? undefined : usable[0]);
+}
