@@ -63,8 +63,8 @@ test('each package that the bundle loads is installed with it', () => {
   );
   assert.ok(names.includes('fastify'));
   const require = createRequire(chunks[0]!);
-  // The package `debug` tries this one, and goes on without it.
-  for (const name of new Set(names).difference(new Set(['supports-color'])))
+  // The packages `debug` and `ws` try these, and go on without them.
+  for (const name of new Set(names).difference(new Set(['supports-color', 'bufferutil', 'utf-8-validate'])))
     assert.ok(isBuiltin(name) || require.resolve(name).startsWith(installed.folder), name);
 });
 
