@@ -1,4 +1,4 @@
-/** `make run` and `make cluster` keep the ports, folders and settings that earlier releases had. */
+/** `make run` and `make cluster` keep the ports and folders that earlier releases had. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -6,11 +6,18 @@ import { planBrokers } from './broker-plan.ts';
 
 const defaults = { brokers: 1, tls: false, control: false, output: 'text' } as const;
 
-test('one broker with a data folder uses the ports 9092 and 9644, the folder itself, and no further setting', async () => {
+test('one broker with a data folder uses the ports 9092 and 9644, the folder itself, and undelete', async () => {
   const plans = await planBrokers({ ...defaults, dataDir: 'data' }, 'data', undefined);
   assert.deepEqual(
     plans.map(({ args }) => args),
-    [['--data-dir=data', '--admin=127.0.0.1:9644', '--listener=127.0.0.1:9092']],
+    [
+      [
+        '--data-dir=data',
+        '--admin=127.0.0.1:9644',
+        '--set=caudal.topic.undelete.ms=86400000',
+        '--listener=127.0.0.1:9092',
+      ],
+    ],
   );
 });
 
@@ -21,6 +28,7 @@ test('the brokers of a cluster have ports that are 100 apart, and a zone and a f
     '--node-id=2',
     '--admin=127.0.0.1:9844',
     '--peers=127.0.0.1:9193,127.0.0.1:9293,127.0.0.1:9393',
+    '--set=caudal.topic.undelete.ms=86400000',
     '--set=broker.rack=zone-b',
     '--listener=127.0.0.1:9292',
     '--controller=127.0.0.1:9293',

@@ -53,6 +53,9 @@ const temporarySettings = (brokers: number): Readonly<Record<string, number>> =>
   'default.replication.factor': replicasFor(brokers),
 });
 
+/** People keep the data of a folder, and the console makes a deletion easy. */
+const lastingSettings = { 'caudal.topic.undelete.ms': 86_400_000 };
+
 function listenerArguments({ client, internal, controller }: Listeners, security?: DevSecurity): string[] {
   if (security === undefined)
     return [
@@ -84,7 +87,7 @@ export async function planBrokers(
   return all.map((listeners) => {
     const { id, client, internal, admin } = listeners;
     const settings = Object.entries({
-      ...(isTemporary && temporarySettings(all.length)),
+      ...(isTemporary ? temporarySettings(all.length) : lastingSettings),
       ...(all.length > 1 && { 'broker.rack': `zone-${'abcde'[id - 1]}` }),
       ...security?.settings,
       ...Object.fromEntries(options.set ?? []),
