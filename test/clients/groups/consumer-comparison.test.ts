@@ -1,10 +1,11 @@
-// Compares consumer groups (KIP-848) with Apache Kafka: both get the same requests, and must give the same responses and write the
-// same records. The heartbeat interval is not compared, because Caudal may choose it differently.
+// Compares consumer groups (KIP-848) and share groups (KIP-932) with Apache Kafka: both get the same requests, and must give the same
+// responses and write the same records. The heartbeat interval is not compared, because Caudal may choose it differently.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { coordinatorPartition } from '../../../broker/host/coordinator/coordinator-partition.ts';
 import {
+  groupOf,
   readRecord,
   writeRecordKey,
   writeRecordValue,
@@ -14,44 +15,72 @@ import { Writer } from '../../../common/protocol/writer.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { startKafka } from '../../support/programs/kafka-peer.ts';
 import type { Peer, PeerOptions } from '../../support/peer.ts';
-import { consumerConversation, conversationTopics, type Line } from './consumer-conversation.ts';
+import { consumerConversation, conversationTopics } from './consumer-conversation.ts';
 import { ConsumerSide } from '../../process/groups/consumer-side.ts';
+import type { WireClient } from '../../support/wire/client.ts';
+import { shareConversation, workers } from './share-conversation.ts';
 
 const partitionCount = 7;
 const settings = {
   'group.initial.rebalance.delay.ms': '0',
   'group.consumer.assignment.interval.ms': '0',
+  'group.share.assignment.interval.ms': '0',
+  'group.share.max.size': '3',
+  'share.coordinator.state.topic.num.partitions': '2',
   'offsets.topic.num.partitions': String(partitionCount),
 };
 
-interface PeerOutput {
-  readonly lines: readonly Line[];
+interface Conversation {
+  readonly lines: readonly unknown[];
   readonly records: readonly string[];
+}
+
+interface PeerOutput {
+  readonly consumers: Conversation;
+  readonly shares: Conversation;
 }
 
 async function runOn(start: (options: PeerOptions) => Promise<Peer>): Promise<PeerOutput> {
   const peer = await start({ settings });
   try {
     const side = await ConsumerSide.connect(peer.bootstrap, conversationTopics);
-    const lines = await consumerConversation(side);
-    const stored: StoredRecord[] = [];
-    const partition = coordinatorPartition('g', partitionCount);
-    for (const { key, value } of await side.client.readAll('__consumer_offsets', 0, partition)) {
-      const record = readRecord(key!, value);
-      assert(record !== undefined, 'a record of unknown type');
-      assertSameBytes(record, key!, value);
-      stored.push(record);
-    }
+    const { client } = side;
+    const consumers = {
+      lines: await consumerConversation(side),
+      records: summaries(await storedWith(client, 'g')),
+    };
+    const lines = await shareConversation(client);
+    const stored = (await storedWith(client, workers)).filter(
+      (record) => groupOf(record) === workers && isCompared(record),
+    );
     await side.close();
-    return { lines, records: summaries(stored) };
+    return { consumers, shares: { lines, records: summaries(stored) } };
   } finally {
     await peer.remove();
   }
 }
 
+/** Reads the partition of `__consumer_offsets` that has the group. */
+async function storedWith(client: WireClient, groupId: string): Promise<StoredRecord[]> {
+  const partition = coordinatorPartition(groupId, partitionCount);
+  return (await client.readAll('__consumer_offsets', 0, partition)).map(({ key, value }) => {
+    const record = readRecord(key!, value);
+    assert(record !== undefined, 'a record of unknown type');
+    assertSameBytes(record, key!, value);
+    return record;
+  });
+}
+
+/** Kafka's targets keep topics that a member has left. Caudal writes an empty list of topics between the deletion of state and of the group. */
+function isCompared(record: StoredRecord): boolean {
+  if (record.type === 'ShareGroupTargetAssignmentMember') return record.value === null;
+  if (record.type !== 'ShareGroupStatePartitionMetadata' || record.value === null) return true;
+  return Object.values(record.value).flat().length > 0;
+}
+
 function assertSameBytes(record: StoredRecord, key: Uint8Array, value: Uint8Array | null): void {
   // The 64-bit hash does not fit a number. It is only compared with itself.
-  if (record.type === 'ConsumerGroupMetadata' && record.value !== null) return;
+  if (record.value !== null && 'metadataHash' in record.value) return;
   const written = [new Writer(), new Writer()] as const;
   writeRecordKey(written[0], record);
   const hasValue = writeRecordValue(written[1], record);
@@ -109,10 +138,19 @@ function isByTopic(value: unknown): value is { topicId: string }[] {
   return Array.isArray(value) && (value as unknown[]).some((one) => Object.hasOwn(one as object, 'topicId'));
 }
 
-test('consumer groups give the same responses and records as in Apache Kafka', async () => {
+test('groups give the same responses and records as in Apache Kafka', async (context) => {
   const theirs = await runOn(startKafka);
   const ours = await runOn(startCaudal);
-  assert.deepEqual(ours.lines, theirs.lines);
-  assert(theirs.records.length > 80, `${theirs.records.length} records`);
-  assert.deepEqual(ours.records, theirs.records);
+  for (const [kind, recordsMin] of [
+    ['consumers', 80],
+    ['shares', 50],
+  ] as const) {
+    await context.test(`responses about ${kind}`, () =>
+      assert.deepEqual(ours[kind].lines, theirs[kind].lines),
+    );
+    await context.test(`records of ${kind}`, () => {
+      assert(theirs[kind].records.length > recordsMin, `${theirs[kind].records.length} records`);
+      assert.deepEqual(ours[kind].records, theirs[kind].records);
+    });
+  }
 });
