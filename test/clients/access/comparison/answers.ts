@@ -49,6 +49,9 @@ const settings = {
   'transaction.state.log.replication.factor': '1',
   'group.consumer.max.session.timeout.ms': '900000',
   'group.consumer.session.timeout.ms': '900000',
+  'group.share.max.session.timeout.ms': '900000',
+  'group.share.session.timeout.ms': '900000',
+  'share.coordinator.state.topic.num.partitions': '1',
 };
 
 async function startNode(name: PeerName): Promise<{ peer: Peer; controller: string }> {
@@ -76,16 +79,22 @@ async function furnish(admin: WireClient): Promise<string> {
   await admin.createTopic(names.foreign);
   await mustCommit(admin, names.group, names.topic, [0]);
   const join = {
-    groupId: names.liveGroup,
     memberId: 'member',
     rebalanceTimeoutMs: 900_000,
     subscribedTopicNames: [names.topic],
     topicPartitions: [],
   };
-  await eventually(
-    () => send(admin, 'ConsumerGroupHeartbeat', 1, join),
-    ({ response }) => fieldsOf(response).some(([, value]) => value === topicId),
-  );
+  for (const [api, groupId] of [
+    ['ConsumerGroupHeartbeat', names.liveGroup],
+    ['ShareGroupHeartbeat', names.shareGroup],
+  ] as const)
+    await eventually(
+      () => send(admin, api, 1, { ...join, groupId }),
+      ({ response }) => fieldsOf(response).some(([, value]) => value === topicId),
+    );
+  const topics = [{ topicName: names.foreign, partitions: [{ partitionIndex: 0 }] }];
+  const reset = await send(admin, 'AlterShareGroupOffsets', 0, { groupId: names.idleShareGroup, topics });
+  assert.deepEqual(errorsIn(reset.response), []);
   const producer = new WireProducer(admin, names.transaction);
   await producer.findCoordinator();
   assert.deepEqual(await producer.add(await producer.init({ timeoutMs: 900_000 }), { [names.topic]: [0] }), [

@@ -22,6 +22,9 @@ export const names = {
   group: 'shop-readers',
   /** Has a member with the consumer protocol. */
   liveGroup: 'shop-members',
+  /** Share groups. The first has a member, and the second only state for the foreign topic. */
+  shareGroup: 'shop-workers',
+  idleShareGroup: 'shop-idle',
   /** Has an open transaction. */
   transaction: 'shop-payments',
   /** An existing topic that only the wildcard matches. */
@@ -155,6 +158,28 @@ function groupProbes({ topicId }: Shop): Probe[] {
   ];
 }
 
+const { shareGroup, idleShareGroup } = names;
+const shareGroupProbes: readonly Probe[] = [
+  [
+    'ShareGroupHeartbeat',
+    [1],
+    { groupId: shareGroup, memberId: 'nobody', memberEpoch: 5, subscribedTopicNames: [topic] },
+  ],
+  ['ShareGroupDescribe', [1], { groupIds: [shareGroup], includeAuthorizedOperations: true }],
+  [
+    'DescribeShareGroupOffsets',
+    [1],
+    { groups: [{ groupId: shareGroup, topics: [{ topicName: topic, partitions: [0] }] }] },
+  ],
+  ['DescribeShareGroupOffsets, all topics', [1], { groups: [{ groupId: shareGroup, topics: null }] }],
+  [
+    'AlterShareGroupOffsets',
+    [0],
+    { groupId: idleShareGroup, topics: [{ topicName: topic, partitions: [{ partitionIndex: 9 }] }] },
+  ],
+  ['DeleteShareGroupOffsets', [0], { groupId: idleShareGroup, topics: [{ topicName: topic }] }],
+];
+
 function transactionProbes({ topicId }: Shop): Probe[] {
   const producer = { transactionalId: transaction, ...stranger };
   const topics = [topic, foreign].map((name) => ({ name, partitions: [0] }));
@@ -235,6 +260,7 @@ export const brokerProbes = (shop: Shop): Probe[] => [
   ...recordProbes(shop),
   ...topicProbes(shop),
   ...groupProbes(shop),
+  ...shareGroupProbes,
   ...transactionProbes(shop),
   ...clusterProbes,
 ];
