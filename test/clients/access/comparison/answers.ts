@@ -78,18 +78,16 @@ async function furnish(admin: WireClient): Promise<string> {
   const topicId = await admin.createTopic(names.topic);
   await admin.createTopic(names.foreign);
   await mustCommit(admin, names.group, names.topic, [0]);
-  const join = {
-    memberId: 'member',
-    rebalanceTimeoutMs: 900_000,
-    subscribedTopicNames: [names.topic],
-    topicPartitions: [],
-  };
-  for (const [api, groupId] of [
-    ['ConsumerGroupHeartbeat', names.liveGroup],
-    ['ShareGroupHeartbeat', names.shareGroup],
+  const join = { memberId: 'member', subscribedTopicNames: [names.topic] };
+  for (const [api, fields] of [
+    [
+      'ConsumerGroupHeartbeat',
+      { groupId: names.liveGroup, rebalanceTimeoutMs: 900_000, topicPartitions: [] },
+    ],
+    ['ShareGroupHeartbeat', { groupId: names.shareGroup }],
   ] as const)
     await eventually(
-      () => send(admin, api, 1, { ...join, groupId }),
+      () => send(admin, api, 1, { ...join, ...fields }),
       ({ response }) => fieldsOf(response).some(([, value]) => value === topicId),
     );
   const topics = [{ topicName: names.foreign, partitions: [{ partitionIndex: 0 }] }];
