@@ -180,8 +180,9 @@ export class QueueStage {
   async describe(
     group: string = groupId,
     address: string = this.address,
+    key: SharePartitionKey = this.keys[0]!,
   ): Promise<DescribeSharePartitionsResponsePartition> {
-    const request = { groupId: group, partitions: [this.keys[0]!] };
+    const request = { groupId: group, partitions: [key] };
     const asked = { api: describeSharePartitionsApi, version: 0, request, timeoutMs: 10_000 };
     return (await askBroker(this.ports, address, asked)).partitions[0]!;
   }

@@ -2,14 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import '../../../broker/host/fold/fold-work.ts';
+import { writableCount } from '../../../broker/core/metadata/fold.ts';
+import { foldPartitions } from '../../../client/admin/folds.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { prometheusText } from '../../../common/telemetry/prometheus.ts';
 import { observeShareLeader } from '../../../broker/observe/share-leader-gauges.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { noCompression } from '../world/no-compression.ts';
-import { type SharedRecord, verdicts } from '../world/sim-share-session.ts';
-import { offsetsOf, QueueStage, span } from './queue-stage.ts';
+import { type SharedRecord, SimShareSession, verdicts } from '../world/sim-share-session.ts';
+import { groupId, offsetsOf, QueueStage, span } from './queue-stage.ts';
 
 const letterTopic = 'dlq.jobs';
 const takesLetters = { 'errors.deadletterqueue.group.enable': 'true' };
@@ -119,6 +122,35 @@ test('with dead letters, a lost connection counts as a delivery, and the broker 
       );
     },
   ));
+
+test('a partition that a fold has closed still delivers, and its dead letters go to an open partition', () =>
+  QueueStage.play({ group: withLetters, placement: 2 }, async (stage) => {
+    const { three } = stage;
+    await three.create(letterTopic, 2, takesLetters);
+    await stage.produce(1, { partition: 1 });
+    for (const name of ['jobs', letterTopic]) await foldPartitions(three.client.cluster, { name, count: 1 });
+    await three.until(() =>
+      three.brokers
+        .values()
+        .every(({ metadata }) =>
+          ['jobs', letterTopic].every(
+            (name) => writableCount(metadata.image().topics.byName.get(name)!) === 1,
+          ),
+        ),
+    );
+    const [source, address] = [stage.keys[1]!, `10.0.0.${stage.leaderId('jobs', 1)}`];
+    const ada = await SimShareSession.connect(stage.ports, address, {
+      groupId,
+      memberId: 'ada',
+      partitions: [source],
+    });
+    assert.equal(await ada.acknowledge(verdicts((await ada.fetch()).records, 'reject')), 'NONE');
+    while ((await stage.describe(groupId, address, source)).waitingForDeadLetter > 0) await stage.sleep(100);
+    assert.deepEqual(
+      (await lettersOf(stage)).map(({ _partition, _offset }) => [_partition, _offset]),
+      [['1', '0']],
+    );
+  }));
 
 test('retries wait longer each time and block nothing, and their dead letters outlast an outage and a killed leader', () =>
   QueueStage.play({ group: { ...withLetters, 'caudal.share.backoff.ms': '1000' } }, async (stage) => {

@@ -9,8 +9,8 @@ import { alterQuotas } from '../../../client/admin/quotas.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
 import { rule } from '../access/rules.ts';
 import { play, untilRules } from '../access/secured-cluster.ts';
-import { verdicts } from '../world/sim-share-session.ts';
-import { offsetsOf, queueSettings, QueueStage, span, topic } from './queue-stage.ts';
+import { SimShareSession, verdicts } from '../world/sim-share-session.ts';
+import { groupId, offsetsOf, queueSettings, QueueStage, span, topic } from './queue-stage.ts';
 
 test('a wrong epoch, id or mode gets its error and changes nothing, and the sessions have a limit', () =>
   QueueStage.play({ brokers: ['group.share.max.share.sessions=1'] }, async (stage) => {
@@ -124,16 +124,17 @@ test('after a reset, a new member gets the records from the new start, and an ol
 test('a group that was deleted delivers nothing, and starts again if it returns with the same state epoch', () =>
   QueueStage.play({}, async (stage) => {
     await stage.produce(3);
-    const consumeAll = async (): Promise<number[]> => {
+    /** The first record stays unfinished, so the start offset does not show the change. */
+    const consume = async (): Promise<number[]> => {
       const member = await stage.member('ada');
       const fetched = await member.fetch();
-      await member.close(verdicts(fetched.records, 'accept'));
+      await member.close(verdicts(fetched.records.slice(1), 'accept'));
       return offsetsOf(fetched);
     };
-    assert.deepEqual(await consumeAll(), [0, 1, 2]);
+    assert.deepEqual(await consume(), [0, 1, 2]);
     await stage.leader.shareStates.delete(stage.keys[0]!);
-    await stage.reset(-1, 1);
-    assert.deepEqual(await consumeAll(), [0, 1, 2]);
+    await stage.reset(0, 1);
+    assert.deepEqual(await consume(), [0, 1, 2]);
     await stage.leader.shareStates.delete(stage.keys[0]!);
     await stage.produce(1);
     assert.equal((await (await stage.member('bob')).fetch()).error, 'UNKNOWN_TOPIC_OR_PARTITION');
@@ -162,6 +163,25 @@ test('an idle share partition is dropped, and a description loads it again', (t)
     );
     assert.equal(partitions.all().toArray().length, 1);
   }));
+
+test('without a share coordinator, nothing is delivered, and requests that give up leave nothing behind', () =>
+  QueueStage.play(
+    { brokers: ['share.coordinator.state.topic.replication.factor=1'], placement: 3 },
+    async (stage) => {
+      const coordinator = stage.leaderId('__share_group_state');
+      const key = stage.keys.find(({ partition }) => stage.leaderId(topic, partition) !== coordinator)!;
+      const id = stage.leaderId(topic, key.partition);
+      await stage.produce(1, key);
+      stage.kill(coordinator);
+      const membership = { groupId, memberId: 'ada', partitions: [key] };
+      const ada = await SimShareSession.connect(stage.ports, `10.0.0.${id}`, membership);
+      assert.deepEqual((await ada.fetch()).records, []);
+      const described = await stage.describe('other', `10.0.0.${id}`, key);
+      assert.equal(errorName(described.errorCode), 'COORDINATOR_NOT_AVAILABLE');
+      await ada.close();
+      assert.deepEqual(stage.three.broker(id).shareLeader()!.partitions.all().toArray(), []);
+    },
+  ));
 
 test('consumer_byte_rate throttles the members of a share group', () =>
   QueueStage.play({}, async (stage) => {

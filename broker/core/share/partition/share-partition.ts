@@ -115,6 +115,11 @@ export class SharePartition {
     return this.#ranges.all[0]?.first ?? this.#endOffset;
   }
 
+  /** Number of finished offsets from the start offset on. Its field has 32 bits. */
+  get deliveryCompleteCount(): number {
+    return Math.min(this.#endOffset - this.startOffset - this.#ranges.size, 2 ** 31 - 1);
+  }
+
   get ranges(): readonly OffsetRange[] {
     return this.#ranges.all;
   }
@@ -374,9 +379,7 @@ export class SharePartition {
     const stateBatches = this.#writing.batches
       .filter(({ lastOffset }) => lastOffset >= startOffset)
       .map((batch) => ({ ...batch, firstOffset: Math.max(batch.firstOffset, startOffset) }));
-    const deliveryCompleteCount = this.#endOffset - startOffset - this.#ranges.size;
-    // The field has 32 bits.
-    return { startOffset, stateBatches, deliveryCompleteCount: Math.min(deliveryCompleteCount, 2 ** 31 - 1) };
+    return { startOffset, stateBatches, deliveryCompleteCount: this.deliveryCompleteCount };
   }
 
   /** The write in flight is committed. */

@@ -127,6 +127,12 @@ export class LedSharePartition implements FetchWaiter {
     this.#newMembers.delete(owner);
     this.#wasUsed = true;
     this.#loaded?.onChange();
+    this.abandonLoad();
+  }
+
+  /** Ends a load for which no member waits. While the share coordinator is away, requests could otherwise pile them up. */
+  abandonLoad(): void {
+    if (this.#loaded === undefined && this.#members.size === 0) this.end(notLeader);
   }
 
   /** Resolves when the partition has the state that is stored now, or has ended. */
@@ -159,15 +165,19 @@ export class LedSharePartition implements FetchWaiter {
 
   readonly #isWanted = (): boolean => this.error === undefined;
 
-  /** A group that was deleted and created again may have the same state epoch. Its start offset then shows the change. */
+  /** A group that was deleted and created again may have the same state epoch. It then lacks the progress that was committed. */
   async #isCurrent(loaded: LoadedPartition): Promise<boolean> {
     if (loaded.isPreview) return false;
-    const { committedStartOffset } = loaded.writer;
+    const { committed } = loaded.writer;
     const stored = await this.#options.dependencies.shareStates.readSummary(this.key, this.#isWanted);
+    const hasProgress =
+      stored.startOffset === committed.startOffset
+        ? Math.max(0, stored.deliveryCompleteCount) >= committed.deliveryCompleteCount
+        : stored.startOffset > committed.startOffset;
     return (
       stored.errorCode === errorCode.NONE &&
       stored.stateEpoch === loaded.stateEpoch &&
-      stored.startOffset >= committedStartOffset &&
+      hasProgress &&
       stored.startOffset <= loaded.partition.startOffset
     );
   }

@@ -28,5 +28,8 @@ export async function describeQueue(
   };
   await Promise.race([inspect(), timeout]);
   timer.cancel();
-  return led.error ?? led.status ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
+  const result = led.error ??
+    led.status ?? { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
+  led.abandonLoad();
+  return result;
 }

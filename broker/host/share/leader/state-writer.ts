@@ -1,7 +1,7 @@
 // Stores the changes of a share partition. One write is in flight, and the changes that are made meanwhile form the next one.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
-import type { SharePartition } from '../../../core/share/partition/share-partition.ts';
+import type { SharePartition, StateWrite } from '../../../core/share/partition/share-partition.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
@@ -20,15 +20,16 @@ type Confirmation = PromiseWithResolvers<StateResult>;
 
 export class StateWriter {
   readonly #options: StateWriterOptions;
-  /** The start offset of the last committed write. */
-  committedStartOffset: number;
+  /** The values of the last committed write. */
+  committed: Omit<StateWrite, 'stateBatches'>;
   #inFlight: Confirmation | undefined;
   #next: Confirmation | undefined;
   #refusal: StateResult | undefined;
 
   constructor(options: StateWriterOptions) {
     this.#options = options;
-    this.committedStartOffset = options.partition.startOffset;
+    const { startOffset, deliveryCompleteCount } = options.partition;
+    this.committed = { startOffset, deliveryCompleteCount };
   }
 
   /** Resolves when the changes that are in no write yet are committed, or with the reason why they may never be. */
@@ -59,7 +60,7 @@ export class StateWriter {
       }
       confirmation.resolve(succeeded);
       if (!isOpen()) return;
-      this.committedStartOffset = write.startOffset;
+      this.committed = { startOffset: write.startOffset, deliveryCompleteCount: write.deliveryCompleteCount };
       partition.commitWrite();
       onCommitted();
     }
