@@ -102,7 +102,7 @@ const stepsText = (steps: readonly Contestable[]): string =>
 
 /** Returns the delay until the next reconciliation. */
 function requeueMs(
-  { conditions, replicas = 0, security, console }: BrokerClusterStatus,
+  { conditions, replicas = 0, security, console: addresses }: BrokerClusterStatus,
   { plan, outcome, facts: { secrets, absentPods } }: Omit<SummaryInput, 'cluster'>,
 ): number {
   if (outcome.refused.length > 0 || (plan.obstacle ?? absentPods?.refusal) !== undefined) return refusedMs;
@@ -117,7 +117,7 @@ function requeueMs(
   if (replicas > 1 || security?.replacement !== undefined) return clusterResyncMs;
   // Nor does it report the Ingress or HTTPRoute of the console.
   const isConsoleDown = conditionOf(conditions, 'ConsoleReady')?.status === 'False';
-  return isConsoleDown || console?.publicUrl !== undefined ? refusedMs : resyncMs;
+  return isConsoleDown || addresses?.publicUrl !== undefined ? refusedMs : resyncMs;
 }
 
 export class BrokerClusterReconciler {
@@ -127,7 +127,7 @@ export class BrokerClusterReconciler {
   readonly #applier: Applier;
   readonly #admission: PodAdmission;
   readonly #turns: RestartLimiter;
-  readonly #console: ConsoleKeeper;
+  readonly #consoles: ConsoleKeeper;
 
   constructor(deps: ReconcilerDependencies) {
     this.#deps = deps;
@@ -136,7 +136,7 @@ export class BrokerClusterReconciler {
     this.#applier = new Applier(deps.kubernetes);
     this.#admission = new PodAdmission(deps.kubernetes);
     this.#turns = new RestartLimiter(deps);
-    this.#console = new ConsoleKeeper(deps, this.#applier);
+    this.#consoles = new ConsoleKeeper(deps, this.#applier);
   }
 
   async reconcile(key: ObjectKey, signal: AbortSignal): Promise<Result> {
@@ -148,7 +148,7 @@ export class BrokerClusterReconciler {
       await writePoolStatuses(kubernetes, pools, { cluster, now: rfc3339(clock.wall()) });
       this.#conflicts.forget(keyText(key));
       this.#applier.forget(key.namespace, key.name);
-      this.#console.forget(key);
+      this.#consoles.forget(key);
       forgetSecrets(this.#deps.cache, key);
       return done;
     }
@@ -165,9 +165,9 @@ export class BrokerClusterReconciler {
     const outcome = await this.#executeSteps(cluster, { plan, facts }, signal);
     // The console gets the listeners of the spec. It must not offer one that is only open until the brokers have restarted.
     const trusted = (facts.secrets.trust ?? found.status?.security)?.trustedCertificates;
-    const console = await this.#console.keep(specified, trusted, signal);
+    const consoleState = await this.#consoles.keep(specified, trusted, signal);
     signal.throwIfAborted();
-    const status = await this.#updateStatus(cluster, { facts, plan, outcome, console });
+    const status = await this.#updateStatus(cluster, { facts, plan, outcome, consoleState });
     await writePoolStatuses(kubernetes, pools, { cluster: status, now: rfc3339(clock.wall()) });
     const backoffMs = this.#backoffMs(keyText(key), this.#contestable(plan));
     return { requeueAfterMs: Math.max(requeueMs(status, { facts, plan, outcome }), backoffMs) };
@@ -433,7 +433,7 @@ export class BrokerClusterReconciler {
 
   async #updateStatus(
     cluster: BrokerCluster,
-    judged: Pick<ClusterStatusInput, 'facts' | 'plan' | 'outcome' | 'console'>,
+    judged: Pick<ClusterStatusInput, 'facts' | 'plan' | 'outcome' | 'consoleState'>,
   ): Promise<BrokerClusterStatus> {
     const { kubernetes, clock, operatorVersion } = this.#deps;
     const status = statusOf({ ...judged, cluster, now: rfc3339(clock.wall()), operatorVersion });

@@ -86,7 +86,7 @@ export function consoleCondition(
   const { publicUrl } = consoleAddresses(parts);
   const message =
     publicUrl === undefined
-      ? `Run ${forward}, and open http://localhost:${consolePort}${parts.console.pathPrefix ?? ''}/`
+      ? `Run ${forward}, and open http://localhost:${consolePort}${parts.wanted.pathPrefix ?? ''}/`
       : `Open ${publicUrl}`;
   return { type: 'ConsoleReady', status: 'True', reason: 'Serving', message };
 }

@@ -15,7 +15,6 @@ import * as names from '../objects/names.ts';
 import type { PodCondition, PodTemplate } from '../objects/objects.ts';
 import { containerSecurity, podSecurity, withRequests } from '../objects/pod-template.ts';
 import { protocolOf } from '../security/security-settings.ts';
-import { hasSignIn } from './listener-choice.ts';
 
 export interface ConsoleDeployment extends KubeObject {
   readonly spec: { readonly replicas: number; readonly selector: JsonObject; readonly template: PodTemplate };
@@ -24,7 +23,8 @@ export interface ConsoleDeployment extends KubeObject {
 
 export interface ConsoleParts {
   readonly cluster: BrokerCluster;
-  readonly console: ConsoleSpec;
+  /** `spec.console` of the cluster. */
+  readonly wanted: ConsoleSpec;
   readonly listener: ListenerSpec;
   /** The authorities of the listeners, in PEM. Empty if clients trust the issuer anyway. */
   readonly trusted: string;
@@ -39,12 +39,12 @@ const registryFolder = '/etc/caudal-schema-registry';
 const configAnnotation = 'caudal.dev/client-properties';
 const defaultRequests = { cpu: '50m', memory: '192Mi' };
 
-export const consoleImage = ({ cluster, console, defaults }: ConsoleParts): string =>
-  console.image ?? cluster.spec.image ?? defaults.defaultImage;
+export const consoleImage = ({ cluster, wanted, defaults }: ConsoleParts): string =>
+  wanted.image ?? cluster.spec.image ?? defaults.defaultImage;
 
-export function consoleAddresses({ cluster, console }: ConsoleParts): ConsoleStatus {
+export function consoleAddresses({ cluster, wanted }: ConsoleParts): ConsoleStatus {
   const { name, namespace = '' } = cluster.metadata;
-  const { ingress, httpRoute, pathPrefix = '' } = console;
+  const { ingress, httpRoute, pathPrefix = '' } = wanted;
   const host = names.withDomain(cluster, `${names.consoleName(name)}.${namespace}.svc`);
   const url = `http://${host}:${consolePort}${pathPrefix}/`;
   const publicHost = (ingress ?? httpRoute)?.host;
@@ -83,35 +83,34 @@ function registryVariables({ url, basicAuthSecretName, tokenSecretName, caSecret
 
 /** Variables instead of flags, so that the template of the spec can replace each of them. */
 function variablesOf(parts: ConsoleParts): readonly JsonObject[] {
-  const { cluster, console, listener } = parts;
+  const { cluster, wanted, listener } = parts;
   const { name, namespace = '' } = cluster.metadata;
   const bootstrap = names.withDomain(cluster, `${names.bootstrapName(name)}.${namespace}.svc`);
   const suffixes = ['', `.${namespace}`, `.${namespace}.svc`];
   const hosts = [...suffixes, `.${namespace}.svc.${cluster.spec.clusterDomain ?? 'cluster.local'}`].map(
     (suffix) => names.consoleName(name) + suffix,
   );
-  const allowsWrites = console.allowWrites ?? hasSignIn(listener);
   const values = {
     CAUDAL_BOOTSTRAP_SERVERS: addressOf({ host: bootstrap, port: listener.port }),
     CAUDAL_CONSOLE_COMMAND_CONFIG: `${configFolder}/client.properties`,
     CAUDAL_CONSOLE_LISTEN: `0.0.0.0:${consolePort}`,
-    CAUDAL_CONSOLE_ALLOWED_HOSTS: [...hosts, ...(console.allowedHosts ?? [])].join(),
-    CAUDAL_CONSOLE_PATH_PREFIX: console.pathPrefix,
+    CAUDAL_CONSOLE_ALLOWED_HOSTS: [...hosts, ...(wanted.allowedHosts ?? [])].join(),
+    CAUDAL_CONSOLE_PATH_PREFIX: wanted.pathPrefix,
     CAUDAL_CONSOLE_PUBLIC_URL: consoleAddresses(parts).publicUrl,
-    CAUDAL_CONSOLE_ALLOW_WRITES: console.allowWrites === true ? 'true' : undefined,
-    CAUDAL_CONSOLE_READ_ONLY: allowsWrites ? undefined : 'true',
+    CAUDAL_CONSOLE_ALLOW_WRITES: wanted.allowWrites === true ? 'true' : undefined,
+    CAUDAL_CONSOLE_READ_ONLY: wanted.allowWrites === false ? 'true' : undefined,
   };
   return [
     ...Object.entries(values).flatMap(([key, value]) => (value === undefined ? [] : [{ name: key, value }])),
-    ...(console.schemaRegistry === undefined ? [] : registryVariables(console.schemaRegistry)),
+    ...(wanted.schemaRegistry === undefined ? [] : registryVariables(wanted.schemaRegistry)),
   ];
 }
 
 function podSpec(parts: ConsoleParts): JsonObject {
-  const { cluster, console, defaults } = parts;
+  const { cluster, wanted, defaults } = parts;
   const { imagePullPolicy, template } = cluster.spec;
   const imagePullSecrets = template?.spec?.['imagePullSecrets'];
-  const secretName = console.schemaRegistry?.caSecretName;
+  const secretName = wanted.schemaRegistry?.caSecretName;
   const fieldRef = { fieldPath: `metadata.annotations['${configAnnotation}']` };
   const mounts = [
     {
@@ -150,7 +149,7 @@ function podSpec(parts: ConsoleParts): JsonObject {
         args: ['console'],
         env: variablesOf(parts),
         ports: [{ name: 'http', containerPort: consolePort, protocol: 'TCP' }],
-        ...(console.resources === undefined ? {} : { resources: console.resources }),
+        ...(wanted.resources === undefined ? {} : { resources: wanted.resources }),
         startupProbe: probe('/livez', 1, 120),
         livenessProbe: probe('/livez', 10, 6),
         readinessProbe: probe('/readyz', 5, 3),
@@ -164,9 +163,9 @@ function podSpec(parts: ConsoleParts): JsonObject {
 }
 
 export function consoleDeployment(parts: ConsoleParts): ConsoleDeployment {
-  const { cluster, console } = parts;
+  const { cluster, wanted } = parts;
   const { name } = cluster.metadata;
-  const { metadata, spec: additions } = console.template ?? {};
+  const { metadata, spec: additions } = wanted.template ?? {};
   const labels = { ...metadata?.labels, ...names.labelsOf(name, names.consoleComponent) };
   const annotations = { ...metadata?.annotations, [configAnnotation]: clientProperties(parts) };
   const spec = withRequests(mergeOver(podSpec(parts), additions), container, defaultRequests);

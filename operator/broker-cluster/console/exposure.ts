@@ -28,7 +28,7 @@ export const consoleService = (parts: ConsoleParts): KubeObject =>
 
 /** By default, a pod that must not reach the listener cannot read its records through the console either. */
 export function consolePolicy(parts: ConsoleParts): KubeObject | undefined {
-  const from = parts.console.networkPolicyPeers ?? parts.listener.networkPolicyPeers;
+  const from = parts.wanted.networkPolicyPeers ?? parts.listener.networkPolicyPeers;
   if (from === undefined || parts.defaults.adminClients === undefined) return undefined;
   return objectOf(networkPolicies, parts, {
     podSelector: { matchLabels: names.consoleSelector(parts.cluster.metadata.name) },
@@ -38,7 +38,7 @@ export function consolePolicy(parts: ConsoleParts): KubeObject | undefined {
 }
 
 export function consoleIngress(parts: ConsoleParts): KubeObject | undefined {
-  const { ingress, pathPrefix = '/' } = parts.console;
+  const { ingress, pathPrefix = '/' } = parts.wanted;
   if (ingress === undefined) return undefined;
   const { host, className, tlsSecretName, annotations } = ingress;
   const service = { name: names.consoleName(parts.cluster.metadata.name), port: { number: consolePort } };
@@ -51,7 +51,7 @@ export function consoleIngress(parts: ConsoleParts): KubeObject | undefined {
 }
 
 export function consoleRoute(parts: ConsoleParts): KubeObject | undefined {
-  const { httpRoute, pathPrefix = '/' } = parts.console;
+  const { httpRoute, pathPrefix = '/' } = parts.wanted;
   if (httpRoute === undefined) return undefined;
   const spec = {
     parentRefs: [httpRoute.parentRef],

@@ -106,7 +106,7 @@ export class ConsoleKeeper {
       return { condition: before && { ...before, type: 'ConsoleReady' }, addresses: status?.console };
     const listener = consoleListener(cluster);
     const parts = spec.console &&
-      listener && { cluster, console: spec.console, listener, trusted: trusted ?? '', defaults: this.#deps };
+      listener && { cluster, wanted: spec.console, listener, trusted: trusted ?? '', defaults: this.#deps };
     const addresses = parts && consoleAddresses(parts);
     try {
       if (parts === undefined) {
@@ -221,7 +221,7 @@ export class ConsoleKeeper {
     const key = consoleKey(keyOf(parts.cluster));
     return consoleCondition(parts, {
       deployment: stores.of<ConsoleDeployment>(deployments).get(key),
-      route: parts.console.httpRoute && (await this.#find(httpRoutes, key)),
+      route: parts.wanted.httpRoute && (await this.#find(httpRoutes, key)),
       pods: stores
         .of<Pod>(pods)
         .list(key.namespace)

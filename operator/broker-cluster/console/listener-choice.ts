@@ -2,7 +2,7 @@
 import type { ListenerSpec } from '../../api/v1alpha1/listener.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 
-export const hasSignIn = ({ authentication }: ListenerSpec): boolean => authentication === 'scram-sha-512';
+const hasSignIn = ({ authentication }: ListenerSpec): boolean => authentication === 'scram-sha-512';
 
 /** Undefined if the cluster has no console, or no listener for it. */
 export function consoleListener({ spec }: BrokerCluster): ListenerSpec | undefined {

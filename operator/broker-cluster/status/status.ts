@@ -30,7 +30,7 @@ export interface ClusterStatusInput {
   readonly facts: ClusterFacts;
   readonly plan: ClusterPlan;
   readonly outcome: StepProblems;
-  readonly console: ConsoleState;
+  readonly consoleState: ConsoleState;
   /** Current time in RFC 3339 format. */
   readonly now: string;
   readonly operatorVersion: string;
@@ -87,7 +87,7 @@ const judge = (
   { reason, message }: Pick<NewCondition, 'reason' | 'message'>,
 ): NewCondition => ({ type, status, reason, message });
 
-function conditionsOf({ cluster, facts, plan, outcome, console }: ClusterStatusInput): NewCondition[] {
+function conditionsOf({ cluster, facts, plan, outcome, consoleState }: ClusterStatusInput): NewCondition[] {
   const { paused } = cluster.spec;
   return [
     ...summaryConditions(summaryOf({ cluster, facts, plan, outcome })),
@@ -98,7 +98,7 @@ function conditionsOf({ cluster, facts, plan, outcome, console }: ClusterStatusI
         })
       : judge('Paused', 'False', { reason: 'NotAsked', message: 'The operator applies the spec.' }),
     commonStorageCondition(cluster, facts, outcome.refusedVolumeChange),
-    ...(console.condition === undefined ? [] : [console.condition]),
+    ...(consoleState.condition === undefined ? [] : [consoleState.condition]),
   ];
 }
 
@@ -156,7 +156,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     brokers,
     listeners: listenerStatuses(cluster, facts),
     ...securityOf(input),
-    ...(input.console.addresses && { console: input.console.addresses }),
+    ...(input.consoleState.addresses && { console: input.consoleState.addresses }),
     conditions,
   };
 }

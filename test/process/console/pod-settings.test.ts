@@ -24,7 +24,7 @@ test('a user signs in through port-forward, each name of the Service and the Ing
   await using kafka = await start({ tls: true, users: { ada: 'secret' }, console: true });
   const { template } = consoleDeployment({
     cluster: exampleCluster({ namespace: 'shop', name: 'main' }),
-    console: { pathPrefix: '/kafka', ingress: { host: 'tools.example.com', tlsSecretName: 'tools' } },
+    wanted: { pathPrefix: '/kafka', ingress: { host: 'tools.example.com', tlsSecretName: 'tools' } },
     listener: { name: 'users', type: 'Internal', port: 9093, tls: true, authentication: 'scram-sha-512' },
     trusted: kafka.ca!,
     defaults: { defaultImage: 'caudal' },

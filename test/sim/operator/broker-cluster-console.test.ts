@@ -119,20 +119,22 @@ test('no selector of the brokers matches the pod, and the network policy lets it
   assert.deepEqual(own.spec.ingress, [{ from: networkPolicyPeers }]);
 });
 
-test('on an open cluster the console is read-only until writes are allowed', async () => {
+test('allowWrites allows or forbids changes; without it, the console decides by the listener', async () => {
   const world = await started({ console: {} });
-  assert.equal(variablesOf(world)['CAUDAL_CONSOLE_READ_ONLY'], 'true');
+  const toggles = (): unknown[] =>
+    ['ALLOW_WRITES', 'READ_ONLY'].map((name) => variablesOf(world)[`CAUDAL_CONSOLE_${name}`]);
+  assert.deepEqual(toggles(), [undefined, undefined]);
   assert.match(await withPod(world, ready), /-n a port-forward service\/orders-console 8080/);
   await change(world, { console: { allowWrites: true } });
-  const { CAUDAL_CONSOLE_READ_ONLY: readOnly, CAUDAL_CONSOLE_ALLOW_WRITES: allowed } = variablesOf(world);
-  assert.deepEqual([readOnly, allowed], [undefined, 'true']);
+  assert.deepEqual(toggles(), ['true', undefined]);
+  await change(world, { console: { allowWrites: false } });
+  assert.deepEqual(toggles(), [undefined, 'true']);
 });
 
 test('on a secured cluster the console prefers the listener with passwords, trusts the authority, and gets no Secret', async () => {
   const world = await started({ listeners: [open, withCertificates, withPasswords], console: {} });
   const { metadata, spec } = deploymentOf(world).spec.template;
   assert.equal(variablesOf(world)['CAUDAL_BOOTSTRAP_SERVERS'], 'orders-bootstrap.a.svc:9093');
-  assert.equal(variablesOf(world)['CAUDAL_CONSOLE_READ_ONLY'], undefined);
   assert.deepEqual(parseJavaProperties(metadata.annotations['caudal.dev/client-properties']!), {
     'security.protocol': 'SASL_SSL',
     'ssl.truststore.type': 'PEM',
