@@ -27,7 +27,7 @@ const freeBytesMin = 1 << 30;
 const refusedWritesMs = 30_000;
 
 /** Purges the topics whose deadline has passed. Never rejects. */
-export async function purgeExpired(options: Omit<PurgerOptions, 'replicas'>): Promise<void> {
+async function purgeExpired(options: PurgerOptions): Promise<void> {
   const now = options.ports.clock.wall();
   const deleted = options.metadata.image().topics.deleted.values();
   const expired = [...deleted].filter((topic) => deletionOf(topic).expiresAtMs <= now);

@@ -7,6 +7,7 @@ import { dirtyRatio } from '../log/cleaner/cleaning-facts.ts';
 import { isCompacted } from '../log/log-config.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { cleanerMetrics as metrics } from './tables/broker-metrics.ts';
+import { idInHiddenName } from '../../common/protocol/hidden-name.ts';
 
 export interface CleanerSources {
   readonly storage: Storage;
@@ -14,7 +15,8 @@ export interface CleanerSources {
 }
 
 function* compacted({ storage }: CleanerSources): Generator<PartitionLog> {
-  for (const { log } of storage.store.partitions()) if (isCompacted(log.config)) yield log;
+  for (const { log } of storage.store.partitions())
+    if (isCompacted(log.config) && idInHiddenName(log.topic) === undefined) yield log;
 }
 
 function maxDirty(sources: CleanerSources): number {
