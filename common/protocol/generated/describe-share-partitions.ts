@@ -211,7 +211,7 @@ export function writeDescribeSharePartitionsResponse(writer: Writer, value: Desc
 }
 
 export const describeSharePartitionsApi: Api<DescribeSharePartitionsRequest, DescribeSharePartitionsResponse> = {
-  key: 1040,
+  key: 1050,
   name: 'DescribeSharePartitions',
   minVersion: 0,
   maxVersion: 0,

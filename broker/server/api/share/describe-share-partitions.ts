@@ -1,4 +1,4 @@
-// DescribeSharePartitions (key 1040), version 0. Asks the leader of partitions what the unfinished records of a share group wait for. It
+// DescribeSharePartitions (key 1050), version 0. Asks the leader of partitions what the unfinished records of a share group wait for. It
 // also answers for a group without members. The client needs the right Describe on the group and on each topic.
 
 import {
