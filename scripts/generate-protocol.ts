@@ -36,10 +36,16 @@ function registry(entries: ReadonlyArray<{ schema: Schema; module: string }>): s
 export function generateAll(): Map<string, string> {
   const files = new Map<string, string>();
   const entries: Array<{ schema: Schema; module: string }> = [];
+  const namesByKey = new Map<number | undefined, string>();
   for (const kind of ['api', 'record', 'own', 'own-record'] as const) {
     for (const name of readdirSync(join(protocol, 'schema', kind)).sort()) {
       const source = `common/protocol/schema/${kind}/${name}`;
       const schema = parseSchema(readFileSync(join(protocol, 'schema', kind, name), 'utf8'), source);
+      if (schema.kind === 'api') {
+        const other = namesByKey.get(schema.key);
+        if (other !== undefined) throw new Error(`${source}: ${other} already has the key ${schema.key}`);
+        namesByKey.set(schema.key, schema.name);
+      }
       const module = (kind.endsWith('record') ? 'record/' : '') + name.replace(/\.schema$/, '');
       if (!kind.startsWith('own')) entries.push({ schema, module });
       files.set(`${module}.ts`, generate(schema, source));
