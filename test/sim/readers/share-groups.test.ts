@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { GroupStatuses, type GroupStatusDependencies } from '../../../broker/observe/group-status.ts';
+import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { groupRetention } from '../../../client/groups/group-retention.ts';
 import { ControlRefusal } from '../../../common/admin-api/group-control.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
@@ -289,3 +290,30 @@ scenario('without share.version, all five APIs answer UNSUPPORTED_VERSION', asyn
     Array.from(answers, () => 'UNSUPPORTED_VERSION'),
   );
 });
+
+scenarioWith(...settings, 'caudal.topic.undelete.ms=600000')(
+  'an undeleted topic returns to the members with its progress, unless the group was deleted meanwhile',
+  async (actors) => {
+    const { cluster, admin } = actors;
+    const group = await start(actors);
+    const { topicId } = group;
+    const undelete = async (): Promise<void> => {
+      await undeleteTopic(admin.client, topicId, orders);
+      await cluster.world.sleep(500);
+    };
+    await group.enter();
+    await group.write(2);
+    await group.finish(1);
+    await admin.deleteTopic();
+    assert.deepEqual((await group.untilAssigned('a', 0)).assigned, []);
+    assert.deepEqual(await group.offsets(), []);
+    await undelete();
+    assert.deepEqual((await group.untilAssigned('a', 1)).assigned, ['orders-0']);
+    assert.deepEqual(await group.offsets(), ['orders-0 1 1']);
+    await admin.deleteTopic();
+    await group.leave('a');
+    assert.equal(await group.delete(), 'NONE');
+    await undelete();
+    assert.equal(await group.stored(), -1);
+  },
+);
