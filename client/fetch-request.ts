@@ -13,7 +13,7 @@ import { ApiError } from './errors.ts';
 import { hasTopicId, type TopicRoute } from './route.ts';
 
 /** Newest version with topic names. Later versions have topic IDs. */
-const fetchByNameVersionMax = 12;
+export const fetchByNameVersionMax = 12;
 const fetchBytesMax = 16 * 1024 * 1024;
 const partitionBytesMaxDefault = 4 * 1024 * 1024;
 

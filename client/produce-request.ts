@@ -38,6 +38,8 @@ export interface ProduceTarget {
   readonly acks: Acks;
   /** Only for batches of a transaction. */
   readonly transactionalId?: string | undefined;
+  /** Replaces the codec of the request, such as by `withExactInt64`. */
+  readonly api?: typeof produceApi;
 }
 
 /** Never rejects with a KafkaClientError: the error is in the result of each batch. */
@@ -69,7 +71,7 @@ export async function sendProduce(
       connection.send(produceApi, request, options);
       return all(undefined);
     }
-    return outcomes(route, batches, await connection.request(produceApi, request, options));
+    return outcomes(route, batches, await connection.request(target.api ?? produceApi, request, options));
   } catch (error) {
     if (error instanceof KafkaClientError) return all(error);
     throw error;

@@ -6,8 +6,9 @@ import { UsageError } from '../terminal/failure.ts';
 import { addClientOptions, type ClientOptions } from './client-options.ts';
 import { bootstrapOfEnvironment, clusterAccess, defaultBootstrap } from './cluster-choice.ts';
 import { listenAddress, parseEndpoints } from './parsers.ts';
+import { addRegistryOptions, openRegistry, type RegistryOptions } from './registry-options.ts';
 
-interface Flags extends ClientOptions {
+interface Flags extends ClientOptions, RegistryOptions {
   readonly listen: string;
   readonly allowWrites?: boolean;
   readonly readOnly?: boolean;
@@ -70,6 +71,7 @@ async function consoleArguments(flags: Flags): Promise<ConsoleArguments> {
     pathPrefix: flags.pathPrefix ?? prefixOfUrl ?? '',
     publicUrl,
     allowedHosts: flags.allowedHosts ?? [],
+    registry: await openRegistry(flags, settings),
   };
 }
 
@@ -93,7 +95,7 @@ export function consoleCommand(): Command {
     command.addOption(option.name() === 'bootstrap-server' ? option : option.env(variableOf(option.name())));
   const toggle = (flag: string, text: string): Option =>
     new Option(`--${flag}`, `${text} (env: ${variableOf(flag)}=true)`);
-  return command
+  return addRegistryOptions(command)
     .addOption(
       toggle('allow-writes', 'accept changes from other machines, although the cluster has no sign-in'),
     )

@@ -10,6 +10,8 @@ import { Writer } from './writer.ts';
 
 export interface RecordHeader {
   readonly key: string;
+  /** Set only if the key may not be valid UTF-8. It is then encoded instead of `key`. */
+  readonly keyBytes?: Uint8Array;
   readonly value: Uint8Array | null;
 }
 
@@ -46,7 +48,8 @@ function readHeaders(reader: Reader): RecordHeader[] {
   for (let index = 0; index < count; index++) {
     const key = readSized(reader);
     if (key === null) throw new ProtocolError('a header key is null');
-    headers.push({ key: decoder.decode(key), value: readSized(reader) });
+    const header = { key: decoder.decode(key), value: readSized(reader) };
+    headers.push(header.key.includes('\uFFFD') ? { ...header, keyBytes: new Uint8Array(key) } : header);
   }
   return headers;
 }
@@ -110,7 +113,9 @@ interface EncodedHeader {
 const noHeaders: readonly EncodedHeader[] = [];
 
 const encodedHeaders = ({ headers }: KafkaRecord): readonly EncodedHeader[] =>
-  headers.length === 0 ? noHeaders : headers.map(({ key, value }) => ({ key: encoder.encode(key), value }));
+  headers.length === 0
+    ? noHeaders
+    : headers.map(({ key, keyBytes, value }) => ({ key: keyBytes ?? encoder.encode(key), value }));
 
 /**
  * Encodes `records` as an uncompressed payload, with deltas to `base`. Computes the size first, so that one buffer of the exact

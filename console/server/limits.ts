@@ -39,3 +39,21 @@ export const trackedCallersMax = 10_000;
 export const connectTimeoutMs = 5_000;
 /** Retries are short: a page shows what it has, and asks again. */
 export const retryTimeoutMs = 3_000;
+
+/** Partitions that one request reads. More get 400. */
+export const readPartitionsMax = 5000;
+/** A page of records ends early at this stored size. It has at least one record. */
+export const pageBytesMax: number = 24 * 1024 * 1024;
+/** Lists shorten keys and values to this, unless the request has `previewBytes`. */
+export const previewBytesDefault: number = 16 * 1024;
+/** A batch that is larger after decompression is reported as a gap. */
+export const batchBytesMax: number = 64 * 1024 * 1024;
+/** A live tail falls behind a faster topic, and says how far. */
+export const liveRecordsPerSecond = 2000;
+/** A regular expression with more characters, repetitions or instructions gets 400. */
+export const regexLengthMax = 256;
+export const regexRepeatsMax = 200;
+export const regexProgramMax = 1000;
+/** Larger requests to produce, or to send again, get 413. */
+export const produceBodyBytesMax: number = 8 * 1024 * 1024;
+export const resendBytesMax: number = 64 * 1024 * 1024;

@@ -3,6 +3,7 @@ import { isIPv4 } from 'node:net';
 
 import type { SecuritySettings } from '../../common/base/security-protocol.ts';
 import type { Endpoint } from '../../common/port/network.ts';
+import type { SchemaRegistry } from '../../common/schemas/registry.ts';
 
 export interface ConsoleOptions {
   readonly bootstrap: readonly Endpoint[];
@@ -17,6 +18,7 @@ export interface ConsoleOptions {
   readonly publicUrl: URL | undefined;
   /** In lower case; each may have a port. */
   readonly allowedHosts: readonly string[];
+  readonly registry?: SchemaRegistry | undefined;
 }
 
 export const needsSignIn = ({ settings }: ConsoleOptions): boolean =>

@@ -5,6 +5,9 @@ import { partitionCountRoutes } from './topics/partition-count.ts';
 import { topicSettingsRoutes } from './topics/settings.ts';
 import { timelineRoutes } from './topics/timeline.ts';
 import { topicLifeRoutes, topicRoutes } from './topics/topics.ts';
+import { produceRoutes } from './records/produce-routes.ts';
+import { recordRoutes } from './records/read-routes.ts';
+import { schemaRoutes } from './records/schema-routes.ts';
 
 export type Resource = (routes: Routes) => void;
 
@@ -16,4 +19,7 @@ export const resources: readonly Resource[] = [
   topicSettingsRoutes,
   partitionCountRoutes,
   timelineRoutes,
+  recordRoutes,
+  produceRoutes,
+  schemaRoutes,
 ];

@@ -12,4 +12,5 @@ export const pages: readonly Page[] = [
   },
   { path: '/topics/:topic/groups', section: 'Topics', load: () => import('./pages/topics/readers.tsx') },
   { path: '/topics/:topic/settings', section: 'Topics', load: () => import('./pages/topics/settings.tsx') },
+  { path: '/topics/:topic/records', section: 'Topics', load: () => import('./pages/records/records.tsx') },
 ];

@@ -5,6 +5,7 @@
 import { once } from 'node:events';
 
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { Check, Errors } from 'typebox/value';
 
 import type { Cluster } from '../../../client/cluster.ts';
 import { problem, problemContentType } from '../../../common/http/problem.ts';
@@ -40,6 +41,8 @@ export interface Operation<P, Q, B> {
   readonly query?: Schema<Q>;
   readonly body?: Schema<B>;
   readonly bodyBytesMax?: number;
+  /** Refuses a body with wrong types. Otherwise fastify converts them: a rounded number to a string, and an empty string to null. */
+  readonly hasExactTypes?: boolean;
 }
 
 interface JsonRoute<P, Q, B, R> extends Operation<P, Q, B> {
@@ -206,6 +209,11 @@ export class Routes {
         if (reason !== undefined) throw new HttpError(403, `The console is read-only. ${reason}`);
         const names = request.params as Record<string, string>;
         for (const [key, segment] of Object.entries(names)) names[key] = nameOf(segment);
+      },
+      preValidation: async (request) => {
+        if (!route.hasExactTypes || Check(body!, request.body)) return;
+        const [first] = Errors(body!, request.body);
+        throw new HttpError(400, `body${first?.instancePath ?? ''} ${first?.message ?? 'is not valid'}`);
       },
       handler: async (request, reply) => {
         const identity = callers.get(request)!;

@@ -1,0 +1,114 @@
+/**
+ * The state of one partition in a scan. Kafka only reads forward, so a backward scan fetches a window of offsets before its position.
+ * It uses a response only if that reaches the position, and adapts the window to the density of the log.
+ */
+import type { CoveredRange } from '../../api/records.ts';
+import type { BatchPart, StoredBatch } from './batches.ts';
+
+const fetchBytesMin = 64 * 1024;
+const fetchBytesMax = 2 * 1024 * 1024;
+
+const min = (left: bigint, right: bigint): bigint => (left < right ? left : right);
+const max = (left: bigint, right: bigint): bigint => (left > right ? left : right);
+
+export interface PartitionBounds {
+  readonly start: bigint;
+  /** Reading stops before it. */
+  readonly end: bigint;
+  readonly unstable: bigint;
+}
+
+export class PartitionScan {
+  readonly partition: number;
+  readonly #isBackward: boolean;
+  /** The position at the start. Undefined until the leader has answered. */
+  origin: bigint | undefined;
+  /** The caller has taken all records between `origin` and this. */
+  position: bigint | undefined;
+  bounds: PartitionBounds | undefined;
+  /** The caller wants no more records. */
+  isClosed = false;
+  /** The reason why it cannot be read now. */
+  failure: string | undefined;
+  /** Failures since the last progress. */
+  failures = 0;
+  fetchBytes: number = fetchBytesMin;
+  /** Fetches have covered all between `origin` and this. It is ahead of `position`. */
+  #fetched = 0n;
+  #window: number;
+
+  constructor(partition: number, origin: bigint | undefined, how: { isBackward: boolean; window: number }) {
+    this.partition = partition;
+    this.origin = this.position = origin;
+    this.#isBackward = how.isBackward;
+    this.#window = how.window;
+  }
+
+  /** Sets the bounds, or moves the start after retention. Returns offsets that were deleted before a forward scan reached them. */
+  locate(bounds: PartitionBounds, found: bigint): readonly [bigint, bigint] | undefined {
+    if (this.bounds === undefined) this.#fetched = this.position = this.origin ??= found;
+    this.bounds = { ...(this.bounds ?? bounds), start: bounds.start };
+    this.failure = undefined;
+    const before = this.#fetched;
+    this.#fetched = this.#isBackward ? min(before, this.bounds.end) : max(before, bounds.start);
+    if (this.position === before) this.position = this.#fetched;
+    return !this.#isBackward && before < bounds.start ? [before, bounds.start] : undefined;
+  }
+
+  get isFetched(): boolean {
+    const { start, end } = this.bounds!;
+    return this.#isBackward ? this.#fetched <= start : this.#fetched >= end;
+  }
+
+  get fetchOffset(): bigint {
+    return this.#isBackward ? max(this.bounds!.start, this.#fetched - BigInt(this.#window)) : this.#fetched;
+  }
+
+  /** Takes the batches of a fetch at `offset`. Returns their new parts in reading order, and the position after them. */
+  advance(offset: bigint, batches: readonly StoredBatch[]): { parts: BatchPart[]; reach: bigint } {
+    const before = this.#fetched;
+    const { start, end } = this.bounds!;
+    this.fetchBytes = Math.min(fetchBytesMax, this.fetchBytes * 4);
+    const [first, last] = [batches[0], batches.at(-1)];
+    if (first === undefined || last === undefined) return { parts: [], reach: before };
+    this.failures = 0;
+    if (!this.#isBackward) this.#fetched = max(before, min(last.end, end));
+    else {
+      const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0);
+      const fitting = (0.9 * this.fetchBytes * Number(last.end - min(offset, first.base))) / bytes;
+      if (last.end >= before) this.#fetched = max(start, min(offset, first.base));
+      const window =
+        last.end < before
+          ? Math.min(Number(before - last.end), Math.max(fitting, this.#window / 8))
+          : first.base >= before
+            ? this.#window * 8
+            : Math.min(fitting, this.#window * 64);
+      this.#window = Math.max(1, Math.floor(window));
+    }
+    const [from, to] = [min(before, this.#fetched), max(before, this.#fetched)];
+    const parts = batches
+      .map((batch) => ({ batch, from: max(from, batch.base), to: min(to, batch.end) }))
+      .filter((part) => part.from < part.to);
+    return { parts: this.#isBackward ? parts.reverse() : parts, reach: this.#fetched };
+  }
+
+  get hasPrevious(): boolean {
+    const { bounds, origin } = this;
+    if (bounds === undefined || bounds.start >= bounds.end) return false;
+    return this.#isBackward ? origin! < bounds.end : origin! > bounds.start;
+  }
+
+  get range(): CoveredRange | undefined {
+    if (this.bounds === undefined) return undefined;
+    const { start, end, unstable } = this.bounds;
+    const inside = (offset: bigint): bigint => max(start, min(end, offset));
+    const [origin, position] = [inside(this.origin!), inside(this.position!)];
+    return {
+      partition: this.partition,
+      fromOffset: `${min(origin, position)}`,
+      toOffset: `${max(origin, position)}`,
+      remainingOffsets: `${this.#isBackward ? position - start : max(0n, end - position)}`,
+      unstableOffsets: `${unstable}`,
+    };
+  }
+}

@@ -1,0 +1,107 @@
+/** The routes that write records. A request with an invalid record writes nothing. */
+import { setImmediate } from 'node:timers/promises';
+import { Type } from 'typebox';
+
+import type { ChosenSchema, SchemaRegistry } from '../../../common/schemas/registry.ts';
+import * as api from '../../api/produce.ts';
+import { schema } from '../../api/schema.ts';
+import { HttpError } from '../http/errors.ts';
+import type { Routes } from '../http/routes.ts';
+import { produceBodyBytesMax, resendBytesMax } from '../limits.ts';
+import { detached } from './batches.ts';
+import { deliver, type PlacedRecord } from './deliver.ts';
+import { readRecord } from './page.ts';
+import { schemaFor, throwAsHttpError } from './schema-routes.ts';
+
+function bytesOf(
+  place: string,
+  content: api.NewContent | undefined,
+  chosen?: ChosenSchema,
+): Uint8Array | null {
+  if (content === undefined || content === null) return null;
+  const { text, base64 = '' } = content;
+  if (text === undefined) {
+    if (chosen !== undefined)
+      throw new HttpError(400, `${place} must be JSON in text, because it has a schema.`);
+    const bytes = Buffer.from(base64, 'base64');
+    if (bytes.toString('base64') === base64) return bytes;
+    throw new HttpError(400, `${place} is not base64 with padding.`);
+  }
+  if (!text.isWellFormed()) throw new HttpError(400, `${place} has half of a surrogate pair.`);
+  try {
+    return chosen?.encode(text) ?? Buffer.from(text);
+  } catch (error) {
+    return throwAsHttpError(error, `${place}: `);
+  }
+}
+
+async function recordsOf(
+  body: api.ProduceBody,
+  registry: SchemaRegistry | undefined,
+): Promise<PlacedRecord[]> {
+  const keySchema = body.keySchema && (await schemaFor(registry, body.keySchema));
+  const valueSchema = body.valueSchema && (await schemaFor(registry, body.valueSchema));
+  const records: PlacedRecord[] = [];
+  for (const [at, { key, value, headers = [], partition, timestampMs }] of body.records.entries()) {
+    records.push({
+      key: bytesOf(`records[${at}].key`, key, keySchema),
+      value: bytesOf(`records[${at}].value`, value, valueSchema),
+      headers: headers.map((one) => ({
+        key: one.key,
+        value: bytesOf(`A header of records[${at}]`, one.value),
+      })),
+      timestamp: timestampMs ?? Date.now(),
+      partition,
+    });
+    if (keySchema ?? valueSchema) await setImmediate();
+  }
+  return records;
+}
+
+export function produceRoutes(routes: Routes): void {
+  const { logger } = routes;
+  const params = schema(Type.Object({ topic: Type.String({ maxLength: 249 }) }));
+  const writing = {
+    method: 'POST',
+    writes: true,
+    hasExactTypes: true,
+    params,
+    response: api.deliveriesSchema,
+  } as const;
+  routes.json({
+    ...writing,
+    path: '/topics/:topic/records',
+    operationId: 'produceRecords',
+    summary: 'Produce records',
+    description: `Waits for all in-sync replicas. The status is 200 also if some records failed. The body may have ${produceBodyBytesMax} bytes.`,
+    body: api.produceBodySchema,
+    bodyBytesMax: produceBodyBytesMax,
+    handle: async ({ cluster, params: { topic }, body }) =>
+      deliver(
+        { cluster, route: await cluster.route(topic), logger },
+        await recordsOf(body, routes.options.registry),
+      ),
+  });
+  routes.json({
+    ...writing,
+    path: '/topics/:topic/records/resend',
+    operationId: 'resendRecords',
+    summary: 'Send stored records again, to this topic',
+    description: `Keys, values and headers keep their bytes. The timestamp is now. The records may have ${resendBytesMax} bytes together.`,
+    body: api.resendBodySchema,
+    handle: async ({ cluster, params: { topic }, body, signal }) => {
+      const route = await cluster.route(topic);
+      const source = { cluster, route: await cluster.route(body.sourceTopic), signal };
+      const records: PlacedRecord[] = [];
+      let bytes = 0;
+      for (const place of body.records) {
+        const { key, value, headers, sizeBytes } = detached(await readRecord(source, place));
+        bytes += sizeBytes;
+        if (bytes > resendBytesMax)
+          throw new HttpError(413, `The records have more than ${resendBytesMax} bytes.`);
+        records.push({ key, value, headers, timestamp: Date.now(), partition: body.partition });
+      }
+      return deliver({ cluster, route, logger }, records);
+    },
+  });
+}

@@ -1,0 +1,105 @@
+/** One record beside the list. */
+import type { JSX } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+
+import type { TopicRecord } from '../../../api/records.ts';
+import { apiUrl, path, withQuery } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { setQuery, useLocation } from '../../shell/router.tsx';
+import { Button, CopyButton } from '../../ui/controls.tsx';
+import { plural } from '../../ui/format.ts';
+import { Loaded } from '../../ui/states.tsx';
+import { ContentSection, Preview, Visible } from './content.tsx';
+import { RecordTime, TransactionBadge } from './list.tsx';
+import { ResendDialog } from './resend.tsx';
+
+const detailBytes = 64 * 1024;
+
+const Headers = ({ record: { headers, omittedHeaders } }: { record: TopicRecord }): JSX.Element => (
+  <div class="rec-section">
+    <div class="row">
+      <h3>Headers</h3>
+      <small class="muted">{headers.length || 'none'}</small>
+    </div>
+    {headers.length > 0 && (
+      <dl class="facts rec-headers mono">
+        {headers.flatMap(({ key, value }, at) => [
+          <dt key={`key ${at}`} class="muted">
+            <Visible text={key} />
+          </dt>,
+          <dd key={at}>
+            <Preview content={value} />
+          </dd>,
+        ])}
+      </dl>
+    )}
+    {omittedHeaders && (
+      <small class="muted">
+        Not shown: {plural(omittedHeaders, 'header')}. The download as JSON has all.
+      </small>
+    )}
+  </div>
+);
+
+/** The caller mounts it again for another `place`. */
+export function RecordDetail({ topic, place }: { topic: string; place: string }): JSX.Element {
+  const [partition = '', offset = ''] = place.split(':');
+  const address = path`/topics/${topic}/partitions/${partition}/records/${offset}`;
+  const loaded = usePoll<TopicRecord>(withQuery(address, { previewBytes: detailBytes }), 0);
+  const isResending = useLocation().query.has('resend');
+  const panel = useRef<HTMLElement>(null);
+  useLayoutEffect(() => panel.current?.focus(), []);
+  const close = (): void => {
+    setQuery({ record: undefined, resend: undefined });
+    document.querySelector<HTMLElement>(`[data-place="${CSS.escape(place)}"]`)?.focus();
+  };
+  return (
+    <section
+      ref={panel}
+      class="card rec-detail"
+      aria-label="Record"
+      tabIndex={-1}
+      onKeyDown={(event) => event.key === 'Escape' && !isResending && close()}
+    >
+      <div class="card-head row spread">
+        <h2>
+          <Visible text={`Partition ${partition}, offset ${offset}`} />
+        </h2>
+        <div class="rec-tools">
+          <CopyButton text={location.href} label="Copy the address of this record" />
+          <Button kind="quiet" icon="close" label="Close the record" onClick={close} />
+        </div>
+      </div>
+      <div class="card-body stack">
+        <Loaded from={loaded}>
+          {(record) => (
+            <>
+              <div class="row spread">
+                <div class="row muted">
+                  <RecordTime record={record} />
+                  <TransactionBadge record={record} />
+                </div>
+                <div class="row">
+                  <a
+                    class="button"
+                    href={apiUrl(address)}
+                    download={`${topic}-${record.partition}-${record.offset}.json`}
+                  >
+                    Download as JSON
+                  </a>
+                  <Button icon="send" writes onClick={() => setQuery({ resend: true })}>
+                    Send again
+                  </Button>
+                </div>
+              </div>
+              <ContentSection label="Key" content={record.key} downloadUrl={apiUrl(`${address}/key`)} />
+              <ContentSection label="Value" content={record.value} downloadUrl={apiUrl(`${address}/value`)} />
+              <Headers record={record} />
+              {isResending && <ResendDialog topic={topic} record={record} />}
+            </>
+          )}
+        </Loaded>
+      </div>
+    </section>
+  );
+}

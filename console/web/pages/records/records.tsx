@@ -1,0 +1,54 @@
+/** The tab Records of a topic. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import { type PageProps, setQuery, useLocation } from '../../shell/router.tsx';
+import { Button } from '../../ui/controls.tsx';
+import { TopicFrame } from '../topics/frame.tsx';
+import { RecordDetail } from './detail.tsx';
+import { DownloadDialog } from './download.tsx';
+import { PagesView } from './pages-view.tsx';
+import { ProduceDialog } from './produce.tsx';
+import { ScanView } from './scan-view.tsx';
+import { Toolbar } from './toolbar.tsx';
+import { viewOf } from './view.ts';
+
+function Records({ topic, partitions }: { topic: string; partitions: number }): JSX.Element {
+  const { query } = useLocation();
+  const view = viewOf(query);
+  const place = query.get('record');
+  const [round, setRound] = useState(0);
+  const refresh = (): void => setRound(round + 1);
+  const isLive = view.start === 'live';
+  const List = view.hasFilter || isLive ? ScanView : PagesView;
+  return (
+    <>
+      <Toolbar view={view} partitions={partitions} onRefresh={refresh}>
+        <Button icon="refresh" label="Read again" onClick={refresh} />
+        <Button icon="download" label="Download records" onClick={() => setQuery({ download: true })} />
+        <Button kind="primary" icon="plus" writes onClick={() => setQuery({ produce: true })}>
+          Produce
+        </Button>
+      </Toolbar>
+      <div class="rec-split">
+        <div class="stack">
+          <List key={JSON.stringify([round, view])} topic={topic} view={view} />
+        </div>
+        {place !== null && <RecordDetail key={place} topic={topic} place={place} />}
+      </div>
+      {query.has('download') && <DownloadDialog topic={topic} view={view} />}
+      {query.has('produce') && (
+        <ProduceDialog topic={topic} partitions={partitions} onDone={() => isLive || refresh()} />
+      )}
+    </>
+  );
+}
+
+export default function RecordsPage({ params }: PageProps): JSX.Element {
+  const name = params['topic']!;
+  return (
+    <TopicFrame name={name} tab="Records">
+      {(topic) => <Records topic={name} partitions={topic.partitions.length} />}
+    </TopicFrame>
+  );
+}

@@ -1,0 +1,61 @@
+/** Sends a stored record again. The server copies it, so its bytes never pass through the page. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { TopicRecord } from '../../../api/records.ts';
+import { path } from '../../data/api.ts';
+import { setQuery } from '../../shell/router.tsx';
+import { TextField } from '../../ui/controls.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Notice } from '../../ui/states.tsx';
+import { sendOne } from './produce.tsx';
+
+/** The headers in which share groups, Connect, Streams and Spring name the topic of a dead letter. */
+const originHeaders = [
+  '__dlq.errors.topic',
+  '__connect.errors.topic',
+  '__streams.errors.topic',
+  'kafka_dlt-original-topic',
+];
+
+export function ResendDialog({ topic, record }: { topic: string; record: TopicRecord }): JSX.Element {
+  const origin = record.headers.findLast(
+    ({ key, value }) => originHeaders.includes(key) && /^[\w.-]{1,249}$/.test(value?.text ?? ''),
+  );
+  const [target, setTarget] = useState(origin?.value?.text ?? topic);
+  const [partition, setPartition] = useState('');
+  const run = (): Promise<void> =>
+    sendOne(path`/topics/${target}/records/resend`, target, {
+      sourceTopic: topic,
+      records: [{ partition: record.partition, offset: record.offset }],
+      ...(partition === '' ? {} : { partition: Number(partition) }),
+    });
+  return (
+    <Dialog
+      title="Send this record again"
+      onClose={() => setQuery({ resend: undefined })}
+      submit={{ label: 'Send', run, disabled: target === '' }}
+    >
+      <p>The key, the value and the headers keep their bytes. The copy gets the current time.</p>
+      {(record.transaction === 'aborted' || record.transaction === 'open') && (
+        <Notice tone="warn">
+          This record is not known to be committed. All consumers will see its copy.
+        </Notice>
+      )}
+      <TextField
+        label="To topic"
+        value={target}
+        onChange={setTarget}
+        hint={origin && `The header ${origin.key} names ${origin.value!.text}.`}
+        autofocus
+      />
+      <TextField
+        label="To partition"
+        type="number"
+        value={partition}
+        onChange={setPartition}
+        placeholder="Chosen by the key"
+      />
+    </Dialog>
+  );
+}

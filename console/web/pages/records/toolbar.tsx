@@ -1,0 +1,184 @@
+/** The form that selects and filters records. It only changes the address. */
+import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { Query } from '../../data/api.ts';
+import { setQuery, useLocation } from '../../shell/router.tsx';
+import { Button, Checkbox, SelectField, TextField } from '../../ui/controls.tsx';
+import { formatTime } from '../../ui/format.ts';
+import { type RecordView, type StartKind, textFilters } from './view.ts';
+
+const starts: readonly { value: StartKind; label: string }[] = [
+  { value: 'newest', label: 'Newest first' },
+  { value: 'oldest', label: 'Oldest first' },
+  { value: 'time', label: 'From a time' },
+  { value: 'offset', label: 'From an offset' },
+  { value: 'live', label: 'Live' },
+];
+
+const conditions = [
+  ['key', 'Key is', ''],
+  ['header', 'Has header', 'trace-id'],
+  ['headerValue', 'Header value is', ''],
+  ['field', 'Has JSON field', 'items.*.sku'],
+  ['fieldValue', 'Field value is', ''],
+] as const;
+
+export const partitionOptions = (count: number, none: string): { value: string; label: string }[] => [
+  { value: '', label: none },
+  ...Array.from({ length: count }, (_, at) => ({ value: `${at}`, label: `Partition ${at}` })),
+];
+
+/** Edits are kept until they are applied, or until the address changes the field. */
+function useDraft(): {
+  get: (name: string) => string;
+  set: (name: string, value: string) => void;
+  apply: (more?: Query) => void;
+} {
+  const { query } = useLocation();
+  const [edits, setEdits] = useState<Record<string, { was: string | null; value: string }>>({});
+  const get = (name: string): string => {
+    const edit = edits[name];
+    return edit?.was === query.get(name) ? edit.value : (query.get(name) ?? '');
+  };
+  return {
+    get,
+    set: (name, value) => setEdits((old) => ({ ...old, [name]: { was: query.get(name), value } })),
+    apply: (more) => {
+      const typed = Object.fromEntries(Object.keys(edits).map((name) => [name, get(name) || undefined]));
+      setEdits({});
+      setQuery({ ...typed, cursor: undefined, record: undefined, ...more }, { push: true });
+    },
+  };
+}
+
+function StartFields({
+  view,
+  partitions,
+  draft,
+}: {
+  view: RecordView;
+  partitions: number;
+  draft: ReturnType<typeof useDraft>;
+}): JSX.Element {
+  const chosen = draft.get('partitions');
+  const options = partitionOptions(partitions, 'All partitions');
+  if (!options.some(({ value }) => value === chosen))
+    options.push({ value: chosen, label: `Partitions ${chosen}` });
+  const setStart = (start: StartKind): void =>
+    draft.apply({
+      from: start === 'live' || start === 'oldest' ? start : undefined,
+      timeMs: start === 'time' ? Math.floor(Date.now() / 60_000 - 15) * 60_000 : undefined,
+      offset: start === 'offset' ? '0' : undefined,
+    });
+  return (
+    <>
+      <SelectField label="Start" hideLabel value={view.start} options={starts} onChange={setStart} />
+      {view.start === 'time' && (
+        <TextField
+          label="Local time"
+          hideLabel
+          type="datetime-local"
+          value={formatTime(Number(draft.get('timeMs')))
+            .slice(0, 16)
+            .replace(' ', 'T')}
+          onChange={(text) => text && draft.set('timeMs', `${new Date(text).getTime()}`)}
+        />
+      )}
+      {view.start === 'offset' && (
+        <TextField
+          label="Offset"
+          hideLabel
+          value={draft.get('offset')}
+          onChange={(text) => draft.set('offset', text.replace(/[\s,]/g, ''))}
+        />
+      )}
+      <SelectField
+        label="Partition"
+        hideLabel
+        value={chosen}
+        options={options}
+        onChange={(value) => draft.apply({ partitions: value || undefined })}
+      />
+    </>
+  );
+}
+
+function FilterFields({ draft }: { draft: ReturnType<typeof useDraft> }): JSX.Element {
+  const flag = (name: string, label: string): JSX.Element => (
+    <Checkbox
+      label={label}
+      value={draft.get(name) === 'true'}
+      onChange={(value) => draft.apply({ [name]: value || undefined })}
+    />
+  );
+  return (
+    <>
+      <div class="fields">
+        {conditions.map(([name, label, example]) => (
+          <TextField
+            key={name}
+            label={label}
+            placeholder={example}
+            value={draft.get(name)}
+            onChange={(text) => draft.set(name, text)}
+          />
+        ))}
+      </div>
+      <div class="row">
+        {flag('regex', 'Values are regular expressions')}
+        {flag('aborted', 'Show aborted and open transactions')}
+        <div class="row rec-actions">
+          <Button
+            kind="quiet"
+            onClick={() =>
+              draft.apply(Object.fromEntries([...textFilters, 'regex'].map((name) => [name, undefined])))
+            }
+          >
+            Clear
+          </Button>
+          <Button type="submit">Apply</Button>
+        </div>
+      </div>
+    </>
+  );
+}
+
+export function Toolbar(props: {
+  view: RecordView;
+  partitions: number;
+  onRefresh: () => void;
+  children: ComponentChildren;
+}): JSX.Element {
+  const draft = useDraft();
+  const [isOpen, setOpen] = useState(
+    [...conditions.map(([name]) => name), 'regex', 'aborted'].some(draft.get),
+  );
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    const before = location.href;
+    draft.apply();
+    if (location.href === before) props.onRefresh();
+  };
+  return (
+    <form class="rec-toolbar" role="search" onSubmit={onSubmit}>
+      <div class="row">
+        <StartFields view={props.view} partitions={props.partitions} draft={draft} />
+        <TextField
+          label="Search text"
+          hideLabel
+          type="search"
+          placeholder="Text in key, value or header"
+          value={draft.get('text')}
+          onChange={(text) => draft.set('text', text)}
+        />
+        <Button type="submit" icon="search" label="Search" />
+        <Button kind="quiet" icon={isOpen ? 'up' : 'down'} expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          Filters
+        </Button>
+        <div class="row rec-actions">{props.children}</div>
+      </div>
+      {isOpen && <FilterFields draft={draft} />}
+    </form>
+  );
+}
