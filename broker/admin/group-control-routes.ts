@@ -1,5 +1,6 @@
 // POST /v1/groups/{group}/reset and /rebalance: administrative actions on a running group. The server does not retry. After a lost
 // response, the caller repeats a reset with the same id; before it repeats a rebalance, it should check the group.
+// POST /v1/group-owners: the operator names the resources that manage groups.
 
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
@@ -8,12 +9,13 @@ import type { BrokerView } from '../../common/admin-api/broker-view.ts';
 import {
   ControlRefusal,
   type ControlRefusalKind,
+  groupOwnerLeaseMs,
   type ResetRequest,
 } from '../../common/admin-api/group-control.ts';
 import { problemResponse, sendProblem, unavailableResponse } from '../../common/http/problem.ts';
 
 /** Enough for about 10,000 partitions with their names. */
-const resetBodyBytesMax = 1024 * 1024;
+const bodyBytesMax = 1024 * 1024;
 
 const paramsSchema = Type.Object({ group: Type.String({ description: 'Id of the group.' }) });
 
@@ -121,6 +123,37 @@ const rebalanceRoute = {
   },
 };
 
+const ownersSchema = Type.Object(
+  {
+    owners: Type.Array(
+      Type.Object({
+        groupId: Type.String({ maxLength: 255 }),
+        owner: Type.String({ maxLength: 512, description: 'The resource, as kind/namespace/name.' }),
+      }),
+      { maxItems: 1000 },
+    ),
+  },
+  { additionalProperties: false },
+);
+
+const ownersRoute = {
+  operationId: 'reportGroupOwners',
+  summary: 'Name the Kubernetes resources that manage groups',
+  tags: ['groups'],
+  body: ownersSchema,
+  response: {
+    200: Type.Object(
+      {
+        leaseMs: Type.Integer({
+          description: 'This broker forgets an owner after this time without a report.',
+        }),
+      },
+      { description: 'The console shows the owners of the groups that this broker coordinates.' },
+    ),
+    ...unavailableResponse,
+  },
+};
+
 const statusOf: Readonly<Record<ControlRefusalKind, number>> = {
   'unknown-group': 404,
   'no-members': 409,
@@ -161,9 +194,18 @@ function requestOf({ to, timeMs, offsets, topics, dryRun, id }: Static<typeof re
 export function registerGroupControlRoutes(app: FastifyInstance, view: BrokerView): void {
   app.addSchema(answerSchema);
   app.addSchema(rebalanceSchema);
+  app.post<{ Body: Static<typeof ownersSchema> }>(
+    '/v1/group-owners',
+    { schema: ownersRoute, bodyLimit: bodyBytesMax },
+    async (request, reply) => {
+      if (view.control === undefined) return sendProblem(reply, notServing);
+      view.control.reportOwners(request.body.owners);
+      return { leaseMs: groupOwnerLeaseMs };
+    },
+  );
   app.post<{ Params: Static<typeof paramsSchema>; Body: Static<typeof resetSchema> }>(
     '/v1/groups/:group/reset',
-    { schema: resetRoute, bodyLimit: resetBodyBytesMax },
+    { schema: resetRoute, bodyLimit: bodyBytesMax },
     async (request, reply) => {
       const { control } = view;
       if (control === undefined) return sendProblem(reply, notServing);

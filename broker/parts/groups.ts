@@ -5,6 +5,7 @@ import { groupChangesTo } from '../host/changes/change-sources.ts';
 import { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { CoordinatorControl } from '../host/coordinator/group-control.ts';
 import { noGroupObserver, observedByBoth } from '../host/coordinator/group-observer.ts';
+import { GroupOwners } from '../host/coordinator/group-owners.ts';
 import { offsetsTopic } from '../host/coordinator/internal-topics.ts';
 import { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import { StateWorker } from '../host/share/group/state-worker.ts';
@@ -14,6 +15,7 @@ import { GroupGauges } from '../observe/group-gauges.ts';
 import { consumerGroupDescribeRoute } from '../server/api/groups/consumer-group-describe.ts';
 import { consumerGroupHeartbeatRoute } from '../server/api/groups/consumer-group-heartbeat.ts';
 import { deleteGroupsRoute } from '../server/api/groups/delete-groups.ts';
+import { describeGroupStatusRoute } from '../server/api/groups/describe-group-status.ts';
 import { describeGroupsRoute } from '../server/api/groups/describe-groups.ts';
 import { heartbeatRoute } from '../server/api/groups/heartbeat.ts';
 import { joinGroupRoute } from '../server/api/groups/join-group.ts';
@@ -22,6 +24,7 @@ import { listGroupsRoute } from '../server/api/groups/list-groups.ts';
 import { offsetCommitRoute } from '../server/api/groups/offset-commit.ts';
 import { offsetDeleteRoute } from '../server/api/groups/offset-delete.ts';
 import { offsetFetchRoute } from '../server/api/groups/offset-fetch.ts';
+import { resetGroupOffsetsRoute } from '../server/api/groups/reset-group-offsets.ts';
 import { syncGroupRoute } from '../server/api/groups/sync-group.ts';
 import { txnOffsetCommitRoute } from '../server/api/groups/txn-offset-commit.ts';
 import { alterShareGroupOffsetsRoute } from '../server/api/share-groups/alter-share-group-offsets.ts';
@@ -69,17 +72,21 @@ export function groupsPart(
   });
   const gauges = new GroupGauges({ groups, replicas, leaderOffsets }, ports.clock);
   const stateWorker = new StateWorker({ ...ports, groups, shareStates });
+  const owners = new GroupOwners(ports.clock);
+  const targets = { replicas, leaderOffsets, lookUps };
+  const control = new CoordinatorControl({ ...targets, groups, owners, resetsMax: groupResetsMax });
   const dependencies = { groups, image };
   const ofShares = { ...ports, groups, image, stateWorker, shareStates, replicas, leaderOffsets };
   return {
     groups,
-    control: new CoordinatorControl({ groups, replicas, leaderOffsets, lookUps, resetsMax: groupResetsMax }),
+    control,
     rebalances,
     gauges,
     routes: [
       consumerGroupDescribeRoute(dependencies),
       consumerGroupHeartbeatRoute(dependencies),
       deleteGroupsRoute(dependencies, stateWorker),
+      describeGroupStatusRoute(groups, rebalances, owners),
       describeGroupsRoute(dependencies),
       heartbeatRoute(dependencies),
       joinGroupRoute(dependencies, cluster.catchUp),
@@ -88,6 +95,7 @@ export function groupsPart(
       offsetCommitRoute(dependencies),
       offsetDeleteRoute(dependencies),
       offsetFetchRoute(dependencies),
+      resetGroupOffsetsRoute(control),
       syncGroupRoute(dependencies),
       txnOffsetCommitRoute(dependencies),
       shareGroupHeartbeatRoute(ofShares),

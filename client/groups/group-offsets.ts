@@ -80,10 +80,10 @@ export function byTopicAndPartition(
   return left.partition - right.partition;
 }
 
-export interface OffsetToCommit {
+export interface OffsetToCommit<Offset extends Long = number> {
   readonly topic: string;
   readonly partition: number;
-  readonly offset: number;
+  readonly offset: Offset;
 }
 
 /**
@@ -93,7 +93,7 @@ export interface OffsetToCommit {
 export function commitOffsets(
   cluster: Cluster,
   groupId: string,
-  offsets: readonly OffsetToCommit[],
+  offsets: readonly OffsetToCommit<Long>[],
   member?: { readonly memberId: string; readonly generationIdOrMemberEpoch: number },
 ): Promise<ApiError[]> {
   return atCoordinator(cluster, groupId, async ({ connection }) => {

@@ -71,7 +71,17 @@ export class ControlRefusal {
   }
 }
 
+/** A broker forgets an owner after this time without a report. */
+export const groupOwnerLeaseMs = 180_000;
+
+export interface GroupOwnerReport {
+  readonly groupId: string;
+  /** kind/namespace/name */
+  readonly owner: string;
+}
+
 export interface GroupControl {
+  reportOwners(reports: readonly GroupOwnerReport[]): void;
   /** Resolves once the offsets are committed and the members are fenced. */
   reset(groupId: string, request: ResetRequest): Promise<ResetAnswer | ControlRefusal>;
   /** Resolves with the number of members once the rebalance has started. */

@@ -1,6 +1,8 @@
 /** All resources of the API. */
 import { clusterRoutes } from './cluster.ts';
+import { groupRoutes } from './groups/routes.ts';
 import type { Routes } from './http/routes.ts';
+import { overviewRoutes } from './overview/routes.ts';
 import { partitionCountRoutes } from './topics/partition-count.ts';
 import { topicSettingsRoutes } from './topics/settings.ts';
 import { timelineRoutes } from './topics/timeline.ts';
@@ -22,4 +24,6 @@ export const resources: readonly Resource[] = [
   recordRoutes,
   produceRoutes,
   schemaRoutes,
+  groupRoutes,
+  overviewRoutes,
 ];

@@ -13,4 +13,7 @@ export const pages: readonly Page[] = [
   { path: '/topics/:topic/groups', section: 'Topics', load: () => import('./pages/topics/readers.tsx') },
   { path: '/topics/:topic/settings', section: 'Topics', load: () => import('./pages/topics/settings.tsx') },
   { path: '/topics/:topic/records', section: 'Topics', load: () => import('./pages/records/records.tsx') },
+  { path: '/', section: 'Overview', load: () => import('./pages/overview/overview.tsx') },
+  { path: '/groups', section: 'Groups', load: () => import('./pages/groups/groups.tsx') },
+  { path: '/groups/:group', section: 'Groups', load: () => import('./pages/groups/group.tsx') },
 ];

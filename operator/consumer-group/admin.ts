@@ -83,6 +83,8 @@ export interface GroupSettingsChange {
 
 export interface GroupAdmin {
   describe(cluster: ObjectKey, groupId: string): Promise<GroupFacts>;
+  /** Tells the brokers which resource manages the group, for the console. It does not wait, and a lost report is harmless. */
+  reportOwner(cluster: ObjectKey, groupId: string, owner: string): void;
   /** Returns the settings of the group itself, without defaults of the brokers. */
   settings(cluster: ObjectKey, groupId: string): Promise<GroupSettings>;
   alterSettings(cluster: ObjectKey, groupId: string, change: GroupSettingsChange): Promise<void>;

@@ -96,6 +96,8 @@ export class GroupReconciler {
     if (acting.metadata.uid !== pass.group.metadata.uid) {
       return this.#updateStatus(pass, { outcome: { kind: 'conflict', other: acting.metadata.name }, facts });
     }
+    const owner = `ConsumerGroup/${pass.namespace}/${acting.metadata.name}`;
+    this.#dependencies.admin.reportOwner(pass.cluster, pass.groupId, owner);
     const outcome = pass.group.spec.paused
       ? ({ kind: 'told', facts } as const)
       : await applySpec(pass, facts);

@@ -68,8 +68,9 @@ export class AdminHttp {
 export async function askAll(
   { urls, askAt: ask }: Pick<AdminHttp, 'urls' | 'askAt'>,
   path: string,
+  options?: AskOptions,
 ): Promise<readonly unknown[]> {
-  const results = await Promise.allSettled(urls.map((url) => ask(url, path)));
+  const results = await Promise.allSettled(urls.map((url) => ask(url, path, options)));
   const answers = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   const refused = results.find((result) => result.status === 'rejected');
   if (answers.length > 0) return answers;

@@ -31,12 +31,15 @@ import {
 /** Maximum number of groups in one request. Even with the longest names, the URL stays below the limits of HTTP servers. */
 const groupsMax = 40;
 const settingsMax = 500;
+const ownersMax = 500;
 /** A reset looks up timestamps in every partition and waits for the disk. */
 const resetTimeoutMs = 60_000;
 
 interface Batchers {
   readonly groups: LookupBatcher<unknown>;
   readonly settings: LookupBatcher<GroupSettings>;
+  /** Each name is a report in JSON. */
+  readonly owners: LookupBatcher<never>;
 }
 
 export interface BrokerGroupAdminDependencies {
@@ -59,6 +62,13 @@ export class BrokerGroupAdmin implements GroupAdmin {
     const facts = groupFacts(answer);
     if (facts !== undefined) return facts;
     throw new BrokersUnavailableError(`the coordinator of group ${groupId} is loading`);
+  }
+
+  reportOwner(cluster: ObjectKey, groupId: string, owner: string): void {
+    // The next reconciliation repeats the report. Older brokers reject it.
+    this.#batchersOf(cluster)
+      .owners.of(JSON.stringify({ groupId, owner }))
+      .catch(() => undefined);
   }
 
   async settings(cluster: ObjectKey, groupId: string): Promise<GroupSettings> {
@@ -112,6 +122,11 @@ export class BrokerGroupAdmin implements GroupAdmin {
           namesMax: settingsMax,
           ask: (names) => this.#askSettings(cluster, names),
         }),
+        owners: new LookupBatcher({
+          timers: this.#timers,
+          namesMax: ownersMax,
+          ask: (reports) => this.#sendOwners(cluster, reports),
+        }),
       };
       this.#batchers.set(name, batchers);
     }
@@ -123,6 +138,13 @@ export class BrokerGroupAdmin implements GroupAdmin {
     const { admin } = this.#access.of(cluster);
     const query = new URLSearchParams(names.map((name) => ['group', name]));
     return answersOfCoordinators((await askAll(admin, `/v1/groups?${query}`)).map(groupAnswers));
+  }
+
+  /** Any broker may become the coordinator, so all get the reports. */
+  async #sendOwners(cluster: ObjectKey, reports: readonly string[]): Promise<ReadonlyMap<string, never>> {
+    const owners = reports.map((report) => JSON.parse(report) as unknown);
+    await askAll(this.#access.of(cluster).admin, '/v1/group-owners', { method: 'POST', body: { owners } });
+    return new Map<string, never>();
   }
 
   async #askSettings(

@@ -10,17 +10,20 @@ import type { TopicCommit } from './commands.ts';
 import {
   ControlRefusal,
   type GroupControl,
+  type GroupOwnerReport,
   type ResetAnswer,
   type ResetOffset,
   type ResetRequest,
 } from '../../../common/admin-api/group-control.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
+import type { GroupOwners } from './group-owners.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
 import { offsetIn, type ResetTarget, resetTargets, type TargetDependencies } from './reset-targets.ts';
 
 export interface GroupControlOptions extends TargetDependencies {
   readonly groups: CoordinatorHost;
+  readonly owners: GroupOwners;
   /** Maximum number of concurrent resets. */
   readonly resetsMax: number;
 }
@@ -36,6 +39,10 @@ export class CoordinatorControl implements GroupControl {
 
   constructor(options: GroupControlOptions) {
     this.#options = options;
+  }
+
+  reportOwners(reports: readonly GroupOwnerReport[]): void {
+    this.#options.owners.report(reports);
   }
 
   #find(groupId: string): Found | ControlRefusal {

@@ -42,6 +42,10 @@ import type {
   OffsetFetchRequest,
   OffsetFetchResponse,
 } from '../../../common/protocol/generated/offset-fetch.ts';
+import type {
+  ResetGroupOffsetsRequest,
+  ResetGroupOffsetsResponse,
+} from '../../../common/protocol/generated/reset-group-offsets.ts';
 import { topicIdsVersion } from '../api/groups/group-dependencies.ts';
 import {
   after,
@@ -189,6 +193,21 @@ export const offsetDelete: Guard<OffsetDeleteRequest, OffsetDeleteResponse> = on
       for (const { name, partitions } of denied)
         response.topics.push({ name, partitions: partitions.map((one) => ({ ...one, errorCode: code })) });
     });
+  },
+);
+
+export const resetGroupOffsets: Guard<ResetGroupOffsetsRequest, ResetGroupOffsetsResponse> = after(
+  onGroup(
+    'Read',
+    whole(({ offsets }, call) =>
+      [...new Set(offsets.map(({ topic }) => topic))].every((name) => call.check('Read', 'Topic', name))
+        ? undefined
+        : errorCode.TOPIC_AUTHORIZATION_FAILED,
+    ),
+  ),
+  ({ offsets }, call, { groupId }) => {
+    for (const name of new Set(offsets.map(({ topic }) => topic)))
+      call.onChanged(`Group:${groupId}`, `offsets of ${name}`);
   },
 );
 

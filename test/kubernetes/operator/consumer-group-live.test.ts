@@ -10,6 +10,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../../client/cluster.ts';
 import { alterTopicConfigs, describeConfigs } from '../../../client/admin/configs.ts';
+import { groupStatus } from '../../../client/groups/group-control.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { listGroups } from '../../../client/groups/groups.ts';
 import { type ClientKind, confluent, java, kafkajs } from '../../clients/conformance/clients.ts';
@@ -99,6 +100,7 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
     const version = await written();
     await sleep(35_000);
     assert.equal(await written(), version);
+    assert.match((await groupStatus(kafka, 'told'))!.owner, /^ConsumerGroup\/[^/]+\/told$/);
     await member.leave();
     const left = await cluster.until('told', 'no member is left', ({ memberCount }) => memberCount === 0);
     assert.deepEqual([left.state, left.members ?? []], ['Empty', []]);

@@ -73,6 +73,8 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
     for (const listener of this.#listeners) listener(this.cluster, names);
   }
 
+  reportOwner(): void {}
+
   describe(_cluster: ObjectKey, groupId: string): Promise<GroupFacts> {
     return this.#call('describe', (): GroupFacts => {
       const group = this.groups.get(groupId);

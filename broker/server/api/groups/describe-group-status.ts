@@ -1,0 +1,33 @@
+// DescribeGroupStatus (key 1004), version 0. The last rebalance of a group, and the Kubernetes resource that manages it. Both are only
+// in the memory of the coordinator.
+
+import {
+  describeGroupStatusApi,
+  describeGroupStatusResponse,
+} from '../../../../common/protocol/generated/describe-group-status.ts';
+import type { CoordinatorHost } from '../../../host/coordinator/coordinator-host.ts';
+import type { GroupOwners } from '../../../host/coordinator/group-owners.ts';
+import type { RebalanceHistory } from '../../../host/coordinator/rebalance-history.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const describeGroupStatusRoute = (
+  groups: CoordinatorHost,
+  rebalances: RebalanceHistory,
+  owners: GroupOwners,
+): AnyRoute =>
+  route(describeGroupStatusApi, {
+    guard: (guards) => guards.onGroup('Describe'),
+    quota: { kind: 'request' },
+    isWrite: false,
+    handle({ groupId }) {
+      const refusal = groups.refusalOf(groupId);
+      if (refusal !== undefined) return describeGroupStatusResponse({ errorCode: refusal.errorCode });
+      const last = rebalances.last(groupId);
+      return describeGroupStatusResponse({
+        lastRebalanceMs: last?.timeMs ?? -1,
+        lastRebalanceReason: last?.reason ?? '',
+        owner: owners.of(groupId) ?? '',
+      });
+    },
+    failure: (_, errorCode) => describeGroupStatusResponse({ errorCode }),
+  });

@@ -1,0 +1,37 @@
+// ResetGroupOffsets (key 1005), version 0. Sets offsets of a group that may have members, like the reset of the admin endpoint. All
+// offsets are written, or none. It needs the rights of OffsetCommit, which also allow removing members with LeaveGroup.
+
+import { ControlRefusal, type GroupControl } from '../../../../common/admin-api/group-control.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  resetGroupOffsetsApi,
+  resetGroupOffsetsResponse,
+} from '../../../../common/protocol/generated/reset-group-offsets.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export const resetGroupOffsetsRoute = (control: GroupControl): AnyRoute =>
+  route(resetGroupOffsetsApi, {
+    guard: (guards) => guards.resetGroupOffsets,
+    quota: { kind: 'request' },
+    isWrite: false,
+    async handle({ groupId, offsets: asked }) {
+      if (asked.some(({ partition, offset }) => partition < 0 || offset < 0))
+        return resetGroupOffsetsResponse({
+          errorCode: errorCode.INVALID_REQUEST,
+          errorMessage: 'Partitions and offsets must not be negative.',
+        });
+      // Rounding changes only offsets that are beyond the end of any log.
+      const offsets = asked.map((one) => ({ ...one, offset: Number(one.offset) }));
+      const answer = await control.reset(groupId, { to: 'offsets', offsets, dryRun: false });
+      if (answer instanceof ControlRefusal)
+        return resetGroupOffsetsResponse({
+          errorCode: errorCode[answer.kafkaErrorCode as keyof typeof errorCode],
+          errorMessage: answer.detail,
+        });
+      return resetGroupOffsetsResponse({
+        fencedMembers: answer.fencedMembers,
+        offsets: answer.offsets.map(({ topic, partition, to }) => ({ topic, partition, offset: to })),
+      });
+    },
+    failure: (_, code) => resetGroupOffsetsResponse({ errorCode: code }),
+  });

@@ -1,0 +1,39 @@
+/** Requests about a group that only Caudal serves. Each returns undefined if the coordinator is a broker of Apache Kafka. */
+import type { Long } from '../../common/base/long.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import {
+  describeGroupStatusApi,
+  type DescribeGroupStatusResponse,
+} from '../../common/protocol/generated/describe-group-status.ts';
+import {
+  resetGroupOffsetsApi,
+  type ResetGroupOffsetsResponse,
+} from '../../common/protocol/generated/reset-group-offsets.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiError } from '../errors.ts';
+import { atCoordinator } from './coordinator.ts';
+import type { OffsetToCommit } from './group-offsets.ts';
+
+export const groupStatus = (
+  cluster: Cluster,
+  groupId: string,
+): Promise<DescribeGroupStatusResponse | undefined> =>
+  atCoordinator(cluster, groupId, async ({ connection }) => {
+    if (!connection.serves(describeGroupStatusApi)) return undefined;
+    const response = await connection.request(describeGroupStatusApi, { groupId });
+    if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `group ${groupId}`);
+    return response;
+  });
+
+/** Sets the offsets and fences all members. An offset outside of its log becomes the nearest end of the log. */
+export const resetGroupOffsets = (
+  cluster: Cluster,
+  groupId: string,
+  offsets: readonly OffsetToCommit<Long>[],
+): Promise<ResetGroupOffsetsResponse | undefined> =>
+  atCoordinator(cluster, groupId, async ({ connection }) => {
+    if (!connection.serves(resetGroupOffsetsApi)) return undefined;
+    const response = await connection.request(resetGroupOffsetsApi, { groupId, offsets: [...offsets] });
+    if (response.errorCode === errorCode.NONE) return response;
+    throw new ApiError(response.errorCode, `group ${groupId}`, response.errorMessage);
+  });

@@ -1,0 +1,120 @@
+/** The state of the whole cluster in one response. A value that is unknown is absent. */
+import { Type } from 'typebox';
+
+import { type GroupSummary, groupSummarySchema } from './groups.ts';
+import { type Gap, gapsSchema, type Series, seriesSchema } from './sampled.ts';
+import { int64, part, schema, type Schema } from './schema.ts';
+
+export interface HealthFinding {
+  readonly code: string;
+  readonly severity: 'warning' | 'critical';
+  readonly summary: string;
+  readonly nextStep: string;
+  readonly runbookSection: string;
+}
+
+export interface ClusterHealth {
+  readonly state: 'healthy' | 'warning' | 'critical';
+  readonly summary: string;
+  readonly findings: HealthFinding[];
+}
+
+export const healthSchema: Schema<ClusterHealth> = schema(
+  Type.Object({
+    state: Type.Enum(['healthy', 'warning', 'critical']),
+    summary: Type.String({ description: 'One sentence for people. Its words may change.' }),
+    findings: Type.Array(
+      Type.Object({
+        code: Type.String({
+          description:
+            'quorum-without-leader, partitions-offline, disk-failed, disk-full, under-replicated, broker-down or disk-nearly-full. Later releases may add more.',
+        }),
+        severity: Type.Enum(['warning', 'critical']),
+        summary: Type.String({ description: 'The problem and its cause.' }),
+        nextStep: Type.String({ description: 'Commands are between backticks.' }),
+        runbookSection: Type.String({ description: 'A heading of the runbook.' }),
+      }),
+      { description: 'The most urgent first.' },
+    ),
+  }),
+);
+
+export interface DiskUsage {
+  readonly brokerId: number;
+  readonly path: string;
+  readonly state: 'online' | 'nearly-full' | 'full' | 'failed';
+  readonly totalBytes?: string | undefined;
+  readonly usableBytes?: string | undefined;
+  readonly logBytes: string;
+}
+
+export const diskUsageSchema: Schema<DiskUsage> = schema(
+  Type.Object({
+    brokerId: Type.Integer(),
+    path: Type.String(),
+    state: Type.Enum(['online', 'nearly-full', 'full', 'failed']),
+    totalBytes: Type.Optional(int64('The size of the volume.')),
+    usableBytes: Type.Optional(int64('Its free space.')),
+    logBytes: int64('The size of the replicas on it.'),
+  }),
+);
+
+export interface MoveProgress {
+  readonly topic: string;
+  readonly partition: number;
+  readonly adding: number[];
+  readonly removing: number[];
+  readonly copiedBytes: string;
+  readonly totalBytes: string;
+  readonly remainingMs?: number | undefined;
+}
+
+export const moveProgressSchema: Schema<MoveProgress> = schema(
+  Type.Object({
+    topic: Type.String(),
+    partition: Type.Integer(),
+    adding: Type.Array(Type.Integer(), { description: 'The brokers that get a replica.' }),
+    removing: Type.Array(Type.Integer(), { description: 'The brokers that lose theirs.' }),
+    copiedBytes: int64('The size of the new replicas.'),
+    totalBytes: int64('The size that they will have.'),
+    remainingMs: Type.Optional(Type.Integer({ description: 'An estimate.' })),
+  }),
+);
+
+export interface ClusterOverview {
+  readonly health: ClusterHealth;
+  readonly brokerCount: number;
+  readonly topicCount: number;
+  readonly partitionCount: number;
+  readonly groupCount: number;
+  readonly rate?: number | undefined;
+  readonly byteRate?: number | undefined;
+  readonly rateHistory: Series;
+  readonly byteRateHistory: Series;
+  readonly laggingGroups: GroupSummary[];
+  readonly disks: DiskUsage[];
+  readonly moves?: MoveProgress[] | undefined;
+  readonly gaps: readonly Gap[];
+}
+
+export const overviewSchema: Schema<ClusterOverview> = schema(
+  Type.Object({
+    health: part(healthSchema),
+    brokerCount: Type.Integer({ description: 'With those that do not answer.' }),
+    topicCount: Type.Integer({ description: 'Without internal topics.' }),
+    partitionCount: Type.Integer({ description: 'Without those of internal topics.' }),
+    groupCount: Type.Integer(),
+    rate: Type.Optional(Type.Number({ description: 'Offsets that are written per second.' })),
+    byteRate: Type.Optional(Type.Number({ description: 'An estimate of the bytes written per second.' })),
+    rateHistory: part(seriesSchema('The rate.')),
+    byteRateHistory: part(seriesSchema('The byte rate.')),
+    laggingGroups: Type.Array(part(groupSummarySchema), { description: 'The eight that lag most in time.' }),
+    disks: Type.Array(part(diskUsageSchema), {
+      description: 'Empty without the right to describe the cluster.',
+    }),
+    moves: Type.Optional(
+      Type.Array(part(moveProgressSchema), { description: 'Absent if they are unknown.' }),
+    ),
+    gaps: part(gapsSchema),
+  }),
+);

@@ -1,0 +1,144 @@
+/** Previews and commits the reset of a group. Clients may commit any 64-bit offset, so all arithmetic uses bigint. */
+import type { Cluster } from '../../../client/cluster.ts';
+import { ApiError } from '../../../client/errors.ts';
+import { resetGroupOffsets } from '../../../client/groups/group-control.ts';
+import { describeGroup } from '../../../client/groups/group-description.ts';
+import {
+  byTopicAndPartition,
+  commitOffsets,
+  committedOffsets,
+} from '../../../client/groups/group-offsets.ts';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/offsets.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type {
+  ChangedOffsets,
+  OffsetsChange,
+  PreviewedOffset,
+  ResetPreview,
+  ResetQuery,
+} from '../../api/resets.ts';
+import { HttpError } from '../http/errors.ts';
+
+const offsetMax = 2n ** 63n - 1n;
+const parameterOf = { time: 'timeMs', offset: 'offset', shift: 'shift' } as const;
+
+const clamp = (value: bigint, min: bigint, max: bigint): bigint =>
+  value < min ? min : value > max ? max : value;
+
+function offsetOf(text: string): bigint {
+  const offset = BigInt(text);
+  if (offset < 0n || offset > offsetMax)
+    throw new HttpError(400, `An offset is from 0 to ${offsetMax}, not ${text}.`);
+  return offset;
+}
+
+/** The partitions by topic. A topic of the group that no longer exists is left out, but a named one is an error. */
+async function chosenPartitions(
+  cluster: Cluster,
+  query: ResetQuery,
+  ofGroup: readonly string[],
+): Promise<Map<string, number[]>> {
+  const { topics } = await cluster.metadata([...new Set(query.topics?.split(',') ?? ofGroup)]);
+  const named = query.partitions?.split(',').map(Number);
+  const chosen = new Map<string, number[]>();
+  for (const { name, errorCode: code, partitions } of topics) {
+    if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && query.topics === undefined) continue;
+    if (code !== errorCode.NONE) throw new ApiError(code, `topic ${name}`);
+    const missing = named?.find((partition) => partition >= partitions.length);
+    if (missing !== undefined) throw new HttpError(400, `Topic ${name} has no partition ${missing}.`);
+    chosen.set(name!, [...new Set(named ?? partitions.keys())]);
+  }
+  return chosen;
+}
+
+export async function previewReset(
+  cluster: Cluster,
+  groupId: string,
+  query: ResetQuery,
+): Promise<ResetPreview> {
+  for (const [to, name] of Object.entries(parameterOf))
+    if ((query.to === to) !== (query[name] !== undefined))
+      throw new HttpError(400, `The parameter ${name} is required with to=${to}, and only allowed there.`);
+  const fixed = query.offset === undefined ? undefined : offsetOf(query.offset);
+  const { members } = await describeGroup(cluster, groupId);
+  const committed = await committedOffsets(cluster, groupId);
+  const before = new Map(committed.map((one) => [`${one.partition} ${one.topic}`, BigInt(one.offset)]));
+  const ofGroup = [...committed, ...members.flatMap(({ assignment }) => assignment ?? [])].map(
+    ({ topic }) => topic,
+  );
+  const ofTopic = async ([topic, partitions]: [string, number[]]): Promise<PreviewedOffset[]> => {
+    const at = (timestamp: number) => listOffsets(cluster, { topic, partitions, timestamp });
+    const found = query.timeMs === undefined ? undefined : await at(query.timeMs);
+    const [starts, ends] = [await at(earliestTimestamp), await at(latestTimestamp)];
+    return partitions.flatMap((partition) => {
+      const [start, end] = [BigInt(starts.get(partition)!), BigInt(ends.get(partition)!)];
+      const current = before.get(`${partition} ${topic}`);
+      const atTime = BigInt(found?.get(partition) ?? -1);
+      const requested = {
+        earliest: start,
+        latest: end,
+        time: atTime < 0n ? end : atTime,
+        offset: fixed,
+        shift: current === undefined ? undefined : current + BigInt(query.shift ?? 0),
+      }[query.to];
+      if (requested === undefined) return [];
+      const offset = query.allowOutOfRange ? clamp(requested, 0n, offsetMax) : clamp(requested, start, end);
+      return {
+        topic,
+        partition,
+        committedOffset: current?.toString(),
+        offset: String(offset),
+        // The pattern of an offset has 19 digits, but a sum may have more.
+        requestedOffset: offset === requested ? undefined : String(clamp(requested, -offsetMax, offsetMax)),
+        startOffset: String(start),
+        endOffset: String(end),
+      };
+    });
+  };
+  const offsets = await Promise.all(Array.from(await chosenPartitions(cluster, query, ofGroup), ofTopic));
+  return { offsets: offsets.flat().sort(byTopicAndPartition) };
+}
+
+export async function changeOffsets(
+  cluster: Cluster,
+  groupId: string,
+  change: OffsetsChange,
+): Promise<ChangedOffsets> {
+  const offsets = change.offsets.map((one) => ({ ...one, offset: offsetOf(one.offset) }));
+  // A commit would create a missing group, and would change the other partitions if one is unknown.
+  await describeGroup(cluster, groupId);
+  const { topics } = await cluster.metadata([...new Set(offsets.map(({ topic }) => topic))]);
+  const byName = new Map(topics.map((one) => [one.name, one]));
+  for (const { topic, partition } of offsets) {
+    const { errorCode: code = errorCode.UNKNOWN_TOPIC_OR_PARTITION, partitions = [] } =
+      byName.get(topic) ?? {};
+    if (code !== errorCode.NONE) throw new ApiError(code, `topic ${topic}`);
+    if (partition >= partitions.length)
+      throw new HttpError(400, `Topic ${topic} has no partition ${partition}.`);
+  }
+  const reset = change.fenceMembers ? await resetGroupOffsets(cluster, groupId, offsets) : undefined;
+  if (reset === undefined) await commitWithoutMembers(cluster, groupId, offsets);
+  return {
+    offsets: (reset?.offsets ?? offsets).map((one) => ({ ...one, offset: String(one.offset) })),
+    fencedMembers: reset?.fencedMembers ?? 0,
+  };
+}
+
+async function commitWithoutMembers(
+  ...[cluster, groupId, offsets]: Parameters<typeof commitOffsets>
+): Promise<void> {
+  const errors = await commitOffsets(cluster, groupId, offsets).catch((error: unknown) => {
+    if (!(error instanceof ApiError) || error.code !== errorCode.UNKNOWN_MEMBER_ID) throw error;
+    throw new HttpError(
+      409,
+      'The group has members, or a reset has just fenced them. Stop its consumers, and try again.',
+    );
+  });
+  const [first] = errors;
+  if (first !== undefined)
+    throw new ApiError(
+      first.code,
+      first.resource,
+      `${offsets.length - errors.length} of ${offsets.length} offsets were committed`,
+    );
+}

@@ -1,0 +1,91 @@
+/** The routes of groups. */
+import { ApiError } from '../../../client/errors.ts';
+import { deleteGroup } from '../../../client/groups/groups.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { groupDetailSchema, groupListSchema, groupParamsSchema } from '../../api/groups.ts';
+import {
+  changedOffsetsSchema,
+  offsetsChangeSchema,
+  resetPreviewSchema,
+  resetQuerySchema,
+} from '../../api/resets.ts';
+import { HttpError } from '../http/errors.ts';
+import type { Routes } from '../http/routes.ts';
+import { samplerOf } from '../sampler/sampler.ts';
+import { groupDetail, summaryOf } from './detail.ts';
+import { PodNames } from './pod-names.ts';
+import { changeOffsets, previewReset } from './reset.ts';
+
+export function groupRoutes(routes: Routes): void {
+  const pods = new PodNames();
+  routes.json({
+    method: 'GET',
+    path: '/groups',
+    operationId: 'listGroups',
+    summary: 'List the groups with their lag',
+    writes: false,
+    response: groupListSchema,
+    async handle({ identity }) {
+      const { groups, silent } = await samplerOf(identity).snapshot();
+      const sorted = [...groups.keys()].sort().map((id) => summaryOf(groups.get(id)!));
+      return { groups: sorted, gaps: silent };
+    },
+  });
+  routes.json({
+    method: 'GET',
+    path: '/groups/:group',
+    operationId: 'getGroup',
+    summary: 'Describe a group, its members and its lag',
+    description: 'Share groups and streams groups get 501.',
+    writes: false,
+    params: groupParamsSchema,
+    response: groupDetailSchema,
+    handle: ({ params, identity }) => groupDetail(identity, params.group, pods),
+  });
+  routes.json({
+    method: 'DELETE',
+    path: '/groups/:group',
+    operationId: 'deleteGroup',
+    summary: 'Delete a group with its offsets',
+    description: 'A group with members gets 409.',
+    writes: true,
+    params: groupParamsSchema,
+    async handle({ params, cluster, identity }) {
+      await deleteGroup(cluster, params.group).catch((error: unknown) => {
+        if (!(error instanceof ApiError) || error.code !== errorCode.NON_EMPTY_GROUP) throw error;
+        throw new HttpError(409, 'The group has members. Stop its consumers first.');
+      });
+      await samplerOf(identity).fresh();
+    },
+  });
+  resetRoutes(routes);
+}
+
+function resetRoutes(routes: Routes): void {
+  routes.json({
+    method: 'GET',
+    path: '/groups/:group/reset-preview',
+    operationId: 'previewGroupReset',
+    summary: 'Find the offsets for a reset, and change nothing',
+    writes: false,
+    params: groupParamsSchema,
+    query: resetQuerySchema,
+    response: resetPreviewSchema,
+    handle: ({ params, query, cluster }) => previewReset(cluster, params.group, query),
+  });
+  routes.json({
+    method: 'PATCH',
+    path: '/groups/:group/offsets',
+    operationId: 'setGroupOffsets',
+    summary: 'Reset a group to these offsets',
+    writes: true,
+    params: groupParamsSchema,
+    body: offsetsChangeSchema,
+    response: changedOffsetsSchema,
+    async handle({ params, body, cluster, identity }) {
+      const changed = await changeOffsets(cluster, params.group, body);
+      await samplerOf(identity).fresh();
+      return changed;
+    },
+  });
+}

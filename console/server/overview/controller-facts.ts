@@ -1,0 +1,78 @@
+/** The moves and the quorum. Both answers come from the controller, which may hang, so a caller gets the last ones after a short wait. */
+import { listMoves, type Move } from '../../../client/admin/moves.ts';
+import { describeQuorum, type QuorumDescription } from '../../../client/admin/quorum-description.ts';
+import { KafkaClientError } from '../../../client/errors.ts';
+import { describeQuorumApi } from '../../../common/protocol/generated/describe-quorum.ts';
+import type { MoveProgress } from '../../api/overview.ts';
+import type { Identity } from '../identity/identity.ts';
+import type { ClusterSnapshot } from '../sampler/snapshot.ts';
+import { within } from '../sampler/waits.ts';
+
+const waitMs = 250;
+/** An older answer counts as unknown. */
+const usableMs = 20_000;
+
+/** One request at a time. The value is undefined after an error, such as a missing right. */
+class LastAnswer<T> {
+  readonly #ask: (earlier: T | undefined) => Promise<T>;
+  #last: { readonly value: T | undefined; readonly atMs: number } | undefined;
+  #running: Promise<void> | undefined;
+
+  constructor(ask: (earlier: T | undefined) => Promise<T>) {
+    this.#ask = ask;
+  }
+
+  async get(): Promise<T | undefined> {
+    this.#running ??= this.#ask(this.#last?.value)
+      .catch((error: unknown) => {
+        if (error instanceof KafkaClientError) return undefined;
+        throw error;
+      })
+      .then((value) => void (this.#last = { value, atMs: performance.now() }))
+      .finally(() => (this.#running = undefined));
+    await within(waitMs, this.#running);
+    return performance.now() - (this.#last?.atMs ?? 0) < usableMs ? this.#last?.value : undefined;
+  }
+}
+
+export interface ControllerFacts {
+  readonly moves: MoveProgress[] | undefined;
+  /** A single broker, which needs no quorum, also answers `no-leader`. */
+  readonly quorum: QuorumDescription | 'no-leader' | undefined;
+}
+
+function createAnswers(identity: Identity) {
+  // A broker answers the requests of a connection in order. So a request that hangs must not be on a shared one.
+  const [forMoves, forQuorum] = [identity.newCluster(), identity.newCluster()];
+  identity.ended.addEventListener('abort', () => [forMoves, forQuorum].forEach((one) => one.close()));
+  return {
+    clusters: [forMoves, forQuorum],
+    moves: new LastAnswer<readonly Move[]>((earlier) => listMoves(forMoves, earlier)),
+    quorum: new LastAnswer<ControllerFacts['quorum']>(async () =>
+      (await forQuorum.any()).serves(describeQuorumApi)
+        ? ((await describeQuorum(forQuorum)) ?? 'no-leader')
+        : undefined,
+    ),
+  };
+}
+
+export async function controllerFacts(
+  identity: Identity,
+  { brokers, silent }: ClusterSnapshot,
+): Promise<ControllerFacts> {
+  const answers = identity.state(createAnswers);
+  const answering = brokers.find(({ id }) => silent.every(({ brokerId }) => brokerId !== id));
+  if (answering !== undefined) for (const cluster of answers.clusters) cluster.prefer(answering);
+  const [moves, quorum] = await Promise.all([answers.moves.get(), answers.quorum.get()]);
+  return { moves: moves?.map(progressOf), quorum };
+}
+
+const progressOf = (move: Move): MoveProgress => ({
+  topic: move.topic,
+  partition: move.partition,
+  adding: [...move.adding],
+  removing: [...move.removing],
+  copiedBytes: String(move.copiedBytes),
+  totalBytes: String(move.totalBytes),
+  remainingMs: move.remainingMs === undefined ? undefined : Math.round(move.remainingMs),
+});

@@ -1,0 +1,47 @@
+/** The route of the overview. Its size does not grow with the number of topics or groups. */
+import { overviewSchema } from '../../api/overview.ts';
+import { summaryOf } from '../groups/detail.ts';
+import type { Routes } from '../http/routes.ts';
+import { samplerOf } from '../sampler/sampler.ts';
+import { sumOf } from '../sampler/snapshot.ts';
+import { controllerFacts } from './controller-facts.ts';
+import { diskUsageOf } from './disks.ts';
+import { brokerCountOf, healthOf } from './health.ts';
+
+const laggingGroupsMax = 8;
+
+export function overviewRoutes(routes: Routes): void {
+  routes.json({
+    method: 'GET',
+    path: '/overview',
+    operationId: 'getOverview',
+    summary: 'Show the health, throughput, lag, disks and moves of the cluster',
+    description: 'It covers the topics and groups that the caller may describe.',
+    writes: false,
+    response: overviewSchema,
+    async handle({ identity }) {
+      const sampler = samplerOf(identity);
+      const snapshot = await sampler.snapshot();
+      const facts = await controllerFacts(identity, snapshot);
+      const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
+      const lagging = [...snapshot.groups.values()]
+        .filter(({ lag = 0 }) => lag > 0)
+        .sort((left, right) => (right.lagMs ?? 0) - (left.lagMs ?? 0) || right.lag! - left.lag!);
+      return {
+        health: healthOf(snapshot, facts),
+        brokerCount: brokerCountOf(snapshot),
+        topicCount: topics.length,
+        partitionCount: sumOf(topics, ({ partitions }) => partitions.length) ?? 0,
+        groupCount: snapshot.groups.size,
+        rate: snapshot.rate,
+        byteRate: snapshot.byteRate,
+        rateHistory: sampler.clusterHistory('rate'),
+        byteRateHistory: sampler.clusterHistory('byteRate'),
+        laggingGroups: lagging.slice(0, laggingGroupsMax).map(summaryOf),
+        disks: diskUsageOf(snapshot),
+        moves: facts.moves,
+        gaps: snapshot.silent,
+      };
+    },
+  });
+}

@@ -1,0 +1,191 @@
+/** The page of one group. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { GroupDetail } from '../../../api/groups.ts';
+import { path, request } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { navigate, type PageProps, setQuery, useLocation } from '../../shell/router.tsx';
+import { Button } from '../../ui/controls.tsx';
+import { ConfirmByName, Dialog } from '../../ui/dialog.tsx';
+import { formatCompact, formatCount, formatDuration, plural } from '../../ui/format.ts';
+import { GapNotice } from '../../ui/gaps.tsx';
+import { Badge, CodeBlock, PageHeader, Stat, Stats, Time } from '../../ui/layout.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
+import { toast } from '../../ui/toasts.tsx';
+import { groupName, GroupState, HistoryCard, lagTone } from './marks.tsx';
+import { OwnerNotice } from './owner.tsx';
+import { ResetDialog } from './reset.tsx';
+import {
+  dangerMs,
+  expiryText,
+  LossesCard,
+  MembersCard,
+  PartitionsCard,
+  TopicsCard,
+  totalOf,
+} from './tables.tsx';
+
+const reasons: Readonly<Record<string, string>> = {
+  member_joined: 'A member joined',
+  member_left: 'A member left',
+  member_expired: 'A member timed out',
+  sync_timeout: 'A member did not fetch its assignment in time',
+  subscription_changed: 'A subscription or a topic changed',
+  coordinator_loaded: 'The coordinator changed',
+  requested: 'An administrator requested it',
+};
+
+function RetentionNotice({ group: { partitions } }: { group: GroupDetail }): JSX.Element | null {
+  const lost = totalOf(partitions, 'lostRecords');
+  const soonestMs = partitions.reduce(
+    (min, { expiresInMs = Infinity }) => Math.min(min, expiresInMs),
+    Infinity,
+  );
+  const expiry = soonestMs < dangerMs && `Unread records expire ${expiryText(soonestMs)}`;
+  const step = 'Add consumers, or raise the retention of the topic.';
+  if (lost === 0n)
+    return expiry ? (
+      <Notice tone="warn" title={expiry}>
+        At its present speed, the group will not reach them in time. {step}
+      </Notice>
+    ) : null;
+  return (
+    <Notice
+      tone="bad"
+      title={`${plural(Number(lost), 'record was', 'records were')} deleted before this group read them`}
+    >
+      {expiry && `${expiry}. `}
+      {step}
+    </Notice>
+  );
+}
+
+function Figures({ group }: { group: GroupDetail }): JSX.Element {
+  const { lastRebalance: last, partitions } = group;
+  const topics = new Set(partitions.map(({ topic }) => topic)).size;
+  return (
+    <Stats>
+      <Stat
+        label="Behind"
+        value={formatDuration(group.lagMs)}
+        tone={lagTone(group.lagMs)}
+        hint="age of the oldest unread record"
+      />
+      <Stat
+        label="Lag"
+        value={formatCount(group.lag)}
+        hint={`offsets in ${plural(partitions.length, 'partition')} of ${plural(topics, 'topic')}`}
+      />
+      <Stat
+        label="Members"
+        value={formatCount(group.members.length)}
+        hint={`${group.assignor ? `${group.assignor} assignor, ` : ''}coordinator ${group.coordinator}`}
+      />
+      {group.canFenceMembers && (
+        <Stat
+          label="Last rebalance"
+          value={last ? <Time ms={last.timeMs} relative /> : '–'}
+          hint={last ? (reasons[last.reason] ?? last.reason) : 'none since the coordinator started'}
+        />
+      )}
+    </Stats>
+  );
+}
+
+function DeleteDialog({ group, onClose }: { group: GroupDetail; onClose: () => void }): JSX.Element {
+  const { groupId, members, owner } = group;
+  const run = async (): Promise<void> => {
+    await request(path`/groups/${groupId}`, { method: 'DELETE' });
+    toast(`Deleted the group ${groupName(groupId)}.`, 'good');
+    navigate('/groups');
+  };
+  const owned = owner && (
+    <OwnerNotice owner={owner}>
+      To delete the group with the resource, set this, and then delete the resource.
+      <CodeBlock text={'spec:\n  deletionPolicy: Delete'} label="YAML of the change" />
+    </OwnerNotice>
+  );
+  if (members.length > 0)
+    return (
+      <Dialog title="Delete group" onClose={onClose}>
+        {owned}
+        <p>The group has {plural(members.length, 'member')}. Stop its consumers first.</p>
+      </Dialog>
+    );
+  return (
+    <ConfirmByName title="Delete group" name={groupId} label="Delete group" run={run} onClose={onClose}>
+      {owned}
+      <p>
+        This deletes the committed offsets of the group, and cannot be undone. Its next consumers start where{' '}
+        <code>auto.offset.reset</code> says.
+      </p>
+    </ConfirmByName>
+  );
+}
+
+export default function Group({ params }: PageProps): JSX.Element {
+  const groupId = params['group']!;
+  const poll = usePoll<GroupDetail>(path`/groups/${groupId}`);
+  const isResetting = useLocation().query.has('reset');
+  const [isDeleting, setDeleting] = useState(false);
+  const { data } = poll;
+  return (
+    <>
+      <PageHeader
+        title={groupName(groupId)}
+        parent={{ label: 'Groups', to: '/groups' }}
+        badges={
+          data && (
+            <>
+              <GroupState state={data.state} />
+              <Badge>{data.type} protocol</Badge>
+            </>
+          )
+        }
+        actions={
+          data && (
+            <>
+              <Button icon="undo" onClick={() => setQuery({ reset: 'earliest' }, { push: true })}>
+                Reset offsets
+              </Button>
+              <Button icon="trash" writes onClick={() => setDeleting(true)}>
+                Delete
+              </Button>
+            </>
+          )
+        }
+      />
+      <Loaded from={poll}>
+        {(group) => (
+          <>
+            <GapNotice gaps={group.gaps} missing="The lag in some partitions may be missing." />
+            {group.owner && <OwnerNotice owner={group.owner}>A reset shows its YAML.</OwnerNotice>}
+            <RetentionNotice group={group} />
+            <Figures group={group} />
+            <div class="columns">
+              <HistoryCard
+                title="Time behind"
+                label="Behind"
+                history={group.lagMsHistory}
+                format={formatDuration}
+              />
+              <HistoryCard
+                title="Lag in offsets"
+                label="Lag"
+                history={group.lagHistory}
+                format={formatCompact}
+              />
+            </div>
+            <TopicsCard group={group} />
+            <PartitionsCard group={group} />
+            <MembersCard group={group} />
+            <LossesCard group={group} />
+            {isResetting && <ResetDialog group={group} onDone={poll.refresh} />}
+            {isDeleting && <DeleteDialog group={group} onClose={() => setDeleting(false)} />}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

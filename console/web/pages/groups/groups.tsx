@@ -1,0 +1,71 @@
+/** The list of groups. */
+import type { JSX } from 'preact';
+
+import type { GroupList, GroupSummary } from '../../../api/groups.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { GapNotice } from '../../ui/gaps.tsx';
+import { Card, PageHeader } from '../../ui/layout.tsx';
+import { Empty, Loaded } from '../../ui/states.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { GroupLink, GroupState, lagColumns } from './marks.tsx';
+
+const topicsText = (topics: readonly string[]): string =>
+  topics.length > 3
+    ? `${topics.slice(0, 2).join(', ')} and ${topics.length - 2} more`
+    : topics.join(', ') || '–';
+
+const typeText = ({ type, protocolType }: GroupSummary): string =>
+  ['', 'consumer', type].includes(protocolType) ? type : `${type} (${protocolType})`;
+
+const columns: readonly Column<GroupSummary>[] = [
+  {
+    id: 'name',
+    title: 'Group',
+    cell: (group) => <GroupLink group={group} />,
+    sort: ({ groupId }) => groupId,
+  },
+  {
+    id: 'state',
+    title: 'State',
+    optional: true,
+    cell: ({ state }) => <GroupState state={state} />,
+    sort: ({ state }) => state,
+  },
+  { id: 'type', title: 'Type', optional: true, cell: typeText, sort: typeText },
+  { id: 'topics', title: 'Topics', optional: true, cell: ({ topics }) => topicsText(topics) },
+  ...lagColumns,
+];
+
+export default function Groups(): JSX.Element {
+  return (
+    <>
+      <PageHeader
+        title="Groups"
+        description="A group is as far behind as the oldest record that it has not committed."
+      />
+      <Loaded from={usePoll<GroupList>('/groups')}>
+        {({ groups, gaps }) => (
+          <>
+            <GapNotice gaps={gaps} missing="Some groups, and the lag in some partitions, may be missing." />
+            <Card flush>
+              <Table
+                label="Groups"
+                rows={groups}
+                columns={columns}
+                rowKey={({ groupId }) => groupId}
+                search={({ groupId, topics }) => `${groupId} ${topics.join(' ')}`}
+                defaultSort="-behind"
+                empty={
+                  <Empty icon="group" title="No groups">
+                    A group appears when a consumer with a <code>group.id</code> joins it, or commits an
+                    offset.
+                  </Empty>
+                }
+              />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,110 @@
+/** The choices of a reset. They are parameters of the page's address, so that a preview can be shared, and the timeline can open one. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { ResetKind } from '../../../api/resets.ts';
+import type { Query } from '../../data/api.ts';
+import { setQuery } from '../../shell/router.tsx';
+import { Checkbox, SelectField, TextField } from '../../ui/controls.tsx';
+import { formatTime } from '../../ui/format.ts';
+
+const kinds: readonly { value: ResetKind; label: string }[] = [
+  { value: 'earliest', label: 'The earliest record' },
+  { value: 'latest', label: 'The end' },
+  { value: 'time', label: 'A time' },
+  { value: 'offset', label: 'An offset' },
+  { value: 'shift', label: 'A shift by some offsets' },
+];
+
+const noValues = { time: undefined, offset: undefined, shift: undefined, outside: undefined };
+
+export const leaveReset = (): void =>
+  setQuery({
+    ...noValues,
+    reset: undefined,
+    topic: undefined,
+    partition: undefined,
+    'preview.page': undefined,
+  });
+
+/** Returns the query of the preview, or what the user must still enter. */
+export function previewQuery(address: URLSearchParams): Query | string {
+  const get = (name: string): string | undefined => address.get(name)?.replace(/\s/g, '');
+  const [to, topics, partitions] = [get('reset'), get('topic'), get('partition') || undefined];
+  if (topics === '') return 'Choose a topic.';
+  if (!/^\d+(,\d+)*$/.test(partitions ?? '0')) return 'Enter the partitions as numbers with commas.';
+  const chosen = { to, topics, partitions, allowOutOfRange: address.has('outside') || undefined };
+  if (to !== 'time' && to !== 'offset' && to !== 'shift') return chosen;
+  // The tables show offsets with commas, and people copy them.
+  const value = (get(to) ?? '').replace(/^\+|,/g, '');
+  if (!/^-?\d{1,19}$/.test(value))
+    return to === 'time' ? 'Enter a time, such as 2030-01-31 12:00.' : 'Enter a whole number.';
+  return { ...chosen, [to === 'time' ? 'timeMs' : to]: value };
+}
+
+function TimeField({ value }: { value: string | null }): JSX.Element {
+  const ms = value ? Number(value) : NaN;
+  const [text, setText] = useState(Number.isNaN(ms) ? '' : formatTime(ms));
+  const onChange = (next: string): void => {
+    setText(next);
+    const parsed = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d/.test(next.trim())
+      ? Date.parse(next.trim().replace(' ', 'T'))
+      : NaN;
+    setQuery({ time: Number.isNaN(parsed) ? undefined : parsed });
+  };
+  const utc = (new Date(ms).toJSON() as string | null)?.replace('T', ' ').replace(/(\.000)?Z/, ' UTC');
+  return <TextField label="Local time" value={text} onChange={onChange} hint={utc} />;
+}
+
+export function ResetForm({
+  address,
+  topics,
+}: {
+  address: URLSearchParams;
+  topics: readonly string[];
+}): JSX.Element {
+  const to = address.get('reset') as ResetKind;
+  const chosen = address.get('topic')?.split(',').filter(Boolean) ?? topics;
+  const offered = [...new Set([...topics, ...chosen])];
+  const bound = (name: string) => ({
+    value: address.get(name) ?? '',
+    onChange: (value: string) => setQuery({ [name]: value || undefined }),
+  });
+  const anHourAgo = Math.floor(Date.now() / 60_000 - 60) * 60_000;
+  const choose = (reset: ResetKind): void =>
+    setQuery({ ...noValues, reset, time: reset === 'time' ? anHourAgo : undefined });
+  const toggle = (topic: string, isOn: boolean): void =>
+    setQuery({ topic: offered.filter((one) => (one === topic ? isOn : chosen.includes(one))).join(',') });
+  return (
+    <>
+      <div class="fields">
+        <SelectField label="Reset to" value={to} options={kinds} onChange={choose} />
+        {to === 'time' && <TimeField value={address.get('time')} />}
+        {to === 'offset' && <TextField label="Offset" {...bound('offset')} />}
+        {to === 'shift' && (
+          <TextField label="Shift" hint="-100 reads 100 offsets again" {...bound('shift')} />
+        )}
+        <TextField label="Only partitions" placeholder="all, or such as 0,2" {...bound('partition')} />
+      </div>
+      {(offered.length > 1 || chosen.length === 0) && (
+        <div class="row reset-topics" role="group" aria-label="Topics to reset">
+          {offered.map((topic) => (
+            <Checkbox
+              key={topic}
+              label={topic}
+              value={chosen.includes(topic)}
+              onChange={(isOn) => toggle(topic, isOn)}
+            />
+          ))}
+        </div>
+      )}
+      {(to === 'offset' || to === 'shift') && (
+        <Checkbox
+          label="Allow offsets outside of the log"
+          value={address.has('outside')}
+          onChange={(isOn) => setQuery({ outside: isOn || undefined })}
+        />
+      )}
+    </>
+  );
+}

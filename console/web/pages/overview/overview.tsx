@@ -1,0 +1,118 @@
+/** The first page: is the cluster well, and who lags? */
+import type { JSX } from 'preact';
+
+import type { GroupSummary } from '../../../api/groups.ts';
+import type { ClusterOverview } from '../../../api/overview.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { Link } from '../../shell/router.tsx';
+import { formatByteRate, formatCount, formatRate, plural } from '../../ui/format.ts';
+import { GapNotice } from '../../ui/gaps.tsx';
+import { Card, CodeBlock, PageHeader, Stat, Stats } from '../../ui/layout.tsx';
+import { Loaded } from '../../ui/states.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { GroupLink, GroupState, HistoryCard, lagColumns } from '../groups/marks.tsx';
+import { DisksCard } from './disks.tsx';
+import { HealthBanner } from './health.tsx';
+import { MovesCard } from './moves.tsx';
+
+type OverviewProps = { readonly overview: ClusterOverview };
+
+const groupColumns: readonly Column<GroupSummary>[] = [
+  { id: 'name', title: 'Group', cell: (group) => <GroupLink group={group} /> },
+  { id: 'state', title: 'State', optional: true, cell: ({ state }) => <GroupState state={state} /> },
+  ...lagColumns,
+];
+
+const Figures = ({ overview: { brokerCount, gaps, ...all } }: OverviewProps): JSX.Element => (
+  <Stats>
+    <Stat
+      label="Records written"
+      value={formatRate(all.rate)}
+      hint={all.byteRate === undefined ? 'not known yet' : `about ${formatByteRate(all.byteRate)}`}
+    />
+    <Stat
+      label="Brokers online"
+      value={`${brokerCount - gaps.length} of ${brokerCount}`}
+      tone={gaps.length > 0 ? 'warn' : undefined}
+    />
+    <Stat label="Topics" value={formatCount(all.topicCount)} hint={plural(all.partitionCount, 'partition')} />
+    <Stat label="Groups" value={formatCount(all.groupCount)} />
+  </Stats>
+);
+
+const LaggingCard = ({ overview: { laggingGroups, groupCount } }: OverviewProps): JSX.Element => (
+  <Card title="Groups that lag most" actions={<Link to="/groups">All groups</Link>} flush>
+    <Table
+      label="Lagging groups"
+      id="groups"
+      rows={laggingGroups}
+      columns={groupColumns}
+      rowKey={({ groupId }) => groupId}
+      defaultSort="-behind"
+      empty={
+        <p class="card-body muted">
+          {groupCount === 0 ? 'No group reads yet.' : 'No group has a known lag.'}
+        </p>
+      }
+    />
+  </Card>
+);
+
+const commands = [
+  'caudal topic create orders',
+  'echo hello | caudal produce orders',
+  'caudal consume orders --from start',
+];
+
+const FirstSteps = (): JSX.Element => (
+  <Card title="First steps">
+    <p>
+      You see no topics yet. Create one on the page <Link to="/topics">Topics</Link>, or write and read a
+      first record in a terminal:
+    </p>
+    <CodeBlock text={commands.join('\n')} label="first commands" />
+    <p class="muted">
+      <code>caudal dev --demo</code> starts a cluster with sample traffic. On a secured cluster, you see only
+      the topics that the access rules allow.
+    </p>
+  </Card>
+);
+
+export default function Overview(): JSX.Element {
+  return (
+    <>
+      <PageHeader title="Overview" />
+      <Loaded from={usePoll<ClusterOverview>('/overview', 2500)}>
+        {(overview) => (
+          <>
+            <HealthBanner health={overview.health} />
+            <GapNotice gaps={overview.gaps} missing="Some groups, disks and traffic may be missing." />
+            <Figures overview={overview} />
+            {overview.topicCount === 0 && <FirstSteps />}
+            <div class="columns">
+              <LaggingCard overview={overview} />
+              <DisksCard disks={overview.disks} />
+            </div>
+            <MovesCard moves={overview.moves} />
+            {overview.topicCount > 0 && (
+              <div class="columns">
+                <HistoryCard
+                  title="Records written"
+                  label="Offsets"
+                  history={overview.rateHistory}
+                  format={formatRate}
+                />
+                <HistoryCard
+                  title="Bytes written"
+                  label="Estimate"
+                  history={overview.byteRateHistory}
+                  format={formatByteRate}
+                />
+              </div>
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
