@@ -160,7 +160,7 @@ test('a record of 18 MB is listed and shortened, and can be downloaded whole', a
   await wire.createTopic('large', { configs: { 'max.message.bytes': '20000000' } });
   await wire.append('large', batchOf([record(value)]));
   const page = await open(context, 'large');
-  assert.deepEqual(await values(page), [`17.2 MiB${value.toString('utf8', 0, 400)}`]);
+  assert.deepEqual(await values(page), [`17.2 MiB${value.toString('utf8', 0, 400)}…`]);
   await button(page, 'Open offset 0 of partition 0').click();
   await page.getByText('Only the start is shown').waitFor();
   const { name, bytes } = await download(page, page.getByRole('link', { name: 'Download the value' }));

@@ -28,6 +28,10 @@ export const Visible = ({ text }: { text: string }): JSX.Element => (
   </>
 );
 
+/** A list names the size of a shortened content from this size on. */
+const largeBytes = 16 * 1024;
+const hexBytesMax = 64;
+
 /** The short form, for a list. */
 export function Preview({ content }: { content: RecordContent | null }): JSX.Element {
   if (content === null) return <span class="rec-tag neutral">null</span>;
@@ -36,10 +40,15 @@ export function Preview({ content }: { content: RecordContent | null }): JSX.Ele
   const shown = decodeError === undefined ? (json ?? text) : undefined;
   return (
     <>
-      {isShortened && <span class="rec-tag neutral">{formatBytes(sizeBytes)}</span>}
+      {isShortened && sizeBytes >= largeBytes && (
+        <span class="rec-tag neutral">{formatBytes(sizeBytes)}</span>
+      )}
       {decodeError !== undefined && <span class="rec-tag warn">not decoded</span>}
       {shown === undefined && decodeError === undefined && <span class="rec-tag info">binary</span>}
-      <bdi>{shown === undefined ? hexOf(bytesOf(content).subarray(0, 64)) : <Visible text={shown} />}</bdi>
+      <bdi>
+        {shown === undefined ? hexOf(bytesOf(content).subarray(0, hexBytesMax)) : <Visible text={shown} />}
+      </bdi>
+      {(isShortened || (shown === undefined && sizeBytes > hexBytesMax)) && '…'}
     </>
   );
 }
