@@ -412,8 +412,13 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
   const hasRebuilt = await loadTransactions(given, segments, { names, end: durableEnd(options) });
   const namesChanged = hasDeleted || removed || wasTruncated || hasRebuilt;
   if (segments.length === 0) {
+    const end = options.point?.offset ?? 0;
+    if (end > options.logStartOffset && options.truncatedTo === Infinity)
+      throw new DamagedLogError(
+        `${context.directory} has no segment, but offsets from ${options.logStartOffset} to ${end} were durable`,
+      );
     // A power cut before the first segment's directory entry was durable leaves the folder empty. The log need not start at 0.
-    const base = Math.max(options.point?.offset ?? 0, options.logStartOffset);
+    const base = Math.max(end, options.logStartOffset);
     segments.push(new Segment(context, base, 0, base));
   }
   const recovery: Recovery = {

@@ -41,6 +41,8 @@ const damages: Readonly<Record<string, (disk: SimDisk) => void | Promise<void>>>
     file.close();
   },
   'a segment is missing': (disk) => disk.remove(logFiles(disk)[0]!),
+  'the last segment is missing': (disk) => disk.remove(logFiles(disk).at(-1)!),
+  'all segments are missing': (disk) => logFiles(disk).forEach((path) => disk.remove(path)),
   'the folder is missing': (disk) => disk.removeDirectory(folder),
 };
 
