@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { setDraining } from '../../../client/admin/broker-drain.ts';
 import { alterConfigs } from '../../../client/admin/configs.ts';
+import { brokerId } from '../../../common/base/brand.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 
 test('voters leave and return when the maximum changes, and the cluster goes on', async () => {
@@ -35,4 +37,23 @@ test('voters leave and return when the maximum changes, and the cluster goes on'
       [3, 3, 3],
     );
   });
+});
+
+test('a drained voter stays while another voter has just died, so the cluster keeps its majority', async () => {
+  for (const seed of [1, 2, 3]) {
+    const three = new ClusterOfThree(seed);
+    await three.world.run(async () => {
+      await three.startAll();
+      const leader = [1, 2, 3].find((id) => three.broker(id).quorum!.isHere)!;
+      const [dead, drained] = [1, 2, 3].filter((id) => id !== leader);
+      three.kill(dead!);
+      await setDraining(three.client.cluster, drained!, true);
+      await three.world.sleep(10_000);
+      const { raft } = three.broker(leader).quorum!.node;
+      assert.notEqual(raft.leaderId, undefined, `seed ${seed}: the quorum has no leader`);
+      assert.equal(raft.voters.size, 3);
+      await three.start([dead!]);
+      await three.until(() => raft.voters.find(brokerId(drained!)) === undefined);
+    });
+  }
 });
