@@ -3,6 +3,7 @@ import { clusterRoutes } from './cluster.ts';
 import { groupRoutes } from './groups/routes.ts';
 import type { Routes } from './http/routes.ts';
 import { overviewRoutes } from './overview/routes.ts';
+import { deletedTopicRoutes } from './topics/deleted.ts';
 import { partitionCountRoutes } from './topics/partition-count.ts';
 import { topicSettingsRoutes } from './topics/settings.ts';
 import { timelineRoutes } from './topics/timeline.ts';
@@ -26,4 +27,5 @@ export const resources: readonly Resource[] = [
   schemaRoutes,
   groupRoutes,
   overviewRoutes,
+  deletedTopicRoutes,
 ];

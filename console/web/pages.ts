@@ -4,6 +4,7 @@ import type { Page } from './shell/router.tsx';
 export const pages: readonly Page[] = [
   // One line for each page.
   { path: '/topics', section: 'Topics', load: () => import('./pages/topics/list.tsx') },
+  { path: '/deleted-topics', section: 'Topics', load: () => import('./pages/topics/deleted.tsx') },
   { path: '/topics/:topic', section: 'Topics', load: () => import('./pages/timeline/timeline.tsx') },
   {
     path: '/topics/:topic/partitions',

@@ -8,6 +8,8 @@ import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import type { SampledTopic } from './snapshot.ts';
 
 const lookupsPerRound = 100;
+/** A lookup may fail for want of a right, and each refusal is in the audit log. */
+const retryMs = 30_000;
 
 /** The timestamp of the first record from `offset` on. Undefined if there is none, or it cannot be read. */
 export async function timeAtOffset(
@@ -75,7 +77,11 @@ export class Ages {
       entry.isUsed = false;
     }
     const due = [...this.#entries.values()]
-      .filter((one) => one.found?.timeMs === undefined || one.found.offset !== one.offset)
+      .filter(
+        ({ found, offset }) =>
+          found === undefined ||
+          (found.timeMs === undefined ? Date.now() - found.atMs > retryMs : found.offset !== offset),
+      )
       .filter((one) => !this.#busy.has(leaderOf(one)))
       .sort((left, right) => (left.found?.atMs ?? 0) - (right.found?.atMs ?? 0))
       .slice(0, lookupsPerRound);

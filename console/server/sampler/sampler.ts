@@ -11,7 +11,7 @@ import { assemble } from './assemble.ts';
 import { History, type SampledSeries } from './history.ts';
 import { Rates } from './rates.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
-import { Surveys } from './survey.ts';
+import { noAnswer, Surveys } from './survey.ts';
 import { firstAnswer, within } from './waits.ts';
 
 /** A younger snapshot is used as it is. */
@@ -20,6 +20,8 @@ const freshMs = 1_000;
 const callerWaitMs = 500;
 const idleRoundMs = 30_000;
 const metadataPatienceMs = 400;
+/** Without metadata for this time, all brokers count as silent. */
+const silenceMs = 3_000;
 const agesWaitMs = 150;
 
 export class Sampler {
@@ -38,6 +40,8 @@ export class Sampler {
   /** Undefined after a round that failed. */
   #latest: ClusterSnapshot | undefined;
   #endedMs = 0;
+  /** Infinity unless a request for metadata is in flight. */
+  #askedMs = Infinity;
   #running: Promise<ClusterSnapshot> | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -59,7 +63,9 @@ export class Sampler {
     const latest = this.#latest;
     if (latest === undefined) return this.#round();
     if (performance.now() - this.#endedMs < freshMs) return latest;
-    return (await within(callerWaitMs, this.#round())) ?? latest;
+    const next = await within(callerWaitMs, this.#round());
+    if (next !== undefined || performance.now() - this.#askedMs < silenceMs) return next ?? latest;
+    return { ...latest, silent: latest.brokers.map(({ id }) => ({ brokerId: id, reason: noAnswer })) };
   }
 
   /** A snapshot that was begun after this call. */
@@ -96,10 +102,13 @@ export class Sampler {
 
   async #sample(): Promise<ClusterSnapshot> {
     try {
+      this.#askedMs = performance.now();
       this.#metadata = await this.#askForMetadata();
     } catch (error) {
       this.#latest = undefined;
       throw error;
+    } finally {
+      this.#askedMs = Infinity;
     }
     await this.#surveys.round(this.#metadata);
     let snapshot = this.#assemble();

@@ -33,7 +33,7 @@ export interface BrokerAnswer {
 /** The answer of each broker, or the reason why there is none. */
 export type BrokerAnswers = ReadonlyMap<number, BrokerAnswer | string>;
 
-const noAnswer = 'It does not answer in time.';
+export const noAnswer = 'It does not answer in time.';
 
 export class Surveys {
   readonly #cluster: Cluster;

@@ -9,27 +9,26 @@ import {
 import { topicParamsSchema } from '../../api/topics.ts';
 import { HttpError } from '../http/errors.ts';
 import type { Routes } from '../http/routes.ts';
+import type { Identity } from '../identity/identity.ts';
+import { samplerOf } from '../sampler/sampler.ts';
+import { defaultsOf } from './defaults.ts';
 import { known, untilShown } from './lookup.ts';
 import { refuseIfOwned } from './owner.ts';
 
-/** A default may come from a broker setting in another unit, such as log.retention.hours. */
-const otherUnitsMs: Readonly<Record<string, number>> = { hours: 3_600_000, minutes: 60_000 };
-
-function defaultOf({ value, source, synonyms = [] }: ConfigEntry): string | undefined {
-  if (source !== 'topic') return value ?? undefined;
-  const next = synonyms.find((one) => one.source !== 'topic' && one.value !== null);
-  if (next === undefined) return undefined;
-  const unitMs = otherUnitsMs[next.name.split('.').at(-1)!];
-  return unitMs === undefined ? next.value! : String(Math.max(-1, Number(next.value) * unitMs));
+async function entriesOf(cluster: Cluster, topic: string): Promise<readonly ConfigEntry[]> {
+  const found = await describeTopicConfigs(cluster, [topic], { rejectsErrors: true, withSynonyms: true });
+  return found.get(topic) ?? [];
 }
 
-async function settingsOf(cluster: Cluster, topic: string): Promise<TopicSetting[]> {
-  const found = await describeTopicConfigs(cluster, [topic], { rejectsErrors: true, withSynonyms: true });
-  return (found.get(topic) ?? [])
-    .map((entry) => ({
-      name: entry.name,
-      isOverridden: entry.source === 'topic',
-      ...known({ value: entry.value ?? undefined, defaultValue: defaultOf(entry) }),
+async function settingsOf(identity: Identity, topic: string): Promise<TopicSetting[]> {
+  const snapshot = await samplerOf(identity).snapshot();
+  const entries = await entriesOf(identity.cluster, topic);
+  const defaults = await defaultsOf(identity.cluster, snapshot, entries);
+  return entries
+    .map(({ name, value, source }) => ({
+      name,
+      isOverridden: source === 'topic',
+      ...known({ value: value ?? undefined, defaultValue: defaults.get(name) }),
     }))
     .sort((left, right) => (left.name < right.name ? -1 : 1));
 }
@@ -43,7 +42,7 @@ export function topicSettingsRoutes(routes: Routes): void {
     summary: 'List the settings of a topic, with their defaults',
     writes: false,
     response: topicSettingsSchema,
-    handle: async ({ cluster, params }) => ({ settings: await settingsOf(cluster, params.topic) }),
+    handle: async ({ identity, params }) => ({ settings: await settingsOf(identity, params.topic) }),
   });
   routes.json({
     ...common,
@@ -59,10 +58,10 @@ export function topicSettingsRoutes(routes: Routes): void {
       await refuseIfOwned(cluster, topic, force);
       await alterTopicConfigs(cluster, topic, { set: new Map(Object.entries(set)), remove: reset });
       await untilShown(async () =>
-        (await settingsOf(cluster, topic)).every(({ name, value, isOverridden }) =>
-          Object.hasOwn(set, name)
-            ? isOverridden && value === set[name]
-            : !isOverridden || !reset.includes(name),
+        (await entriesOf(cluster, topic)).every(({ name, value, source }) =>
+          source === 'topic'
+            ? !reset.includes(name) && value === (set[name] ?? value)
+            : !Object.hasOwn(set, name),
         ),
       );
     },

@@ -1,9 +1,9 @@
 /** Where the parts of a timeline are drawn, in pixels. Pure. */
 import type { Timeline, TimelineBand, TimelineGroup } from '../../../api/timeline.ts';
-import { formatDuration, formatTime } from '../../ui/format.ts';
+import { formatCompact, formatDuration, formatTime } from '../../ui/format.ts';
 
 export const laneHeight = 28;
-export const totalHeight = 56;
+export const totalHeight = 62;
 export const shadeCount = 16;
 
 /** A label above the bands, with a line down from `x`. */
@@ -91,9 +91,19 @@ export function colourOfGroup({ groups }: Timeline, groupId: string): string {
   return `var(${['--series-3', '--series-2', '--series-4', '--series-5', '--text', '--accent'][at % 6]})`;
 }
 
-export function expiryText({ nowMs }: Timeline, { expiresAtMs }: TimelineGroup): string | undefined {
-  if (expiresAtMs === undefined) return undefined;
-  return expiresAtMs <= nowMs ? 'is past the edge' : `falls off in ${formatDuration(expiresAtMs - nowMs)}`;
+/** Empty for a group that keeps up. */
+export function remarkOf({ nowMs }: Timeline, { expiresAtMs, lagMs = 0 }: TimelineGroup): string {
+  const inMinutes = (ms: number): string => formatDuration(ms < 60_000 ? ms : ms - (ms % 60_000));
+  if (expiresAtMs === undefined) return lagMs < 60_000 ? '' : ` is ${inMinutes(lagMs)} behind`;
+  return expiresAtMs <= nowMs ? ' is past the edge' : ` falls off in ${inMinutes(expiresAtMs - nowMs)}`;
+}
+
+/** A low rate is per minute, hour or day. */
+export function rateText(perSecond: number, noun = ''): string {
+  const units = Object.entries({ s: 1, min: 60, h: 3600, d: 86_400 });
+  const [unit, seconds] =
+    perSecond === 0 ? units[0]! : (units.find((one) => perSecond * one[1] >= 1) ?? units[3]!);
+  return `${formatCompact(perSecond * seconds)}${noun && ` ${noun}`}/${unit}`;
 }
 
 export const shortName = (name: string): string => (name.length > 24 ? `${name.slice(0, 23)}…` : name);
@@ -128,7 +138,7 @@ function timesOf(
 export function geometryOf(timeline: Timeline, width: number): Geometry {
   const { partitions, groups, fromMs, toMs, stepMs, retentionEdgeMs: edgeMs = -1 } = timeline;
   const isNarrow = width < 560;
-  const scale = { timeline, left: isNarrow ? 28 : 40, right: width - (isNarrow ? 8 : 68) };
+  const scale = { timeline, left: isNarrow ? 28 : 40, right: width - (isNarrow ? 8 : 76) };
   const pitch = clamp(Math.floor(300 / partitions.length), 18, 46);
   const bandHeight = pitch - (pitch > 24 ? 6 : 3);
   const place = flagPlacer(scale.right);
@@ -138,24 +148,26 @@ export function geometryOf(timeline: Timeline, width: number): Geometry {
     .map((group) => ({ group, times: timesOf(timeline, group) }))
     .filter(({ times }) => times.length > 0)
     .map(({ group, times }) => {
-      const expiry = isNarrow ? undefined : expiryText(timeline, group);
-      const text = shortName(group.groupId) + (expiry === undefined ? '' : ` ${expiry}`);
+      const text = shortName(group.groupId) + (isNarrow ? '' : remarkOf(timeline, group));
       return { group, times, flag: place(xOf(scale, times[0]!.timeMs), text, false) };
     });
   const lanes = Math.max(edge?.lane ?? -1, ...placed.map(({ flag }) => flag.lane)) + 1;
   const top = lanes * laneHeight + totalHeight + 12;
-  // Dots of several groups at one time must not hide each other.
-  const spread = Math.min(9, (bandHeight - 10) / Math.max(1, placed.length - 1));
-  const marks = placed.map(({ group, times, flag }, at) => ({
+  const marks = placed.map(({ group, times, flag }) => ({
     group,
     flag: { ...flag, lane: lanes - 1 - flag.lane },
     colour: colourOfGroup(timeline, group.groupId),
-    dots: times.map(({ band, partition, timeMs }) => ({
-      partition,
-      x: xOf(scale, timeMs),
-      y: top + band * pitch + bandHeight / 2 + spread * (at - (placed.length - 1) / 2),
-      isOutside: timeMs < fromMs || timeMs > toMs,
-    })),
+    dots: times.map((own) => {
+      const x = xOf(scale, own.timeMs);
+      // Dots of several groups at one time must not hide each other.
+      const near = placed
+        .flatMap((one) => one.times)
+        .filter(({ band, timeMs }) => band === own.band && Math.abs(xOf(scale, timeMs) - x) < 10);
+      const spread = Math.min(12, (bandHeight - 10) / Math.max(1, near.length - 1));
+      const y =
+        top + own.band * pitch + bandHeight / 2 + spread * (near.indexOf(own) - (near.length - 1) / 2);
+      return { partition: own.partition, x, y, isOutside: own.timeMs < fromMs || own.timeMs > toMs };
+    }),
   }));
   const rates = partitions.map((band) => ratesOf(timeline, band));
   const bottom = top + (partitions.length - 1) * pitch + bandHeight;

@@ -5,10 +5,10 @@ import type { Timeline, TimelineGroup } from '../../../api/timeline.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
 import { path } from '../../data/api.ts';
 import { Link } from '../../shell/router.tsx';
-import { formatCount, formatDuration, formatRate, plural } from '../../ui/format.ts';
+import { formatCount, formatDuration, plural } from '../../ui/format.ts';
 import { Badge, Time } from '../../ui/layout.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { between, colourOfGroup, type Geometry } from './geometry.ts';
+import { between, colourOfGroup, type Geometry, rateText } from './geometry.ts';
 
 /** Clocks of producers may be a little ahead. */
 const skewMs = 60_000;
@@ -43,7 +43,7 @@ export function Legend({ at, topic }: { at: Geometry; topic: TopicDetail }): JSX
       <div class="timeline-keys">
         {rateMax > 0 && (
           <span>
-            0 <i class="timeline-ramp" /> {formatRate(rateMax, 'offsets')}
+            0 <i class="timeline-ramp" /> {rateText(rateMax, 'offsets')}
           </span>
         )}
         {at.marks.length > 0 && (

@@ -2,12 +2,14 @@
 import type { JSX } from 'preact';
 
 import type { TopicDetail } from '../../../api/topics.ts';
-import { formatCompact, formatRate } from '../../ui/format.ts';
+import { formatCompact } from '../../ui/format.ts';
 import { targetOf } from '../topics/fold.ts';
 import {
   between,
+  clamp,
   type Geometry,
   laneHeight,
+  rateText,
   shadeCount,
   stepTime,
   ticksOf,
@@ -27,7 +29,7 @@ function Total({ at }: LayerProps): JSX.Element {
   );
   const peak = Math.max(...sums);
   const base = at.top - 8;
-  const yOf = (sum: number): string => (base - ((totalHeight - 8) * sum) / (peak || 1)).toFixed(1);
+  const yOf = (sum: number): string => (base - ((totalHeight - 16) * sum) / (peak || 1)).toFixed(1);
   const points = sums.map((sum, step) => `L${(stepX(at, step) + stepX(at, step + 1)) / 2} ${yOf(sum)}`);
   const line = `M${at.left} ${yOf(sums[0]!)}${points.join('')}H${at.right}`;
   return (
@@ -37,9 +39,18 @@ function Total({ at }: LayerProps): JSX.Element {
       <text x={at.left - 10} y={base - 6} text-anchor="end">
         All
       </text>
-      {peak > 0 && at.width - at.right > 40 && (
-        <text x={at.right + 14} y={base - totalHeight + 14}>
-          {formatRate(peak)}
+      {peak > 0 && (
+        <text
+          x={clamp(stepX(at, sums.indexOf(peak) + 0.5), at.left + 40, at.right - 40)}
+          y={base - totalHeight + 11}
+          text-anchor="middle"
+        >
+          peak {rateText(peak)}
+        </text>
+      )}
+      {at.width - at.right > 40 && (
+        <text x={at.right + 14} y={base - 2}>
+          Mean
         </text>
       )}
     </g>
@@ -88,14 +99,12 @@ function Labels({ at, topic }: LayerProps & { topic: TopicDetail }): JSX.Element
             <text x={at.left - 10} y={y} text-anchor="end" class="timeline-number">
               {partition}
             </text>
-            <text x={at.left + 14} y={y} class="timeline-note">
+            <text x={(at.left + at.right) / 2} y={y} text-anchor="middle" class="timeline-note">
               {noteOf(at, topic, index)}
             </text>
             {offsets.length > 0 && at.width - at.right > 40 && (
               <text x={at.right + 14} y={y}>
-                {formatRate(
-                  Number(((1000 * between(offsets[0], offsets.at(-1))) / (toMs - fromMs)).toFixed(3)),
-                )}
+                {rateText((1000 * between(offsets[0], offsets.at(-1))) / (toMs - fromMs))}
               </text>
             )}
           </g>

@@ -5,7 +5,7 @@ import { useMemo } from 'preact/hooks';
 import type { TopicDetail } from '../../../api/topics.ts';
 import { formatTime } from '../../ui/format.ts';
 import {
-  expiryText,
+  remarkOf,
   type Flag,
   type Geometry,
   laneHeight,
@@ -66,7 +66,7 @@ function MarkFlag({ at, mark: { group, colour, flag }, gestures }: MarkProps): J
       role="slider"
       tabIndex={0}
       title="Drag it to prepare a reset"
-      aria-label={[groupId, expiryText(at.timeline, group)].filter(Boolean).join(' ')}
+      aria-label={groupId + remarkOf(at.timeline, group)}
       aria-describedby="timeline-help"
       aria-valuemin={at.timeline.fromMs}
       aria-valuemax={at.timeline.toMs}

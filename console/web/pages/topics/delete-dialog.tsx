@@ -2,13 +2,24 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
+import type { KeptTopics } from '../../../api/deleted-topics.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
 import { path, request, withQuery } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
 import { navigate } from '../../shell/router.tsx';
 import { ConfirmByName } from '../../ui/dialog.tsx';
-import { formatBytes, plural } from '../../ui/format.ts';
+import { formatBytes, formatDuration, plural } from '../../ui/format.ts';
+import { Notice } from '../../ui/states.tsx';
 import { toast } from '../../ui/toasts.tsx';
 import { OwnedChange } from './owned.tsx';
+
+function Finality(): JSX.Element {
+  const { data, error } = usePoll<KeptTopics>('/deleted-topics', 0);
+  if (data === undefined)
+    return <Notice tone="warn">{error ? 'It is not known' : 'Checking'} whether this can be undone.</Notice>;
+  if (data.undeleteMs === 0) return <Notice tone="warn">This cannot be undone.</Notice>;
+  return <Notice>You can undelete it for {formatDuration(data.undeleteMs)}, unless a disk gets full.</Notice>;
+}
 
 export function DeleteDialog({ topic, onClose }: { topic: TopicDetail; onClose: () => void }): JSX.Element {
   const { name, owner, groupCount, sizeBytes } = topic;
@@ -24,6 +35,7 @@ export function DeleteDialog({ topic, onClose }: { topic: TopicDetail; onClose: 
         Clients lose all its records{sizeBytes !== undefined && ` (${formatBytes(sizeBytes)})`} at once.
         {groupCount > 0 && ` It is read by ${plural(groupCount, 'group')}.`}
       </p>
+      <Finality />
       <OwnedChange owner={owner} force={force} onForce={setForce} />
     </ConfirmByName>
   );

@@ -77,6 +77,9 @@ export default function Topics(): JSX.Element {
         description={poll.data ? summaryOf(poll.data.topics) : '\u00a0'}
         actions={
           <>
+            <Link to="/deleted-topics" class="button">
+              Deleted topics
+            </Link>
             <Button kind="primary" icon="plus" writes onClick={() => setCreating(true)}>
               Create topic
             </Button>

@@ -20,6 +20,18 @@ import { OwnedChange } from './owned.tsx';
 /** The operator or the brokers write these. */
 const recorded = new Set(['caudal.owner', 'caudal.ordering.barrier', 'caudal.ordering.outcome']);
 
+const common = new Set([
+  'cleanup.policy',
+  'compression.type',
+  'max.message.bytes',
+  'min.insync.replicas',
+  'retention.bytes',
+  'retention.ms',
+]);
+
+const rankOf = ({ name, isOverridden }: TopicSetting): number =>
+  isOverridden ? 0 : common.has(name) ? 1 : 2;
+
 /** A duration or a size in a larger unit. */
 function meaningOf(name: string, value = ''): string | undefined {
   if (!/\.(ms|bytes)$/.test(name) || !/^(-1|\d+)$/.test(value)) return undefined;
@@ -140,8 +152,9 @@ function SettingsTable({ topic, onChange }: { topic: TopicDetail; onChange: () =
   const [edited, setEdited] = useState<TopicSetting>();
   const rows = useMemo(
     () =>
-      poll.data?.settings.toSorted((left, right) => Number(right.isOverridden) - Number(left.isOverridden)) ??
-      [],
+      poll.data?.settings
+        .filter(({ name, isOverridden }) => isOverridden || !recorded.has(name))
+        .toSorted((left, right) => rankOf(left) - rankOf(right)) ?? [],
     [poll.data],
   );
   const onDone = (): void => {
