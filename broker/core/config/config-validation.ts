@@ -1,7 +1,7 @@
 // Validates configuration changes. The functions return the error message for the client, or undefined if the change is valid.
 // Messages equal Kafka's where Kafka has one. For an unknown name, the message suggests the most similar valid one.
 
-import { superUsersIn } from './tables/broker-access-configs.ts';
+import { superUsersIn } from '../../../common/protocol/acl-rights.ts';
 import type { ConfigDefinition } from './config-definition.ts';
 import {
   brokerConfigDefinition,

@@ -2,13 +2,12 @@
 // with `allow.everyone.if.no.acl.found`. The listeners for clients open later. cluster-node.ts has the one exception.
 
 import { addressRange } from '../../../common/base/address-range.ts';
-import { superUsersIn } from '../../core/config/tables/broker-access-configs.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import type { MetadataView } from '../../host/metadata/metadata-view.ts';
 import type { Audit } from '../../../common/port/audit.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import { clusterResourceName, resourceTypeCode } from '../../../common/protocol/acl-codes.ts';
-import { operationBits } from '../api/authorized-operations.ts';
+import { operationBits, superUsersIn } from '../../../common/protocol/acl-rights.ts';
 import type { AnyRoute, RouteGuard } from '../route.ts';
 import type { ConnectionInfo } from '../request-context.ts';
 import { AuditLog } from './audit-log.ts';

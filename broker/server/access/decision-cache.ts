@@ -13,7 +13,8 @@ import {
   resourceTypeCode,
 } from '../../../common/protocol/acl-codes.ts';
 import type { ConnectionInfo } from '../request-context.ts';
-import { allOperations, allowedOperations, mayWriteSomeTopic, type RightsHolder } from './rights.ts';
+import { allOperations, type RightsHolder } from '../../../common/protocol/acl-rights.ts';
+import { allowedOperations, mayWriteSomeTopic } from './rights.ts';
 
 export interface AccessPolicy {
   readonly superUsers: ReadonlySet<string>;

@@ -6,8 +6,8 @@ import { Prng } from '../../../common/base/prng.ts';
 import { type AclsImage, emptyAcls, withAcl, withoutAcl } from '../../core/metadata/acls.ts';
 import { type Acl, codedAcl } from '../../../common/protocol/acl.ts';
 import { resourceTypeCode } from '../../../common/protocol/acl-codes.ts';
-import { operationBits } from '../api/authorized-operations.ts';
-import { allowedOperations, mayWriteSomeTopic, type RightsHolder } from './rights.ts';
+import { operationBits, type RightsHolder } from '../../../common/protocol/acl-rights.ts';
+import { allowedOperations, mayWriteSomeTopic } from './rights.ts';
 
 const ada: RightsHolder = {
   principal: 'User:ada',

@@ -1,14 +1,12 @@
 // The operations that a client may perform on a topic, a group or the cluster, as a bit set (KIP-430). The position of a bit is the
 // number of the operation. Without an authorizer, clients may perform all operations.
 
-import { type AclOperation, clusterResourceName, operationCode } from '../../../common/protocol/acl-codes.ts';
+import { clusterResourceName } from '../../../common/protocol/acl-codes.ts';
+import { operationBits } from '../../../common/protocol/acl-rights.ts';
 import type { Access } from '../access/access.ts';
 
 /** Value of the field when the request does not ask for authorized operations. */
 export const operationsNotRequested = -2147483648;
-
-export const operationBits = (...operations: readonly AclOperation[]): number =>
-  operations.reduce((set, operation) => set | (1 << operationCode[operation]), 0);
 
 const ofAll = operationBits('Describe', 'DescribeConfigs', 'AlterConfigs');
 const ofTopics = ofAll | operationBits('Read', 'Write', 'Create', 'Delete', 'Alter');

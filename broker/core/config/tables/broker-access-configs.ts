@@ -38,9 +38,3 @@ export const brokerAccessConfigDefinitions = [
     documentation: 'Opens a resource to everybody while no access rule applies to it.',
   },
 ] as const;
-
-export const superUsersIn = (text: string): string[] =>
-  text
-    .split(';')
-    .map((principal) => principal.trim())
-    .filter((principal) => principal !== '');
