@@ -49,6 +49,8 @@ export interface DescribeConfigsOptions {
   /** By default, a resource with an error is left out. */
   readonly rejectsErrors?: boolean;
   readonly withSynonyms?: boolean;
+  /** By default, all keys. */
+  readonly keys?: readonly string[];
 }
 
 const entryOf = ({ name, value }: Omit<ConfigEntry, 'source'>, source: number): ConfigEntry => ({
@@ -79,7 +81,11 @@ export async function describeConfigs(
   const includeSynonyms = options.withSynonyms ?? false;
   const resourceType = resourceTypes[type];
   const resources = names.map((resourceName) =>
-    describeConfigsRequestResource({ resourceType, resourceName, configurationKeys: null }),
+    describeConfigsRequestResource({
+      resourceType,
+      resourceName,
+      configurationKeys: options.keys?.slice() ?? null,
+    }),
   );
   const response = await connection.request(
     describeConfigsApi,

@@ -9,12 +9,14 @@ import { ApiError } from '../errors.ts';
 export type QuotaOwner = Readonly<Partial<Record<'user' | 'client-id' | 'ip', string | null>>>;
 
 /** Returns the quotas of exactly this owner, by key. Rejects with ApiError. */
-export const describeQuotas = async (cluster: Cluster, owner: QuotaOwner): Promise<Map<string, number>> =>
-  (await listQuotas(cluster, owner))[0]?.quotas ?? new Map();
+export const describeQuotas = async (
+  cluster: Pick<Cluster, 'askAdmin' | 'any'>,
+  owner: QuotaOwner,
+): Promise<Map<string, number>> => (await listQuotas(cluster, owner))[0]?.quotas ?? new Map();
 
 /** Returns the owners that have exactly the types of `query`. The name `undefined` matches all names. Rejects with ApiError. */
 export async function listQuotas(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'askAdmin' | 'any'>,
   query: Readonly<Record<string, string | null | undefined>>,
 ): Promise<{ readonly owner: QuotaOwner; readonly quotas: Map<string, number> }[]> {
   const components = Object.entries(query).map(([entityType, match]) => ({
@@ -34,7 +36,7 @@ export async function listQuotas(
 
 /** Changes only the given keys; `undefined` removes a quota. Rejects with ApiError. */
 export async function alterQuotas(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'askAdmin' | 'any'>,
   owner: QuotaOwner,
   quotas: Readonly<Record<string, number | undefined>>,
 ): Promise<void> {

@@ -28,7 +28,10 @@ export interface ScramDescription extends ScramUser {
   readonly iterations: number;
 }
 
-function alter(cluster: Cluster, change: Partial<AlterUserScramCredentialsRequest>): Promise<void> {
+function alter(
+  cluster: Pick<Cluster, 'askAdmin' | 'retry'>,
+  change: Partial<AlterUserScramCredentialsRequest>,
+): Promise<void> {
   return cluster.retry(async () => {
     const { results } = await cluster.askAdmin(
       alterUserScramCredentialsApi,
@@ -41,7 +44,7 @@ function alter(cluster: Cluster, change: Partial<AlterUserScramCredentialsReques
 }
 
 export async function setScramCredential(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'askAdmin' | 'retry'>,
   cryptography: Cryptography,
   given: ScramUser & { readonly password: string; readonly iterations?: number },
 ): Promise<void> {
@@ -51,12 +54,15 @@ export async function setScramCredential(
 }
 
 /** A credential that does not exist is no error. */
-export const deleteScramCredential = (cluster: Cluster, { user, mechanism }: ScramUser): Promise<void> =>
+export const deleteScramCredential = (
+  cluster: Pick<Cluster, 'askAdmin' | 'retry'>,
+  { user, mechanism }: ScramUser,
+): Promise<void> =>
   alter(cluster, { deletions: [{ name: user, mechanism: scramMechanisms[mechanism].code }] });
 
 /** Returns the credentials of `users`, or of all users. An unknown user has none. */
 export function describeScramCredentials(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'askAdmin' | 'retry'>,
   users?: readonly string[],
 ): Promise<ScramDescription[]> {
   const request = describeUserScramCredentialsRequest({ users: users?.map((name) => ({ name })) ?? null });

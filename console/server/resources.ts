@@ -1,4 +1,8 @@
 /** All resources of the API. */
+import { quotaRoutes } from './access/quotas.ts';
+import { accessRuleRoutes } from './access/rules.ts';
+import { userRoutes } from './access/users.ts';
+import { brokerRoutes } from './brokers/routes.ts';
 import { clusterRoutes } from './cluster.ts';
 import { groupRoutes } from './groups/routes.ts';
 import type { Routes } from './http/routes.ts';
@@ -17,6 +21,10 @@ export type Resource = (routes: Routes) => void;
 export const resources: readonly Resource[] = [
   // One line for each resource.
   clusterRoutes,
+  brokerRoutes,
+  accessRuleRoutes,
+  userRoutes,
+  quotaRoutes,
   topicRoutes,
   topicLifeRoutes,
   topicSettingsRoutes,

@@ -3,6 +3,12 @@ import type { Page } from './shell/router.tsx';
 
 export const pages: readonly Page[] = [
   // One line for each page.
+  { path: '/brokers', section: 'Brokers', load: () => import('./pages/brokers/brokers.tsx') },
+  { path: '/brokers/:broker', section: 'Brokers', load: () => import('./pages/brokers/broker.tsx') },
+  { path: '/access', section: 'Access', load: () => import('./pages/access/check.tsx') },
+  { path: '/access/rules', section: 'Access', load: () => import('./pages/access/rules.tsx') },
+  { path: '/access/users', section: 'Access', load: () => import('./pages/access/users.tsx') },
+  { path: '/access/quotas', section: 'Access', load: () => import('./pages/access/quotas.tsx') },
   { path: '/topics', section: 'Topics', load: () => import('./pages/topics/list.tsx') },
   { path: '/deleted-topics', section: 'Topics', load: () => import('./pages/topics/deleted.tsx') },
   { path: '/topics/:topic', section: 'Topics', load: () => import('./pages/timeline/timeline.tsx') },

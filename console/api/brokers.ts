@@ -1,0 +1,152 @@
+/** The brokers, the metadata quorum, and the replicas that are not in sync. A value that is unknown is absent. */
+import { Type } from 'typebox';
+
+import { type DiskUsage, diskUsageSchema, type MoveProgress, moveProgressSchema } from './overview.ts';
+import { type Gap, gapsSchema } from './sampled.ts';
+import { int64, part, schema, type Schema } from './schema.ts';
+
+export interface BrokerSummary {
+  readonly id: number;
+  readonly host?: string | undefined;
+  readonly port?: number | undefined;
+  readonly rack?: string | undefined;
+  readonly state: 'active' | 'silent' | 'fenced';
+  readonly isDraining?: boolean | undefined;
+  readonly leaderCount: number;
+  readonly replicaCount: number;
+  readonly outOfSyncCount: number;
+  readonly disks: DiskUsage[];
+}
+
+const brokerSummarySchema: Schema<BrokerSummary> = schema(
+  Type.Object({
+    id: Type.Integer(),
+    host: Type.Optional(Type.String()),
+    port: Type.Optional(Type.Integer()),
+    rack: Type.Optional(Type.String({ description: 'Its zone.' })),
+    state: Type.Enum(['active', 'silent', 'fenced'], {
+      description: 'silent: it does not answer the console. fenced: the controller counts it as down.',
+    }),
+    isDraining: Type.Optional(
+      Type.Boolean({ description: 'Its replicas move to the others. Only Caudal has this.' }),
+    ),
+    leaderCount: Type.Integer({ description: 'The partitions that it leads.' }),
+    replicaCount: Type.Integer(),
+    outOfSyncCount: Type.Integer({ description: 'Its replicas that are not in sync, or have no leader.' }),
+    disks: Type.Array(part(diskUsageSchema), { description: 'Empty if they are unknown.' }),
+  }),
+);
+
+export interface QuorumMember {
+  readonly id: number;
+  readonly role: 'leader' | 'voter' | 'observer';
+  readonly lag?: string | undefined;
+  readonly lagMs?: number | undefined;
+}
+
+export interface QuorumSummary {
+  readonly leaderId?: number | undefined;
+  readonly epoch?: number | undefined;
+  readonly members: QuorumMember[];
+}
+
+const quorumSummarySchema: Schema<QuorumSummary> = schema(
+  Type.Object(
+    {
+      leaderId: Type.Optional(Type.Integer({ description: 'Absent while the quorum has no leader.' })),
+      epoch: Type.Optional(Type.Integer()),
+      members: Type.Array(
+        Type.Object({
+          id: Type.Integer(),
+          role: Type.Enum(['leader', 'voter', 'observer']),
+          lag: Type.Optional(int64('The metadata records that it lacks.')),
+          lagMs: Type.Optional(Type.Integer({ description: 'The time since it had all of them.' })),
+        }),
+      ),
+    },
+    { description: 'The metadata quorum. Absent if it is unknown, or if a single broker needs none.' },
+  ),
+);
+
+export interface OutOfSyncReplica {
+  readonly topic: string;
+  readonly partition: number;
+  readonly brokerId: number;
+  readonly cause: 'broker-down' | 'broker-silent' | 'disk-offline' | 'no-leader' | 'moving' | 'behind';
+  readonly behindBytes?: string | undefined;
+  readonly throttleBytesPerSecond?: string | undefined;
+}
+
+const outOfSyncReplicaSchema: Schema<OutOfSyncReplica> = schema(
+  Type.Object({
+    topic: Type.String(),
+    partition: Type.Integer(),
+    brokerId: Type.Integer(),
+    cause: Type.Enum(['broker-down', 'broker-silent', 'disk-offline', 'no-leader', 'moving', 'behind']),
+    behindBytes: Type.Optional(int64('By how much it is smaller than the largest replica.')),
+    throttleBytesPerSecond: Type.Optional(int64('The replication throttle that applies to it.')),
+  }),
+);
+
+export interface ClusterBrokers {
+  readonly brokers: BrokerSummary[];
+  readonly quorum?: QuorumSummary | undefined;
+  readonly moves?: MoveProgress[] | undefined;
+  readonly outOfSync: OutOfSyncReplica[];
+  readonly gaps: readonly Gap[];
+}
+
+export const outOfSyncListedMax = 1000;
+
+const shared = {
+  quorum: Type.Optional(part(quorumSummarySchema)),
+  moves: Type.Optional(Type.Array(part(moveProgressSchema), { description: 'Absent if they are unknown.' })),
+  outOfSync: Type.Array(part(outOfSyncReplicaSchema), { description: `At most ${outOfSyncListedMax}.` }),
+  gaps: part(gapsSchema),
+};
+
+export const clusterBrokersSchema: Schema<ClusterBrokers> = schema(
+  Type.Object({ brokers: Type.Array(part(brokerSummarySchema)), ...shared }),
+);
+
+export interface BrokerDetail extends Omit<ClusterBrokers, 'brokers'> {
+  readonly broker: BrokerSummary;
+}
+
+export const brokerDetailSchema: Schema<BrokerDetail> = schema(
+  Type.Object({ broker: part(brokerSummarySchema), ...shared }),
+);
+
+export const brokerParamsSchema: Schema<{ readonly broker: string }> = schema(
+  Type.Object({ broker: Type.String({ pattern: '^\\d{1,10}$', description: 'The node id.' }) }),
+);
+
+export interface BrokerSettingValue {
+  readonly name: string;
+  readonly value?: string | undefined;
+  readonly defaultValue?: string | undefined;
+  readonly source: 'default' | 'start' | 'cluster' | 'broker';
+  readonly isSecret: boolean;
+}
+
+export interface BrokerSettingValues {
+  readonly settings: BrokerSettingValue[];
+}
+
+export const brokerSettingsSchema: Schema<BrokerSettingValues> = schema(
+  Type.Object({
+    settings: Type.Array(
+      Type.Object({
+        name: Type.String(),
+        value: Type.Optional(Type.String({ description: 'Absent if it has none, or is secret.' })),
+        defaultValue: Type.Optional(Type.String()),
+        source: Type.Enum(['default', 'start', 'cluster', 'broker'], {
+          description:
+            'start: given at the start. cluster and broker: changed at runtime, for all or for this one.',
+        }),
+        isSecret: Type.Boolean(),
+      }),
+      { description: 'Sorted by name.' },
+    ),
+  }),
+);

@@ -1,0 +1,92 @@
+/** The routes of brokers. */
+import { type ConfigEntry, type ConfigSource, describeConfigs } from '../../../client/admin/configs.ts';
+import {
+  brokerDetailSchema,
+  brokerParamsSchema,
+  brokerSettingsSchema,
+  type BrokerSettingValue,
+  clusterBrokersSchema,
+} from '../../api/brokers.ts';
+import { HttpError } from '../http/errors.ts';
+import type { Routes } from '../http/routes.ts';
+import { samplerOf } from '../sampler/sampler.ts';
+import { surveyBrokers } from './survey.ts';
+
+const sources: Partial<Record<ConfigSource, BrokerSettingValue['source']>> = {
+  broker: 'broker',
+  'default-broker': 'cluster',
+  'static-broker': 'start',
+};
+
+function settingOf({
+  name,
+  value,
+  source,
+  isSensitive = false,
+  synonyms = [],
+}: ConfigEntry): BrokerSettingValue {
+  // A synonym with another name may have another unit.
+  const builtIn =
+    source === 'default'
+      ? value
+      : synonyms.find((one) => one.source === 'default' && one.name === name)?.value;
+  return {
+    name,
+    value: value ?? undefined,
+    defaultValue: builtIn ?? undefined,
+    source: sources[source] ?? 'default',
+    isSecret: isSensitive,
+  };
+}
+
+export function brokerRoutes(routes: Routes): void {
+  const reading = { method: 'GET', writes: false } as const;
+  const description =
+    'It covers the topics that the caller may describe. Disks, quorum and moves need Describe on the cluster.';
+  routes.json({
+    ...reading,
+    path: '/brokers',
+    operationId: 'listBrokers',
+    summary: 'List the brokers, with the quorum, the moves and the replicas that are not in sync',
+    description,
+    response: clusterBrokersSchema,
+    handle: ({ identity }) => surveyBrokers(identity),
+  });
+  routes.json({
+    ...reading,
+    path: '/brokers/:broker',
+    operationId: 'getBroker',
+    summary: 'Show a broker, with its moves and its replicas that are not in sync',
+    description,
+    params: brokerParamsSchema,
+    response: brokerDetailSchema,
+    async handle({ identity, params }) {
+      const { brokers, ...others } = await surveyBrokers(identity, Number(params.broker));
+      const broker = brokers.find(({ id }) => id === Number(params.broker));
+      if (broker === undefined) throw new HttpError(404, `There is no broker ${params.broker}.`);
+      return { broker, ...others };
+    },
+  });
+  routes.json({
+    ...reading,
+    path: '/brokers/:broker/settings',
+    operationId: 'getBrokerSettings',
+    summary: 'List the settings of a broker, with their defaults',
+    params: brokerParamsSchema,
+    response: brokerSettingsSchema,
+    async handle({ cluster, identity, params }) {
+      const id = Number(params.broker);
+      const { brokers, silent } = await samplerOf(identity).snapshot();
+      if (silent.some(({ brokerId }) => brokerId === id))
+        throw new HttpError(503, `Broker ${id} does not answer, and only it knows its settings.`);
+      if (!brokers.some((broker) => broker.id === id))
+        throw new HttpError(404, `There is no active broker ${id}.`);
+      const found = await describeConfigs(cluster, 'broker', [String(id)], {
+        rejectsErrors: true,
+        withSynonyms: true,
+      });
+      const settings = (found.get(String(id)) ?? []).map(settingOf);
+      return { settings: settings.sort((left, right) => (left.name < right.name ? -1 : 1)) };
+    },
+  });
+}

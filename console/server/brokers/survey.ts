@@ -1,0 +1,148 @@
+/** Adds to the snapshot what the pages of brokers need. It asks only brokers that answer, and waits only briefly. */
+import { logDirsOn } from '../../../client/admin/bulk.ts';
+import { describeCluster } from '../../../client/admin/cluster-description.ts';
+import { type ConfigEntry, describeConfigs } from '../../../client/admin/configs.ts';
+import type { Cluster } from '../../../client/cluster.ts';
+import { KafkaClientError } from '../../../client/errors.ts';
+import {
+  type BrokerSummary,
+  type ClusterBrokers,
+  outOfSyncListedMax,
+  type QuorumSummary,
+} from '../../api/brokers.ts';
+import { isCaudal } from '../cluster.ts';
+import type { Identity } from '../identity/identity.ts';
+import { type ControllerFacts, controllerFacts } from '../overview/controller-facts.ts';
+import { diskUsageOf } from '../overview/disks.ts';
+import { samplerOf } from '../sampler/sampler.ts';
+import type { ClusterSnapshot } from '../sampler/snapshot.ts';
+import { within } from '../sampler/waits.ts';
+import {
+  explainReplica,
+  type ReplicaPlace,
+  type SettingValues,
+  throttleListKeys,
+  throttleRateKeys,
+} from './causes.ts';
+
+const waitMs = 1_500;
+const drainKey = 'broker.drain';
+
+/** Undefined if the answer is late or an error. */
+const optional = <T>(work: Promise<T>): Promise<T | undefined> =>
+  within(
+    waitMs,
+    work.catch((error: unknown) => {
+      if (error instanceof KafkaClientError) return undefined;
+      throw error;
+    }),
+  );
+
+async function fromEach<T>(
+  ids: readonly number[],
+  ask: (id: number) => Promise<T | undefined>,
+): Promise<Map<number, T>> {
+  const answers = await Promise.all(ids.map((id) => optional(ask(id))));
+  return new Map(answers.flatMap((answer, at) => (answer === undefined ? [] : [[ids[at]!, answer]])));
+}
+
+const valuesOf = (entries: readonly ConfigEntry[] = []): SettingValues =>
+  new Map(entries.map(({ name, value }) => [name, value]));
+
+async function settingsOn(cluster: Cluster, id: number): Promise<SettingValues> {
+  const keys = [drainKey, ...throttleRateKeys];
+  return valuesOf((await describeConfigs(cluster, 'broker', [String(id)], { keys })).get(String(id)));
+}
+
+async function sizesOn(cluster: Cluster, id: number): Promise<Map<string, number> | undefined> {
+  const dirs = await logDirsOn(await cluster.node(id));
+  const sizes = dirs
+    .flatMap(({ topics }) => topics)
+    .flatMap(({ name, partitions }) =>
+      partitions.map((one) => [`${name}-${one.partitionIndex}`, one.partitionSize] as const),
+    );
+  return dirs.length === 0 ? undefined : new Map(sizes);
+}
+
+function countReplicas({ topics }: ClusterSnapshot) {
+  const none = { leaderCount: 0, replicaCount: 0, outOfSyncCount: 0 };
+  const counts = new Map<number, typeof none>();
+  const places: ReplicaPlace[] = [];
+  for (const { name: topic, partitions } of topics.values())
+    for (const partition of partitions)
+      for (const brokerId of partition.replicas) {
+        const count = counts.get(brokerId) ?? { ...none };
+        counts.set(brokerId, count);
+        count.replicaCount++;
+        if (partition.leader === brokerId) count.leaderCount++;
+        if (partition.leader >= 0 && partition.isr.includes(brokerId)) continue;
+        count.outOfSyncCount++;
+        places.push({ topic, partition, brokerId });
+      }
+  return { countsOf: (id: number) => counts.get(id) ?? none, places };
+}
+
+function quorumOf(quorum: ControllerFacts['quorum'], brokerCount: number): QuorumSummary | undefined {
+  if (typeof quorum !== 'object')
+    return quorum === 'no-leader' && brokerCount > 1 ? { members: [] } : undefined;
+  const members = quorum.nodes.map((node) => ({ ...node, lag: node.lag?.toString() }));
+  return { leaderId: quorum.leaderId, epoch: quorum.epoch, members };
+}
+
+/** With `only`, the moves and replicas are those of that broker. */
+export async function surveyBrokers(identity: Identity, only?: number): Promise<ClusterBrokers> {
+  const { cluster } = identity;
+  const snapshot = await samplerOf(identity).snapshot();
+  const silent = snapshot.silent.map(({ brokerId }) => brokerId);
+  const active = snapshot.brokers.map(({ id }) => id).filter((id) => !silent.includes(id));
+  const { countsOf, places: all } = countReplicas(snapshot);
+  const places = all.filter(({ brokerId }) => brokerId === (only ?? brokerId)).slice(0, outOfSyncListedMax);
+  const lagging = places.filter(({ brokerId }) => active.includes(brokerId));
+  const topics = [...new Set(lagging.map(({ topic }) => topic))];
+  const [facts, registered, brokerSettings, sizes, topicEntries, throttlesMoves = false] = await Promise.all([
+    controllerFacts(identity, snapshot),
+    optional(describeCluster(cluster)),
+    fromEach(active, (id) => settingsOn(cluster, id)),
+    fromEach([...new Set(lagging.map(({ brokerId }) => brokerId))], (id) => sizesOn(cluster, id)),
+    topics.length === 0
+      ? undefined
+      : optional(describeConfigs(cluster, 'topic', topics, { keys: throttleListKeys })),
+    optional(isCaudal(cluster)),
+  ]);
+  const known = new Map([...(registered?.brokers ?? []), ...snapshot.brokers].map((one) => [one.id, one]));
+  const disks = diskUsageOf(snapshot);
+  const brokers = [...new Set([...known.keys(), ...silent])]
+    .sort((left, right) => left - right)
+    .map((id): BrokerSummary => {
+      const { host, port, rack } = known.get(id) ?? {};
+      const drain = brokerSettings.get(id)?.get(drainKey);
+      const isListed = snapshot.brokers.some((one) => one.id === id);
+      return {
+        id,
+        host,
+        port,
+        rack: rack ?? undefined,
+        ...countsOf(id),
+        state: active.includes(id) ? 'active' : isListed ? 'silent' : 'fenced',
+        isDraining: drain == null ? undefined : drain === 'true',
+        disks: disks.filter(({ brokerId }) => brokerId === id),
+      };
+    });
+  const evidence = {
+    brokers: new Map(brokers.map((broker) => [broker.id, broker])),
+    sizes,
+    brokerSettings,
+    topicSettings: new Map(topics.map((topic) => [topic, valuesOf(topicEntries?.get(topic))])),
+    adding: new Map(facts.moves?.map(({ topic, partition, adding }) => [`${topic}-${partition}`, adding])),
+    throttlesMoves,
+  };
+  return {
+    brokers,
+    quorum: quorumOf(facts.quorum, brokers.length),
+    moves: facts.moves?.filter(
+      (move) => only === undefined || [...move.adding, ...move.removing].includes(only),
+    ),
+    outOfSync: places.map((place) => explainReplica(place, evidence)),
+    gaps: snapshot.silent,
+  };
+}

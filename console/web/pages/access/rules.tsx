@@ -1,0 +1,180 @@
+/** All access rules, with dialogs that add and delete them. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+import type { AccessOperation, AccessResourceType, AccessRule, AccessRules } from '../../../api/access.ts';
+import { request, withQuery } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { Button, Checkbox, SelectField, TextField } from '../../ui/controls.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { Card, Facts } from '../../ui/layout.tsx';
+import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { AccessHeader } from './frame.tsx';
+import {
+  clusterName,
+  NoAuthorizer,
+  operationsOn,
+  optionsOf,
+  principalOf,
+  resourceOptions,
+  ruleColumns,
+  ruleText,
+} from './rule-parts.tsx';
+
+interface RuleDialogProps {
+  readonly onClose: () => void;
+}
+
+function AddDialog({ isOpen, onClose }: RuleDialogProps & { isOpen: boolean }): JSX.Element {
+  const [principal, setPrincipal] = useState('');
+  const [permission, setPermission] = useState<AccessRule['permission']>('allow');
+  const [resourceType, setType] = useState<AccessResourceType>('Topic');
+  const [pattern, setPattern] = useState<AccessRule['patternType']>('literal');
+  const [name, setName] = useState('');
+  const [host, setHost] = useState('');
+  const [ticked, setTicked] = useState<readonly AccessOperation[]>([]);
+  const offered = [...operationsOn[resourceType], 'All' as const];
+  const operations = offered.filter((one) => ticked.includes(one));
+  const isCluster = resourceType === 'Cluster';
+  const [resourceName, patternType] = isCluster ? [clusterName, 'literal' as const] : [name, pattern];
+  const rule = { permission, resourceType, resourceName, patternType, host: host.trim() || '*' };
+  const rules = operations.map((operation) => ({ ...rule, principal: principalOf(principal), operation }));
+  const run = (): Promise<void> => request('/access/rules', { method: 'POST', body: { rules } });
+  const tick = (one: AccessOperation) => (isOn: boolean) =>
+    setTicked(isOn ? [...ticked, one] : ticked.filter((other) => other !== one));
+  const error = /.\*$/.test(resourceName)
+    ? 'This * is no wildcard. For a prefix, choose prefixed.'
+    : undefined;
+  return (
+    <Dialog
+      title="Add rules"
+      wide
+      onClose={onClose}
+      submit={{ label: 'Add', run, disabled: rules.length === 0 }}
+    >
+      <div class="fields">
+        <TextField label="User or principal" required autofocus value={principal} onChange={setPrincipal} />
+        <SelectField
+          label="Permission"
+          value={permission}
+          options={optionsOf(['allow', 'deny'] as const)}
+          onChange={setPermission}
+        />
+        <TextField label="Host" placeholder="any" value={host} onChange={setHost} />
+      </div>
+      <div class="fields">
+        <SelectField label="Resource" value={resourceType} options={resourceOptions} onChange={setType} />
+        <SelectField
+          label="Pattern"
+          disabled={isCluster}
+          value={patternType}
+          options={optionsOf(['literal', 'prefixed'] as const)}
+          onChange={setPattern}
+        />
+        <TextField
+          label="Name"
+          required
+          placeholder="* for all"
+          disabled={isCluster}
+          error={error}
+          value={resourceName}
+          onChange={setName}
+        />
+      </div>
+      <div class="fields" role="group" aria-label="Operations">
+        {offered.map((one) => (
+          <Checkbox key={one} label={one} value={ticked.includes(one)} onChange={tick(one)} />
+        ))}
+      </div>
+      {isOpen && <Notice tone="warn">The first rule of a resource closes it to everybody else.</Notice>}
+    </Dialog>
+  );
+}
+
+function DeleteDialog({ rule, onClose }: RuleDialogProps & { rule: AccessRule }): JSX.Element {
+  const run = (): Promise<void> => request(withQuery('/access/rules', { ...rule }), { method: 'DELETE' });
+  return (
+    <Dialog title="Delete this rule?" onClose={onClose} submit={{ label: 'Delete rule', run, danger: true }}>
+      <Facts items={ruleColumns.map(({ title, cell }) => [title, cell(rule)])} />
+      <p class="muted">The change applies at once, also to connected clients.</p>
+    </Dialog>
+  );
+}
+
+function Policy({ access: { superUsers, isOpenWithoutRule } }: { access: AccessRules }): JSX.Element {
+  const unknown = <span class="muted">Unknown: the setting is not visible to you</span>;
+  const withoutRule = isOpenWithoutRule ? 'Open to everybody' : 'Only for super users';
+  return (
+    <Card>
+      <Facts
+        items={[
+          ['Super users', superUsers === undefined ? unknown : superUsers.join('; ') || 'None'],
+          ['Resources without a rule', isOpenWithoutRule === undefined ? unknown : withoutRule],
+        ]}
+      />
+    </Card>
+  );
+}
+
+export default function Rules(): JSX.Element {
+  const poll = usePoll<AccessRules>('/access/rules', 15_000);
+  const [dialog, setDialog] = useState<AccessRule | 'add'>();
+  const onClose = (): void => {
+    setDialog(undefined);
+    poll.refresh();
+  };
+  const remove: Column<AccessRule> = {
+    id: 'delete',
+    title: 'Delete',
+    numeric: true,
+    cell: (rule) => (
+      <Button
+        kind="quiet"
+        icon="trash"
+        label={`Delete: ${ruleText(rule)}`}
+        writes
+        onClick={() => setDialog(rule)}
+      />
+    ),
+  };
+  const add = (
+    <Button kind="primary" icon="plus" writes onClick={() => setDialog('add')}>
+      Add rules
+    </Button>
+  );
+  const empty = (
+    <Empty icon="lock" title="No rules">
+      Add rules that let your applications read and write.
+    </Empty>
+  );
+  return (
+    <>
+      <AccessHeader tab="Rules" actions={poll.data?.hasAuthorizer && add} />
+      <Loaded from={poll}>
+        {(access) =>
+          access.hasAuthorizer ? (
+            <>
+              <Policy access={access} />
+              <Card flush>
+                <Table
+                  label="Rules"
+                  rows={access.rules}
+                  columns={[...ruleColumns, remove]}
+                  rowKey={ruleText}
+                  search={ruleText}
+                  defaultSort="principal"
+                  empty={empty}
+                />
+              </Card>
+            </>
+          ) : (
+            <NoAuthorizer />
+          )
+        }
+      </Loaded>
+      {dialog === 'add' && <AddDialog isOpen={poll.data?.isOpenWithoutRule === true} onClose={onClose} />}
+      {typeof dialog === 'object' && <DeleteDialog rule={dialog} onClose={onClose} />}
+    </>
+  );
+}

@@ -1,0 +1,145 @@
+/** One broker: its replicas, disks, moves, and its settings against their defaults. */
+import type { JSX } from 'preact';
+
+import type { BrokerDetail, BrokerSettingValue, BrokerSettingValues } from '../../../api/brokers.ts';
+import { path } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { type PageProps, useQuery } from '../../shell/router.tsx';
+import { Checkbox } from '../../ui/controls.tsx';
+import { formatBytes, formatCount, plural } from '../../ui/format.ts';
+import { GapNotice } from '../../ui/gaps.tsx';
+import { Badge, Card, PageHeader, Stat, Stats } from '../../ui/layout.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+import { DiskBar } from '../overview/disks.tsx';
+import { MovesCard } from '../overview/moves.tsx';
+import { addressOf, BrokerState, OutOfSyncCard } from './parts.tsx';
+
+const sources = { start: 'At the start', cluster: 'For all brokers', broker: 'For this broker' };
+
+const text = (value: string | undefined): JSX.Element =>
+  value ? <code>{value}</code> : <span class="muted">{value === '' ? 'empty' : '–'}</span>;
+
+const columns: readonly Column<BrokerSettingValue>[] = [
+  { id: 'name', title: 'Setting', cell: ({ name }) => <code>{name}</code> },
+  {
+    id: 'value',
+    title: 'Value',
+    cell: ({ value, isSecret }) => (isSecret ? <span class="muted">hidden</span> : text(value)),
+  },
+  {
+    id: 'default',
+    title: 'Default',
+    optional: true,
+    cell: ({ source, defaultValue }) =>
+      source === 'default' ? <span class="muted">the same</span> : text(defaultValue),
+  },
+  {
+    id: 'source',
+    title: 'Set',
+    optional: true,
+    cell: ({ source }) =>
+      source !== 'default' && <Badge tone={source === 'start' ? 'neutral' : 'info'}>{sources[source]}</Badge>,
+  },
+];
+
+function Settings({ id }: { id: number }): JSX.Element {
+  const poll = usePoll<BrokerSettingValues>(path`/brokers/${id}/settings`, 15_000);
+  const [show, setShow] = useQuery('show');
+  const [search] = useQuery('q');
+  const toolbar = (
+    <Checkbox
+      label="Also those with their default"
+      value={show === 'all'}
+      onChange={(isOn) => setShow(isOn ? 'all' : '')}
+    />
+  );
+  return (
+    <Card flush title="Settings">
+      <Loaded from={poll}>
+        {({ settings }) => (
+          <div class="broker-settings">
+            <Table
+              label="Settings"
+              rows={settings.filter(({ source }) => show === 'all' || search !== '' || source !== 'default')}
+              columns={columns}
+              rowKey={({ name }) => name}
+              search={({ name }) => name}
+              toolbar={toolbar}
+            />
+          </div>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function Figures({ detail: { broker, quorum } }: { detail: BrokerDetail }): JSX.Element {
+  const member = quorum?.members.find(({ id }) => id === broker.id);
+  const { outOfSyncCount: count } = broker;
+  return (
+    <Stats>
+      <Stat label="Leaders" value={formatCount(broker.leaderCount)} hint="partitions that it leads" />
+      <Stat
+        label="Replicas"
+        value={formatCount(broker.replicaCount)}
+        hint={count === 0 ? 'all in sync' : `${formatCount(count)} not in sync`}
+        tone={count > 0 ? 'warn' : undefined}
+      />
+      {member && (
+        <Stat
+          label="Metadata quorum"
+          value={member.role[0]!.toUpperCase() + member.role.slice(1)}
+          hint={member.lag !== undefined && `${plural(Number(member.lag), 'record')} behind`}
+        />
+      )}
+      {broker.disks.map((disk) => (
+        <Stat
+          key={disk.path}
+          label={broker.disks.length === 1 ? 'Disk' : disk.path}
+          value={formatBytes(disk.logBytes)}
+          hint={
+            <div title={disk.path}>
+              <DiskBar disk={disk} />
+              {formatBytes(disk.usableBytes)} free of {formatBytes(disk.totalBytes)}
+            </div>
+          }
+        />
+      ))}
+    </Stats>
+  );
+}
+
+export default function Broker({ params }: PageProps): JSX.Element {
+  const poll = usePoll<BrokerDetail>(path`/brokers/${params['broker']!}`);
+  const shown = poll.data?.broker;
+  return (
+    <>
+      <PageHeader
+        title={`Broker ${params['broker']}`}
+        parent={{ label: 'Brokers', to: '/brokers' }}
+        badges={shown && <BrokerState broker={shown} />}
+        description={shown ? [addressOf(shown), shown.rack].filter(Boolean).join(' · ') : '\u00a0'}
+      />
+      <Loaded from={poll}>
+        {(detail) => (
+          <>
+            <GapNotice
+              gaps={detail.gaps}
+              missing="Disks and settings are missing for each broker that does not answer."
+            />
+            {detail.broker.isDraining && (
+              <Notice title="This broker is draining">
+                Its replicas move to the other brokers, and it gets no new ones.
+              </Notice>
+            )}
+            <Figures detail={detail} />
+            <OutOfSyncCard replicas={detail.outOfSync} total={detail.broker.outOfSyncCount} />
+            <MovesCard moves={detail.moves} />
+            {detail.broker.state === 'active' && <Settings id={detail.broker.id} />}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,89 @@
+/** The parts that the list of brokers and the page of one broker share. */
+import type { JSX } from 'preact';
+
+import type { BrokerSummary, OutOfSyncReplica } from '../../../api/brokers.ts';
+import { path } from '../../data/api.ts';
+import { Link } from '../../shell/router.tsx';
+import { formatByteRate, formatBytes, formatCount } from '../../ui/format.ts';
+import { Badge, Card } from '../../ui/layout.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+
+export const BrokerLink = ({ id }: { id: number }): JSX.Element => (
+  <Link to={path`/brokers/${id}`}>{`Broker ${id}`}</Link>
+);
+
+export const addressOf = ({ host, port }: BrokerSummary): string | undefined =>
+  host === undefined ? undefined : `${host.includes(':') ? `[${host}]` : host}:${port}`;
+
+export function BrokerState({ broker: { state, isDraining } }: { broker: BrokerSummary }): JSX.Element {
+  if (state !== 'active') return <Badge tone="bad">{state === 'fenced' ? 'Fenced' : 'No answer'}</Badge>;
+  return isDraining ? <Badge tone="warn">Draining</Badge> : <Badge tone="good">Active</Badge>;
+}
+
+const causes: Readonly<Record<OutOfSyncReplica['cause'], string>> = {
+  'broker-down': 'Its broker is down.',
+  'broker-silent': 'Its broker does not answer.',
+  'disk-offline': 'Its disk is offline.',
+  'no-leader': 'The partition has no leader to copy from.',
+  moving: 'It is being moved here.',
+  behind: 'It has not caught up with the leader.',
+};
+
+const reasonOf = ({ cause, throttleBytesPerSecond: rate }: OutOfSyncReplica): string =>
+  causes[cause] + (rate === undefined ? '' : ` Copying is throttled to ${formatByteRate(Number(rate))}.`);
+
+const columns: readonly Column<OutOfSyncReplica>[] = [
+  {
+    id: 'topic',
+    title: 'Topic',
+    sort: ({ topic }) => topic,
+    cell: ({ topic }) => <Link to={path`/topics/${topic}/partitions`}>{topic}</Link>,
+  },
+  { id: 'partition', title: 'Partition', numeric: true, cell: ({ partition }) => partition },
+  {
+    id: 'broker',
+    title: 'Broker',
+    optional: true,
+    sort: ({ brokerId }) => brokerId,
+    cell: ({ brokerId }) => <BrokerLink id={brokerId} />,
+  },
+  { id: 'why', title: 'Why', sort: ({ cause }) => cause, cell: reasonOf },
+  {
+    id: 'behind',
+    title: 'Behind',
+    numeric: true,
+    optional: true,
+    sort: ({ behindBytes }) => Number(behindBytes ?? -1),
+    cell: ({ behindBytes }) => formatBytes(behindBytes),
+  },
+];
+
+export const OutOfSyncCard = ({
+  replicas,
+  total,
+}: {
+  replicas: readonly OutOfSyncReplica[];
+  total: number;
+}): JSX.Element | null =>
+  total === 0 ? null : (
+    <Card
+      flush
+      title="Replicas that are not in sync"
+      actions={
+        total > replicas.length && (
+          <span class="muted">
+            The first {formatCount(replicas.length)} of {formatCount(total)}
+          </span>
+        )
+      }
+    >
+      <Table
+        label="Replicas"
+        id="replicas"
+        rows={replicas}
+        columns={columns}
+        rowKey={({ topic, partition, brokerId }) => `${brokerId} ${partition} ${topic}`}
+        pageSize={10}
+      />
+    </Card>
+  );
