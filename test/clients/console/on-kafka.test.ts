@@ -1,0 +1,112 @@
+/** Apache Kafka as the cluster of the console. Its authorizer is on, and all clients are super users. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Browser } from 'playwright-core';
+
+import type { Cluster } from '../../../client/cluster.ts';
+import type { AccessDecision } from '../../../console/api/access.ts';
+import type { ClusterBrokers } from '../../../console/api/brokers.ts';
+import type { ClientQuotas } from '../../../console/api/quotas.ts';
+import type { UserList } from '../../../console/api/users.ts';
+import { type ConsoleProcess, startConsole } from '../../support/console/console.ts';
+import { assertNoErrors, visitPages } from '../../support/console/every-page.ts';
+import { commit, fillTopics, offsetsOf } from '../../support/console/groups.ts';
+import { ownClient } from '../../support/own-client.ts';
+import { newPage, startBrowser } from '../../support/programs/browser.ts';
+import { type KafkaPeer, startKafka } from '../../support/programs/kafka-peer.ts';
+import { skipWithout } from '../../support/toolchain.ts';
+
+const settings = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+const options = { skip: await skipWithout('java') };
+let kafka: KafkaPeer;
+let browser: Browser;
+let api: ConsoleProcess;
+let client: Cluster;
+
+before(async () => {
+  if (options.skip) return;
+  [kafka, browser] = await Promise.all([startKafka({ settings }), startBrowser()]);
+  [api, client] = [await startConsole(kafka), ownClient(kafka.bootstrap, { retryTimeoutMs: 60_000 })];
+  await fillTopics(kafka.bootstrap, ['orders']);
+  await commit(client, 'shop', 'orders', [7, 7]);
+});
+after(async () => {
+  if (options.skip) return;
+  client.close();
+  await browser.close();
+  await api.stop().finally(() => kafka.remove());
+});
+
+test(
+  'on Apache Kafka, each page loads without an error, and shows a produced record',
+  options,
+  async (context) => {
+    const records = [{ key: { text: 'k' }, value: { text: '{"id":9007199254740993}' } }];
+    await api.json('/topics/orders/records', { method: 'POST', body: { records } });
+    const [broker] = (await api.json<ClusterBrokers>('/brokers')).brokers;
+    assert.deepEqual([broker!.state, broker!.isDraining, broker!.disks.length], ['active', undefined, 1]);
+    const visits = await visitPages(await newPage(browser, context), api.url, {
+      topic: 'orders',
+      group: 'shop',
+      broker: String(broker!.id),
+    });
+    assertNoErrors(visits);
+    for (const [pattern, { text }] of visits)
+      assert.doesNotMatch(
+        text,
+        /does not (answer|offer)|unsupported|not supported|last rebalance|undelete|draining/i,
+        pattern,
+      );
+    assert.match(visits.get('/topics/:topic/records')!.text, /9007199254740993/);
+    assert.match(visits.get('/brokers')!.text, /Metadata quorum[^]*Leader/);
+    assert.match(visits.get('/brokers/:broker')!.text, /super\.users\s+hidden/);
+  },
+);
+
+test('on Apache Kafka, the page resets a group', options, async (context) => {
+  const page = await newPage(browser, context);
+  await page.goto(`${api.url}groups/shop?reset=earliest`);
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: /^Reset/ })
+    .click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  assert.deepEqual(await offsetsOf(client, 'shop'), [0, 0]);
+});
+
+test(
+  'on Apache Kafka, users, quotas and rules are changed; a denial is unknown, because super.users is hidden',
+  options,
+  async () => {
+    await api.json('/access/users', { method: 'POST', body: { name: 'ann', password: 'ann-secret' } });
+    assert.equal((await api.json<UserList>('/access/users')).users[0]?.credentials.length, 2);
+    const quota = {
+      entity: [{ type: 'user', name: 'ann' }, { type: 'client-id' }],
+      limits: { producer_byte_rate: 1000 },
+    };
+    await api.json('/access/quotas', { method: 'PUT', body: quota });
+    assert.deepEqual((await api.json<ClientQuotas>('/access/quotas')).quotas, [quota]);
+    const question = {
+      principal: 'User:ann',
+      operation: 'Read',
+      resourceType: 'Topic',
+      resourceName: 'orders',
+    };
+    const rule = {
+      ...question,
+      resourceName: 'ord',
+      patternType: 'prefixed',
+      permission: 'allow',
+      host: '*',
+    };
+    const ask = (): Promise<AccessDecision> => api.json(`/access/decision?${new URLSearchParams(question)}`);
+    await api.json('/access/rules', { method: 'POST', body: { rules: [rule] } });
+    const { verdict, decidingRules } = await ask();
+    assert.deepEqual([verdict, decidingRules], ['allowed', [rule]]);
+    await api.json(`/access/rules?${new URLSearchParams(rule)}`, { method: 'DELETE' });
+    assert.equal((await ask()).reason, 'settings-hidden');
+  },
+);
