@@ -65,3 +65,11 @@ test('the most urgent problem is the summary, and each names a section that the 
       assert.ok(runbook.includes(`# ${runbookSection}\n`), runbookSection);
   }
 });
+
+test('without a quorum, a partition whose leader does not answer counts as offline', () => {
+  const { findings } = healthIn({ down: [1, 3], quorum: 'no-leader' });
+  assert.deepEqual(
+    findings.slice(1).map(({ summary }) => summary),
+    ['1 partition has no leader, because broker 1 does not answer.'],
+  );
+});

@@ -107,13 +107,16 @@ const retentionColumn: Column<PartitionProgress> = {
 export const dangerMs = 86_400_000;
 export const expiryText = (ms: number): string => (ms === 0 ? 'now' : `in ${formatDuration(ms)}`);
 
-const nameOf = ({ kubernetes, instanceId, clientId, memberId }: MemberDetail): string =>
-  kubernetes?.pod ?? instanceId ?? `${clientId} (${memberId.slice(-6)})`;
+/** Many members have the same client id. The end of the member id tells them apart. */
+function namesOf(members: readonly MemberDetail[]): Map<string | undefined, string> {
+  const byClient = Map.groupBy(members, ({ clientId }) => clientId);
+  const nameOf = ({ clientId, memberId }: MemberDetail): string =>
+    byClient.get(clientId)!.length === 1 ? clientId : `${clientId} (…${memberId.slice(-6)})`;
+  return new Map(members.map((one) => [one.memberId, one.kubernetes?.pod ?? one.instanceId ?? nameOf(one)]));
+}
 
 export function PartitionsCard({ group: { partitions, members } }: GroupProps): JSX.Element {
-  const names = new Map<string | undefined, string>(
-    members.map((member) => [member.memberId, nameOf(member)]),
-  );
+  const names = namesOf(members);
   const hasRetention = partitions.some((one) => (one.expiresInMs ?? one.lostRecords) !== undefined);
   const columns: Column<PartitionProgress>[] = [
     topicColumn,
