@@ -37,7 +37,7 @@ after(async () => {
   if (options.skip) return;
   client.close();
   await browser.close();
-  await api.stop().finally(() => kafka.remove());
+  await Promise.all([api.stop(), kafka.remove()]);
 });
 
 test(

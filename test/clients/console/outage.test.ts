@@ -25,7 +25,7 @@ const client = ownClient(cluster.bootstrap, { retryTimeoutMs: 60_000 });
 after(async () => {
   client.close();
   await browser.close();
-  await api.stop().finally(() => cluster.remove());
+  await Promise.all([api.stop(), cluster.remove()]);
 });
 
 for (const [name, count] of [
