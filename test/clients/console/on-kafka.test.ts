@@ -57,7 +57,7 @@ test(
     for (const [pattern, { text }] of visits)
       assert.doesNotMatch(
         text,
-        /does not (answer|offer)|unsupported|not supported|last rebalance|undelete|draining/i,
+        /does not (answer|offer)|unsupported|not supported|last rebalance|draining/i,
         pattern,
       );
     assert.match(visits.get('/topics/:topic/records')!.text, /9007199254740993/);

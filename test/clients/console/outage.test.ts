@@ -63,7 +63,7 @@ async function assertGapOnPages(page: Page, id: number): Promise<void> {
   const visits = await visitPages(page, api.url, { topic: 'orders', group: 'shop', broker: String(id) });
   assertNoErrors(visits);
   for (const [pattern, { text }] of visits)
-    if (!pattern.startsWith('/access'))
+    if (!/^\/(access|deleted-topics)/.test(pattern))
       assert.match(text, new RegExp(`Brokers? [\\d, ]*${id}[\\d, ]* do(es)? not answer`), pattern);
   assert.match(visits.get('/topics/:topic/records')!.text, /order \d/);
   assert.match(
