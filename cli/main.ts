@@ -16,7 +16,7 @@ import { separateToolArguments } from './commands/kafka-tool.ts';
 import type { RunTasks } from './commands/operator-tasks.ts';
 import { joinStartPosition } from './consume/start-position.ts';
 import { buildProgram, commanderExitCode } from './program.ts';
-import { exitCodeOf, explain, printMessage } from './terminal/failure.ts';
+import { exitCodeOf, exitOnClosedPipe, explain, printMessage } from './terminal/failure.ts';
 
 async function runBroker(given: BrokerArguments): Promise<void> {
   const broker = await import('../broker/main.ts');
@@ -65,12 +65,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-for (const stream of [process.stdout, process.stderr]) {
-  stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(process.exitCode ?? 0);
-    throw error;
-  });
-}
+for (const stream of [process.stdout, process.stderr]) stream.on('error', exitOnClosedPipe);
 
 function failUnfinished(): never {
   throw new Error('the command waits for something that cannot happen');

@@ -2,6 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 
 import type { ConsumeOptions } from '../consume/consume.ts';
+import type { ShareConsumeOptions } from '../consume/share-consume.ts';
 import {
   FormatError,
   jsonFormat,
@@ -40,6 +41,28 @@ interface OutputOptions {
   readonly decode?: boolean;
 }
 
+interface QueueOptions extends Pick<ShareConsumeOptions, 'acknowledge'> {
+  readonly shareGroup?: string;
+}
+
+/** The options that a share group replaces, each with the way to get its effect. */
+const notForQueues = {
+  from: '--from: the group has one position for all members; see `caudal group reset --help`',
+  partition: '--partition: the group assigns the partitions',
+  readCommitted: '--read-committed: use `caudal group alter --config share.isolation.level=read_committed`',
+} as const;
+
+function checkQueueOptions(command: Command, shareGroup: string | undefined): void {
+  const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
+  if (shareGroup === undefined) {
+    if (isGiven('acknowledge')) throw new UsageError('--acknowledge needs --share-group');
+    return;
+  }
+  if (shareGroup === '') throw new UsageError('--share-group needs a name');
+  for (const [option, why] of Object.entries(notForQueues))
+    if (isGiven(option)) throw new UsageError(`--share-group does not work with ${why}`);
+}
+
 export function consumeCommand(): Command {
   const command = new Command('consume')
     .description('print the records of a topic')
@@ -67,20 +90,37 @@ export function consumeCommand(): Command {
       new Option('-o, --output <form>', 'json is the same as --format json').choices(['text', 'json']),
     )
     .option('--raw', 'do not escape control characters of records on a terminal', false)
-    .option('--read-committed', 'skip records of open and aborted transactions', false);
+    .option('--read-committed', 'skip records of open and aborted transactions', false)
+    .option('--share-group <name>', 'take records from this queue; with --exit, until none is ready')
+    .addOption(
+      new Option(
+        '--acknowledge <how>',
+        'what happens to a record of the queue after it is printed; a release counts as a delivery',
+      )
+        .choices(['accept', 'release', 'reject'])
+        .default('accept'),
+    );
   addRegistryOptions(command)
     .option('--decode', 'decode records with the schema registry of the profile or of --command-config')
     .option('--no-schema-registry', 'print the bytes of records that have a schema');
   return addClientOptions(command).action(
-    async (topic: string, options: ClientOptions & RegistryOptions & ConsumeOptions & OutputOptions) => {
-      const { runConsume } = await import('../consume/consume.ts');
+    async (
+      topic: string,
+      options: ClientOptions & RegistryOptions & ConsumeOptions & QueueOptions & OutputOptions,
+    ) => {
+      const { shareGroup } = options;
+      checkQueueOptions(command, shareGroup);
       const format = options.output === 'json' ? jsonFormat : options.format;
       await withCluster(options, async (cluster, settings) => {
         const decodes = options.decode === true || namesRegistry(options);
         const registry = decodes ? await openRegistry(options, settings) : undefined;
         if (options.decode === true && registry === undefined)
           throw new UsageError('--decode needs a schema registry');
-        await runConsume(cluster, topic, { ...options, format, registry });
+        const chosen = { ...options, format, registry };
+        if (shareGroup === undefined)
+          return (await import('../consume/consume.ts')).runConsume(cluster, topic, chosen);
+        const { runShareConsume } = await import('../consume/share-consume.ts');
+        return runShareConsume(cluster, topic, { ...chosen, shareGroup });
       });
     },
   );

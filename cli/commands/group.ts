@@ -2,6 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 
 import type { DeleteOptions } from '../delete-options.ts';
+import type { GroupAlterOptions } from '../group/alter.ts';
 import type { GroupListOptions } from '../group/list.ts';
 import type { GroupResetOptions } from '../group/reset.ts';
 import { parseResetPlace } from '../group/reset-position.ts';
@@ -11,7 +12,7 @@ import {
   type ClusterVerbOptions as Common,
   withCluster,
 } from './client-options.ts';
-import { collectChoices, parseInteger } from './parsers.ts';
+import { collect, collectChoices, collectPairs, parseInteger } from './parsers.ts';
 
 const partitionMax = 100_000;
 const states = [
@@ -27,9 +28,10 @@ const types = ['classic', 'consumer', 'share', 'streams'] as const;
 
 export function groupCommand(): Command {
   return new Command('group')
-    .description('list, describe, reset and delete consumer groups')
+    .description('list, describe, configure, reset and delete consumer groups and share groups')
     .addCommand(listVerb())
     .addCommand(describeVerb())
+    .addCommand(alterVerb())
     .addCommand(resetVerb())
     .addCommand(deleteVerb());
 }
@@ -50,11 +52,23 @@ function listVerb(): Command {
 }
 
 function describeVerb(): Command {
-  return verb('describe', 'show members, committed offsets and lag of groups')
+  return verb('describe', 'show members, committed offsets and lag of groups, or the backlog of share groups')
     .argument('[group...]', 'names of the groups (default: all)')
     .action(async (names: string[], options: Common) => {
       const { describeCommand } = await import('../group/describe.ts');
       await withCluster(options, (cluster) => describeCommand(cluster, names, options));
+    });
+}
+
+function alterVerb(): Command {
+  return verb('alter', 'set or reset the configuration of a group, also before it exists')
+    .argument('<group>', 'name of the group')
+    .option('-c, --config <key=value>', 'configuration to set, repeatable', collectPairs)
+    .option('--delete-config <key>', 'configuration to reset to its default, repeatable', collect)
+    .option('--dry-run', 'let the broker validate, but change nothing', false)
+    .action(async (name: string, options: Common & GroupAlterOptions) => {
+      const { alterCommand } = await import('../group/alter.ts');
+      await withCluster(options, (cluster) => alterCommand(cluster, name, options));
     });
 }
 
@@ -84,6 +98,7 @@ function resetVerb(): Command {
       'topic or partitions to reset, repeatable (default: all committed offsets of the group)',
       collectTopic,
     )
+    .option('--share', 'the group is a share group; needed only if it does not exist yet', false)
     .option('--execute', 'commit the offsets', false)
     .option('--export', 'print the offsets as CSV, for --from-file', false)
     .action(async (group: string, options: Common & GroupResetOptions) => {

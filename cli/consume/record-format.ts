@@ -20,6 +20,8 @@ export interface PlacedRecord {
   readonly record: KafkaRecord;
   /** Escapes the control characters of the record, which a terminal would obey. */
   readonly escapes?: boolean;
+  /** Only for a record of a share group. */
+  readonly deliveryCount?: number;
   readonly decoded?: Readonly<Record<'key' | 'value', DecodedPart>>;
 }
 
@@ -68,12 +70,13 @@ function schemaFields(name: string, part: DecodedPart | undefined): string {
   return `,"${name}Schema":${JSON.stringify(part.schema)},"${name}Decoded":${part.json}`;
 }
 
-export const jsonFormat: RecordFormat = ({ topic, partition, record, escapes, decoded }) => {
+export const jsonFormat: RecordFormat = ({ topic, partition, record, deliveryCount, escapes, decoded }) => {
   const envelope = {
     topic,
     partition,
     offset: record.offset,
     timestamp: exactTimestamp(record),
+    deliveryCount,
     ...jsonField('key', record.key),
     ...jsonField('value', record.value),
     headers: record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) })),

@@ -8,7 +8,7 @@ import type { DeleteOptions } from '../delete-options.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
-import { findGroup, rejectGroupWithMembers } from './live-members.ts';
+import { findAnyGroup, rejectGroupWithMembers } from './live-members.ts';
 
 export async function deleteCommand(
   cluster: Cluster,
@@ -44,7 +44,7 @@ export async function deleteCommand(
 }
 
 async function deleteOne(cluster: Cluster, name: string, dryRun: boolean): Promise<void> {
-  const group = await findGroup(cluster, name);
+  const group = await findAnyGroup(cluster, name);
   if (group === undefined) throw new ApiError(errorCode.GROUP_ID_NOT_FOUND, `group ${name}`);
   rejectGroupWithMembers(group, 'deleted');
   if (dryRun) return;
@@ -53,7 +53,7 @@ async function deleteOne(cluster: Cluster, name: string, dryRun: boolean): Promi
   } catch (error) {
     // A member has joined since the check above.
     if (error instanceof ApiError && error.code === errorCode.NON_EMPTY_GROUP) {
-      const now = await findGroup(cluster, name);
+      const now = await findAnyGroup(cluster, name);
       if (now !== undefined) rejectGroupWithMembers(now, 'deleted');
     }
     throw error;

@@ -5,22 +5,25 @@
 import { printable } from '../../common/base/printable.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import {
-  describeGroup,
-  type GroupDescription,
-  type GroupMember,
-} from '../../client/groups/group-description.ts';
+import type { GroupMember } from '../../client/groups/group-description.ts';
 import { committedOffsets, type CommittedOffset } from '../../client/groups/group-offsets.ts';
 import { listGroups } from '../../client/groups/groups.ts';
+import { type AnyGroupDescription, describeAnyGroup } from '../../client/share/share-groups.ts';
 import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { type Cell, table } from '../terminal/table.ts';
 import { type GroupPartition, type GroupState, groupState, totalLag } from './group-state.ts';
 import { retentionText, retentionValue } from './retention.ts';
+import {
+  shareGroupState,
+  type ShareGroupState,
+  shareGroupText,
+  shareGroupValue,
+} from './share-description.ts';
 import { TopicLogs } from './topic-logs.ts';
 
 /** Types of groups that the command can describe. */
-const describedTypes: ReadonlySet<string> = new Set(['classic', 'consumer', '']);
+const describedTypes: ReadonlySet<string> = new Set(['classic', 'consumer', 'share', '']);
 
 export async function describeCommand(
   cluster: Cluster,
@@ -29,11 +32,14 @@ export async function describeCommand(
 ): Promise<void> {
   const wanted = names.length > 0 ? [...new Set(names)] : await everyName(cluster);
   const failures: string[] = [];
-  const found: { description: GroupDescription; committed: readonly CommittedOffset[] }[] = [];
+  const found: { description: AnyGroupDescription; committed: readonly CommittedOffset[] }[] = [];
   for (const name of wanted) {
     try {
-      const description = await describeGroup(cluster, name);
-      found.push({ description, committed: await committedOffsets(cluster, name) });
+      const description = await describeAnyGroup(cluster, name);
+      found.push({
+        description,
+        committed: description.type === 'share' ? [] : await committedOffsets(cluster, name),
+      });
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       failures.push(explain(error) ?? error.message);
@@ -41,9 +47,13 @@ export async function describeCommand(
   }
   // Read the log end offsets after the committed offsets. Otherwise, a committed offset could be higher, and the lag negative.
   const logs = new TopicLogs(cluster);
-  const states: GroupState[] = [];
+  const states: (GroupState | ShareGroupState)[] = [];
   for (const { description, committed } of found)
-    states.push(await groupState(cluster, description, committed, logs));
+    states.push(
+      await (description.type === 'share'
+        ? shareGroupState(cluster, description)
+        : groupState(cluster, description, committed, logs)),
+    );
   if (states.length > 0 || options.output === 'json') {
     const text = await render(options.output, {
       value: states.map(valueOf),
@@ -64,7 +74,11 @@ async function everyName(cluster: Cluster): Promise<string[]> {
 
 const secondsText = (seconds: number | undefined): string => seconds?.toFixed(1) ?? '-';
 
-function textOf(state: GroupState, wide: boolean): string {
+const isShare = (state: GroupState | ShareGroupState): state is ShareGroupState =>
+  state.description.type === 'share';
+
+function textOf(state: GroupState | ShareGroupState, wide: boolean): string {
+  if (isShare(state)) return shareGroupText(state, wide);
   const { description, partitions } = state;
   const { groupId, type, members, protocol, generation, coordinator } = description;
   const head = [
@@ -132,7 +146,8 @@ const memberCells = (member: GroupMember | undefined, wide: boolean): Cell[] => 
   ...(wide ? [member?.instanceId ?? '-'] : []),
 ];
 
-function valueOf(state: GroupState): unknown {
+function valueOf(state: GroupState | ShareGroupState): unknown {
+  if (isShare(state)) return shareGroupValue(state);
   const { groupId, type, protocol, generation, coordinator, members } = state.description;
   return {
     groupId,

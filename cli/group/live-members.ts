@@ -7,6 +7,7 @@ import {
   type GroupDescription,
   type GroupMember,
 } from '../../client/groups/group-description.ts';
+import { type AnyGroupDescription, findShareGroup } from '../../client/share/share-groups.ts';
 import { CommandError, oneLine } from '../terminal/failure.ts';
 
 /** Maximum number of members that the message names. */
@@ -15,7 +16,10 @@ const namedMax = 10;
 const nameOf = ({ clientId, memberId, host }: GroupMember): string => `${clientId} ${memberId} ${host}`;
 
 /** Throws unless the group is Empty or Dead. */
-export function rejectGroupWithMembers({ groupId, state, members }: GroupDescription, action: string): void {
+export function rejectGroupWithMembers(
+  { groupId, state, members }: AnyGroupDescription,
+  action: string,
+): void {
   if (members.length === 0) {
     if (state === 'Empty' || state === 'Dead') return;
     throw new CommandError(oneLine(`group ${groupId} cannot be ${action}: it is ${state}, not Empty`));
@@ -30,7 +34,14 @@ export function rejectGroupWithMembers({ groupId, state, members }: GroupDescrip
   );
 }
 
-/** Returns undefined if the group does not exist. */
+/** Like `findGroup`, also for a share group. */
+export const findAnyGroup = async (
+  cluster: Cluster,
+  groupId: string,
+): Promise<AnyGroupDescription | undefined> =>
+  (await findGroup(cluster, groupId)) ?? (await findShareGroup(cluster, groupId));
+
+/** Returns undefined if there is no such consumer group. */
 export async function findGroup(cluster: Cluster, groupId: string): Promise<GroupDescription | undefined> {
   try {
     return await describeGroup(cluster, groupId);

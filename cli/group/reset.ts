@@ -7,12 +7,13 @@ import { readTextFile } from '../../common/os/text-file.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
-import { commitOffsets, committedOffsets } from '../../client/groups/group-offsets.ts';
+import { commitOffsets, type CommittedOffset, committedOffsets } from '../../client/groups/group-offsets.ts';
+import { resetShareOffsets, shareOffsets } from '../../client/share/share-offsets.ts';
 import { timeText } from '../commands/time.ts';
 import { CommandError, explain, printMessage, UsageError } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
-import { findGroup, rejectGroupWithMembers } from './live-members.ts';
+import { findAnyGroup, rejectGroupWithMembers } from './live-members.ts';
 import { offsetsText, parseOffsets } from './offsets-csv.ts';
 import type { ResetPosition } from './reset-position.ts';
 import { type ChosenTopic, type Plan, type PlannedOffset, ResetPlanner } from './reset-plan.ts';
@@ -22,6 +23,8 @@ export interface GroupResetOptions {
   readonly to?: ResetPosition;
   readonly fromFile?: string;
   readonly topic?: readonly ChosenTopic[];
+  /** A group that does not exist becomes a share group. */
+  readonly share?: boolean;
   readonly execute: boolean;
   /** Prints the offsets as CSV. */
   readonly export: boolean;
@@ -36,9 +39,14 @@ export async function resetCommand(
   if ((options.to === undefined) === (options.fromFile === undefined)) {
     throw new UsageError('give either --to or --from-file; see `caudal group reset --help`');
   }
-  const group = await findGroup(cluster, groupId);
+  const group = await findAnyGroup(cluster, groupId);
+  if (options.share === true && group !== undefined && group.type !== 'share')
+    throw new CommandError(`group ${printable(groupId)} is not a share group; remove --share`);
   if (group !== undefined) rejectGroupWithMembers(group, 'reset');
-  const { offsets, notes } = await planOf(cluster, groupId, options);
+  const isShare = options.share === true || group?.type === 'share';
+  const { offsets, notes } = await (isShare
+    ? sharePlanOf(cluster, groupId, options)
+    : planOf(cluster, groupId, await committedOffsets(cluster, groupId), options));
   if (offsets.length === 0) {
     throw new CommandError(
       group === undefined
@@ -47,17 +55,44 @@ export async function resetCommand(
     );
   }
   for (const note of notes) printMessage(note);
-  const errors = options.execute ? await commit(cluster, groupId, offsets) : [];
+  const errors = options.execute ? await commit(cluster, groupId, offsets, isShare) : [];
   const failed = new Set(errors.map(({ resource }) => resource));
   const done = offsets.filter(({ topic, partition }) => !failed.has(`${topic}-${partition}`));
   process.stdout.write(await textOf(groupId, done, options));
   if (errors.length > 0) throw new CommandError(errors.map((error) => explain(error)).join('\n'));
 }
 
-async function planOf(cluster: Cluster, groupId: string, options: GroupResetOptions): Promise<Plan> {
+/** The start offsets of a share group take the place of committed offsets. */
+async function sharePlanOf(cluster: Cluster, groupId: string, options: GroupResetOptions): Promise<Plan> {
+  const positions = await shareOffsets(cluster, groupId);
+  const failed = positions.find(({ error }) => error !== undefined);
+  if (failed !== undefined) throw failed.error!;
+  const started = positions.flatMap(({ topic, partition, startOffset: offset }) =>
+    offset === undefined ? [] : { topic, partition, offset, metadata: '' },
+  );
+  const known = new Set(positions.map(({ topic }) => topic));
+  const all =
+    options.to === undefined ? [] : Array.from(known, (topic) => ({ topic, partitions: undefined }));
+  const { offsets, notes } = await planOf(cluster, groupId, started, {
+    ...options,
+    topic: options.topic ?? all,
+  });
+  const others: string[] = [];
+  for (const [topic, planned] of Map.groupBy(offsets, (one) => one.topic))
+    if (!known.has(topic) && planned.length < (await cluster.route(topic)).partitions.length)
+      others.push(`the other partitions of ${topic} will start at their first record`);
+  return { offsets, notes: [...notes, ...others] };
+}
+
+async function planOf(
+  cluster: Cluster,
+  groupId: string,
+  committed: readonly CommittedOffset[],
+  options: GroupResetOptions,
+): Promise<Plan> {
   const { fromFile, to, topic = [] } = options;
   const file = fromFile === undefined ? undefined : parseOffsets(await textIn(fromFile), groupId);
-  const planner = new ResetPlanner(cluster, await committedOffsets(cluster, groupId), new TopicLogs(cluster));
+  const planner = new ResetPlanner(cluster, committed, new TopicLogs(cluster));
   if (file === undefined) return planner.to(to!, topic);
   const { offsets, notes } = await planner.fromFile(file.offsets);
   const ignored = topic.length > 0 ? ['--topic has no effect with --from-file'] : [];
@@ -71,13 +106,17 @@ async function commit(
   cluster: Cluster,
   groupId: string,
   offsets: readonly PlannedOffset[],
+  isShare: boolean,
 ): Promise<ApiError[]> {
   try {
-    return await commitOffsets(cluster, groupId, offsets);
+    return await (isShare ? resetShareOffsets : commitOffsets)(cluster, groupId, offsets);
   } catch (error) {
     // A member has joined since the check.
-    if (error instanceof ApiError && error.code === errorCode.UNKNOWN_MEMBER_ID) {
-      const now = await findGroup(cluster, groupId);
+    if (
+      error instanceof ApiError &&
+      error.code === (isShare ? errorCode.NON_EMPTY_GROUP : errorCode.UNKNOWN_MEMBER_ID)
+    ) {
+      const now = await findAnyGroup(cluster, groupId);
       if (now !== undefined) rejectGroupWithMembers(now, 'reset');
     }
     throw error;

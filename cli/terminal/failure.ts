@@ -107,3 +107,9 @@ export const oneLine = (text: string): string => printable(text.trim());
 export function printMessage(text: string): void {
   process.stderr.write(`caudal: ${oneLine(text)}\n`);
 }
+
+/** Listens for errors of stdout and stderr. A reader that closes the pipe, as `head` does, ends the command without an error. */
+export function exitOnClosedPipe(error: NodeJS.ErrnoException): void {
+  if (error.code === 'EPIPE') process.exit(process.exitCode ?? 0);
+  throw error;
+}

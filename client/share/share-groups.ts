@@ -4,6 +4,7 @@ import {
   shareGroupDescribeApi,
   shareGroupDescribeRequest,
 } from '../../common/protocol/generated/share-group-describe.ts';
+import { type ConfigEntry, describeConfigs } from '../admin/configs.ts';
 import type { Cluster } from '../cluster.ts';
 import { ApiError } from '../errors.ts';
 import { atCoordinator } from '../groups/coordinator.ts';
@@ -63,4 +64,17 @@ export async function describeAnyGroup(cluster: Cluster, groupId: string): Promi
     if (group === undefined) throw error;
     return group;
   }
+}
+
+const isShareSetting = (name: string): boolean =>
+  /^(share|caudal\.share|errors\.deadletterqueue)\./.test(name);
+
+/** Returns the settings that affect a share group. Undefined without the right DescribeConfigs on the group. */
+export async function shareGroupSettings(
+  cluster: Cluster,
+  groupId: string,
+): Promise<ConfigEntry[] | undefined> {
+  return (await describeConfigs(cluster, 'group', [groupId]))
+    .get(groupId)
+    ?.filter(({ name }) => isShareSetting(name));
 }

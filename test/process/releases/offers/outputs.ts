@@ -64,6 +64,7 @@ async function sampleGroups(samples: Samples, bootstrap: string): Promise<void> 
   } finally {
     await member.disconnect();
   }
+  await samples.take('group alter', 'billing --config consumer.session.timeout.ms=50000');
   await samples.take('group reset', 'billing --to earliest --execute');
   await samples.take('group delete', 'billing --yes');
 }
