@@ -108,7 +108,7 @@ function stateOf(
 
 /** Adds up the partitions that have a backlog. Undefined if none has one. */
 export function totalBacklog(
-  partitions: readonly Pick<SharePartitionState, 'backlog'>[],
+  partitions: readonly Partial<Pick<SharePartitionState, 'backlog'>>[],
 ): ShareBacklog | undefined {
   const known = partitions.flatMap(({ backlog }) => backlog ?? []);
   if (known.length === 0) return undefined;

@@ -1,6 +1,7 @@
 /** Groups with their lag and members. A value that is unknown is absent. */
 import { Type } from 'typebox';
 
+import { backlogSchema, type QueueBacklog } from './queues.ts';
 import { type Gap, gapsSchema, type Series, seriesSchema } from './sampled.ts';
 import { epochMs, int64, part, schema, type Schema } from './schema.ts';
 
@@ -11,11 +12,17 @@ export const groupParamsSchema: Schema<{ group: string }> = schema(
 interface Lagging {
   readonly lag?: string | undefined;
   readonly lagMs?: number | undefined;
+  readonly backlog?: QueueBacklog | undefined;
 }
 
 const lagFields = {
-  lag: Type.Optional(int64('Offsets from the committed offset to the end. Not each offset is a record.')),
+  lag: Type.Optional(
+    int64(
+      'Offsets from the committed offset to the end. Not each offset is a record. In a share group, the unfinished ones.',
+    ),
+  ),
   lagMs: Type.Optional(Type.Integer({ description: 'The age of the oldest record that is not committed.' })),
+  backlog: Type.Optional(part(backlogSchema)),
 };
 
 export interface GroupSummary extends Lagging {
@@ -117,7 +124,9 @@ const progressSchema: Schema<PartitionProgress> = schema(
   Type.Object({
     topic: Type.String(),
     partition: Type.Integer(),
-    committedOffset: Type.Optional(int64('The next offset that the group reads.')),
+    committedOffset: Type.Optional(
+      int64('The next offset that the group reads. In a share group, its start offset.'),
+    ),
     startOffset: Type.Optional(int64('The first offset of the log.')),
     endOffset: Type.Optional(int64('The high watermark.')),
     ...lagFields,

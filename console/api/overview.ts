@@ -92,6 +92,7 @@ export interface ClusterOverview {
   readonly rateHistory: Series;
   readonly byteRateHistory: Series;
   readonly laggingGroups: GroupSummary[];
+  readonly queues: GroupSummary[];
   readonly disks: DiskUsage[];
   readonly moves?: MoveProgress[] | undefined;
   readonly gaps: readonly Gap[];
@@ -108,7 +109,12 @@ export const overviewSchema: Schema<ClusterOverview> = schema(
     byteRate: Type.Optional(Type.Number({ description: 'An estimate of the bytes written per second.' })),
     rateHistory: part(seriesSchema('The rate.')),
     byteRateHistory: part(seriesSchema('The byte rate.')),
-    laggingGroups: Type.Array(part(groupSummarySchema), { description: 'The eight that lag most in time.' }),
+    laggingGroups: Type.Array(part(groupSummarySchema), {
+      description: 'The eight that lag most in time, without share groups.',
+    }),
+    queues: Type.Array(part(groupSummarySchema), {
+      description: 'The eight share groups with the oldest records.',
+    }),
     disks: Type.Array(part(diskUsageSchema), {
       description: 'Empty without the right to describe the cluster.',
     }),

@@ -57,3 +57,7 @@ export const regexProgramMax = 1000;
 /** Larger requests to produce, or to send again, get 413. */
 export const produceBodyBytesMax: number = 8 * 1024 * 1024;
 export const resendBytesMax: number = 64 * 1024 * 1024;
+
+/** A list has the newest dead letters of a share group. Its count, and so "send all back", ends at the second limit. */
+export const deadLettersListedMax = 200;
+export const deadLettersCountedMax = 100_000;

@@ -12,6 +12,7 @@ import { partitionCountRoutes } from './topics/partition-count.ts';
 import { topicSettingsRoutes } from './topics/settings.ts';
 import { timelineRoutes } from './topics/timeline.ts';
 import { topicLifeRoutes, topicRoutes } from './topics/topics.ts';
+import { deadLetterRoutes, queueSettingsRoutes } from './queues/routes.ts';
 import { produceRoutes } from './records/produce-routes.ts';
 import { recordRoutes } from './records/read-routes.ts';
 import { schemaRoutes } from './records/schema-routes.ts';
@@ -34,6 +35,8 @@ export const resources: readonly Resource[] = [
   produceRoutes,
   schemaRoutes,
   groupRoutes,
+  queueSettingsRoutes,
+  deadLetterRoutes,
   overviewRoutes,
   deletedTopicRoutes,
 ];

@@ -1,9 +1,12 @@
 /** Joins the sampled lag of a group with the answers of its coordinator. */
 import type { Cluster } from '../../../client/cluster.ts';
 import { groupStatus } from '../../../client/groups/group-control.ts';
-import { describeGroup, type GroupMember } from '../../../client/groups/group-description.ts';
+import type { GroupMember } from '../../../client/groups/group-description.ts';
 import { byTopicAndPartition } from '../../../client/groups/group-offsets.ts';
 import { groupRetention, type PartitionRetention } from '../../../client/groups/group-retention.ts';
+import { type ShareBacklog, totalBacklog, waitingOf } from '../../../client/share/share-backlog.ts';
+import { describeAnyGroup } from '../../../client/share/share-groups.ts';
+import type { QueueBacklog } from '../../api/queues.ts';
 import type { GroupDetail, GroupSummary, MemberDetail, PartitionProgress } from '../../api/groups.ts';
 import { HttpError } from '../http/errors.ts';
 import type { Identity } from '../identity/identity.ts';
@@ -22,14 +25,26 @@ const decimal = (count: number | undefined): string | undefined =>
 
 const known = (timeMs: number): number | undefined => (timeMs < 0 ? undefined : timeMs);
 
+const backlogOf = (backlog: ShareBacklog | undefined): QueueBacklog | undefined =>
+  backlog && {
+    ready: String(backlog.ready),
+    locked: String(backlog.locked),
+    waiting: String(waitingOf(backlog)),
+    waitingForBackoff: String(backlog.waitingForBackoff),
+    waitingForKey: String(backlog.waitingForKey),
+    waitingForDeadLetter: String(backlog.waitingForDeadLetter),
+    deadLetterError: backlog.deadLetterError,
+  };
+
 export const summaryOf = ({ positions, lag, ...group }: SampledGroup): GroupSummary => ({
   ...group,
   topics: [...new Set(positions.map(({ topic }) => topic))].sort(),
   lag: decimal(lag),
+  backlog: backlogOf(totalBacklog(positions)),
 });
 
 async function askCoordinator(cluster: Cluster, groupId: string) {
-  const asked = Promise.all([describeGroup(cluster, groupId), groupStatus(cluster, groupId)]);
+  const asked = Promise.all([describeAnyGroup(cluster, groupId), groupStatus(cluster, groupId)]);
   const answers = await within(coordinatorWaitMs, asked);
   if (answers === undefined) throw new HttpError(504, 'The coordinator of this group does not answer.');
   const retention = await within(retentionWaitMs, groupRetention(cluster, groupId));
@@ -40,7 +55,7 @@ export async function groupDetail(identity: Identity, groupId: string, pods: Pod
   const sampler = samplerOf(identity);
   let snapshot = await sampler.snapshot();
   const listedType = snapshot.groups.get(groupId)?.type;
-  if (listedType === 'share' || listedType === 'streams')
+  if (listedType === 'streams')
     throw new HttpError(501, `The console lists ${listedType} groups, but does not describe them.`);
   const { description, status, retention } = await askCoordinator(identity.cluster, groupId);
   if (listedType === undefined) snapshot = await sampler.fresh();
@@ -62,7 +77,7 @@ export async function groupDetail(identity: Identity, groupId: string, pods: Pod
         ? undefined
         : { timeMs: status.lastRebalanceMs, reason: status.lastRebalanceReason },
     owner: name === undefined ? undefined : { kind: kind!, namespace: namespace!, name },
-    canFenceMembers: status !== undefined,
+    canFenceMembers: status !== undefined && type !== 'share',
     gaps: snapshot.silent,
   };
 }
@@ -84,7 +99,7 @@ async function memberOf(member: GroupMember, pods: PodNames): Promise<MemberDeta
 
 function partitionsOf(
   { topics }: ClusterSnapshot,
-  { positions }: SampledGroup,
+  { positions, type }: SampledGroup,
   members: readonly GroupMember[],
   retention: readonly PartitionRetention[],
 ): PartitionProgress[] {
@@ -95,14 +110,20 @@ function partitionsOf(
     const ends = { startOffset: decimal(start), endOffset: decimal(end) };
     rows.set(key, { topic, partition, ...ends, ...rows.get(key), ...fields });
   };
-  for (const { topic, partition, committed, lag, lagMs } of positions) {
+  for (const { topic, partition, committed, lag, lagMs, backlog } of positions) {
     const start = topics.get(topic)?.partitions[partition]?.start ?? 0;
     const lost = committed < start && { lostRecords: decimal(start - Number(committed)) };
-    add(topic, partition, { committedOffset: String(committed), lag: decimal(lag), lagMs, ...lost });
+    add(topic, partition, {
+      committedOffset: String(committed),
+      lag: decimal(lag),
+      lagMs,
+      backlog: backlogOf(backlog),
+      ...lost,
+    });
   }
   for (const { memberId, assignment = [] } of members)
     for (const { topic, partitions } of assignment)
-      for (const partition of partitions) add(topic, partition, { memberId });
+      for (const partition of partitions) add(topic, partition, type === 'share' ? {} : { memberId });
   for (const one of retention) add(one.topic, one.partition, retentionOf(one));
   return [...rows.values()].sort(byTopicAndPartition);
 }

@@ -2,13 +2,14 @@
 import type { Cluster } from '../../../client/cluster.ts';
 import { ApiError } from '../../../client/errors.ts';
 import { resetGroupOffsets } from '../../../client/groups/group-control.ts';
-import { describeGroup } from '../../../client/groups/group-description.ts';
 import {
   byTopicAndPartition,
   commitOffsets,
   committedOffsets,
 } from '../../../client/groups/group-offsets.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/offsets.ts';
+import { describeAnyGroup } from '../../../client/share/share-groups.ts';
+import { resetShareOffsets, shareOffsets } from '../../../client/share/share-offsets.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type {
   ChangedOffsets,
@@ -60,9 +61,17 @@ export async function previewReset(
     if ((query.to === to) !== (query[name] !== undefined))
       throw new HttpError(400, `The parameter ${name} is required with to=${to}, and only allowed there.`);
   const fixed = query.offset === undefined ? undefined : offsetOf(query.offset);
-  const { members } = await describeGroup(cluster, groupId);
-  const committed = await committedOffsets(cluster, groupId);
-  const before = new Map(committed.map((one) => [`${one.partition} ${one.topic}`, BigInt(one.offset)]));
+  const { members, type } = await describeAnyGroup(cluster, groupId);
+  const committed =
+    type === 'share'
+      ? (await shareOffsets(cluster, groupId)).map((one) => ({ ...one, offset: one.startOffset }))
+      : await committedOffsets(cluster, groupId);
+  const before = new Map(
+    committed.map(({ topic, partition, offset }) => [
+      `${partition} ${topic}`,
+      offset === undefined ? undefined : BigInt(offset),
+    ]),
+  );
   const ofGroup = [...committed, ...members.flatMap(({ assignment }) => assignment ?? [])].map(
     ({ topic }) => topic,
   );
@@ -106,7 +115,7 @@ export async function changeOffsets(
 ): Promise<ChangedOffsets> {
   const offsets = change.offsets.map((one) => ({ ...one, offset: offsetOf(one.offset) }));
   // A commit would create a missing group, and would change the other partitions if one is unknown.
-  await describeGroup(cluster, groupId);
+  const isShare = (await describeAnyGroup(cluster, groupId)).type === 'share';
   const { topics } = await cluster.metadata([...new Set(offsets.map(({ topic }) => topic))]);
   const byName = new Map(topics.map((one) => [one.name, one]));
   for (const { topic, partition } of offsets) {
@@ -116,12 +125,46 @@ export async function changeOffsets(
     if (partition >= partitions.length)
       throw new HttpError(400, `Topic ${topic} has no partition ${partition}.`);
   }
+  if (isShare) {
+    await resetShareGroup(cluster, groupId, offsets);
+    return { offsets: change.offsets, fencedMembers: 0 };
+  }
   const reset = change.fenceMembers ? await resetGroupOffsets(cluster, groupId, offsets) : undefined;
   if (reset === undefined) await commitWithoutMembers(cluster, groupId, offsets);
   return {
     offsets: (reset?.offsets ?? offsets).map((one) => ({ ...one, offset: String(one.offset) })),
     fencedMembers: reset?.fencedMembers ?? 0,
   };
+}
+
+/** A share group would skip all records up to an offset beyond the end, so that is refused. */
+async function resetShareGroup(
+  cluster: Cluster,
+  groupId: string,
+  offsets: readonly { topic: string; partition: number; offset: bigint }[],
+): Promise<void> {
+  for (const [topic, places] of Map.groupBy(offsets, (one) => one.topic)) {
+    const ends = await listOffsets(cluster, {
+      topic,
+      partitions: places.map(({ partition }) => partition),
+      timestamp: latestTimestamp,
+    });
+    const beyond = places.find(({ partition, offset }) => offset > ends.get(partition)!);
+    if (beyond !== undefined)
+      throw new HttpError(400, `Offset ${beyond.offset} is beyond the end of ${topic}-${beyond.partition}.`);
+  }
+  const starts = offsets.map((one) => ({ ...one, offset: Number(one.offset) }));
+  const errors = await resetShareOffsets(cluster, groupId, starts).catch((error: unknown) => {
+    if (!(error instanceof ApiError) || error.code !== errorCode.NON_EMPTY_GROUP) throw error;
+    throw new HttpError(409, 'The share group has members. Stop its workers, and try again.');
+  });
+  const [first] = errors;
+  if (first !== undefined)
+    throw new ApiError(
+      first.code,
+      first.resource,
+      `${offsets.length - errors.length} of ${offsets.length} offsets were set`,
+    );
 }
 
 async function commitWithoutMembers(

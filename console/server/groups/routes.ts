@@ -36,7 +36,7 @@ export function groupRoutes(routes: Routes): void {
     path: '/groups/:group',
     operationId: 'getGroup',
     summary: 'Describe a group, its members and its lag',
-    description: 'Share groups and streams groups get 501.',
+    description: 'Streams groups get 501.',
     writes: false,
     params: groupParamsSchema,
     response: groupDetailSchema,

@@ -24,9 +24,11 @@ export function overviewRoutes(routes: Routes): void {
       const snapshot = await sampler.snapshot();
       const facts = await controllerFacts(identity, snapshot);
       const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
-      const lagging = [...snapshot.groups.values()]
-        .filter(({ lag = 0 }) => lag > 0)
-        .sort((left, right) => (right.lagMs ?? 0) - (left.lagMs ?? 0) || right.lag! - left.lag!);
+      const groups = [...snapshot.groups.values()].sort(
+        (left, right) => (right.lagMs ?? 0) - (left.lagMs ?? 0) || (right.lag ?? 0) - (left.lag ?? 0),
+      );
+      const lagging = groups.filter(({ type, lag = 0 }) => type !== 'share' && lag > 0);
+      const queues = groups.filter(({ type }) => type === 'share');
       return {
         health: healthOf(snapshot, facts),
         brokerCount: brokerCountOf(snapshot),
@@ -38,6 +40,7 @@ export function overviewRoutes(routes: Routes): void {
         rateHistory: sampler.clusterHistory('rate'),
         byteRateHistory: sampler.clusterHistory('byteRate'),
         laggingGroups: lagging.slice(0, laggingGroupsMax).map(summaryOf),
+        queues: queues.slice(0, laggingGroupsMax).map(summaryOf),
         disks: diskUsageOf(snapshot),
         moves: facts.moves,
         gaps: snapshot.silent,

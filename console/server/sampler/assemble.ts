@@ -2,6 +2,7 @@
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { MetadataResponse } from '../../../common/protocol/generated/metadata.ts';
 import type { Ages } from './ages.ts';
+import type { Queues } from './queues.ts';
 import type { Rates } from './rates.ts';
 import {
   type ClusterSnapshot,
@@ -21,6 +22,7 @@ export interface SnapshotSources {
   readonly answers: BrokerAnswers;
   readonly rates: Rates;
   readonly ages: Pick<Ages, 'of'>;
+  readonly queues: Pick<Queues, 'of'>;
 }
 
 type Answered = ReadonlyMap<number, BrokerAnswer>;
@@ -126,7 +128,7 @@ function topicsOf({ metadata, rates }: SnapshotSources, answered: Answered): Map
 }
 
 function groupsOf(
-  { atMs, rates, ages }: SnapshotSources,
+  { atMs, rates, ages, queues }: SnapshotSources,
   answered: Answered,
   topics: ReadonlyMap<string, SampledTopic>,
 ): Map<string, SampledGroup> {
@@ -154,6 +156,20 @@ function groupsOf(
             committed,
             ...lagOf(groupId, topic, partition, Number(committed)),
           });
+      }
+      for (const { topic: name, topicId, partition, startOffset: committed, lag, backlog } of queues.of(
+        groupId,
+      )) {
+        const topic = topics.get(name);
+        if (topic?.topicId !== topicId || committed === undefined) continue;
+        const oldestMs = backlog?.oldestTimestampMs;
+        const lagMs =
+          lag === 0
+            ? 0
+            : oldestMs === undefined
+              ? lagOf(groupId, topic, partition, committed).lagMs
+              : Math.max(0, atMs - oldestMs);
+        positions.push({ topic: name, partition, committed, backlog, lag, lagMs });
       }
       groups.set(groupId, {
         groupId,

@@ -9,6 +9,7 @@ import type { Identity } from '../identity/identity.ts';
 import { Ages } from './ages.ts';
 import { assemble } from './assemble.ts';
 import { History, type SampledSeries } from './history.ts';
+import { Queues } from './queues.ts';
 import { Rates } from './rates.ts';
 import type { ClusterSnapshot } from './snapshot.ts';
 import { noAnswer, Surveys } from './survey.ts';
@@ -23,12 +24,14 @@ const metadataPatienceMs = 400;
 /** Without metadata for this time, all brokers count as silent. */
 const silenceMs = 3_000;
 const agesWaitMs = 150;
+const queuesWaitMs = 300;
 
 export class Sampler {
   readonly #identity: Identity;
   readonly #cluster: Cluster;
   readonly #surveys: Surveys;
   readonly #ages: Ages;
+  readonly #queues: Queues;
   readonly #rates = new Rates();
   readonly #totals = new History(5_000);
   readonly #topicRates = new History(idleRoundMs);
@@ -49,12 +52,15 @@ export class Sampler {
     this.#identity = identity;
     this.#cluster = identity.newCluster();
     this.#ages = new Ages(this.#cluster);
+    const ofQueues = identity.newCluster();
+    this.#queues = new Queues(ofQueues);
     this.#surveys = new Surveys(this.#cluster, () => {
       if (this.#running === undefined && this.#latest !== undefined) this.#latest = this.#assemble();
     });
     identity.ended.addEventListener('abort', () => {
       clearTimeout(this.#timer);
       this.#cluster.close();
+      ofQueues.close();
     });
   }
 
@@ -111,6 +117,7 @@ export class Sampler {
       this.#askedMs = Infinity;
     }
     await this.#surveys.round(this.#metadata);
+    await within(queuesWaitMs, this.#queues.lookUp(this.#surveys.answers));
     let snapshot = this.#assemble();
     if ((await within(agesWaitMs, this.#ages.lookUp())) !== false) snapshot = this.#assemble();
     this.#record(snapshot);
@@ -139,6 +146,7 @@ export class Sampler {
       answers,
       rates: this.#rates,
       ages: this.#ages,
+      queues: this.#queues,
     });
   }
 

@@ -1,4 +1,5 @@
 /** What one identity knows about the cluster at one moment. An unknown value is undefined, never 0. */
+import type { ShareBacklog } from '../../../client/share/share-backlog.ts';
 import type { Long } from '../../../common/base/long.ts';
 
 export interface SampledDisk {
@@ -50,8 +51,10 @@ export interface SampledTopic {
 export interface SampledPosition {
   readonly topic: string;
   readonly partition: number;
+  /** The start offset in a share group. */
   readonly committed: Long;
-  /** End minus committed, at least 0. */
+  readonly backlog?: ShareBacklog | undefined;
+  /** End minus committed, at least 0. In a share group, the unfinished records. */
   readonly lag: number | undefined;
   /** The age of the next record. */
   readonly lagMs: number | undefined;

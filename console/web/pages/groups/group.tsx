@@ -13,6 +13,7 @@ import { GapNotice } from '../../ui/gaps.tsx';
 import { Badge, CodeBlock, PageHeader, Stat, Stats, Time } from '../../ui/layout.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
 import { toast } from '../../ui/toasts.tsx';
+import { Queue } from '../queues/queue.tsx';
 import { groupName, GroupState, HistoryCard, lagTone } from './marks.tsx';
 import { OwnerNotice } from './owner.tsx';
 import { ResetDialog } from './reset.tsx';
@@ -93,6 +94,20 @@ function Figures({ group }: { group: GroupDetail }): JSX.Element {
   );
 }
 
+const Progress = ({ group }: { group: GroupDetail }): JSX.Element => (
+  <>
+    <Figures group={group} />
+    <div class="columns">
+      <HistoryCard title="Time behind" label="Behind" history={group.lagMsHistory} format={formatDuration} />
+      <HistoryCard title="Lag in offsets" label="Lag" history={group.lagHistory} format={formatCompact} />
+    </div>
+    <TopicsCard group={group} />
+    <PartitionsCard group={group} />
+    <MembersCard group={group} />
+    <LossesCard group={group} />
+  </>
+);
+
 function DeleteDialog({ group, onClose }: { group: GroupDetail; onClose: () => void }): JSX.Element {
   const { groupId, members, owner } = group;
   const run = async (): Promise<void> => {
@@ -118,7 +133,7 @@ function DeleteDialog({ group, onClose }: { group: GroupDetail; onClose: () => v
       {owned}
       <p>
         This deletes the committed offsets of the group, and cannot be undone. Its next consumers start where{' '}
-        <code>auto.offset.reset</code> says.
+        <code>{group.type === 'share' && 'share.'}auto.offset.reset</code> says.
       </p>
     </ConfirmByName>
   );
@@ -139,7 +154,7 @@ export default function Group({ params }: PageProps): JSX.Element {
           data && (
             <>
               <GroupState state={data.state} />
-              <Badge>{data.type} protocol</Badge>
+              <Badge>{data.type === 'share' ? 'share group' : `${data.type} protocol`}</Badge>
             </>
           )
         }
@@ -162,25 +177,7 @@ export default function Group({ params }: PageProps): JSX.Element {
             <GapNotice gaps={group.gaps} missing="The lag in some partitions may be missing." />
             {group.owner && <OwnerNotice owner={group.owner}>A reset shows its YAML.</OwnerNotice>}
             <RetentionNotice group={group} />
-            <Figures group={group} />
-            <div class="columns">
-              <HistoryCard
-                title="Time behind"
-                label="Behind"
-                history={group.lagMsHistory}
-                format={formatDuration}
-              />
-              <HistoryCard
-                title="Lag in offsets"
-                label="Lag"
-                history={group.lagHistory}
-                format={formatCompact}
-              />
-            </div>
-            <TopicsCard group={group} />
-            <PartitionsCard group={group} />
-            <MembersCard group={group} />
-            <LossesCard group={group} />
+            {group.type === 'share' ? <Queue group={group} /> : <Progress group={group} />}
             {isResetting && <ResetDialog group={group} onDone={poll.refresh} />}
             {isDeleting && <DeleteDialog group={group} onClose={() => setDeleting(false)} />}
           </>

@@ -7,6 +7,7 @@ import { GapNotice } from '../../ui/gaps.tsx';
 import { Card, PageHeader } from '../../ui/layout.tsx';
 import { Empty, Loaded } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { QueuesCard } from '../queues/backlog.tsx';
 import { GroupLink, GroupState, lagColumns } from './marks.tsx';
 
 const topicsText = (topics: readonly string[]): string =>
@@ -50,19 +51,20 @@ export default function Groups(): JSX.Element {
             <Card flush>
               <Table
                 label="Groups"
-                rows={groups}
+                rows={groups.filter(({ type }) => type !== 'share')}
                 columns={columns}
                 rowKey={({ groupId }) => groupId}
                 search={({ groupId, topics }) => `${groupId} ${topics.join(' ')}`}
                 defaultSort="-behind"
                 empty={
-                  <Empty icon="group" title="No groups">
+                  <Empty icon="group" title={groups.length === 0 ? 'No groups' : 'No consumer groups'}>
                     A group appears when a consumer with a <code>group.id</code> joins it, or commits an
                     offset.
                   </Empty>
                 }
               />
             </Card>
+            <QueuesCard groups={groups.filter(({ type }) => type === 'share')} />
           </>
         )}
       </Loaded>

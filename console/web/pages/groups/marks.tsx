@@ -26,9 +26,9 @@ export function GroupState({ state }: { state: string }): JSX.Element {
 
 export const groupName = (groupId: string): string => (groupId === '' ? '(empty id)' : groupId);
 
-/** Share groups and streams groups have no page. */
+/** Streams groups have no page. */
 export const GroupLink = ({ group: { groupId, type } }: { group: GroupSummary }): JSX.Element =>
-  type === 'share' || type === 'streams' ? (
+  type === 'streams' ? (
     <span>{groupId}</span>
   ) : (
     <Link to={path`/groups/${groupId}`}>{groupName(groupId)}</Link>

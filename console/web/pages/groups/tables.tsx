@@ -24,13 +24,13 @@ const lagOf = (rows: readonly PartitionProgress[]): Pick<PartitionProgress, 'lag
   ),
 });
 
-const topicColumn: Column<{ topic: string }> = {
+export const topicColumn: Column<{ topic: string }> = {
   id: 'topic',
   title: 'Topic',
   cell: ({ topic }) => <TopicLink topic={topic} />,
   sort: ({ topic }) => topic,
 };
-const partitionColumn: Column<{ partition: number }> = {
+export const partitionColumn: Column<{ partition: number }> = {
   id: 'partition',
   title: 'Partition',
   numeric: true,
@@ -68,7 +68,7 @@ export function TopicsCard({ group }: GroupProps): JSX.Element | null {
   );
 }
 
-function Committed({
+export function Committed({
   row: { topic, partition, committedOffset: offset, endOffset },
 }: {
   row: PartitionProgress;
@@ -177,7 +177,7 @@ const assignmentText = ({ assignment }: MemberDetail): string =>
     ? '–'
     : assignment.map(({ topic, partitions }) => `${topic}: ${partitions.join(', ')}`).join('; ') || 'none';
 
-export function MembersCard({ group: { members, partitions } }: GroupProps): JSX.Element {
+export function MembersCard({ group: { members, partitions, type } }: GroupProps): JSX.Element {
   const byMember = Map.groupBy(partitions, ({ memberId }) => memberId);
   const rows = members.map((member) => ({ ...member, ...lagOf(byMember.get(member.memberId) ?? []) }));
   const columns: Column<(typeof rows)[number]>[] = [
@@ -201,12 +201,15 @@ export function MembersCard({ group: { members, partitions } }: GroupProps): JSX
     },
     { id: 'host', title: 'Host', cell: ({ host }) => host, sort: ({ host }) => host },
     { id: 'assignment', title: 'Partitions', optional: true, cell: assignmentText },
-    ...lagColumns,
+    ...(type === 'share' ? [] : lagColumns),
   ];
   return (
     <Card title="Members" flush>
       {rows.length === 0 ? (
-        <p class="card-body muted">No consumer runs. The next one continues at the committed offsets.</p>
+        <p class="card-body muted">
+          No consumer runs. The next one continues{' '}
+          {type === 'share' ? 'with the unfinished records' : 'at the committed offsets'}.
+        </p>
       ) : (
         <Table
           label="Members"

@@ -11,6 +11,7 @@ import { Card, CodeBlock, PageHeader, Stat, Stats } from '../../ui/layout.tsx';
 import { Loaded } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { GroupLink, GroupState, HistoryCard, lagColumns } from '../groups/marks.tsx';
+import { QueuesCard } from '../queues/backlog.tsx';
 import { DisksCard } from './disks.tsx';
 import { HealthBanner } from './health.tsx';
 import { MovesCard } from './moves.tsx';
@@ -51,7 +52,7 @@ const LaggingCard = ({ overview: { laggingGroups, groupCount } }: OverviewProps)
       defaultSort="-behind"
       empty={
         <p class="card-body muted">
-          {groupCount === 0 ? 'No group reads yet.' : 'No group has a known lag.'}
+          {groupCount === 0 ? 'No group reads yet.' : 'No consumer group has a known lag.'}
         </p>
       }
     />
@@ -93,6 +94,7 @@ export default function Overview(): JSX.Element {
               <LaggingCard overview={overview} />
               <DisksCard disks={overview.disks} />
             </div>
+            <QueuesCard groups={overview.queues} />
             <MovesCard moves={overview.moves} />
             {overview.topicCount > 0 && (
               <div class="columns">

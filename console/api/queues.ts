@@ -1,0 +1,206 @@
+/** What only share groups have: their backlog, settings and dead letters. */
+import { Type } from 'typebox';
+
+import { offsetSchema, partitionSchema, type RecordContent } from './records.ts';
+import { epochMs, int64, part, schema, type Schema } from './schema.ts';
+
+const { Optional } = Type;
+const closed = { additionalProperties: false };
+
+export interface QueueBacklog {
+  readonly ready: string;
+  readonly locked: string;
+  readonly waiting: string;
+  readonly waitingForBackoff: string;
+  readonly waitingForKey: string;
+  readonly waitingForDeadLetter: string;
+  readonly deadLetterError?: string | undefined;
+}
+
+export const backlogSchema: Schema<QueueBacklog> = schema(
+  Type.Object(
+    {
+      ready: int64('Records that a member can get now.'),
+      locked: int64('Records that members hold.'),
+      waiting: int64('The sum of the next three.'),
+      waitingForBackoff: int64('Records that wait for their next delivery.'),
+      waitingForKey: int64('Records that wait for an earlier record with their key.'),
+      waitingForDeadLetter: int64('Records whose dead letter is not written yet.'),
+      deadLetterError: Optional(
+        Type.String({ description: 'The reason why dead letters cannot be written.' }),
+      ),
+    },
+    { description: 'The unfinished records of a share group. Only on Caudal.' },
+  ),
+);
+
+export interface QueueSetting {
+  readonly name: string;
+  readonly value: string;
+  readonly isDefault: boolean;
+}
+
+export const queueSettingsSchema: Schema<{ settings: QueueSetting[] }> = schema(
+  Type.Object({
+    settings: Type.Array(
+      Type.Object({
+        name: Type.String(),
+        value: Type.String(),
+        isDefault: Type.Boolean({ description: 'False if the group has a value of its own.' }),
+      }),
+    ),
+  }),
+);
+
+export const queueSettingsChangeSchema: Schema<{ settings: { name: string; value?: string }[] }> = schema(
+  Type.Object(
+    {
+      settings: Type.Array(
+        Type.Object(
+          {
+            name: Type.String(),
+            value: Optional(Type.String({ description: 'Without it, the default applies again.' })),
+          },
+          closed,
+        ),
+        { minItems: 1, maxItems: 100 },
+      ),
+    },
+    closed,
+  ),
+);
+
+const textFilter = Optional(
+  Type.String({
+    minLength: 1,
+    maxLength: 1024,
+    description: 'The key, the value or a header contains this.',
+  }),
+);
+
+export const deadLetterQuerySchema: Schema<{ text?: string; sinceMs?: number }> = schema(
+  Type.Object(
+    {
+      text: textFilter,
+      sinceMs: Optional(
+        Type.Integer({
+          minimum: 0,
+          maximum: Number.MAX_SAFE_INTEGER,
+          description: 'Only those from this time on.',
+        }),
+      ),
+    },
+    closed,
+  ),
+);
+
+export interface LetterRange {
+  readonly partition: number;
+  readonly firstOffset: string;
+  readonly lastOffset: string;
+}
+
+const rangeSchema: Schema<LetterRange> = schema(
+  Type.Object({ partition: partitionSchema, firstOffset: offsetSchema, lastOffset: offsetSchema }, closed),
+);
+
+export interface LetterSource {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: string;
+}
+
+export interface DeadLetter {
+  readonly partition: number;
+  readonly offset: string;
+  readonly timestampMs: number;
+  readonly source?: LetterSource | undefined;
+  readonly deliveryCount?: number | undefined;
+  readonly reason?: string | undefined;
+  readonly key?: Pick<RecordContent, 'text' | 'json' | 'sizeBytes'> | undefined;
+  readonly value?: Pick<RecordContent, 'text' | 'json' | 'sizeBytes'> | undefined;
+}
+
+const copy = Optional(
+  Type.Object(
+    { sizeBytes: Type.Integer(), text: Optional(Type.String()), json: Optional(Type.String()) },
+    { description: 'The start of the copy, as in a record. Absent if it is null or was not copied.' },
+  ),
+);
+
+export interface DeadLetterList {
+  readonly topic?: string | undefined;
+  readonly letters: DeadLetter[];
+  readonly count: number;
+  readonly hasMore: boolean;
+  readonly ranges: LetterRange[];
+  readonly gaps: string[];
+}
+
+export const deadLetterListSchema: Schema<DeadLetterList> = schema(
+  Type.Object({
+    topic: Optional(Type.String({ description: 'The dead-letter topic. Absent if the group has none.' })),
+    letters: Type.Array(
+      Type.Object({
+        partition: partitionSchema,
+        offset: offsetSchema,
+        timestampMs: epochMs('The time at which the group gave the record up.'),
+        source: Optional(
+          Type.Object(
+            { topic: Type.String(), partition: partitionSchema, offset: offsetSchema },
+            { description: 'From the headers, which anyone with the right to write the topic can set.' },
+          ),
+        ),
+        deliveryCount: Optional(Type.Integer()),
+        reason: Optional(Type.String()),
+        key: copy,
+        value: copy,
+      }),
+      { description: 'The newest that match.' },
+    ),
+    count: Type.Integer({ description: 'The number that match.' }),
+    hasMore: Type.Boolean({
+      description: 'True if counting has ended at its limit. Older ones are then not in the ranges.',
+    }),
+    ranges: Type.Array(part(rangeSchema), { description: 'Where the counted ones are.' }),
+    gaps: Type.Array(Type.String(), { description: 'The reasons why parts of the topic were not read.' }),
+  }),
+);
+
+export interface SendBackBody {
+  readonly topic: string;
+  readonly ranges: LetterRange[];
+  readonly text?: string;
+}
+
+export const sendBackBodySchema: Schema<SendBackBody> = schema(
+  Type.Object(
+    {
+      topic: Type.String({ description: 'The dead-letter topic that the ranges belong to.' }),
+      ranges: Type.Array(part(rangeSchema), { minItems: 1, description: 'At most one for each partition.' }),
+      text: textFilter,
+    },
+    closed,
+  ),
+);
+
+export interface SentBack {
+  readonly sent: number;
+  readonly failed: number;
+  readonly failures: { partition: number; offset: string; reason: string }[];
+  readonly gaps: string[];
+}
+
+export const sentBackSchema: Schema<SentBack> = schema(
+  Type.Object({
+    sent: Type.Integer(),
+    failed: Type.Integer(),
+    failures: Type.Array(
+      Type.Object({ partition: partitionSchema, offset: offsetSchema, reason: Type.String() }),
+      {
+        description: 'The first dead letters that were not sent back.',
+      },
+    ),
+    gaps: Type.Array(Type.String(), { description: 'The reasons why parts of the ranges were not read.' }),
+  }),
+);

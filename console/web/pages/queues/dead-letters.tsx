@@ -1,0 +1,221 @@
+/** The dead letters of a share group. The page sends back exactly those that it has counted. */
+import type { JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+
+import type { DeadLetter, DeadLetterList, LetterRange, SentBack } from '../../../api/queues.ts';
+import { path, request, withQuery } from '../../data/api.ts';
+import { usePoll } from '../../data/hooks.ts';
+import { Link, setQuery, useLocation } from '../../shell/router.tsx';
+import { Button, SelectField, TextField } from '../../ui/controls.tsx';
+import { Dialog } from '../../ui/dialog.tsx';
+import { formatBytes, formatCount, plural } from '../../ui/format.ts';
+import { Card, Time } from '../../ui/layout.tsx';
+import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { type Column, Table } from '../../ui/table.tsx';
+
+interface Chosen {
+  readonly count: number;
+  readonly ranges: readonly LetterRange[];
+}
+
+const periods = [
+  { value: '', label: 'Any time' },
+  { value: '900000', label: 'The last 15 minutes' },
+  { value: '3600000', label: 'The last hour' },
+  { value: '86400000', label: 'The last day' },
+];
+
+/** The texts of Kafka's headers. */
+const reasons = new Map([
+  ['Offset rejected by client.', 'Rejected'],
+  ['Offset delivery count exceeded the threshold.', 'Too many deliveries'],
+]);
+
+const recordLink = (topic: string, { partition, offset }: { partition: number; offset: string }): string =>
+  withQuery(path`/topics/${topic}/records`, {
+    partitions: partition,
+    offset,
+    record: `${partition}:${offset}`,
+  });
+
+function Copy({ letter: { key, value } }: { letter: DeadLetter }): JSX.Element {
+  if (key === undefined && value === undefined) return <span class="muted">no copy</span>;
+  const [first, second] = [key, value].map(
+    (one) => one && (one.json ?? one.text ?? formatBytes(one.sizeBytes)),
+  );
+  return (
+    <div class="letter-copy mono">
+      {first !== undefined && <strong>{first} </strong>}
+      {second}
+    </div>
+  );
+}
+
+const columnsOf = (topic: string, choose: (chosen: Chosen) => void): Column<DeadLetter>[] => [
+  {
+    id: 'time',
+    title: 'Given up',
+    optional: true,
+    cell: (letter) => (
+      <Link to={recordLink(topic, letter)}>
+        <Time ms={letter.timestampMs} />
+      </Link>
+    ),
+  },
+  {
+    id: 'source',
+    title: 'Source',
+    cell: ({ source }) =>
+      source ? (
+        <Link
+          to={recordLink(source.topic, source)}
+        >{`${source.topic}-${source.partition} @ ${source.offset}`}</Link>
+      ) : (
+        '–'
+      ),
+  },
+  {
+    id: 'reason',
+    title: 'Reason',
+    optional: true,
+    cell: ({ reason = '–' }) => reasons.get(reason) ?? reason,
+  },
+  {
+    id: 'deliveries',
+    title: 'Deliveries',
+    numeric: true,
+    optional: true,
+    cell: (one) => formatCount(one.deliveryCount),
+  },
+  { id: 'copy', title: 'Key and value', cell: (letter) => <Copy letter={letter} /> },
+  {
+    id: 'send',
+    title: 'Action',
+    numeric: true,
+    cell: ({ partition, offset }) => (
+      <Button
+        kind="quiet"
+        writes
+        onClick={() => choose({ count: 1, ranges: [{ partition, firstOffset: offset, lastOffset: offset }] })}
+      >
+        Send back
+      </Button>
+    ),
+  },
+];
+
+function Outcome({ result: { sent, failed, failures, gaps } }: { result: SentBack }): JSX.Element {
+  const title = `Sent ${plural(sent, 'record')} back.${failed > 0 ? ` ${formatCount(failed)} failed.` : ''}`;
+  return (
+    <Notice tone={failed + gaps.length > 0 || sent === 0 ? 'warn' : 'good'} title={title}>
+      {failures.slice(0, 5).map(({ partition, offset, reason }) => (
+        <div key={`${partition}:${offset}`}>
+          Dead letter {offset} of partition {partition}: {reason}
+        </div>
+      ))}
+      {gaps.join(' ')}
+    </Notice>
+  );
+}
+
+function Letters({
+  address,
+  list,
+  text,
+}: {
+  address: string;
+  list: DeadLetterList;
+  text: string | undefined;
+}): JSX.Element {
+  const [chosen, setChosen] = useState<Chosen>();
+  const [result, setResult] = useState<SentBack>();
+  const { topic, letters, count, hasMore, ranges, gaps } = list;
+  if (topic === undefined)
+    return (
+      <Empty title="No dead-letter topic">
+        The group drops the records that it gives up. To keep them, set{' '}
+        <code>errors.deadletterqueue.topic.name</code>.
+      </Empty>
+    );
+  const run = async (): Promise<void> =>
+    setResult(
+      await request<SentBack>(`${address}/send-back`, {
+        method: 'POST',
+        body: { topic, text, ranges: chosen!.ranges },
+      }),
+    );
+  const sendAll = count > 0 && (
+    <Button icon="undo" writes onClick={() => setChosen({ count, ranges })}>
+      Send all {formatCount(count)} back
+    </Button>
+  );
+  return (
+    <>
+      {result && <Outcome result={result} />}
+      {gaps.length > 0 && (
+        <Notice tone="warn" title="Some dead letters may be missing">
+          {gaps.join(' ')}
+        </Notice>
+      )}
+      <Card
+        title={`${hasMore ? 'The newest ' : ''}${plural(count, 'dead letter')} in ${topic}`}
+        actions={sendAll}
+        flush
+      >
+        <Table
+          label="Dead letters"
+          id="letters"
+          rows={letters}
+          columns={columnsOf(topic, setChosen)}
+          rowKey={({ partition, offset }) => `${partition}:${offset}`}
+          pageSize={25}
+          empty={<p class="card-body muted">No dead letter of this group matches.</p>}
+        />
+        {letters.length < count && <p class="card-body muted">The list has the newest {letters.length}.</p>}
+      </Card>
+      {chosen && (
+        <Dialog
+          title="Send dead letters back"
+          onClose={() => setChosen(undefined)}
+          submit={{ label: `Send ${plural(chosen.count, 'record')} back`, run }}
+        >
+          <p>Each record goes to the end of the partition that it came from, with the current time.</p>
+          <Notice tone="warn">All other groups of the source topic also get the record again.</Notice>
+          <p>The dead letters stay in {topic}. If you send one back twice, its record is there twice.</p>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+export function DeadLetters({ groupId }: { groupId: string }): JSX.Element {
+  const { query } = useLocation();
+  const [text, period] = [query.get('text') || undefined, query.get('period') ?? ''];
+  const [typed, setTyped] = useState(text ?? '');
+  const sinceMs = useMemo(
+    () => (/^\d{1,12}$/.test(period) ? Date.now() - Number(period) : undefined),
+    [period],
+  );
+  const address = path`/groups/${groupId}/dead-letters`;
+  const poll = usePoll<DeadLetterList>(withQuery(address, { text, sinceMs }), 0);
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    if ((typed || undefined) === text) poll.refresh();
+    else setQuery({ text: typed || undefined });
+  };
+  return (
+    <>
+      <form class="row letter-filter" role="search" onSubmit={onSubmit}>
+        <TextField label="Key, value or header contains" value={typed} onChange={setTyped} />
+        <SelectField
+          label="Given up in"
+          value={period}
+          options={periods}
+          onChange={(value) => setQuery({ period: value || undefined })}
+        />
+        <Button type="submit">Search</Button>
+      </form>
+      <Loaded from={poll}>{(list) => <Letters address={address} list={list} text={text} />}</Loaded>
+    </>
+  );
+}
