@@ -26,7 +26,8 @@ export const latency: readonly Experiment[] = [
         unit,
         metric: '1 KB, depth 1: p99',
         target: { ratio: 'at most', value: 1 },
-        limit: 'The cause of the p99 is not known. Row 72 has the same load after a longer warm-up, and a lower p99.',
+        limit:
+          'The cause of the p99 is not known. Row 72 has the same load after a longer warm-up, and a lower p99.',
       },
     ],
     figures: ({ p50Us, p99Us }) => ({ aloneP50: p50Us, aloneP99: p99Us }),
