@@ -32,6 +32,7 @@ import { type GroupsPart, groupsPart } from './parts/groups.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { type ProtectionPart, protectionPart } from './parts/protection.ts';
+import { queueWatchPart } from './parts/queue-watch.ts';
 import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
@@ -76,7 +77,8 @@ export class Broker {
     this.#add(undeletePart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions } = this.#add(dataPart(context, partitions, folds, housekeeping));
-    const { shareLeader } = this.#add(shareLeaderPart(context, partitions, shareStates));
+    const { shareLeader, describeHere } = this.#add(shareLeaderPart(context, partitions, shareStates));
+    this.#add(queueWatchPart(context, partitions, groups, describeHere));
     const { absences } = this.#add(adminPart(context, partitions, protection));
     // It serves the routes of the parts before it, so it is the last one.
     const { endpoint, served } = this.#add(endpointPart(context, partitions, this.#parts));

@@ -1,4 +1,5 @@
-// Metrics of the share partitions that this broker leads, computed when they are read. A partition has them while it is loaded.
+// Metrics of the share partitions that this broker leads, computed when they are read. A partition has them while it is loaded,
+// which host/share/group/queue-watch.ts ensures.
 
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { Clock } from '../../common/port/clock.ts';

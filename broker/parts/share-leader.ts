@@ -1,5 +1,6 @@
 // Delivers the records of the partitions that this broker leads to share groups. The code is loaded with the first request.
 
+import type { SharePartitionKey } from '../core/share/state/share-state.ts';
 import type { ShareLeader } from '../host/share/leader/share-leader.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
@@ -16,6 +17,8 @@ import type { PartitionsPart } from './partitions.ts';
 export interface ShareLeaderPart extends Part {
   /** Undefined before the first request. */
   readonly shareLeader: () => ShareLeader | undefined;
+  /** Loads a share partition that this broker leads. Resolves to false after an error. */
+  readonly describeHere: (key: SharePartitionKey) => Promise<boolean>;
 }
 
 export function shareLeaderPart(
@@ -45,6 +48,7 @@ export function shareLeaderPart(
   const shareLeader = (): ShareLeader | undefined => requests?.leader;
   return {
     shareLeader,
+    describeHere: async (key) => (requests ?? (await (loading ??= load()))).isDescribed(key),
     routes: [
       shareFetchRoute(withRequests),
       shareAcknowledgeRoute(withRequests),

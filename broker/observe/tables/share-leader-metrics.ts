@@ -7,6 +7,7 @@ const labels = ['group', 'topic', 'partition'];
 
 type ShareLeaderMetric =
   | 'sessions'
+  | 'unmeasured'
   | 'records'
   | 'usefulWorkers'
   | 'oldestSeconds'
@@ -19,6 +20,10 @@ export const shareLeaderMetrics: Readonly<Record<ShareLeaderMetric, MetricDefini
   sessions: gauge(
     'caudal_share_sessions',
     'Share sessions on this broker. The limit is `group.share.max.share.sessions`.',
+  ),
+  unmeasured: gauge(
+    'caudal_share_unmeasured_partitions',
+    'Partitions of the share groups of this coordinator that their leader did not describe. The next metrics may be missing for them.',
   ),
   records: gauge(
     'caudal_share_records',

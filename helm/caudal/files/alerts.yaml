@@ -168,6 +168,20 @@ groups:
         annotations:
           summary: 'keepFor of {{ $labels.topic }} does not work as intended for group {{ $labels.consumergroup }} ({{ $labels.reason }})'
           description: With disk-full, no records are kept for the group. Otherwise all are kept up to the limit. Check the name in `keepFor`.
+      - alert: CaudalQueueBacklogOld
+        expr: max by (namespace, group, topic) (caudal_share_oldest_record_age_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The oldest record of {{ $labels.topic }} that share group {{ $labels.group }} has not finished is {{ $value | humanizeDuration }} old'
+          description: Run `caudal group describe`. Start or add workers if records are ready. Otherwise see why they are locked or wait.
+      - alert: CaudalDeadLettersFail
+        expr: sum by (namespace, group, topic) (increase(caudal_share_dead_letter_failures_total[5m])) > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Share group {{ $labels.group }} cannot write the dead letters of {{ $labels.topic }}'
+          description: Their records wait, and stop the queue when they hold all its locks. `caudal group describe` has the reason.
       - alert: CaudalConsumerGroupRestless
         expr: sum by (namespace, consumergroup) (increase(caudal_group_rebalances_total[1h])) > 20
         labels: {severity: warning}

@@ -63,6 +63,12 @@ export const examples: readonly Example[] = [
     breaks: { '--read-uncommitted': /200 payments, 250 receipts/ },
   },
   {
+    name: 'queue',
+    shows: /58 jobs done by \d workers on one partition; dead letters: \[13, 42\]/,
+    breaks: { '--accept-first': /jobs \[5, 13, 25, 42, 45\] are neither done nor dead letters/ },
+    tools: ['python'],
+  },
+  {
     name: 'replay',
     shows: /v2 read 200 orders; 200 invoices are wrong\n(?:.*\n)*v3 read 200 orders; 0 invoices are wrong/,
     breaks: { '--too-late': /200 invoices are wrong after 0 orders were read again/ },

@@ -198,6 +198,11 @@ export class ShareRequests {
     });
   }
 
+  /** Describes a partition for this broker itself. Resolves to false after an error. */
+  async isDescribed(key: Parameters<typeof describeQueue>[2]): Promise<boolean> {
+    return !('errorCode' in (await describeQueue(this.#dependencies, this.leader.partitions, key)));
+  }
+
   async describe(
     { groupId, partitions: asked }: DescribeSharePartitionsRequest,
     context: RequestContext,

@@ -1220,6 +1220,32 @@ spec:
             severity: warning
             team: data
         -
+          alert: CaudalQueueBacklogOld
+          annotations:
+            description: Run `caudal group describe`. Start or add workers if records are ready.
+              Otherwise see why they are locked or wait.
+            summary: The oldest record of {{ $labels.topic }} that share group {{ $labels.group
+              }} has not finished is {{ $value | humanizeDuration }} old
+          expr: max by (namespace, group, topic) (caudal_share_oldest_record_age_seconds) >
+            900
+          for: 5m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalDeadLettersFail
+          annotations:
+            description: Their records wait, and stop the queue when they hold all its locks.
+              `caudal group describe` has the reason.
+            summary: Share group {{ $labels.group }} cannot write the dead letters of {{ $labels.topic
+              }}
+          expr: sum by (namespace, group, topic) (increase(caudal_share_dead_letter_failures_total[5m]))
+            > 0
+          for: 10m
+          labels:
+            severity: critical
+            team: data
+        -
           alert: CaudalConsumerGroupRestless
           annotations:
             description: Members join and leave often, or exceed their session timeout. The
