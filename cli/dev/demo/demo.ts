@@ -1,5 +1,5 @@
 /**
- * `caudal dev --demo`: sample topics with six hours of history, live traffic, and groups that lag. A later start on the same data
+ * `caudal dev --demo`: sample topics with six hours of history, live traffic, groups that lag, and a queue. A later start on the same data
  * continues after the newest records. The traffic outlasts a broker that is down, and a topic that a user deletes.
  */
 import { setMaxListeners } from 'node:events';
@@ -13,7 +13,8 @@ import { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { replicasFor } from '../dev-options.ts';
 import { createGroup, DemoMember } from './group-member.ts';
-import { demoGroups, demoTopics } from './shop.ts';
+import { DemoMailer } from './mailer.ts';
+import { demoGroups, demoQueue, demoTopics } from './shop.ts';
 import { TopicWriter } from './topic-writer.ts';
 
 export interface DemoOptions {
@@ -59,7 +60,12 @@ async function repeat(step: () => Promise<void>, everyMs: number, options: DemoO
 
 async function createDemoTopics(cluster: Cluster): Promise<void> {
   const replicationFactor = replicasFor((await cluster.metadata([])).brokers.length);
-  const topics = demoTopics.map(({ name, partitions, configs }) => ({
+  const deadLetters = {
+    name: demoQueue.deadLetterTopic,
+    partitions: 1,
+    configs: { 'errors.deadletterqueue.group.enable': 'true' },
+  };
+  const topics = [...demoTopics, deadLetters].map(({ name, partitions, configs }) => ({
     name,
     partitions,
     replicationFactor,
@@ -94,5 +100,8 @@ export async function startDemo(given: DemoOptions): Promise<void> {
       }
     }),
   );
+  const mailer = new DemoMailer(connect('mailer-0', options), options.signal);
+  await mailer.configure();
+  void repeat(() => mailer.work(), writeEveryMs, options);
   cluster.close();
 }

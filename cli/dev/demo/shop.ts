@@ -128,6 +128,29 @@ function deadLetter(timeMs: number): NewRecord {
 /** A demo that runs for weeks does not fill the disk. */
 const oneDay = { 'retention.ms': 24 * hourMs, 'segment.ms': hourMs };
 
+export const demoQueue = {
+  groupId: 'mailer',
+  topic: 'mails',
+  deadLetterTopic: 'dlq.mails',
+  settings: {
+    'share.auto.offset.reset': 'earliest',
+    'caudal.share.backoff.ms': '15000',
+    'errors.deadletterqueue.topic.name': 'dlq.mails',
+    'errors.deadletterqueue.copy.record.enable': 'true',
+  },
+} as const;
+
+function mail(timeMs: number): NewRecord {
+  const name = `customer-${randomInt(1000, 1600)}`;
+  const to = randomInt(12) > 0 ? `${name}@shop.example` : pick([name, `${name}@slow.example`]);
+  return recordOf(
+    timeMs,
+    to,
+    json({ to, template: pick(['receipt', 'shipped', 'welcome']) }),
+    traceHeaders(),
+  );
+}
+
 export const demoTopics: readonly DemoTopic[] = [
   {
     name: 'orders',
@@ -147,6 +170,13 @@ export const demoTopics: readonly DemoTopic[] = [
     configs: oneDay,
     rate: (timeMs) => 0.004 + 0.08 * burst(timeMs, 3 * hourMs),
     record: deadLetter,
+  },
+  {
+    name: demoQueue.topic,
+    partitions: 1,
+    configs: oneDay,
+    rate: (timeMs) => 0.05 * visitors(timeMs),
+    record: mail,
   },
   {
     name: 'payments',

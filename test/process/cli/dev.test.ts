@@ -82,7 +82,7 @@ test('a port that is in use ends the command with the reason', async (context) =
   }
 });
 
-test('--demo has history, aborted records and lagging groups, and continues on the same folder', async (context) => {
+test('--demo has history, aborted records, lagging groups and dead letters, and continues on the same folder', async (context) => {
   const folder = await temporaryFolder('demo');
   context.after(() => removeFolder(folder));
   const counts: number[] = [];
@@ -109,6 +109,10 @@ test('--demo has history, aborted records and lagging groups, and continues on t
         ],
       );
       assert.match(await ask('consume', 'page-views', '--max=1'), /^GET /);
+      assert.match(
+        await ask('consume', 'dlq.mails', '--from=start', '--max=1', '--format=%h'),
+        /__dlq.errors.group=mailer,/,
+      );
     }
     command.child.kill('SIGINT');
     assert.equal(await command.ended, 0);

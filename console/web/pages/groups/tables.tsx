@@ -215,7 +215,7 @@ export function MembersCard({ group: { members, partitions, type } }: GroupProps
           label="Members"
           id="members"
           rows={rows}
-          columns={columns}
+          columns={columns.filter(({ id }) => type !== 'share' || id !== 'instance')}
           rowKey={({ memberId }) => memberId}
           defaultSort="client"
           pageSize={25}

@@ -94,7 +94,6 @@ const columnsOf = (topic: string, choose: (chosen: Chosen) => void): Column<Dead
     numeric: true,
     cell: ({ partition, offset }) => (
       <Button
-        kind="quiet"
         writes
         onClick={() => choose({ count: 1, ranges: [{ partition, firstOffset: offset, lastOffset: offset }] })}
       >

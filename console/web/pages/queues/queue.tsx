@@ -33,7 +33,7 @@ const Figures = ({ group: { backlog, lag, lagMs, members } }: QueueProps): JSX.E
   <Stats>
     {backlog ? (
       <>
-        <Stat label="Ready" value={formatCount(backlog.ready)} hint="a worker can take them now" />
+        <Stat label="Ready" value={formatCount(backlog.ready)} hint="free for a worker" />
         <Stat label="Locked" value={formatCount(backlog.locked)} hint="workers hold them" />
         <Stat label="Waiting" value={formatCount(backlog.waiting)} hint={waitingText(backlog)} />
       </>
@@ -44,7 +44,7 @@ const Figures = ({ group: { backlog, lag, lagMs, members } }: QueueProps): JSX.E
       label="Oldest"
       value={formatDuration(lag === '0' ? undefined : lagMs)}
       tone={lagTone(lagMs)}
-      hint="age of the oldest unfinished record"
+      hint="unfinished record"
     />
     <Stat label="Members" value={formatCount(members.length)} />
   </Stats>

@@ -65,7 +65,7 @@ export function QueueSettings({ groupId }: { groupId: string }): JSX.Element {
       title: 'Action',
       numeric: true,
       cell: (one) => (
-        <Button kind="quiet" writes onClick={() => setEdited(one)}>
+        <Button writes onClick={() => setEdited(one)}>
           Change<span class="visually-hidden"> {one.name}</span>
         </Button>
       ),
