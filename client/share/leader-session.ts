@@ -54,7 +54,7 @@ export class LeaderSession {
   }
 
   /** Rejects with a KafkaClientError. Errors of single partitions are left to the caller. */
-  async fetch(
+  async acquire(
     { topicId }: TopicRoute,
     { partitions, maxRecords, maxWaitMs }: SessionFetch,
   ): Promise<ShareFetchResponsePartition[]> {

@@ -113,7 +113,7 @@ export class ShareConsumer {
       const session =
         this.#sessions.get(leaderId) ?? new LeaderSession(this.#cluster, this.#options, leaderId);
       this.#sessions.set(leaderId, session);
-      const answers = await session.fetch(route, {
+      const answers = await session.acquire(route, {
         partitions,
         maxRecords,
         maxWaitMs: this.#options.maxWaitMs,
