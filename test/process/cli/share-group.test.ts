@@ -9,16 +9,16 @@ import { shareBacklog, totalBacklog } from '../../../client/share/share-backlog.
 import { findShareGroup } from '../../../client/share/share-groups.ts';
 import { deleteShareOffsets, shareOffsets } from '../../../client/share/share-offsets.ts';
 import { ownClient } from '../../support/own-client.ts';
-import { type Peer, startPeer } from '../../support/peer.ts';
+import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { createTopic, fillQueue, QueueWorker } from '../../support/queue.ts';
 import { type Caudal, caudalFor, failsWith, RunningCommand, succeeds } from './caudal-command.ts';
 
-let peer: Peer;
+let peer: CaudalPeer;
 let caudal: Caudal;
 let cluster: Cluster;
 
 before(async () => {
-  peer = await startPeer();
+  peer = await startCaudal();
   caudal = caudalFor(peer.bootstrap);
   cluster = ownClient(peer.bootstrap);
 });
