@@ -12,6 +12,7 @@ import { ApiError, CorruptBatchError, KafkaClientError, UnsupportedApiError } fr
 import type { ShareVerdict } from '../../client/share/leader-session.ts';
 import { shareBacklog } from '../../client/share/share-backlog.ts';
 import { type QueuedRecord, ShareConsumer, type ShareDelivery } from '../../client/share/share-consumer.ts';
+import { shareOffsets } from '../../client/share/share-offsets.ts';
 import { CommandError, exitOnClosedPipe, oneLine, printMessage } from '../terminal/failure.ts';
 import { interruption } from '../terminal/interruption.ts';
 import type { ConsumeOptions } from './consume.ts';
@@ -136,12 +137,13 @@ class QueueReading {
 
   /** Apache Kafka knows only the number of unfinished records, which includes those that other members hold. */
   async #isDrained(): Promise<boolean> {
-    const all = await shareBacklog(this.#cluster, this.#options.shareGroup);
-    const ofTopic = all.filter(({ topic }) => topic === this.#topic);
-    return (
-      ofTopic.length > 0 &&
-      ofTopic.every((one) => one.startOffset !== undefined && (one.backlog?.ready ?? one.lag) === 0)
-    );
+    const { shareGroup } = this.#options;
+    const isOfTopic = ({ topic }: { readonly topic: string }): boolean => topic === this.#topic;
+    // The first fetch stores where a new group starts. Without it, the next member would skip the records that arrive until then.
+    const stored = (await shareOffsets(this.#cluster, shareGroup)).filter(isOfTopic);
+    if (stored.length === 0 || stored.some(({ startOffset }) => startOffset === undefined)) return false;
+    const all = await shareBacklog(this.#cluster, shareGroup);
+    return all.filter(isOfTopic).every(({ backlog, lag }) => (backlog?.ready ?? lag) === 0);
   }
 
   /** Resolves to undefined at Ctrl-C. */

@@ -130,6 +130,12 @@ describe('share groups', { concurrency: 3 }, () => {
     assert.deepEqual(await shareOffsets(cluster, 'fresh'), []);
   });
 
+  test('a new group starts at the end, and --exit waits until that is stored', async () => {
+    await fillQueue(cluster, 'late', { values: ['a', 'b'] });
+    assert.equal(await run('consume late --share-group newcomer --exit'), '');
+    assert.equal((await shareOffsets(cluster, 'newcomer'))[0]?.startOffset, 2);
+  });
+
   test('wrong options and a group of another type get a clear error', async () => {
     await createTopic(cluster, 'plain', 1);
     await run('group reset plain --to latest -t plain --execute');

@@ -1,3 +1,4 @@
+/** The assignor of share groups. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';

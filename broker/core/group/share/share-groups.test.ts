@@ -1,3 +1,4 @@
+/** Share groups in the group machine. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TopicId } from '../../../../common/base/brand.ts';
