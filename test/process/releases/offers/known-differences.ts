@@ -36,9 +36,6 @@ export const knownDifferences: readonly KnownDifferences[] = [
     releases: ['000b6e7b'],
     reason: 'Each rule holds without the fields that the release lacks.',
     differences: [
-      `${listener} !has(self.authentication) || self.authentication != 'tls' || has(self.tls) && self.tls`,
-      `${listener} !has(self.advertisedPort) || self.type != 'Internal'`,
-      `${listener} !has(self.advertisedPort) || has(self.advertisedHost)`,
       `${listener} !(has(self.nodeAddressType) || has(self.externalTrafficPolicy)) || self.type == 'NodePort' && !has(self.advertisedHost)`,
       `${listener} !(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges)) || self.type == 'LoadBalancer'`,
     ],

@@ -66,6 +66,17 @@ test('a field with a narrower schema is stricter, and one with a wider schema is
   }
 });
 
+test('a CEL rule may apply to objects with a new field, unless a default gives it to old objects', () => {
+  const before = inputOffers('x', { properties: { a: {} } });
+  const isStricter = (rule: string, b: Schema = {}): boolean =>
+    compared(before, inputOffers('x', { properties: { a: {}, b }, 'x-kubernetes-validations': [{ rule }] }))
+      .length > 0;
+  assert.equal(isStricter('!has(self.b) || self.a > 1'), false);
+  assert.equal(isStricter('!has(self.b) || self.a > 1', { default: 1 }), true);
+  assert.equal(isStricter('!has(self.a) || self.a > 1'), true);
+  assert.equal(isStricter('!has(self.b) || true ? self.a > 1 : true'), true);
+});
+
 test('a pattern may become a CEL rule with the same expression, but not with another', () => {
   const asRule = (pattern: string): readonly NamedOffer[] =>
     inputOffers('x', {

@@ -54,11 +54,24 @@ function changes(before: Offer, now: Offer): readonly string[] {
   ];
 }
 
+/** Leaves out CEL rules that apply only with a field that the release did not have. Its objects never have that field. */
+function withoutRulesOfNewFields(name: string, before: Offers, now: Offers): Offer {
+  const offer = now.get(name)!;
+  if (before.get(name)!.has?.includes('unknown fields') === true) return offer;
+  const isAboutNewField = (rule: string): boolean => {
+    // A conditional binds less tightly than `||`.
+    const field = /^!has\(self\.(\w+)\) \|\| [^?]*$/.exec(rule)?.[1];
+    const added = now.get(`${name}.${field}`);
+    return added !== undefined && added.default === undefined && !before.has(`${name}.${field}`);
+  };
+  return { ...offer, rules: (offer.rules ?? []).filter((rule) => !isAboutNewField(rule)) };
+}
+
 /** Returns one sentence for each offer of `before` that is gone, and one for each way in which an offer is stricter or different. */
 export function differences(before: Offers, now: Offers): readonly string[] {
   return [...before].flatMap(([name, offer]) => {
-    const present = now.get(name);
-    return (present === undefined ? ['is gone'] : changes(offer, present)).map((text) => `${name} ${text}`);
+    const found = now.has(name) ? changes(offer, withoutRulesOfNewFields(name, before, now)) : ['is gone'];
+    return found.map((text) => `${name} ${text}`);
   });
 }
 
