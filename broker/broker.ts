@@ -62,6 +62,7 @@ export class Broker {
   readonly protection: ProtectionPart['protection'];
   readonly sessions: DataPart['sessions'];
   readonly shareLeader: ShareLeaderPart['shareLeader'];
+  readonly shareProgress: ShareLeaderPart['shareProgress'];
   readonly absences: AdminPart['absences'];
   readonly endpoint: EndpointPart['endpoint'];
   readonly routes: EndpointPart['served'];
@@ -77,7 +78,9 @@ export class Broker {
     this.#add(undeletePart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions } = this.#add(dataPart(context, partitions, folds, housekeeping));
-    const { shareLeader, describeHere } = this.#add(shareLeaderPart(context, partitions, shareStates));
+    const { shareLeader, describeHere, shareProgress } = this.#add(
+      shareLeaderPart(context, partitions, shareStates),
+    );
     this.#add(queueWatchPart(context, partitions, groups, describeHere));
     const { absences } = this.#add(adminPart(context, partitions, protection));
     // It serves the routes of the parts before it, so it is the last one.
@@ -101,6 +104,7 @@ export class Broker {
     this.protection = protection;
     this.sessions = sessions;
     this.shareLeader = shareLeader;
+    this.shareProgress = shareProgress;
     this.absences = absences;
     this.endpoint = endpoint;
     this.routes = served;

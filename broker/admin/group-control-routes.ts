@@ -96,7 +96,7 @@ const refusals = {
 
 const resetRoute = {
   operationId: 'resetGroup',
-  summary: 'Set the offsets of a group and fence its members, atomically',
+  summary: 'Set the offsets of a group and fence its members, or those of an empty share group',
   tags: ['groups'],
   params: paramsSchema,
   body: resetSchema,
@@ -106,7 +106,7 @@ const resetRoute = {
       description: 'The reset is complete and durable, or this is the result of a dry run.',
     },
     400: problemResponse('The request is inconsistent, or names partitions that do not exist.'),
-    409: problemResponse('This broker cannot read the log of a partition.'),
+    409: problemResponse('This broker cannot read the log of a partition, or a share group has members.'),
     ...refusals,
   },
 };
@@ -157,7 +157,7 @@ const ownersRoute = {
 const statusOf: Readonly<Record<ControlRefusalKind, number>> = {
   'unknown-group': 404,
   'no-members': 409,
-  'share-group': 409,
+  'has-members': 409,
   'unknown-partition': 400,
   'unreadable-partition': 409,
   unavailable: 503,

@@ -54,14 +54,38 @@ const retentionSchema = Type.Object(
   { description: 'Absent while no records are lost, and none are known to be in danger.' },
 );
 
+const count = (description: string): Type.TInteger => Type.Integer({ description });
+
+const backlogSchema = Type.Object(
+  {
+    ready: count('Records that a member can get.'),
+    locked: count('Records that members hold.'),
+    waitingForBackoff: count('Records that wait for their next delivery.'),
+    waitingForKey: count('Records that wait for an earlier one with the same key.'),
+    waitingForDeadLetter: count('Records whose dead letter is not written yet.'),
+    usefulWorkers: count('Records that could be locked at the same time.'),
+    busyWorkers: count('Members that hold locks.'),
+    oldestSeconds: Type.Optional(Type.Number({ description: 'Age of the oldest unfinished record.' })),
+    deadLetterError: Type.Optional(
+      Type.String({ description: 'Why the last write of dead letters has failed.' }),
+    ),
+  },
+  {
+    description:
+      'The unfinished records of a share group. Absent if the leader or the share coordinator does not respond.',
+  },
+);
+
 const partitionSchema = Type.Object({
   topic: Type.String(),
   partition: Type.Integer(),
-  committedOffset: optional('Absent if no offset is committed.'),
+  committedOffset: optional('Absent if no offset is committed. For a share group: its start offset.'),
   startOffset: optional('Log start offset; absent until the leader of the partition has responded.'),
   endOffset: optional('High watermark.'),
   memberId: Type.Optional(Type.String({ description: 'Member that the partition is assigned to.' })),
+  memberCount: optional('For a share group: the number of members that the partition is assigned to.'),
   lag: lagSchema,
+  backlog: Type.Optional(backlogSchema),
   retention: Type.Optional(retentionSchema),
 });
 
@@ -80,9 +104,11 @@ const groupSchema = Type.Object(
     available: Type.Boolean({
       description: 'False if the status is unknown now; the other fields are then absent.',
     }),
-    protocol: Type.Optional(Type.Union([Type.Literal('classic'), Type.Literal('consumer')])),
+    protocol: Type.Optional(
+      Type.Union([Type.Literal('classic'), Type.Literal('consumer'), Type.Literal('share')]),
+    ),
     state: Type.Optional(Type.String()),
-    generation: optional('Generation of a classic group, epoch of a consumer group.'),
+    generation: optional('Generation of a classic group, epoch of another group.'),
     coordinator: optional('Node id of the coordinating broker.'),
     members: Type.Optional(Type.Array(memberSchema)),
     lastRebalance: Type.Optional(
@@ -113,9 +139,14 @@ const routeSchema = {
 };
 
 async function* piecesOf(groups: GroupStatusView, groupIds: readonly string[]): AsyncGenerator<string> {
+  // All lookups begin at once, so that their timeouts do not add up.
+  const progress = new Map(
+    Array.from(new Set(groupIds), (groupId) => [groupId, groups.shareProgress(groupId)]),
+  );
   yield '{"groups":[';
   for (const [at, groupId] of groupIds.entries()) {
-    yield `${at === 0 ? '' : ','}${JSON.stringify(groups.status(groupId), withLongs)}`;
+    const status = groups.status(groupId, await progress.get(groupId));
+    yield `${at === 0 ? '' : ','}${JSON.stringify(status, withLongs)}`;
     await nextTurn();
   }
   yield ']}';

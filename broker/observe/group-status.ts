@@ -1,5 +1,6 @@
 // Current status of the groups that this broker coordinates. Nothing waits for the disk or for other brokers, so a lag may be unknown at
-// first: while `log-end-reader.ts` reads the end of a log, or until the leader of a partition has responded.
+// first: while `log-end-reader.ts` reads the end of a log, or until the leader of a partition has responded. Only
+// `shareProgress` waits.
 
 import type { BrokerId } from '../../common/base/brand.ts';
 import type { GroupMachine } from '../core/group/group-machine.ts';
@@ -10,14 +11,20 @@ import {
   isClassicGroup,
   isShareGroup,
 } from '../core/group/group-overview.ts';
+import { each } from '../core/group/consumer/partitions.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
+import type { ShareGroup } from '../core/group/share/share-group.ts';
 import { isRetired } from '../core/metadata/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
 import { MetadataCatalog } from '../host/coordinator/metadata-catalog.ts';
 import type { RebalanceHistory } from '../host/coordinator/rebalance-history.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import type { RetentionWatch } from '../host/protection/retention-watch.ts';
-import type { LeaderOffsets, PartitionEnds } from '../host/replication/read/leader-offsets.ts';
+import type {
+  LeaderOffsets,
+  PartitionEnds,
+  PartitionOfTopic,
+} from '../host/replication/read/leader-offsets.ts';
 import type { HostedTopic, ReplicaManager } from '../host/replication/replica-manager.ts';
 import type {
   GroupLag,
@@ -26,6 +33,9 @@ import type {
   GroupStatus,
   GroupStatusView,
   KnownGroup,
+  ShareBacklog,
+  ShareGroupProgress,
+  ShareProgress,
 } from '../../common/admin-api/group-status.ts';
 import type { LogEndReader } from './log-end-reader.ts';
 import { consumableLag } from './partition-lag.ts';
@@ -51,6 +61,7 @@ export interface GroupStatusDependencies {
   readonly rebalances: RebalanceHistory;
   readonly clock: { wall(): number };
   readonly logEndReader: LogEndReader;
+  readonly shareProgress: (groupId: string, places: readonly PartitionOfTopic[]) => Promise<ShareProgress[]>;
 }
 
 export class GroupStatuses implements GroupStatusView {
@@ -62,14 +73,63 @@ export class GroupStatuses implements GroupStatusView {
     this.#catalog = new MetadataCatalog(() => dependencies.metadata.image());
   }
 
-  status(groupId: string): GroupStatus {
+  shareProgress(groupId: string): Promise<ShareGroupProgress> | undefined {
+    const { groups, shareProgress } = this.#dependencies;
+    if (groups.partitionOf(groupId) === undefined || groups.refusalOf(groupId) !== undefined)
+      return undefined;
+    const group = groups.machineOf(groupId)!.shareGroup(groupId);
+    if (group === undefined) return undefined;
+    const places = Array.from(each(group.topics.initialized), ([topicId, partition]) => ({
+      topicId,
+      partition,
+    }));
+    return shareProgress(groupId, places).then((found) => {
+      const topics = new Map<string, Map<number, ShareProgress>>();
+      for (const [at, { topicId, partition }] of places.entries()) {
+        const name = this.#catalog.byId(topicId)?.name;
+        if (name !== undefined) topics.set(name, (topics.get(name) ?? new Map()).set(partition, found[at]!));
+      }
+      return topics;
+    });
+  }
+
+  status(groupId: string, progress?: ShareGroupProgress): GroupStatus {
     const { groups } = this.#dependencies;
     // While `__consumer_offsets` does not exist, there are no groups.
     if (groups.partitionOf(groupId) === undefined) return { groupId, found: false, available: true };
     if (groups.refusalOf(groupId) !== undefined) return { groupId, found: false, available: false };
     const machine = groups.machineOf(groupId)!;
     const group = machine.anyGroup(groupId);
-    return group === undefined ? { groupId, found: false, available: true } : this.#known(machine, group);
+    if (group === undefined) return { groupId, found: false, available: true };
+    const known = this.#known(machine, group);
+    return isShareGroup(group)
+      ? { ...known, partitions: this.#shared(group, known.partitions, progress) }
+      : known;
+  }
+
+  #shared(
+    group: ShareGroup,
+    partitions: readonly GroupPartition[],
+    progress: ShareGroupProgress | undefined,
+  ): GroupPartition[] {
+    const counts = new Map<string, number>();
+    for (const [, assigned] of memberAssignments(group, this.#catalog))
+      for (const [topicId, indexes] of assigned)
+        for (const partition of indexes.keys()) {
+          const key = `${partition}/${this.#catalog.byId(topicId)?.name}`;
+          counts.set(key, (counts.get(key) ?? 0) + 1);
+        }
+    return partitions.map((one) => {
+      const { startOffset, backlog } = progress?.get(one.topic)?.get(one.partition) ?? {};
+      const memberCount = counts.get(`${one.partition}/${one.topic}`) ?? 0;
+      return {
+        ...one,
+        committedOffset: startOffset,
+        memberCount,
+        lag: backlog ? lagOf(backlog) : unknownLag,
+        backlog,
+      };
+    });
   }
 
   #known(machine: GroupMachine, group: AnyGroup): KnownGroup {
@@ -181,6 +241,12 @@ export class GroupStatuses implements GroupStatusView {
             }),
     };
   }
+}
+
+function lagOf(backlog: ShareBacklog): GroupLag {
+  const { ready, locked, waitingForBackoff, waitingForKey, waitingForDeadLetter } = backlog;
+  const records = ready + locked + waitingForBackoff + waitingForKey + waitingForDeadLetter;
+  return { records, bytes: undefined, seconds: records === 0 ? 0 : backlog.oldestSeconds };
 }
 
 /** Transaction markers at the end of the log count as records here: only a replica shows what they are. */

@@ -73,10 +73,9 @@ export function groupsPart(
   const gauges = new GroupGauges({ groups, replicas, leaderOffsets }, ports.clock);
   const stateWorker = new StateWorker({ ...ports, groups, shareStates });
   const owners = new GroupOwners(ports.clock);
-  const targets = { replicas, leaderOffsets, lookUps };
-  const control = new CoordinatorControl({ ...targets, groups, owners, resetsMax: groupResetsMax });
   const dependencies = { groups, image };
   const ofShares = { ...ports, groups, image, stateWorker, shareStates, replicas, leaderOffsets };
+  const control = new CoordinatorControl({ ...ofShares, lookUps, owners, resetsMax: groupResetsMax });
   return {
     groups,
     control,

@@ -1,6 +1,9 @@
 // Delivers the records of the partitions that this broker leads to share groups. The code is loaded with the first request.
 
 import type { SharePartitionKey } from '../core/share/state/share-state.ts';
+import type { ShareProgress } from '../../common/admin-api/group-status.ts';
+import type { BrokerPeers } from '../host/broker-peers.ts';
+import type { PartitionOfTopic } from '../host/replication/read/leader-offsets.ts';
 import type { ShareLeader } from '../host/share/leader/share-leader.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
@@ -19,6 +22,8 @@ export interface ShareLeaderPart extends Part {
   readonly shareLeader: () => ShareLeader | undefined;
   /** Loads a share partition that this broker leads. Resolves to false after an error. */
   readonly describeHere: (key: SharePartitionKey) => Promise<boolean>;
+  /** Also for partitions that other brokers lead. */
+  readonly shareProgress: (groupId: string, places: readonly PartitionOfTopic[]) => Promise<ShareProgress[]>;
 }
 
 export function shareLeaderPart(
@@ -30,6 +35,7 @@ export function shareLeaderPart(
   let requests: ShareRequests | undefined;
   let loading: Promise<ShareRequests> | undefined;
   let isStopped = false;
+  let leaders: BrokerPeers | undefined;
   const load = async (): Promise<ShareRequests> => {
     const module = await import('../server/api/share/share-requests.ts');
     const readPath = new ReadPath({
@@ -49,6 +55,11 @@ export function shareLeaderPart(
   return {
     shareLeader,
     describeHere: async (key) => (requests ?? (await (loading ??= load()))).isDescribed(key),
+    shareProgress: (groupId, places) =>
+      withRequests((loaded) => {
+        if (!isStopped) leaders ??= cluster.peers?.('share-backlog');
+        return loaded.progress(groupId, places, leaders);
+      }),
     routes: [
       shareFetchRoute(withRequests),
       shareAcknowledgeRoute(withRequests),
@@ -62,6 +73,7 @@ export function shareLeaderPart(
     stop() {
       isStopped = true;
       shareLeader()?.close();
+      leaders?.close();
     },
   };
 }

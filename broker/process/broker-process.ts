@@ -234,5 +234,6 @@ export function groupStatuses(
     rebalances,
     clock,
     logEndReader: new LogEndReader(reader),
+    shareProgress: broker.shareProgress,
   });
 }

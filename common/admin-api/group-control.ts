@@ -30,7 +30,7 @@ export interface ResetRequest {
 export interface ResetOffset {
   readonly topic: string;
   readonly partition: number;
-  /** The committed offset before the reset; undefined if there was none. */
+  /** The committed offset, or the start offset of a share group, before the reset; undefined if there was none. */
   readonly from: Long | undefined;
   readonly to: number;
   /** The requested offset, if the log does not have it. */
@@ -49,15 +49,15 @@ export interface ResetAnswer {
 export type ControlRefusalKind =
   | 'unknown-group'
   | 'no-members'
-  /** The command does not apply to a share group. */
-  | 'share-group'
+  /** A share group can be reset only without members. */
+  | 'has-members'
   | 'unknown-partition'
   /** The log of the partition cannot be read. */
   | 'unreadable-partition'
   /** Temporary error: retry later. */
   | 'unavailable';
 
-/** The command was rejected and has changed nothing. */
+/** The command was rejected and has changed nothing. Only `unavailable` may follow a partial reset of a share group. */
 export class ControlRefusal {
   readonly kind: ControlRefusalKind;
   readonly detail: string;

@@ -31,9 +31,36 @@ export interface GroupRetention {
   readonly losses: readonly RecordLoss[];
 }
 
+/** The unfinished records of a share group in a partition. */
+export interface ShareBacklog {
+  readonly ready: number;
+  readonly locked: number;
+  readonly waitingForBackoff: number;
+  readonly waitingForKey: number;
+  readonly waitingForDeadLetter: number;
+  /** Records that could be locked at the same time. More workers would be idle. */
+  readonly usefulWorkers: number;
+  /** Members that hold locks. */
+  readonly busyWorkers: number;
+  /** Approximate age of the oldest unfinished record. */
+  readonly oldestSeconds?: number | undefined;
+  /** Why the last write of dead letters has failed. */
+  readonly deadLetterError?: string | undefined;
+}
+
+export interface ShareProgress {
+  /** The stored start offset. With a backlog, undefined means that no member has fetched yet. */
+  readonly startOffset: number | undefined;
+  readonly backlog: ShareBacklog | undefined;
+}
+
+/** By topic name and partition. */
+export type ShareGroupProgress = ReadonlyMap<string, ReadonlyMap<number, ShareProgress>>;
+
 export interface GroupPartition {
   readonly topic: string;
   readonly partition: number;
+  /** For a share group: its start offset, below which all records are finished. */
   readonly committedOffset: Long | undefined;
   /** The log start offset. */
   readonly startOffset: number | undefined;
@@ -41,7 +68,11 @@ export interface GroupPartition {
   readonly endOffset: number | undefined;
   /** Member that owns the partition, as far as the coordinator knows. */
   readonly memberId: string | undefined;
+  /** Only for a share group: the number of members that the partition is assigned to. */
+  readonly memberCount?: number;
   readonly lag: GroupLag;
+  /** Only for a share group. */
+  readonly backlog?: ShareBacklog | undefined;
   /** Undefined while no records are lost, and none are known to be in danger. */
   readonly retention: GroupRetention | undefined;
 }
@@ -88,5 +119,8 @@ export interface KnownGroup {
 export type GroupStatus = KnownGroup | UnknownGroup;
 
 export interface GroupStatusView {
-  status(groupId: string): GroupStatus;
+  /** Asks other brokers about a share group, for a few seconds at most. Undefined for other groups. */
+  shareProgress(groupId: string): Promise<ShareGroupProgress> | undefined;
+  /** Without `progress`, the offsets and the lag of a share group are unknown. */
+  status(groupId: string, progress?: ShareGroupProgress): GroupStatus;
 }

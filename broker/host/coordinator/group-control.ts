@@ -1,6 +1,6 @@
 // Offset resets and rebalances that an administrator requests. A reset first looks up its offsets, here or on other brokers. Then,
 // in one turn of the event loop, the offsets are limited to the range of each log and given to the group. One decision writes them
-// and fences all members.
+// and fences all members. Share groups have their own reset.
 
 import type { GroupMachine } from '../../core/group/group-machine.ts';
 import { type AnyGroup, type CommittingGroup, isShareGroup } from '../../core/group/group-overview.ts';
@@ -16,12 +16,13 @@ import {
   type ResetRequest,
 } from '../../../common/admin-api/group-control.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
+import { resetShareGroup, type ShareResetDependencies } from '../share/group/share-reset.ts';
 import type { CoordinatorHost } from './coordinator-host.ts';
 import type { GroupOwners } from './group-owners.ts';
 import { CoordinatorRefusal } from './held-answers.ts';
-import { offsetIn, type ResetTarget, resetTargets, type TargetDependencies } from './reset-targets.ts';
+import { offsetIn, type ResetTarget, resetTargets } from './reset-targets.ts';
 
-export interface GroupControlOptions extends TargetDependencies {
+export interface GroupControlOptions extends ShareResetDependencies {
   readonly groups: CoordinatorHost;
   readonly owners: GroupOwners;
   /** Maximum number of concurrent resets. */
@@ -48,9 +49,9 @@ export class CoordinatorControl implements GroupControl {
   #find(groupId: string): Found | ControlRefusal {
     const group = this.#findAny(groupId);
     if (group instanceof ControlRefusal) return group;
-    if (!isShareGroup(group)) return { machine: this.#options.groups.machineOf(groupId)!, group };
-    const detail = `Group ${groupId} is a share group. Reset it with AlterShareGroupOffsets.`;
-    return new ControlRefusal('share-group', detail, 'GROUP_ID_NOT_FOUND');
+    return isShareGroup(group)
+      ? unknownGroup(groupId)
+      : { machine: this.#options.groups.machineOf(groupId)!, group };
   }
 
   #findAny(groupId: string): AnyGroup | ControlRefusal {
@@ -66,12 +67,15 @@ export class CoordinatorControl implements GroupControl {
       return unavailable(errorName(errorCode.COORDINATOR_NOT_AVAILABLE));
     this.#resets++;
     try {
+      const group = this.#findAny(groupId);
+      if (!(group instanceof ControlRefusal) && isShareGroup(group))
+        return await resetShareGroup(this.#options, group, request);
       const found = this.#find(groupId);
       if (found instanceof ControlRefusal) return found;
       // A repeated reset changes nothing, so it needs no offsets. Its topics may have been deleted since.
       if (!request.dryRun && request.id !== undefined && isLastReset(found, request.id))
         return await this.#resetTo(groupId, [], request);
-      const targets = await resetTargets(request, found, this.#options);
+      const targets = await resetTargets(request, topicsOf(found), this.#options);
       return targets instanceof ControlRefusal ? targets : await this.#resetTo(groupId, targets, request);
     } finally {
       this.#resets--;
@@ -140,6 +144,9 @@ function commitTopics(targets: readonly ResetTarget[]): TopicCommit[] {
   }
   return [...topics.values()];
 }
+
+const topicsOf = ({ machine, group }: Found): string[] =>
+  [...machine.committed(group.groupId).keys(), ...machine.topicsOfMembers(group)].sort();
 
 const isLastReset = ({ machine, group }: Found, id: string): boolean =>
   lastResetId(machine.committed(group.groupId)) === id;

@@ -3,8 +3,6 @@
 // (`offsetIn`), because the ends move during the lookups.
 
 import type { Offset, TopicId } from '../../../common/base/brand.ts';
-import type { GroupMachine } from '../../core/group/group-machine.ts';
-import type { CommittingGroup } from '../../core/group/group-overview.ts';
 import { ControlRefusal, type ResetRequest } from '../../../common/admin-api/group-control.ts';
 import { errorCode, type ErrorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import type { LeaderOffsets, PartitionEnds } from '../replication/read/leader-offsets.ts';
@@ -43,14 +41,14 @@ export interface TargetDependencies {
 /** Returns all partitions of the topics that the request names, or else of those that the group reads. */
 export async function resetTargets(
   request: ResetRequest,
-  { machine, group }: { readonly machine: GroupMachine; readonly group: CommittingGroup },
+  topicsRead: readonly string[],
   dependencies: TargetDependencies,
 ): Promise<readonly ResetTarget[] | ControlRefusal> {
   const { replicas } = dependencies;
   const places =
     request.to === 'offsets'
       ? namedPlaces(request, replicas)
-      : placesOf(request.topics ?? topicsOf(machine, group), request.topics !== undefined, replicas);
+      : placesOf(request.topics ?? topicsRead, request.topics !== undefined, replicas);
   if (places instanceof ControlRefusal) return places;
   const logs = await logsOf([...places.keys()], dependencies);
   if (logs instanceof ControlRefusal) return logs;
@@ -81,9 +79,6 @@ function placesOf(
   }
   return places;
 }
-
-const topicsOf = (machine: GroupMachine, group: CommittingGroup): string[] =>
-  [...machine.committed(group.groupId).keys(), ...machine.topicsOfMembers(group)].sort();
 
 function namedPlaces({ offsets = [] }: ResetRequest, replicas: ReplicaManager): Places | ControlRefusal {
   const places = new Map<string, readonly [Place, number]>();

@@ -103,6 +103,8 @@ export interface DescribeSharePartitionsResponsePartition {
   waitingForDeadLetter: number;
   /** Records that could be locked at the same time. */
   usefulWorkers: number;
+  /** Members that hold locks. */
+  busyWorkers: number;
   /** Of the first unfinished record. */
   oldestTimestamp: number;
   /** Why the last write of dead letters has failed. */
@@ -111,7 +113,7 @@ export interface DescribeSharePartitionsResponsePartition {
 }
 
 export function describeSharePartitionsResponsePartition(fields: Partial<DescribeSharePartitionsResponsePartition> = {}): DescribeSharePartitionsResponsePartition {
-  return { errorCode: 0, errorMessage: null, startOffset: -1, members: 0, ready: 0, locked: 0, waitingForBackoff: 0, waitingForKey: 0, waitingForDeadLetter: 0, usefulWorkers: 0, oldestTimestamp: -1, deadLetterError: null, ...fields };
+  return { errorCode: 0, errorMessage: null, startOffset: -1, members: 0, ready: 0, locked: 0, waitingForBackoff: 0, waitingForKey: 0, waitingForDeadLetter: 0, usefulWorkers: 0, busyWorkers: 0, oldestTimestamp: -1, deadLetterError: null, ...fields };
 }
 
 export function readDescribeSharePartitionsResponsePartition(reader: Reader, _version: number): DescribeSharePartitionsResponsePartition {
@@ -125,6 +127,7 @@ export function readDescribeSharePartitionsResponsePartition(reader: Reader, _ve
   const waitingForKey: number = reader.int64();
   const waitingForDeadLetter: number = reader.int64();
   const usefulWorkers: number = reader.int64();
+  const busyWorkers: number = reader.int32();
   const oldestTimestamp: number = reader.int64();
   const deadLetterError: string | null = reader.compactStringOrNull();
   let unknownTags: UnknownTag[] | undefined;
@@ -136,7 +139,7 @@ export function readDescribeSharePartitionsResponsePartition(reader: Reader, _ve
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeSharePartitionsResponsePartition = { errorCode, errorMessage, startOffset, members, ready, locked, waitingForBackoff, waitingForKey, waitingForDeadLetter, usefulWorkers, oldestTimestamp, deadLetterError };
+  const value: DescribeSharePartitionsResponsePartition = { errorCode, errorMessage, startOffset, members, ready, locked, waitingForBackoff, waitingForKey, waitingForDeadLetter, usefulWorkers, busyWorkers, oldestTimestamp, deadLetterError };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -152,6 +155,7 @@ export function writeDescribeSharePartitionsResponsePartition(writer: Writer, va
   writer.int64(value.waitingForKey);
   writer.int64(value.waitingForDeadLetter);
   writer.int64(value.usefulWorkers);
+  writer.int32(value.busyWorkers);
   writer.int64(value.oldestTimestamp);
   writer.compactStringOrNull(value.deadLetterError);
   {

@@ -1,10 +1,12 @@
 /** The group coordinator keeps the state of share groups in step with their topics, and protects them like other readers. */
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
-import { GroupStatuses, type GroupStatusDependencies } from '../../../broker/observe/group-status.ts';
+import { groupStatuses } from '../../../broker/process/broker-process.ts';
 import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { groupRetention } from '../../../client/groups/group-retention.ts';
 import { ControlRefusal } from '../../../common/admin-api/group-control.ts';
+import type { KnownGroup } from '../../../common/admin-api/group-status.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
@@ -37,6 +39,14 @@ async function start(
 ): Promise<SharingGroup> {
   await actors.cluster.create(orders, [1], configs);
   return SharingGroup.start(actors, stateReplicas);
+}
+
+/** The status on the admin port of the coordinator, which has no replica of the topic. */
+async function statusAt({ cluster }: Actors): Promise<KnownGroup> {
+  const view = groupStatuses(cluster.broker(3), cluster.machine(3).ports);
+  const status = view.status(readers, await view.shareProgress(readers));
+  assert.ok(status.found);
+  return status;
 }
 
 async function untilCoordinator({ cluster }: Actors, isWanted: (id: number) => boolean): Promise<void> {
@@ -231,43 +241,88 @@ withOneShareCoordinator(
   },
 );
 
+scenario('metrics, status and change feed show a share group', async (actors) => {
+  const group = await start(actors);
+  const broker = actors.cluster.broker(3);
+  const { cursor } = await broker.changes.next(undefined, 0)!.answer;
+  await group.enter();
+  assert.deepEqual((await broker.changes.next(cursor, 0)!.answer).groups, [readers]);
+  const status = await statusAt(actors);
+  assert.deepEqual(
+    [
+      status.protocol,
+      status.state,
+      status.members.map(({ memberId, partitions }) => [memberId, partitions]),
+      status.partitions.map(({ topic }) => topic),
+    ],
+    ['share', 'Stable', [['a', 1]], [orders]],
+  );
+  assert.equal(await broker.control.rebalance(readers), 1);
+  const registry = new MetricRegistry(100);
+  broker.observe(registry);
+  const text = [...prometheusText(registry)].join('');
+  assert.match(text, /^kafka_consumergroup_members\{consumergroup="readers"\} 1$/m);
+  assert.match(text, /^caudal_groups\{type="share",state="Stable"\} 1$/m);
+  assert.doesNotMatch(text, /^kafka_consumergroup_lag/m);
+});
+
 scenario(
-  'metrics, status and change feed show a share group, and a reset of offsets refuses it',
+  'the status has the start offset and the backlog from another broker, and no lag while that one is away',
   async (actors) => {
     const group = await start(actors);
-    const broker = actors.cluster.broker(3);
-    const { cursor } = await broker.changes.next(undefined, 0)!.answer;
+    const partition = async (): Promise<unknown[]> => {
+      const { committedOffset, memberCount, lag, backlog } = (await statusAt(actors)).partitions[0]!;
+      return [committedOffset, memberCount, lag.records, backlog?.ready];
+    };
     await group.enter();
-    assert.deepEqual((await broker.changes.next(cursor, 0)!.answer).groups, [readers]);
-    const {
-      metadata,
-      groups,
-      replicas,
-      leaderOffsets,
-      rebalances,
-      protection: { watch },
-    } = broker;
-    const sources = { brokerId: 3, metadata, groups, replicas, leaderOffsets, rebalances, watch };
-    const status = new GroupStatuses(sources as unknown as GroupStatusDependencies).status(readers);
-    assert.ok(status.found);
+    assert.deepEqual(await partition(), [undefined, 1, 0, 0]);
+    await group.leave('a');
+    await group.write(5);
+    await group.alter({ orders: { 0: 2 } });
+    assert.deepEqual(await partition(), [2, 0, 3, 3]);
+    assert.ok((await statusAt(actors)).partitions[0]!.lag.seconds! >= 3);
+    actors.cluster.cut(3, 1);
+    const askedMs = actors.cluster.nowMs;
+    assert.deepEqual(await partition(), [2, 0, undefined, undefined]);
+    assert.ok(actors.cluster.nowMs - askedMs <= 3_000);
+    actors.cluster.heal();
+  },
+);
+
+scenario(
+  'a reset needs an empty share group, is repeated after a failure, and runs once also at the next coordinator',
+  async (actors) => {
+    const { cluster } = actors;
+    const group = await start(actors);
+    const reset = async (dryRun: boolean): Promise<unknown> => {
+      const { control } = cluster.broker(cluster.partition(offsetsTopicName, 1).leader);
+      const answer = await control.reset(readers, { to: 'earliest', dryRun, id: 'once' });
+      if (answer instanceof ControlRefusal) return answer.kind;
+      return answer.alreadyDone ?? answer.offsets.map(({ from, to }) => [from, to]);
+    };
+    await group.enter();
+    await group.write(4);
+    await group.finish(3);
     assert.deepEqual(
-      [
-        status.protocol,
-        status.state,
-        status.members.map(({ memberId, partitions }) => [memberId, partitions]),
-        status.partitions.map(({ topic }) => topic),
-      ],
-      ['share', 'Stable', [['a', 1]], [orders]],
+      [await reset(true), await reset(false), await group.stored()],
+      [[[3, 0]], 'has-members', 3],
     );
-    assert.equal(await broker.control.rebalance(readers), 1);
-    const refusal = await broker.control.reset(readers, { dryRun: false, to: 'earliest' });
-    assert.equal(refusal instanceof ControlRefusal && refusal.kind, 'share-group');
-    const registry = new MetricRegistry(100);
-    broker.observe(registry);
-    const text = [...prometheusText(registry)].join('');
-    assert.match(text, /^kafka_consumergroup_members\{consumergroup="readers"\} 1$/m);
-    assert.match(text, /^caudal_groups\{type="share",state="Stable"\} 1$/m);
-    assert.doesNotMatch(text, /^kafka_consumergroup_lag/m);
+    await group.leave('a');
+    const { shareStates } = cluster.broker(3);
+    const failing = mock.method(shareStates, 'initialize', async () => ({
+      errorCode: errorCode.COORDINATOR_NOT_AVAILABLE,
+      errorMessage: null,
+    }));
+    assert.equal(await reset(false), 'unavailable');
+    failing.mock.restore();
+    assert.deepEqual([await reset(false), await group.stored()], [[[3, 0]], 0]);
+    await group.enter();
+    await group.finish(2);
+    await cluster.stop(3);
+    await cluster.until(() => cluster.broker(2).groups.machineOf(readers) !== undefined);
+    await cluster.world.sleep(1_000);
+    assert.deepEqual([await reset(false), await group.stored()], [true, 2]);
+    await cluster.start([3]);
   },
 );
 

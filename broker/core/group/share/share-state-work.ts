@@ -33,6 +33,8 @@ export interface StateWorkDone {
   readonly deleted: ReadonlySet<TopicId>;
   /** The epoch of a stored state that has refused its initialization. An earlier group with the same id has left it. */
   readonly fencingEpoch?: number | undefined;
+  /** The id of the reset that this work has completed. */
+  readonly resetId?: string | undefined;
 }
 
 /** With this start offset, the leader of the partition chooses one. */
@@ -143,7 +145,8 @@ export function decideStateWorkDone(view: GroupView, done: StateWorkDone, now: W
       initialized: merged(initialized, added),
       deleting: deleting.difference(done.deleted),
     });
-  const { fencingEpoch = -1 } = done;
+  const { fencingEpoch = -1, resetId } = done;
+  if (resetId !== undefined) draft.putTopics({ lastResetId: resetId });
   if (fencingEpoch >= group.epoch) draft.raiseEpoch({ epoch: fencingEpoch + 1 });
   return draft.decision(undefined);
 }

@@ -5,7 +5,8 @@
 //   deleting       the state of the whole topic must be deleted, and may still exist
 //
 // Lost records are a tagged field of an initialized topic, which Apache Kafka ignores. Other groups store them as offsets. But Kafka
-// cannot load a share group whose offsets come before its other records, and compaction would produce that order.
+// cannot load a share group whose offsets come before its other records, and compaction would produce that order. The id of the last reset is a
+// tagged field for the same reason.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { ShareGroupStatePartitionMetadataValue } from '../../../../common/protocol/generated/record/share-group-state-partition-metadata-value.ts';
@@ -22,6 +23,8 @@ export interface ShareTopics {
   readonly losses: ReadonlyMap<TopicId, ReadonlyMap<number, LossMark>>;
   /** Only for the record. A topic is identified by its id. */
   readonly names: ReadonlyMap<TopicId, string>;
+  /** The id of the last complete reset that had one. */
+  readonly lastResetId?: string;
 }
 
 export const noShareTopics: ShareTopics = {
@@ -40,6 +43,7 @@ export const hasStateWork = ({ initializing, deleting }: ShareTopics): boolean =
   initializing.size + deleting.size > 0;
 
 const lossesTag = 10_000;
+const resetIdTag = 10_001;
 
 export function topicsFromValue(value: ShareGroupStatePartitionMetadataValue): ShareTopics {
   const { initializingTopics, initializedTopics, deletingTopics } = value;
@@ -51,6 +55,7 @@ export function topicsFromValue(value: ShareGroupStatePartitionMetadataValue): S
       losses.set(topicId, new Map(JSON.parse(new TextDecoder().decode(bytes)) as [number, LossMark][]));
   }
   const all = [...initializingTopics, ...initializedTopics, ...deletingTopics];
+  const resetId = value.unknownTags?.find(({ tag }) => tag === resetIdTag)?.bytes;
   return {
     // Kafka has a partition in both lists while it resets its offset. Another initialization would lose that offset.
     initializing: difference(partitionsOf(initializingTopics), initialized),
@@ -58,6 +63,7 @@ export function topicsFromValue(value: ShareGroupStatePartitionMetadataValue): S
     deleting: new Set(deletingTopics.map(({ topicId }) => topicId)),
     losses,
     names: new Map(all.map(({ topicId, topicName }) => [topicId, topicName])),
+    ...(resetId && { lastResetId: JSON.parse(new TextDecoder().decode(resetId)) as string }),
   };
 }
 
@@ -79,6 +85,11 @@ export function topicsRecord(groupId: string, topics: ShareTopics): ShareRecord 
       initializingTopics: listed(topics.initializing).map(named),
       initializedTopics,
       deletingTopics: Array.from(topics.deleting, (topicId) => named({ topicId })),
+      ...(topics.lastResetId !== undefined && {
+        unknownTags: [
+          { tag: resetIdTag, bytes: new TextEncoder().encode(JSON.stringify(topics.lastResetId)) },
+        ],
+      }),
     },
   };
 }

@@ -92,6 +92,11 @@ export class OffsetRanges {
     return this.#size;
   }
 
+  /** The number of owners that hold locks. */
+  get ownerCount(): number {
+    return this.#locks.size;
+  }
+
   locksOf(owner: string): number {
     return this.#locks.get(owner) ?? 0;
   }

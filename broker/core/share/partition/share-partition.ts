@@ -47,6 +47,8 @@ export interface QueueDepth {
   readonly waitingForDeadLetter: number;
   /** The number of records that could be locked at the same time. More workers than this would be idle. */
   readonly usefulWorkers: number;
+  /** The number of members that hold locks. */
+  readonly busyWorkers: number;
 }
 
 /** Numbers of records. */
@@ -409,6 +411,7 @@ export class SharePartition {
       waitingForKey: blocked,
       waitingForDeadLetter: archiving,
       usefulWorkers: acquired + ready + (this.#keys === undefined ? Math.min(unseen, room) : 0),
+      busyWorkers: this.#ranges.ownerCount,
     };
   }
 }

@@ -98,14 +98,23 @@ export class StateWorker {
     });
   }
 
-  /** Replaces the state of partitions. Resolves to the result of each, or to the error of the whole group. */
+  /**
+   * Replaces the state of partitions. Resolves to the result of each, or to the error of the whole group. That error is NONE, and
+   * nothing changes, if the last complete reset had the id `resetId`.
+   */
   reset(
     groupId: string,
     initializing: readonly StartOffsets[],
+    resetId?: string,
   ): Promise<StateResult[][] | { readonly errorCode: number; readonly message?: string }> {
     const partitions = partitionsOf(initializing.map(indexesOf));
     return this.#enqueue(groupId, async (isWanted) => {
       const { groups } = this.#dependencies;
+      if (
+        resetId !== undefined &&
+        groups.machineOf(groupId)?.shareGroup(groupId)?.topics.lastResetId === resetId
+      )
+        return { errorCode: errorCode.NONE };
       // The decision is made at once, but its response waits for the commit.
       if ((groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) === 0)
         this.#resetting.add(groupId);
@@ -113,7 +122,12 @@ export class StateWorker {
       if (typeof stateEpoch === 'number') this.#resetting.add(groupId);
       const results =
         typeof stateEpoch === 'number'
-          ? await this.#run(groupId, { stateEpoch, initializing, deleting: [] }, isWanted, 'partitions')
+          ? await this.#run(
+              groupId,
+              { stateEpoch, initializing, deleting: [], resetId },
+              isWanted,
+              'partitions',
+            )
           : stateEpoch;
       this.#resetting.delete(groupId);
       return results;
@@ -126,7 +140,7 @@ export class StateWorker {
    */
   async #run(
     groupId: string,
-    { stateEpoch, initializing, deleting }: StateWork,
+    { stateEpoch, initializing, deleting, resetId }: StateWork & { readonly resetId?: string | undefined },
     isWanted: IsWanted,
     reported: 'whole topics' | 'partitions',
   ): Promise<StateResult[][] | CoordinatorRefusal> {
@@ -172,6 +186,7 @@ export class StateWorker {
       initialized: partitionsOf(initialized),
       deleted: new Set(deleted.map(({ topicId }) => topicId)),
       fencingEpoch,
+      resetId: results.length > 0 && results.flat().every(isDone) ? resetId : undefined,
     });
     return refusal instanceof CoordinatorRefusal ? refusal : results;
   }

@@ -20,7 +20,11 @@ import {
   type ShareFetchResponse,
   shareFetchResponse,
 } from '../../../../common/protocol/generated/share-fetch.ts';
+import type { ShareProgress } from '../../../../common/admin-api/group-status.ts';
 import { hasShareGroups } from '../../../core/metadata/features.ts';
+import type { BrokerPeers } from '../../../host/broker-peers.ts';
+import type { PartitionOfTopic } from '../../../host/replication/read/leader-offsets.ts';
+import { progressOf } from '../../../host/share/group/backlogs.ts';
 import { describeQueue } from '../../../host/share/leader/queue-description.ts';
 import type { ShareLeaderDependencies } from '../../../host/share/leader/share-dependencies.ts';
 import { type PartitionOutcome, ShareLeader } from '../../../host/share/leader/share-leader.ts';
@@ -201,6 +205,20 @@ export class ShareRequests {
   /** Describes a partition for this broker itself. Resolves to false after an error. */
   async isDescribed(key: Parameters<typeof describeQueue>[2]): Promise<boolean> {
     return !('errorCode' in (await describeQueue(this.#dependencies, this.leader.partitions, key)));
+  }
+
+  /** For the admin port, which has its own access control. */
+  progress(
+    groupId: string,
+    places: readonly PartitionOfTopic[],
+    peers: BrokerPeers | undefined,
+  ): Promise<ShareProgress[]> {
+    const dependencies = this.#dependencies;
+    return progressOf(
+      { ...dependencies, peers, describe: (key) => describeQueue(dependencies, this.leader.partitions, key) },
+      groupId,
+      places,
+    );
   }
 
   async describe(
