@@ -54,6 +54,7 @@ e2e-all:
 	CAUDAL_E2E_ALL=1 $(MAKE) e2e
 	$(OTHER_CLUSTER) node --test --test-concurrency=1 test/kubernetes/e2e/long/*.ts
 	CAUDAL_SEEDS=50 node --test test/kubernetes/operator/any-order.test.ts
+	CAUDAL_E2E_ALL=1 node --test --test-name-pattern='a burst' test/kubernetes/operator/consumer-group-live.test.ts
 
 ## suite: runs some suites, such as `make suite SUITES="unit crash"`
 suite: build

@@ -24,7 +24,8 @@ spec:
       storage: true
       schema:
         openAPIV3Schema:
-          description: "A consumer group of a BrokerCluster: its state, its settings, and requests to reset, rebalance or scale it."
+          description: "A consumer group or share group of a BrokerCluster: its state, its settings, and requests to reset,
+            rebalance or scale it."
           type: object
           properties:
             apiVersion:
@@ -64,17 +65,80 @@ spec:
                 sessionTimeoutMs:
                   type: integer
                   format: int32
-                  description: Session timeout in milliseconds, for groups of the consumer protocol (KIP-848). If omitted, the setting of
-                    the brokers. From 1000 to 3600000.
+                  description: Session timeout in milliseconds, for groups of the consumer protocol (KIP-848), or with spec.share. If
+                    omitted, the setting of the brokers. From 1000 to 3600000.
                   minimum: 1000
                   maximum: 3600000
                 heartbeatIntervalMs:
                   type: integer
                   format: int32
-                  description: Heartbeat interval in milliseconds, for groups of the consumer protocol (KIP-848). If omitted, the setting
-                    of the brokers. From 100 to 600000.
+                  description: Heartbeat interval in milliseconds, for groups of the consumer protocol (KIP-848), or with spec.share. If
+                    omitted, the setting of the brokers. From 100 to 600000.
                   minimum: 100
                   maximum: 600000
+                share:
+                  type: object
+                  properties:
+                    startFrom:
+                      type: string
+                      enum:
+                        - Earliest
+                        - Latest
+                      description: "Where the group begins to read a topic that is new to it: share.auto.offset.reset."
+                    ordering:
+                      type: string
+                      enum:
+                        - None
+                        - Key
+                      description: "With Key, a record waits until the previous one with its key is finished: caudal.share.ordering."
+                    isolation:
+                      type: string
+                      enum:
+                        - ReadCommitted
+                        - ReadUncommitted
+                      description: "ReadCommitted hides records of open and aborted transactions: share.isolation.level."
+                    lockDurationMs:
+                      type: integer
+                      format: int32
+                      description: "Time that a worker has for a record: share.record.lock.duration.ms. At least 1000."
+                      minimum: 1000
+                    maxLocksPerPartition:
+                      type: integer
+                      format: int32
+                      description: "Unfinished records that the group may take from a partition: share.partition.max.record.locks. At least
+                        100."
+                      minimum: 100
+                    deliveryLimit:
+                      type: integer
+                      format: int32
+                      description: "Deliveries after which a record is given up: share.delivery.count.limit. At least 2."
+                      minimum: 2
+                    backoffMs:
+                      type: integer
+                      format: int32
+                      description: "Wait before the second delivery of a record. It doubles with each delivery: caudal.share.backoff.ms."
+                      minimum: 0
+                    maxBackoffMs:
+                      type: integer
+                      format: int32
+                      description: "The longest wait between two deliveries: caudal.share.backoff.max.ms."
+                      minimum: 0
+                    deadLetters:
+                      type: object
+                      properties:
+                        topic:
+                          type: string
+                          maxLength: 249
+                          description: "The topic’s name in the brokers: errors.deadletterqueue.topic.name."
+                          minLength: 1
+                        copyRecord:
+                          type: boolean
+                          description: "A dead letter has the key and value of its record: errors.deadletterqueue.copy.record.enable."
+                      required:
+                        - topic
+                      description: Where records go that are rejected or given up.
+                  description: Says that this is a share group (KIP-932), and has its settings. It may be empty. An omitted setting has
+                    the default of the brokers.
                 reset:
                   type: object
                   properties:
@@ -145,7 +209,8 @@ spec:
                     - id
                     - to
                   description: Changes the committed offsets once. The operator fences the members first, so that their late commits are
-                    rejected. Members rejoin by themselves.
+                    rejected. Members rejoin by themselves. The reset of a share group waits until it has no members;
+                    with spec.scale, the operator stops them.
                   x-kubernetes-validations:
                     - rule: (self.to == 'Time') == has(self.time)
                       message: "time is required with to: Time, and not allowed otherwise"
@@ -208,13 +273,15 @@ spec:
                     maxReplicas:
                       type: integer
                       format: int32
-                      description: The maximum number of consumers. The number of partitions is a limit too. From 1 to 10000.
+                      description: The maximum number of consumers. Except in a share group, the number of partitions is a limit too. From 1
+                        to 10000.
                       minimum: 1
                       maximum: 10000
                     lagPerReplica:
                       type: integer
                       format: int64
-                      description: The lag in records that one consumer may have. Above it, the operator adds consumers. At least 1.
+                      description: The lag in records that one consumer may have. Above it, the operator adds consumers. In a share group,
+                        only ready and locked records count. At least 1.
                       minimum: 1
                     scaleUpAfterSeconds:
                       type: integer
@@ -234,8 +301,8 @@ spec:
                     - targetRef
                     - maxReplicas
                     - lagPerReplica
-                  description: Scales a workload by the lag, only to replica counts that spread the partitions evenly. While the lag is
-                    unknown, nothing changes.
+                  description: Scales a workload by the lag, only to replica counts that spread the partitions evenly. A share group can
+                    have any count. While the lag is unknown, nothing changes.
                   x-kubernetes-validations:
                     - rule: self.minReplicas <= self.maxReplicas
                       message: minReplicas is above maxReplicas
@@ -281,7 +348,7 @@ spec:
                 generation:
                   type: integer
                   format: int64
-                  description: The generation (classic) or group epoch (consumer).
+                  description: The generation (classic) or group epoch (consumer, share).
                 coordinator:
                   type: integer
                   format: int32
@@ -354,6 +421,41 @@ spec:
                       format: int64
                       description: Age of the next record to read, in seconds. Omitted if unknown.
                   description: The lag of all partitions together; for seconds, the maximum. Values are rounded; the metrics are exact.
+                backlog:
+                  type: object
+                  properties:
+                    ready:
+                      type: integer
+                      format: int64
+                      description: Records that a worker can get. Beyond the lock limit, their keys are not known yet.
+                    locked:
+                      type: integer
+                      format: int64
+                      description: Records that workers hold.
+                    waitingForBackoff:
+                      type: integer
+                      format: int64
+                      description: Records that wait for their next delivery.
+                    waitingForKey:
+                      type: integer
+                      format: int64
+                      description: Records that wait for an earlier one with the same key.
+                    waitingForDeadLetter:
+                      type: integer
+                      format: int64
+                      description: Records whose dead letter is not written yet.
+                    deadLetterError:
+                      type: string
+                      maxLength: 1024
+                      description: Why the last write of dead letters has failed.
+                  required:
+                    - ready
+                    - locked
+                    - waitingForBackoff
+                    - waitingForKey
+                    - waitingForDeadLetter
+                  description: The unfinished records of a share group, rounded like the lag. lag.seconds is the age of the oldest.
+                    Omitted if unknown.
                 partitions:
                   type: array
                   items:
@@ -371,7 +473,8 @@ spec:
                       committedOffset:
                         type: integer
                         format: int64
-                        description: The committed offset. Omitted while nothing is committed. It is updated only when the lag changes.
+                        description: The committed offset, or the start offset of a share group. Omitted while nothing is committed. It is
+                          updated only when the lag changes.
                       endOffset:
                         type: integer
                         format: int64
@@ -489,11 +592,12 @@ spec:
                       type: string
                       enum:
                         - Planned
+                        - Waiting
                         - Running
                         - Done
                         - Failed
-                      description: "Planned: a dry run. Running: started, and perhaps finished without a recorded result; it never runs twice.
-                        Failed: the brokers rejected it."
+                      description: "Planned: a dry run. Waiting: a share group still has members. Running: started, and perhaps finished
+                        without a recorded result; it never runs twice. Failed: the brokers rejected it."
                     request:
                       type: string
                       maxLength: 1024
@@ -569,7 +673,7 @@ spec:
                         description: A replica count.
                       x-kubernetes-list-type: atomic
                       description: Replica counts that spread the partitions evenly. With other counts some consumers are idle or have less to
-                        do.
+                        do. Omitted for a share group.
                       maxItems: 64
                     since:
                       type: string

@@ -4,7 +4,7 @@
  *
  * Invariant: an unknown number is omitted, never 0.
  */
-import type { GroupRetention } from '../../common/admin-api/group-status.ts';
+import type { GroupRetention, ShareBacklog } from '../../common/admin-api/group-status.ts';
 import type { OffsetMove, PartitionOffset } from '../api/v1alpha1/consumer-group.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 
@@ -23,7 +23,11 @@ export interface GroupPartition {
   readonly startOffset?: number;
   readonly endOffset?: number;
   readonly memberId?: string;
+  /** Only for a share group: the number of members that the partition is assigned to. */
+  readonly memberCount?: number;
   readonly lag: Lag;
+  /** Only for a share group. */
+  readonly backlog?: ShareBacklog;
   readonly retention?: GroupRetention;
 }
 
@@ -88,6 +92,7 @@ export interface GroupAdmin {
   /** Returns the settings of the group itself, without defaults of the brokers. */
   settings(cluster: ObjectKey, groupId: string): Promise<GroupSettings>;
   alterSettings(cluster: ObjectKey, groupId: string, change: GroupSettingsChange): Promise<void>;
+  /** A share group with members rejects with the code NON_EMPTY_GROUP, except for a dry run or a reset that is already done. */
   reset(cluster: ObjectKey, groupId: string, request: ResetRequest): Promise<ResetOutcome>;
   /** Triggers a rebalance. Returns the number of members that must rejoin. */
   rebalance(cluster: ObjectKey, groupId: string): Promise<number>;

@@ -14,6 +14,8 @@ import type { GroupFacts, Lag } from './admin.ts';
  * - `unavailable`: the brokers did not respond.
  * - `cluster`: the cluster has no usable address.
  * - `refused`: the brokers rejected the settings or the reset.
+ * - `reset-waiting`: the reset of a share group waits for its members to leave.
+ * - `other-protocol`: the spec is that of a share group, but the group is of another type.
  * - `conflict`: an older resource manages the group.
  * - `deletion-blocked`: the group has members, so it cannot be deleted.
  * - `deletion-paused`: the resource is paused, so nothing is deleted.
@@ -24,6 +26,8 @@ export type Outcome =
   | { readonly kind: 'unavailable'; readonly why: string }
   | { readonly kind: 'cluster'; readonly availability: Exclude<ClusterAvailability, 'addressed'> }
   | { readonly kind: 'refused'; readonly what: 'InvalidConfig' | 'ResetRefused'; readonly words: string }
+  | { readonly kind: 'reset-waiting' }
+  | { readonly kind: 'other-protocol' }
   | { readonly kind: 'conflict'; readonly other: string }
   | { readonly kind: 'deletion-blocked' }
   | { readonly kind: 'deletion-paused' }
@@ -72,7 +76,7 @@ const refusedNext = {
   ResetRefused: 'Correct spec.reset and give it another id.',
 } as const;
 
-function verdictOf(outcome: Outcome, { clusterRef }: ConsumerGroupSpec): Verdict {
+function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): Verdict {
   switch (outcome.kind) {
     case 'cluster':
       return clusterVerdicts(clusterRef)[outcome.availability];
@@ -88,6 +92,22 @@ function verdictOf(outcome: Outcome, { clusterRef }: ConsumerGroupSpec): Verdict
         ready: 'False',
         reason: outcome.what,
         message: `The brokers rejected the request: ${withoutFinalPeriod(outcome.words)}. ${refusedNext[outcome.what]}`,
+        course: 'stuck',
+      };
+    case 'reset-waiting': {
+      const next =
+        scale === undefined
+          ? 'Stop its workers'
+          : `The operator stops ${scale.targetRef.kind} ${scale.targetRef.name} until then. Stop all other workers`;
+      const message = `The reset waits until the share group has no members. ${next}, or remove spec.reset.`;
+      return { ready: 'False', reason: 'ResetWaiting', message, course: 'working' };
+    }
+    case 'other-protocol':
+      return {
+        ready: 'False',
+        reason: 'NotAShareGroup',
+        message:
+          'A consumer group has this id, so nothing is changed. Remove spec.share, or delete that group.',
         course: 'stuck',
       };
     case 'conflict':
@@ -169,7 +189,7 @@ const hysteresis = 0.9;
 
 /** Returns the Lagging condition, or undefined without `maxLag`. `lag` is the exact value, not the rounded one in the status. */
 export function laggingCondition(
-  { maxLag }: ConsumerGroupSpec,
+  { maxLag, share }: ConsumerGroupSpec,
   lag: Lag | undefined,
   before: readonly Condition[] | undefined,
 ): NewCondition | undefined {
@@ -180,12 +200,16 @@ export function laggingCondition(
   }
   const wasLagging = conditionOf(before, 'Lagging')?.status === 'True';
   const lagging = lag.records > (wasLagging ? maxLag * hysteresis : maxLag);
+  const advice =
+    share === undefined
+      ? 'Add consumers, up to the number of partitions,'
+      : 'See status.backlog. Add workers,';
   return lagging
     ? {
         type: 'Lagging',
         status: 'True',
         reason: 'AboveMaxLag',
-        message: `The lag is above ${maxLag} records. Add consumers, up to the number of partitions, or find out why they are slow.`,
+        message: `The lag is above ${maxLag} records. ${advice} or find out why they are slow.`,
       }
     : {
         type: 'Lagging',

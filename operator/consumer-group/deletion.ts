@@ -68,6 +68,8 @@ async function attemptDeletion(pass: GroupReconciliation, deadlineMs: number): P
   const all = pass.dependencies.stores.of<ConsumerGroup>(consumerGroups).list(group.metadata.namespace);
   if (othersFor(group, all).length > 0)
     return { kind: 'abandoned', why: 'another ConsumerGroup manages it too' };
+  if (group.spec.share !== undefined && (group.status?.protocol ?? 'share') !== 'share')
+    return { kind: 'abandoned', why: 'it is not a share group' };
   const availability = await pass.of(confirmedAvailability(pass.dependencies, pass.group));
   const permanentReason = permanentReasons[availability];
   if (permanentReason !== undefined) return { kind: 'abandoned', why: permanentReason };

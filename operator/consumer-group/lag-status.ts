@@ -9,7 +9,9 @@
  * An unknown number is omitted, never 0.
  */
 import type { LagStatus, PartitionLag } from '../api/v1alpha1/consumer-group.ts';
+import type { BacklogStatus } from '../api/v1alpha1/group-share.ts';
 import { type GroupFacts, type GroupPartition } from './admin.ts';
+import { backlogDiffers, shownBacklog } from './backlog-status.ts';
 import { retentionDiffers, shownRetention } from './retention.ts';
 import { recordsBehind } from './scale.ts';
 
@@ -83,13 +85,18 @@ export const lagDiffers = (shown: LagStatus | undefined, now: LagStatus): boolea
 
 export interface ShownLag {
   readonly lag?: LagStatus;
+  readonly backlog?: BacklogStatus;
   readonly partitions?: readonly PartitionLag[];
 }
 
-export const shownLag = (facts: GroupFacts): ShownLag => ({
-  lag: rounded(totalLag(facts)),
-  partitions: facts.partitions.slice(0, partitionsMax).map(shownPartition),
-});
+export function shownLag(facts: GroupFacts): ShownLag {
+  const backlog = shownBacklog(facts, roundedLag);
+  return {
+    lag: rounded(totalLag(facts)),
+    ...(backlog && { backlog }),
+    partitions: facts.partitions.slice(0, partitionsMax).map(shownPartition),
+  };
+}
 
 function shownPartition(partition: GroupPartition): PartitionLag {
   const { topic, committedOffset, endOffset, memberId, lag, retention } = partition;
@@ -128,7 +135,10 @@ export function nextLag(facts: GroupFacts, { before, sinceWrittenMs, atRest }: L
   if (before.lag?.records === undefined && total.records !== undefined) return next;
   if (sinceWrittenMs !== undefined && sinceWrittenMs < lagEveryMs - graceMs) return before;
   const moved = atRest && offsetsOf(next.partitions) !== offsetsOf(before.partitions);
-  return moved || lagDiffers(before.lag, total) || retentionDiffers(before.partitions, next.partitions)
+  return moved ||
+    lagDiffers(before.lag, total) ||
+    backlogDiffers(before.backlog, next.backlog) ||
+    retentionDiffers(before.partitions, next.partitions)
     ? next
     : before;
 }

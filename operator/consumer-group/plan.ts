@@ -16,19 +16,32 @@ import type { GroupSettings, ResetRequest, GroupSettingsChange } from './admin.t
 
 export const groupIdOf = ({ spec, metadata }: ConsumerGroup): string => spec.groupId ?? metadata.name;
 
-/** Fields of the spec that are group configurations (KIP-848), by their Kafka names. */
-const settingKeys = [
-  ['consumer.session.timeout.ms', 'sessionTimeoutMs'],
-  ['consumer.heartbeat.interval.ms', 'heartbeatIntervalMs'],
-] as const;
+const isolationLevels = { ReadCommitted: 'read_committed', ReadUncommitted: 'read_uncommitted' } as const;
 
-export function wantedSettings(spec: ConsumerGroupSpec): GroupSettings {
-  const wanted = new Map<string, string>();
-  for (const [key, field] of settingKeys) {
-    const value = spec[field];
-    if (value !== undefined) wanted.set(key, String(value));
-  }
-  return wanted;
+/** Returns the fields of the spec that are group configurations, by their Kafka names. */
+export function wantedSettings({
+  sessionTimeoutMs,
+  heartbeatIntervalMs,
+  share,
+}: ConsumerGroupSpec): GroupSettings {
+  const protocol = share === undefined ? 'consumer' : 'share';
+  const values = {
+    [`${protocol}.session.timeout.ms`]: sessionTimeoutMs,
+    [`${protocol}.heartbeat.interval.ms`]: heartbeatIntervalMs,
+    'share.auto.offset.reset': share?.startFrom?.toLowerCase(),
+    'share.isolation.level': share?.isolation && isolationLevels[share.isolation],
+    'share.record.lock.duration.ms': share?.lockDurationMs,
+    'share.partition.max.record.locks': share?.maxLocksPerPartition,
+    'share.delivery.count.limit': share?.deliveryLimit,
+    'caudal.share.ordering': share?.ordering?.toLowerCase(),
+    'caudal.share.backoff.ms': share?.backoffMs,
+    'caudal.share.backoff.max.ms': share?.maxBackoffMs,
+    'errors.deadletterqueue.topic.name': share?.deadLetters?.topic,
+    'errors.deadletterqueue.copy.record.enable': share?.deadLetters?.copyRecord,
+  };
+  return new Map(
+    Object.entries(values).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),
+  );
 }
 
 /** Returns true if the settings of the group must be read from the brokers. Resources without settings avoid this request. */
@@ -65,6 +78,8 @@ export function resetStep(spec: ResetSpec | undefined, status: ResetStatus | und
   if (spec === undefined) return 'none';
   if (status?.id !== spec.id) return spec.dryRun ? 'plan' : 'do';
   switch (status.state) {
+    case 'Waiting':
+      return spec.dryRun ? 'plan' : 'do';
     case 'Running':
       // The reset was started, but its end was not recorded. It may already be done, so a dry run is no longer possible.
       return 'do';
@@ -78,6 +93,10 @@ export function resetStep(spec: ResetSpec | undefined, status: ResetStatus | und
       return spec.dryRun ? 'plan' : 'do';
   }
 }
+
+/** Returns true while the reset of the spec waits for the members of a share group to leave. */
+export const isResetWaiting = ({ reset }: ConsumerGroupSpec, status: ResetStatus | undefined): boolean =>
+  status?.state === 'Waiting' && status.id === reset?.id;
 
 /** Builds the request for the brokers. Returns undefined if the time is invalid, which the schema does not always detect. */
 export function resetRequest(

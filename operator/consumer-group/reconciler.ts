@@ -31,7 +31,7 @@ import {
   GroupReconciliation,
   type PassDependencies,
 } from './group-reconciliation.ts';
-import { actingResource } from './plan.ts';
+import { actingResource, isResetWaiting } from './plan.ts';
 import { losingCondition } from './retention.ts';
 import { carryOutScale, type Scaling } from './scaling.ts';
 import { statusOf, type ObservedGroup } from './status.ts';
@@ -98,10 +98,16 @@ export class GroupReconciler {
     }
     const owner = `ConsumerGroup/${pass.namespace}/${acting.metadata.name}`;
     this.#dependencies.admin.reportOwner(pass.cluster, pass.groupId, owner);
+    const { share } = pass.group.spec;
+    if (share !== undefined && facts.found && facts.protocol !== 'share')
+      return this.#updateStatus(pass, { outcome: { kind: 'other-protocol' }, facts });
     const outcome = pass.group.spec.paused
       ? ({ kind: 'told', facts } as const)
       : await applySpec(pass, facts);
-    return this.#updateStatus(pass, { outcome, facts, scaling: await carryOutScale(pass, facts) });
+    // The first worker fixes the start position, so it must not start before the settings are applied.
+    const isBlocked = outcome.kind === 'refused' ? outcome.what === 'InvalidConfig' : 'working' in outcome;
+    const scaling = await carryOutScale(pass, facts, share !== undefined && isBlocked);
+    return this.#updateStatus(pass, { outcome, facts, scaling });
   }
 
   async #updateStatus(pass: GroupReconciliation, { outcome, facts, scaling }: StatusParts): Promise<Result> {
@@ -170,7 +176,8 @@ async function applySpec(pass: GroupReconciliation, facts: GroupFacts): Promise<
       working: `The changes could not be applied yet. The operator retries. ${error.message}`,
     };
   }
-  return refusals[0] ?? { kind: 'told', facts };
+  const isWaiting = isResetWaiting(pass.group.spec, pass.kept.reset);
+  return refusals[0] ?? (isWaiting ? { kind: 'reset-waiting' } : { kind: 'told', facts });
 }
 
 /** Records an Event for each change of the conditions Lagging, LosingRecords and Stalled. */
@@ -204,7 +211,9 @@ function nextReconciliation(
   // The watch of the cluster triggers the next reconciliation.
   if (outcome.kind === 'cluster') return done;
   const isRetrying =
-    outcome.kind === 'unavailable' || (outcome.kind === 'told' && outcome.working !== undefined);
+    outcome.kind === 'unavailable' ||
+    outcome.kind === 'reset-waiting' ||
+    (outcome.kind === 'told' && outcome.working !== undefined);
   const everyMs = isRetrying ? retryMs : group.spec.scale === undefined ? lagEveryMs : scalingIntervalMs;
   const untilNextMs = everyMs - (dependencies.clock.wall() % everyMs);
   return { requeueAfterMs: Math.max(1, Math.min(untilNextMs, waitMs)) };

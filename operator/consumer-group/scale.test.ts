@@ -7,7 +7,7 @@ import fc from 'fast-check';
 
 import { wallMs } from '../../common/base/brand.ts';
 import { assertProperty } from '../../test/support/property.ts';
-import type { ScaleSpec, ScaleStatus } from '../api/v1alpha1/consumer-group.ts';
+import type { ScaleSpec, ScaleStatus } from '../api/v1alpha1/group-scale.ts';
 import type { GroupFacts, GroupPartition } from './admin.ts';
 import { decideScale, demandOf, partitionsRead, type ScaleDecision, sizeFor, usefulCounts } from './scale.ts';
 

@@ -6,14 +6,16 @@
  * - Unknown values never scale.
  * - A partition has one reader, so its lag counts for at most one consumer, however high it is.
  * - Sizes that only add idle consumers are skipped.
+ * - A share group has other rules in place of the last two (`share-scale.ts`). Its workers are stopped while its reset waits.
  * - A change waits until the lag has needed it during a whole window. The new size is then the one in the window that is nearest to
  *   the current size, so a short peak or dip does not count.
  */
-import type { ScaleSpec, ScaleStatus } from '../api/v1alpha1/consumer-group.ts';
+import type { ScaleSpec, ScaleStatus } from '../api/v1alpha1/group-scale.ts';
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
 import type { WallMs } from '../../common/base/brand.ts';
 import { parseRfc3339, rfc3339 } from '../runtime/rfc3339.ts';
 import type { GroupFacts, GroupPartition } from './admin.ts';
+import { workersFor } from './share-scale.ts';
 
 /** Limit of the status schema. */
 const usefulMax = 64;
@@ -42,7 +44,10 @@ export function recordsBehind({ lag, startOffset, endOffset }: GroupPartition): 
  * topic that the group no longer reads stay for a while, but no consumer reduces that lag.
  */
 export function partitionsRead({ partitions }: GroupFacts): readonly GroupPartition[] {
-  const read = new Set(partitions.filter(({ memberId }) => memberId !== undefined).map(({ topic }) => topic));
+  const assigned = partitions.filter(
+    ({ memberId, memberCount = 0 }) => memberId !== undefined || memberCount > 0,
+  );
+  const read = new Set(assigned.map(({ topic }) => topic));
   return read.size === 0 ? partitions : partitions.filter(({ topic }) => read.has(topic));
 }
 
@@ -96,6 +101,9 @@ export interface ScaleInput {
   readonly workload: Workload | undefined;
   /** The scale part of the current status. */
   readonly before: ScaleStatus | undefined;
+  readonly isResetWaiting?: boolean;
+  /** True if the settings of a share group could not be applied. */
+  readonly lacksSettings?: boolean;
   readonly now: WallMs;
 }
 
@@ -115,6 +123,7 @@ type Reason =
   | 'Rebalancing'
   | 'NoGroupYet'
   | 'Waiting'
+  | 'ResetWaiting'
   | 'IdleMembers'
   | 'Scaling'
   | 'AtSize';
@@ -141,13 +150,34 @@ export function decideScale(input: ScaleInput): ScaleDecision {
     const message = 'The group coordinator does not respond, so the lag is unknown and the size stays.';
     return { status, condition: judge('Unknown', 'GroupUnknown', message) };
   }
+  if (input.isResetWaiting === true) return stopped(input, workload, status);
+  if (
+    input.lacksSettings === true &&
+    facts.partitions.every(({ committedOffset }) => committedOffset === undefined)
+  ) {
+    const message = 'The group has not begun to read, and its settings are not applied, so the size stays.';
+    return { status, condition: judge('Unknown', 'NoGroupYet', message) };
+  }
   if (facts.partitions.length === 0) return withoutPartitions(input, workload, status);
+  if (facts.protocol === 'share') return decideByBacklog(input, facts, workload, status);
   return decideByLag(input, facts, workload, status);
+}
+
+function stopped({ now }: ScaleInput, workload: Workload, status: ScaleStatus): ScaleDecision {
+  const condition = judge(
+    'True',
+    'ResetWaiting',
+    'The reset needs a group without members, so the size is 0 until it is done.',
+  );
+  const zero = { ...status, currentReplicas: 0, desiredReplicas: 0 };
+  return workload.replicas === 0
+    ? { status: zero, condition }
+    : { replicas: 0, status: { ...zero, lastScaleTime: rfc3339(now) }, condition };
 }
 
 /**
  * Without committed offsets there is no lag. If the group does not exist, the workload gets its minimum size, at least 1, so that a
- * consumer creates the group.
+ * consumer creates the group. The same holds for a share group without state, which never expires.
  */
 function withoutPartitions(
   { spec, facts, now }: ScaleInput,
@@ -155,8 +185,11 @@ function withoutPartitions(
   status: ScaleStatus,
 ): ScaleDecision {
   const first = Math.max(spec.minReplicas, 1);
-  if (facts?.found === false && workload.replicas < first) {
-    const message = `The group does not exist yet. It is created by the first consumers, so the size is set to ${first}.`;
+  if ((facts?.found === false || facts?.protocol === 'share') && workload.replicas < first) {
+    const why = facts.found
+      ? 'The group reads no partition yet. The first consumers subscribe to them'
+      : 'The group does not exist yet. It is created by the first consumers';
+    const message = `${why}, so the size is set to ${first}.`;
     return {
       replicas: first,
       status: { ...status, desiredReplicas: first, lastScaleTime: rfc3339(now) },
@@ -166,6 +199,34 @@ function withoutPartitions(
   const message = 'The group reads no partition yet, so the lag is unknown and the size stays.';
   return { status, condition: judge('Unknown', 'NoGroupYet', message) };
 }
+
+function decideByBacklog(
+  input: ScaleInput,
+  facts: GroupFacts,
+  { replicas: current }: Workload,
+  status: ScaleStatus,
+): ScaleDecision {
+  const { replicas: wanted, unknown } = workersFor(partitionsRead(facts), current, input.spec);
+  if (unknown !== undefined && wanted <= current) return lagUnknown(unknown, status);
+  if (wanted === current) return atSize(current, status);
+  const held = hold(wanted, current, input);
+  const waiting = { ...status, desiredReplicas: held.replicas, since: rfc3339(held.since) };
+  return decideByWindow(held, waiting, input, current);
+}
+
+const lagUnknown = (partition: string, status: ScaleStatus): ScaleDecision => ({
+  status,
+  condition: judge(
+    'Unknown',
+    'LagUnknown',
+    `The lag of ${partition} is unknown, so the size is not reduced.`,
+  ),
+});
+
+const atSize = (replicas: number, status: ScaleStatus): ScaleDecision => ({
+  status: { ...status, desiredReplicas: replicas },
+  condition: judge('True', 'AtSize', `The lag needs ${consumersText(replicas)}.`),
+});
 
 function decideByLag(
   input: ScaleInput,
@@ -182,14 +243,8 @@ function decideByLag(
     .filter((count) => count >= spec.minReplicas && count <= spec.maxReplicas)
     .slice(0, usefulMax);
   const known = { ...status, usefulReplicas };
-  if (!demand.exact && wanted <= current) {
-    const message = `The lag of ${demand.unknown} is unknown, so the size is not reduced.`;
-    return { status: known, condition: judge('Unknown', 'LagUnknown', message) };
-  }
-  const asked = { ...known, desiredReplicas: wanted };
-  if (wanted === current) {
-    return { status: asked, condition: judge('True', 'AtSize', `The lag needs ${consumersText(current)}.`) };
-  }
+  if (demand.unknown !== undefined && wanted <= current) return lagUnknown(demand.unknown, known);
+  if (wanted === current) return atSize(current, known);
   const held = hold(wanted, current, input);
   const waiting = { ...known, desiredReplicas: held.replicas, since: rfc3339(held.since) };
   if (!settledStates.has(facts.state)) {

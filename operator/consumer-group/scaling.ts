@@ -2,13 +2,13 @@
  * Scales the workload as `scale.ts` decides. Before a change it reads the workload from the API server and decides again, since
  * another program may have changed the size.
  */
-import type { ScaleTarget } from '../api/v1alpha1/consumer-group.ts';
+import type { ScaleTarget } from '../api/v1alpha1/group-scale.ts';
 import type { NewCondition } from '../api/v1alpha1/conditions.ts';
 import { KubeError, type KubeObject, type ObjectKey, type ResourceType } from '../runtime/kubernetes.ts';
 import { type ConsumerGroup, consumerGroups, deployments, statefulSets } from '../runtime/resources.ts';
 import type { GroupFacts } from './admin.ts';
 import type { GroupReconciliation } from './group-reconciliation.ts';
-import { scalerBefore } from './plan.ts';
+import { isResetWaiting, scalerBefore } from './plan.ts';
 import { decideScale, type ScaleDecision, type Workload } from './scale.ts';
 
 interface WorkloadObject extends KubeObject {
@@ -38,6 +38,7 @@ export interface Scaling {
 export async function carryOutScale(
   pass: GroupReconciliation,
   facts: GroupFacts | undefined,
+  lacksSettings = false,
 ): Promise<Scaling | undefined> {
   const { scale, paused } = pass.group.spec;
   const { scale: _former, ...others } = pass.kept;
@@ -64,6 +65,8 @@ export async function carryOutScale(
       facts,
       workload: workloadOf(object),
       before: pass.kept.scale,
+      isResetWaiting: isResetWaiting(pass.group.spec, pass.kept.reset),
+      lacksSettings,
       now: pass.dependencies.clock.wall(),
     });
   let decision = decide(stores.of<WorkloadObject>(type).get(key));

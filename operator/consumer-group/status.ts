@@ -58,6 +58,7 @@ function toldStatus(
   const { state, protocol, generation, coordinator, members } = facts;
   const shown = {
     ...(before?.lag && { lag: before.lag }),
+    ...(before?.backlog && { backlog: before.backlog }),
     ...(before?.partitions && { partitions: before.partitions }),
   };
   const lastRebalance = rebalanceOf(facts, before?.lastRebalance);

@@ -2,7 +2,7 @@
  * The actions of a reconciliation in the brokers: settings, reset, rebalance. Each step can be repeated after a crash at any await.
  * - Settings: the status records the names before they are set, so that the operator can always remove them again.
  * - Reset: it is planned and recorded as Running before it is executed. The brokers ignore a repeated id, so after a crash only the
- *   record is written again.
+ *   record is written again. The brokers refuse it while a share group has members. It is then Waiting, and is tried again.
  * - Rebalance: it is executed, then recorded. A crash in between causes a second rebalance, which moves no partitions.
  */
 import type { ResetSpec, ResetStatus } from '../api/v1alpha1/consumer-group.ts';
@@ -15,6 +15,7 @@ import type { Outcome } from './conditions.ts';
 import type { GroupReconciliation } from './group-reconciliation.ts';
 import {
   hasSettings,
+  isResetWaiting,
   rebalanceAsked,
   requestText,
   resetRequest,
@@ -67,13 +68,18 @@ async function alterSettings(pass: GroupReconciliation, wanted: GroupSettings): 
 export async function carryOutReset(pass: GroupReconciliation): Promise<Refused | undefined> {
   const spec = pass.group.spec.reset;
   const step = resetStep(spec, pass.kept.reset);
-  if (spec === undefined) return undefined;
+  if (spec === undefined) {
+    const { reset: withdrawn, ...others } = pass.kept;
+    if (withdrawn?.state === 'Waiting') pass.kept = others;
+    return undefined;
+  }
   if (step !== 'none') {
     try {
       await (step === 'plan' ? planReset(pass, spec) : doReset(pass, spec));
     } catch (error) {
       if (!(error instanceof BrokerRefusal)) throw error;
-      failReset(pass, spec, error.message);
+      if (error.code === 'NON_EMPTY_GROUP') deferReset(pass, spec);
+      else failReset(pass, spec, error.message);
     }
   }
   const { reset } = pass.kept;
@@ -89,7 +95,8 @@ async function planReset(pass: GroupReconciliation, spec: ResetSpec): Promise<vo
 }
 
 async function doReset(pass: GroupReconciliation, spec: ResetSpec): Promise<void> {
-  if (pass.kept.reset?.state !== 'Running' || pass.kept.reset.id !== spec.id) {
+  const { id, state } = pass.kept.reset ?? {};
+  if (id !== spec.id || (state !== 'Running' && state !== 'Waiting')) {
     const planned = await requestReset(pass, spec, true);
     await pass.note({ reset: resetStatus(pass, spec, { state: 'Running', outcome: planned }) });
   }
@@ -113,6 +120,18 @@ async function doReset(pass: GroupReconciliation, spec: ResetSpec): Promise<void
   const message = movesText(outcome);
   pass.kept = { ...pass.kept, reset: resetStatus(pass, spec, { state: 'Done', message, outcome }) };
   events.normal(pass.group, 'OffsetsReset', `Reset ${spec.id} ${requestText(spec)}: ${message}`);
+}
+
+function deferReset(pass: GroupReconciliation, spec: ResetSpec): void {
+  if (isResetWaiting(pass.group.spec, pass.kept.reset)) return;
+  const message = 'Only a share group without members can be reset';
+  const waiting = resetStatus(pass, spec, { state: 'Waiting', message });
+  pass.kept = { ...pass.kept, reset: { ...pass.kept.reset, ...waiting } };
+  pass.dependencies.events.normal(
+    pass.group,
+    'ResetWaiting',
+    `Reset ${spec.id} ${requestText(spec)}: ${message}`,
+  );
 }
 
 function failReset(pass: GroupReconciliation, spec: ResetSpec, words: string): void {

@@ -2,7 +2,7 @@
  * Parses the responses of the admin endpoint about groups. Invalid optional fields are omitted. A response without its required
  * fields throws BrokersUnavailableError. Pure.
  */
-import type { GroupRetention } from '../../common/admin-api/group-status.ts';
+import type { GroupRetention, ShareBacklog } from '../../common/admin-api/group-status.ts';
 import type { OffsetMove } from '../api/v1alpha1/consumer-group.ts';
 import type {
   GroupFacts,
@@ -65,7 +65,7 @@ export function groupFacts(answer: unknown): GroupFacts | undefined {
   return {
     found,
     state,
-    ...(protocol === 'classic' || protocol === 'consumer' ? { protocol } : {}),
+    ...(protocol === 'classic' || protocol === 'consumer' || protocol === 'share' ? { protocol } : {}),
     ...number(answer, 'generation'),
     ...number(answer, 'coordinator'),
     ...(lastRebalance === undefined ? {} : { lastRebalance }),
@@ -89,9 +89,25 @@ const partitionIn = (partition: Json): GroupPartition => ({
   ...number(partition, 'startOffset'),
   ...number(partition, 'endOffset'),
   ...text(partition, 'memberId'),
+  ...number(partition, 'memberCount'),
   lag: lagIn(partition['lag']),
+  ...(isObject(partition['backlog']) && { backlog: backlogIn(partition['backlog']) }),
   ...(isObject(partition['retention']) && { retention: retentionIn(partition['retention']) }),
 });
+
+function backlogIn(backlog: Json): ShareBacklog {
+  const count = (key: keyof ShareBacklog): number => number(backlog, key)[key] ?? misread('a backlog');
+  return {
+    ready: count('ready'),
+    locked: count('locked'),
+    waitingForBackoff: count('waitingForBackoff'),
+    waitingForKey: count('waitingForKey'),
+    waitingForDeadLetter: count('waitingForDeadLetter'),
+    usefulWorkers: count('usefulWorkers'),
+    busyWorkers: count('busyWorkers'),
+    ...text(backlog, 'deadLetterError'),
+  };
+}
 
 const retentionIn = (retention: Json): GroupRetention => ({
   expiresInSeconds: number(retention, 'expiresInSeconds').expiresInSeconds,

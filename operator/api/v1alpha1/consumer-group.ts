@@ -7,7 +7,6 @@ import {
   int32,
   int64,
   keyedList,
-  list,
   optional,
   set,
   text,
@@ -24,6 +23,8 @@ import {
 } from './common.ts';
 import { type Condition, conditions } from './conditions.ts';
 import { type RetentionStatus, retentionStatus } from './group-retention.ts';
+import { type ScaleSpec, scaleSpec, type ScaleStatus, scaleStatus } from './group-scale.ts';
+import { type BacklogStatus, backlogStatus, type ShareSpec, shareSpec } from './group-share.ts';
 
 export interface PartitionOffset {
   readonly topic: string;
@@ -40,25 +41,12 @@ export interface ResetSpec {
   readonly dryRun: boolean;
 }
 
-export interface ScaleTarget {
-  readonly kind: 'Deployment' | 'StatefulSet';
-  readonly name: string;
-}
-
-export interface ScaleSpec {
-  readonly targetRef: ScaleTarget;
-  readonly minReplicas: number;
-  readonly maxReplicas: number;
-  readonly lagPerReplica: number;
-  readonly scaleUpAfterSeconds: number;
-  readonly scaleDownAfterSeconds: number;
-}
-
 export interface ConsumerGroupSpec {
   readonly clusterRef: ClusterRef;
   readonly groupId?: string;
   readonly sessionTimeoutMs?: number;
   readonly heartbeatIntervalMs?: number;
+  readonly share?: ShareSpec;
   readonly reset?: ResetSpec;
   readonly rebalanceRequest?: string;
   readonly deletionPolicy: DeletionPolicy;
@@ -103,20 +91,12 @@ export interface OffsetMove {
 
 export interface ResetStatus {
   readonly id: string;
-  readonly state: 'Planned' | 'Running' | 'Done' | 'Failed';
+  readonly state: 'Planned' | 'Waiting' | 'Running' | 'Done' | 'Failed';
   readonly request?: string;
   readonly time: string;
   readonly message?: string;
   readonly fencedMembers?: number;
   readonly offsets?: readonly OffsetMove[];
-}
-
-export interface ScaleStatus {
-  readonly currentReplicas?: number;
-  readonly desiredReplicas?: number;
-  readonly usefulReplicas?: readonly number[];
-  readonly since?: string;
-  readonly lastScaleTime?: string;
 }
 
 export interface RebalanceStatus {
@@ -135,6 +115,7 @@ export interface ConsumerGroupStatus {
   readonly members?: readonly MemberStatus[];
   readonly topics?: readonly string[];
   readonly lag?: LagStatus;
+  readonly backlog?: BacklogStatus;
   readonly partitions?: readonly PartitionLag[];
   readonly lastRebalance?: RebalanceStatus;
   readonly rebalanceRequest?: string;
@@ -195,7 +176,7 @@ const reset: Field<ResetSpec> = fields<ResetSpec>(
   },
   {
     description:
-      'Changes the committed offsets once. The operator fences the members first, so that their late commits are rejected. Members rejoin by themselves.',
+      'Changes the committed offsets once. The operator fences the members first, so that their late commits are rejected. Members rejoin by themselves. The reset of a share group waits until it has no members; with spec.scale, the operator stops them.',
     rules: [
       {
         rule: "(self.to == 'Time') == has(self.time)",
@@ -217,50 +198,6 @@ const reset: Field<ResetSpec> = fields<ResetSpec>(
   },
 );
 
-const scale: Field<ScaleSpec> = fields<ScaleSpec>(
-  {
-    targetRef: fields<ScaleTarget>(
-      {
-        kind: word(['Deployment', 'StatefulSet'], { description: 'Of apps/v1.' }),
-        name: text({ description: 'Its name.', minLength: 1 }),
-      },
-      { description: 'The workload of the consumers, in the same namespace.', atomic: true },
-    ),
-    minReplicas: int32({
-      description: 'The minimum number of consumers.',
-      default: 1,
-      minimum: 0,
-      maximum: 10_000,
-    }),
-    maxReplicas: int32({
-      description: 'The maximum number of consumers. The number of partitions is a limit too.',
-      minimum: 1,
-      maximum: 10_000,
-    }),
-    lagPerReplica: int64({
-      description: 'The lag in records that one consumer may have. Above it, the operator adds consumers.',
-      minimum: 1,
-    }),
-    scaleUpAfterSeconds: int32({
-      description: 'Seconds that the lag must stay too high before the operator scales up.',
-      default: 0,
-      minimum: 0,
-      maximum: 3600,
-    }),
-    scaleDownAfterSeconds: int32({
-      description: 'Seconds that the lag must stay low before the operator scales down.',
-      default: 300,
-      minimum: 0,
-      maximum: 86_400,
-    }),
-  },
-  {
-    description:
-      'Scales a workload by the lag, only to replica counts that spread the partitions evenly. While the lag is unknown, nothing changes.',
-    rules: [{ rule: 'self.minReplicas <= self.maxReplicas', message: 'minReplicas is above maxReplicas' }],
-  },
-);
-
 export const consumerGroupSpec: Field<ConsumerGroupSpec> = fields<ConsumerGroupSpec>(
   {
     clusterRef,
@@ -274,7 +211,7 @@ export const consumerGroupSpec: Field<ConsumerGroupSpec> = fields<ConsumerGroupS
     sessionTimeoutMs: optional(
       int32({
         description:
-          'Session timeout in milliseconds, for groups of the consumer protocol (KIP-848). If omitted, the setting of the brokers.',
+          'Session timeout in milliseconds, for groups of the consumer protocol (KIP-848), or with spec.share. If omitted, the setting of the brokers.',
         minimum: 1000,
         maximum: 3_600_000,
       }),
@@ -282,11 +219,12 @@ export const consumerGroupSpec: Field<ConsumerGroupSpec> = fields<ConsumerGroupS
     heartbeatIntervalMs: optional(
       int32({
         description:
-          'Heartbeat interval in milliseconds, for groups of the consumer protocol (KIP-848). If omitted, the setting of the brokers.',
+          'Heartbeat interval in milliseconds, for groups of the consumer protocol (KIP-848), or with spec.share. If omitted, the setting of the brokers.',
         minimum: 100,
         maximum: 600_000,
       }),
     ),
+    share: optional(shareSpec),
     reset: optional(reset),
     rebalanceRequest: optional(
       text({
@@ -309,7 +247,7 @@ export const consumerGroupSpec: Field<ConsumerGroupSpec> = fields<ConsumerGroupS
         minimum: 0,
       }),
     ),
-    scale: optional(scale),
+    scale: optional(scaleSpec),
     paused,
   },
   {
@@ -354,7 +292,7 @@ const partitionLag: Field<PartitionLag> = fields<PartitionLag>(
     committedOffset: optional(
       int64({
         description:
-          'The committed offset. Omitted while nothing is committed. It is updated only when the lag changes.',
+          'The committed offset, or the start offset of a share group. Omitted while nothing is committed. It is updated only when the lag changes.',
       }),
     ),
     endOffset: optional(int64({ description: 'The log end offset: the offset of the next record.' })),
@@ -370,9 +308,9 @@ const partitionLag: Field<PartitionLag> = fields<PartitionLag>(
 const resetStatus: Field<ResetStatus> = fields<ResetStatus>(
   {
     id: text({ description: 'The id of spec.reset.', maxLength: 63 }),
-    state: word(['Planned', 'Running', 'Done', 'Failed'], {
+    state: word(['Planned', 'Waiting', 'Running', 'Done', 'Failed'], {
       description:
-        'Planned: a dry run. Running: started, and perhaps finished without a recorded result; it never runs twice. Failed: the brokers rejected it.',
+        'Planned: a dry run. Waiting: a share group still has members. Running: started, and perhaps finished without a recorded result; it never runs twice. Failed: the brokers rejected it.',
     }),
     request: optional(text({ description: 'The request in words.', maxLength: 1024 })),
     time: time({ description: 'Time of the last change of state.' }),
@@ -399,28 +337,6 @@ const resetStatus: Field<ResetStatus> = fields<ResetStatus>(
   { description: 'The last reset.' },
 );
 
-const scaleStatus: Field<ScaleStatus> = fields<ScaleStatus>(
-  {
-    currentReplicas: optional(int32({ description: 'The current spec.replicas of the workload.' })),
-    desiredReplicas: optional(
-      int32({
-        description:
-          'The replica count that the lag requires: of all results since the time in since, the nearest to the current count. Omitted while unknown.',
-      }),
-    ),
-    usefulReplicas: optional(
-      list(int32({ description: 'A replica count.' }), {
-        description:
-          'Replica counts that spread the partitions evenly. With other counts some consumers are idle or have less to do.',
-        maxItems: 64,
-      }),
-    ),
-    since: optional(time({ description: 'Time since which the lag requires another replica count.' })),
-    lastScaleTime: optional(time({ description: 'Time of the last scaling of the workload.' })),
-  },
-  { description: 'The replica count that the lag requires, and the current one.' },
-);
-
 export const consumerGroupStatus: Field<ConsumerGroupStatus> = fields<ConsumerGroupStatus>(
   {
     observedGeneration,
@@ -436,7 +352,9 @@ export const consumerGroupStatus: Field<ConsumerGroupStatus> = fields<ConsumerGr
         description: 'The group protocol. consumer is that of KIP-848, share that of KIP-932.',
       }),
     ),
-    generation: optional(int64({ description: 'The generation (classic) or group epoch (consumer).' })),
+    generation: optional(
+      int64({ description: 'The generation (classic) or group epoch (consumer, share).' }),
+    ),
     coordinator: optional(int32({ description: 'The broker that coordinates it.' })),
     memberCount: optional(int32({ description: 'The number of members.' })),
     members: optional(
@@ -454,6 +372,7 @@ export const consumerGroupStatus: Field<ConsumerGroupStatus> = fields<ConsumerGr
           'The lag of all partitions together; for seconds, the maximum. Values are rounded; the metrics are exact.',
       }),
     ),
+    backlog: optional(backlogStatus),
     partitions: optional(
       keyedList(partitionLag, {
         description: 'The first 1000 partitions.',

@@ -205,7 +205,7 @@ export const consumerGroupKind: Kind = {
   singular: 'consumergroup',
   shortNames: ['cgr'],
   description:
-    'A consumer group of a BrokerCluster: its state, its settings, and requests to reset, rebalance or scale it.',
+    'A consumer group or share group of a BrokerCluster: its state, its settings, and requests to reset, rebalance or scale it.',
   spec: consumerGroupSpec,
   status: consumerGroupStatus,
   columns: [

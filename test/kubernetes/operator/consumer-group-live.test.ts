@@ -1,5 +1,6 @@
 // ConsumerGroups on a real API server and a broker process, with members of real clients:
 // - The status lists the members, and is not written while nothing changes.
+// - Share groups are scaled by their backlog.
 // - Records that will expire unread, or have, are reported.
 // - Settings, rebalance requests and deletion take effect.
 // - Offsets are reset while members (kafkajs; Java and librdkafka in one group) read and commit. All members resume at the first
@@ -17,23 +18,15 @@ import { type ClientKind, confluent, java, kafkajs } from '../../clients/conform
 import type { GroupClient, Member } from '../../clients/conformance/group/member.ts';
 import { caudalCommand } from '../../support/caudal.ts';
 import { skipWithoutApiServer } from '../../support/kubernetes/packages.ts';
-import { patienceMs } from '../../support/patience.ts';
 import { mustRun } from '../../support/process.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
-import { GroupCluster, ready } from './group-cluster.ts';
+import { GroupCluster, ready, until } from './group-cluster.ts';
+import { testShareGroups } from './share-group-stories.ts';
 
 const skip = (await skipWithoutApiServer()) || (await skipWithout('java', 'python'));
-
-async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!(await isSo())) {
-    if (performance.now() > deadline) assert.fail(`timeout after ${patienceMs} ms, waiting until: ${what}`);
-    await sleep(50);
-  }
-}
 
 describe('a ConsumerGroup with members of real clients', { skip }, () => {
   let cluster: GroupCluster;
@@ -49,6 +42,7 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
         'group.initial.rebalance.delay.ms': '100',
         'log.retention.check.interval.ms': '500',
         'log.retention.ms': '-1',
+        'share.coordinator.state.topic.num.partitions': '1',
         'group.consumer.min.session.timeout.ms': '10000',
       },
     });
@@ -68,7 +62,7 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
     return client;
   }
 
-  test('the status lists the members with their pods, and is not written while nothing changes', async () => {
+  async function listsMembers(): Promise<void> {
     await wire.createTopic('told', { partitions: 2 });
     await wire.append('told', batchOf([record('a'), record('b')]), 0);
     const pod = { kind: 'Pod', apiVersion: 'v1', metadata: { name: 'reader-0' } };
@@ -104,6 +98,15 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
     await member.leave();
     const left = await cluster.until('told', 'no member is left', ({ memberCount }) => memberCount === 0);
     assert.deepEqual([left.state, left.members ?? []], ['Empty', []]);
+  }
+
+  // The first test mostly waits.
+  describe('at the same time', { concurrency: true }, () => {
+    test(
+      'the status lists the members with their pods, and is not written while nothing changes',
+      listsMembers,
+    );
+    testShareGroups(() => [cluster, wire]);
   });
 
   test('status, Events, metrics and the command warn a late group, and then name the records that it has lost', async () => {

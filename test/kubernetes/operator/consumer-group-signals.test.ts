@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
-import type { ScaleSpec } from '../../../operator/api/v1alpha1/consumer-group.ts';
+import type { ScaleSpec } from '../../../operator/api/v1alpha1/group-scale.ts';
 import { kafkajs as kafkajsClient } from '../../clients/conformance/clients.ts';
 import type { Member } from '../../clients/conformance/group/member.ts';
 import { caudalCommand } from '../../support/caudal.ts';

@@ -176,5 +176,17 @@ export class GroupCluster {
   }
 }
 
+export async function until(
+  what: string,
+  isSo: () => boolean | Promise<boolean>,
+  limitMs: number = patienceMs,
+): Promise<void> {
+  const deadline = performance.now() + limitMs;
+  while (!(await isSo())) {
+    if (performance.now() > deadline) throw new Error(`timeout after ${limitMs} ms, waiting until: ${what}`);
+    await sleep(50);
+  }
+}
+
 export const ready = ({ conditions }: ConsumerGroupStatus): boolean =>
   conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;

@@ -2,6 +2,7 @@
  * The brokers of a ConsumerGroup in memory, for tests of its controller: groups with members, offsets and settings. A reset with
  * the same id is done only once. `intercept` may make a call fail before or after its effect; `down` makes all calls fail.
  */
+import type { ShareBacklog } from '../../../common/admin-api/group-status.ts';
 import type { PartitionOffset } from '../../../operator/api/v1alpha1/consumer-group.ts';
 import type {
   GroupAdmin,
@@ -27,6 +28,8 @@ export interface MemoryGroup {
   /** Committed offset and end offset of each partition of topic `t`. */
   offsets: { committed: number | undefined; end: number; known: boolean }[];
   lastResetId: string | undefined;
+  /** Makes it a share group, with this backlog in each partition. */
+  backlog?: ShareBacklog;
 }
 
 export type Call = keyof GroupAdmin;
@@ -79,7 +82,7 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
     return this.#call('describe', (): GroupFacts => {
       const group = this.groups.get(groupId);
       if (group === undefined) return { found: false, state: 'Dead', members: [], partitions: [] };
-      const { state, generation, members, offsets } = group;
+      const { state, generation, members, offsets, backlog } = group;
       const partitions = offsets.map(({ committed, end, known }, partition) => ({
         topic: 't',
         partition,
@@ -87,8 +90,10 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
         endOffset: end,
         ...(committed === undefined ? {} : { committedOffset: committed }),
         lag: known && committed !== undefined ? { records: end - committed } : {},
+        ...(backlog && { backlog }),
       }));
-      return { found: true, state, protocol: 'classic', generation, coordinator: 0, members, partitions };
+      const protocol = backlog === undefined ? 'classic' : 'share';
+      return { found: true, state, protocol, generation, coordinator: 0, members, partitions };
     });
   }
 
@@ -113,6 +118,8 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
       if (!request.dryRun && group.lastResetId === request.id) {
         return { alreadyDone: true, fencedMembers: 0, offsets: [] };
       }
+      if (!request.dryRun && group.backlog !== undefined && group.members.length > 0)
+        throw new BrokerRefusal('NON_EMPTY_GROUP', 'the share group has members');
       const offsets = group.offsets.map(({ committed, end }, partition) => ({
         topic: 't',
         partition,

@@ -238,6 +238,17 @@ test('every field of the ConsumerGroup spec is used by a controller', async () =
     world.createDeployment('readers', 0);
     const reset = { id: 'a', to: 'Time', time: '2026-01-01T00:00:00Z', topics: ['t'], dryRun: true } as const;
     world.createGroup('g', { ...spec, reset });
+    const limits = {
+      lockDurationMs: 20_000,
+      maxLocksPerPartition: 100,
+      deliveryLimit: 3,
+      backoffMs: 1,
+      maxBackoffMs: 2,
+    };
+    const deadLetters = { topic: 'dlq.a', copyRecord: true };
+    world.createGroup('queue', {
+      share: { ...limits, startFrom: 'Latest', ordering: 'Key', isolation: 'ReadCommitted', deadLetters },
+    });
     await world.driver.elapse(60_000);
     const offsets = [{ topic: 't', partition: 0, offset: 3 }];
     world.edit('g', { reset: { id: 'b', to: 'Offsets', offsets, dryRun: false } });

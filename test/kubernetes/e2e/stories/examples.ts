@@ -341,6 +341,15 @@ export function describeExamples(shared: StoryPlatform): void {
       assert.match(built, /targetRef:\s+kind: Deployment\s+name: a-order-consumer/);
     });
 
+    // The tests of the operator run it with workers.
+    example(['share-group.yaml'], 'the API server accepts it, without unknown fields', false, async () => {
+      const dry = ['create', '--dry-run=server', '--validate=strict', '-o', 'name'];
+      assert.match(
+        await shop.kubectl([...dry, '-f', fileOf('share-group.yaml')]),
+        /consumergroup\.caudal\.dev\/mailer/,
+      );
+    });
+
     describe('KEDA', () => {
       example(
         ['keda-scaled-object.yaml'],
