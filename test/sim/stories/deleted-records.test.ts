@@ -8,7 +8,9 @@ import {
   type DeleteRecordsResponsePartition,
 } from '../../../common/protocol/generated/delete-records.ts';
 import { errorName } from '../../../common/protocol/error-codes.ts';
+import { batchOf, record } from '../../support/wire/batch.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
+import { simEpochMs } from '../world/sim-clock.ts';
 import { askBroker } from '../world/sim-request.ts';
 
 const version = 2;
@@ -75,5 +77,24 @@ test('DeleteRecords does not wait for a replica that was removed from the ISR', 
     const { leader } = three.partition(topic);
     three.kill((leader % 3) + 1);
     assert.equal(errorName((await deleteBefore(three, 1)).errorCode), 'NONE');
+  });
+});
+
+test('a replica that is behind the log start offset catches up, also if that offset is inside a batch', async () => {
+  const three = new ClusterOfThree(1);
+  await three.world.run(async () => {
+    await three.startAll();
+    await three.create(topic, [1, 2, 3]);
+    three.kill(3);
+    const records = ['a', 'b', 'c'].map((value) => record(value, { timestamp: simEpochMs }));
+    await three.until(() => three.partition(topic).isr.length === 2);
+    const { replicas } = three.broker(1);
+    for (let batch = 0; batch < 2; batch++)
+      replicas.append(replicas.topicByName(topic)!.replicas[0]!.leader!, batchOf(records), undefined);
+    await three.client.produce(topic, ['d']);
+    assert.equal((await deleteBefore(three, 4)).lowWatermark, 4);
+    await three.start([3]);
+    await three.world.sleep(5_000);
+    assert.deepEqual([three.isInSync(topic), startAt(three, 3)], [true, 4]);
   });
 });

@@ -109,6 +109,8 @@ export class PartitionFollower implements ReadablePartition {
   #isStartPending = false;
   /** The last step has failed, and this was logged. */
   #hasFailed = false;
+  /** The log start offset of the leader is inside a batch. A log that is empty at the start of this batch must ask for that offset. */
+  #firstBatch: { readonly baseOffset: Offset; readonly leaderStart: number } | undefined;
 
   constructor(
     replica: FollowingReplica,
@@ -203,13 +205,21 @@ export class PartitionFollower implements ReadablePartition {
     return epochs.epochFor((logEndOffset - 1) as Offset) ?? -1;
   }
 
+  get #fetchOffset(): number {
+    const { logStartOffset, logEndOffset } = this.stored.log;
+    const first = this.#firstBatch;
+    return first?.baseOffset === logEndOffset && logStartOffset === logEndOffset
+      ? first.leaderStart
+      : logEndOffset;
+  }
+
   request(maxBytes: number): FetchRequestPartition {
     const { log } = this.#replica.stored;
     assert(this.canFetch, 'a follower fetched before its records were durable');
     return {
       partition: this.partition,
       currentLeaderEpoch: this.leaderEpoch,
-      fetchOffset: log.logEndOffset,
+      fetchOffset: this.#fetchOffset,
       lastFetchedEpoch: this.#lastEpoch,
       logStartOffset: log.logStartOffset,
       partitionMaxBytes: maxBytes,
@@ -230,7 +240,7 @@ export class PartitionFollower implements ReadablePartition {
     if (this.#awaitsCheckpoint) return 'failed';
     if (this.#hasEnded || !this.canFetch) return 'same';
     // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
-    if (fetchOffset > this.stored.log.logEndOffset) return 'failed';
+    if (fetchOffset > this.#fetchOffset) return 'failed';
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
     const { divergingEpoch } = response;
     if (divergingEpoch.endOffset >= 0) return this.#truncate(this.#endOfCommonLog(divergingEpoch));
@@ -254,7 +264,11 @@ export class PartitionFollower implements ReadablePartition {
     };
     const received = wholeRecordBytes(response.records);
     const overlap = startOfOverlap(received, position);
-    if (overlap !== undefined) return this.#truncate(overlap);
+    if (overlap !== undefined) {
+      const leaderStart = response.logStartOffset;
+      if (overlap < leaderStart) this.#firstBatch = { baseOffset: overlap, leaderStart };
+      return this.#truncate(overlap);
+    }
     const batches = batchesToAdd(received, position, crc32c);
     this.#hasFailed = false;
     // A full disk rejects the records after each response.
@@ -380,8 +394,18 @@ export class PartitionFollower implements ReadablePartition {
     return 'failed';
   }
 
+  #isPast(offset: number): boolean {
+    return !this.#hasEnded && !this.#replica.isRewriting && this.stored.acknowledgeableOffset > offset;
+  }
+
   /** More records are acknowledgeable. */
   onProgress(): void {
+    const first = this.#firstBatch;
+    // In a fetch session, the leader does not repeat its log start offset.
+    if (first !== undefined && this.#isPast(first.leaderStart)) {
+      this.#firstBatch = undefined;
+      this.#followStart(first.leaderStart);
+    }
     this.source?.onProgress(this);
   }
 
