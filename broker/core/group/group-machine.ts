@@ -93,7 +93,7 @@ import { PendingOffsets } from './offsets/pending-offsets.ts';
 import { decideRebalance, type RebalanceCommand, type RebalanceResult } from './requested-rebalance.ts';
 import type { GroupRefusal } from './consumer/group-refusal.ts';
 import { decideDescribeShare } from './share/share-describe.ts';
-import { type ShareGroup, shareRecordsOf, withShareRecord } from './share/share-group.ts';
+import { rememberDeletion, type ShareGroup, shareRecordsOf, withShareRecord } from './share/share-group.ts';
 import { decideShareHeartbeat, type ShareHeartbeatCommand } from './share/share-heartbeat.ts';
 import { decideShareLosses, type ShareLossesCommand } from './share/share-losses.ts';
 import {
@@ -228,6 +228,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
   readonly #groups = new Map<string, ClassicGroup>();
   readonly #consumers = new Map<string, ConsumerGroup>();
   readonly #shares = new Map<string, ShareGroup>();
+  readonly #deletedShares = new Map<string, number>();
   readonly #checks = new Map<string, SubscriptionCheck>();
   /** Last metadata record of each group. A group without one exists only by its offsets. */
   readonly #stored = new Map<string, GroupMetadataValue>();
@@ -245,6 +246,7 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
       groups: this.#groups,
       consumers: this.#consumers,
       shares: this.#shares,
+      deletedShares: this.#deletedShares,
       checks: this.#checks,
       offsets: this.#offsets,
       pending: this.#pending,
@@ -368,7 +370,11 @@ export class GroupMachine implements ReplicatedMachine<GroupCommands, GroupRecor
 
   /** Older releases ignored the records of share groups from Kafka. So in a replay, a later group of another type may take the id. */
   #deleteShareGroup(groupId: string): void {
-    if (this.#shares.delete(groupId)) this.#checks.delete(groupId);
+    const group = this.#shares.get(groupId);
+    if (group === undefined) return;
+    this.#shares.delete(groupId);
+    this.#checks.delete(groupId);
+    rememberDeletion(this.#deletedShares, group);
   }
 
   snapshot(): readonly (StoredRecord | PendingOffsetRecord)[] {

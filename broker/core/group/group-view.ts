@@ -30,6 +30,8 @@ export interface GroupView {
   readonly groups: ReadonlyMap<string, ClassicGroup>;
   readonly consumers: ReadonlyMap<string, ConsumerGroup>;
   readonly shares: ReadonlyMap<string, ShareGroup>;
+  /** The last epochs of share groups that were deleted recently. */
+  readonly deletedShares: ReadonlyMap<string, number>;
   readonly offsets: Pick<CommittedOffsets, 'get' | 'topics' | 'groupIds' | 'has'>;
   readonly pending: Pick<PendingOffsets, 'isPending' | 'hasGroup' | 'records' | 'recordsInOrder'>;
   readonly deadlines: Pick<Deadlines, 'next' | 'due' | 'get'>;

@@ -138,6 +138,22 @@ withOneShareCoordinator(
   },
 );
 
+scenario(
+  'a group that was deleted and has returned fences the writes of a leader with the old state',
+  async (actors) => {
+    const group = await start(actors);
+    await group.enter();
+    const write = await group.lead();
+    await group.leave('a');
+    assert.equal(await group.delete(), 'NONE');
+    await actors.admin.move([1, 2, 3], offsetsTopicName);
+    await untilCoordinator(actors, (id) => id === 1);
+    await group.enter('b');
+    assert.equal(await write(7), errorCode.FENCED_STATE_EPOCH);
+    assert.equal(await group.stored(), -1);
+  },
+);
+
 scenario('a new group replaces state with a higher epoch that an earlier group has left', async (actors) => {
   const group = await start(actors);
   const old = { groupId: readers, topicId: group.topicId, partition: 0, stateEpoch: 90, startOffset: 5 };

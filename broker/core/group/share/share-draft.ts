@@ -46,5 +46,7 @@ export function shareDraftOf(view: GroupView, groupId: string, now: WallMs): Sha
 /** Like `shareDraftOf`, with a new group if no group has the id. An empty group of another type is not converted. */
 export function shareDraftOrNew(view: GroupView, groupId: string, now: WallMs): ShareDraft | GroupRefusal {
   const isFree = !view.shares.has(groupId) && !view.consumers.has(groupId) && !view.groups.has(groupId);
-  return isFree ? new ShareDraft(view, emptyShareGroup(groupId), now) : shareDraftOf(view, groupId, now);
+  if (!isFree) return shareDraftOf(view, groupId, now);
+  const group = emptyShareGroup(groupId);
+  return new ShareDraft(view, { ...group, epoch: view.deletedShares.get(groupId) ?? group.epoch }, now);
 }

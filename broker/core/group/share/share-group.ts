@@ -52,6 +52,18 @@ export const emptyShareGroup = (groupId: string): ShareGroup => ({
   topics: noShareTopics,
 });
 
+const deletionsMax = 1_000;
+
+/**
+ * Nobody tells a partition leader that a group was deleted. A new group with the same id therefore continues the epochs of the old one,
+ * which fences the writes of that leader. Leaders drop the old state within minutes, so the epoch may be lost with a later compaction.
+ */
+export function rememberDeletion(epochs: Map<string, number>, { groupId, epoch }: ShareGroup): void {
+  epochs.delete(groupId);
+  epochs.set(groupId, epoch);
+  if (epochs.size > deletionsMax) epochs.delete(epochs.keys().next().value!);
+}
+
 const unassigned: ShareAssignment = {
   memberEpoch: joinEpoch,
   previousMemberEpoch: -1,

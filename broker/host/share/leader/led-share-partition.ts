@@ -165,7 +165,7 @@ export class LedSharePartition implements FetchWaiter {
 
   readonly #isWanted = (): boolean => this.error === undefined;
 
-  /** A group that was deleted and created again may have the same state epoch. It then lacks the progress that was committed. */
+  /** With a group coordinator of Kafka, a group that was deleted may return with the same state epoch. It then lacks the committed progress. */
   async #isCurrent(loaded: LoadedPartition): Promise<boolean> {
     if (loaded.isPreview) return false;
     const { committed } = loaded.writer;
