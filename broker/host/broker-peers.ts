@@ -3,7 +3,7 @@
 import type { BrokerId } from '../../common/base/brand.ts';
 import { endpointOn } from '../core/metadata/brokers.ts';
 import { PeerError, type PeerPorts } from '../../common/peer/peer-connection.ts';
-import { PeerPool } from '../../common/peer/peer-pool.ts';
+import { PeerPool, type PooledCall } from '../../common/peer/peer-pool.ts';
 import type { Api } from '../../common/protocol/schema.ts';
 import type { MetadataView } from './metadata/metadata-view.ts';
 
@@ -33,7 +33,7 @@ export class BrokerPeers {
   async call<Request, Response>(
     to: BrokerId,
     api: Api<Request, Response>,
-    call: { readonly request: Request; readonly timeoutMs: number },
+    call: PooledCall<Request>,
   ): Promise<Response> {
     const { metadata, listenerName } = this.#options;
     const broker = metadata.image().brokers.get(to);

@@ -137,13 +137,13 @@ export class PeerConnection implements StreamHandler {
     return promise;
   }
 
-  /** Sends a request in the latest version of its API, and returns the response. Rejects with PeerError. */
+  /** Sends a request, by default in the latest version of its API, and returns the response. Rejects with PeerError. */
   ask<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
     timeoutMs: number,
+    version: number = api.stableVersion,
   ): Promise<Response> {
-    const version = api.stableVersion;
     return this.call({
       api,
       version,

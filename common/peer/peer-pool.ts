@@ -1,6 +1,11 @@
 // Connections from this node to others: one for each address. It is opened by the first request, and replaced after an error.
 
 import { addressOf, type Endpoint, isConnectable } from '../port/network.ts';
+import {
+  apiVersionsApi,
+  apiVersionsRequest,
+  type ApiVersionsResponse,
+} from '../protocol/generated/api-versions.ts';
 import type { Api } from '../protocol/schema.ts';
 import { PeerConnection, PeerError, type PeerPorts } from './peer-connection.ts';
 
@@ -10,9 +15,22 @@ export interface PeerPoolOptions {
   readonly connectTimeoutMs: number;
 }
 
+export interface PooledCall<Request> {
+  readonly request: Request;
+  readonly timeoutMs: number;
+  /** Uses the latest version that the other node has too. It costs one ApiVersions request for each connection. */
+  readonly negotiates?: boolean;
+}
+
+/** With this name, a broker also lists the APIs that Kafka does not have. */
+const software = { clientSoftwareName: 'caudal', clientSoftwareVersion: 'node' };
+/** The first version of ApiVersions that has the name. */
+const softwareVersion = 3;
+
 export class PeerPool {
   readonly #options: PeerPoolOptions;
   readonly #connections = new Map<string, Promise<PeerConnection>>();
+  readonly #versions = new WeakMap<PeerConnection, Promise<ApiVersionsResponse>>();
   #isClosed = false;
 
   constructor(options: PeerPoolOptions) {
@@ -26,9 +44,19 @@ export class PeerPool {
   async call<Request, Response>(
     to: Endpoint,
     api: Api<Request, Response>,
-    { request, timeoutMs }: { readonly request: Request; readonly timeoutMs: number },
+    { request, timeoutMs, negotiates = false }: PooledCall<Request>,
   ): Promise<Response> {
-    return (await this.#connection(to)).ask(api, request, timeoutMs);
+    const connection = await this.#connection(to);
+    if (!negotiates) return connection.ask(api, request, timeoutMs);
+    const versions =
+      this.#versions.get(connection) ??
+      connection.ask(apiVersionsApi, apiVersionsRequest(software), timeoutMs, softwareVersion);
+    this.#versions.set(connection, versions);
+    const served = (await versions).apiKeys.find(({ apiKey }) => apiKey === api.key);
+    const version = Math.min(served?.maxVersion ?? -1, api.stableVersion);
+    if (version < Math.max(served?.minVersion ?? 0, api.minVersion))
+      throw new PeerError('bad-answer', `${connection.address} does not support ${api.name}`);
+    return connection.ask(api, request, timeoutMs, version);
   }
 
   /** Resolves if a process accepts connections at the address. Rejects with ConnectError and PeerError. */

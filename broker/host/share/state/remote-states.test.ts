@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { brokerId, type TopicId } from '../../../../common/base/brand.ts';
+import type { PooledCall } from '../../../../common/peer/peer-pool.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { shareStateLimits } from '../../../limits.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
@@ -14,9 +15,10 @@ function fixture() {
   const call = (
     _to: unknown,
     _api: unknown,
-    { request }: { request: StateRequest<'delete'> },
+    { request, negotiates }: PooledCall<StateRequest<'delete'>>,
   ): Promise<unknown> =>
     new Promise((resolve) => {
+      assert.equal(negotiates, true, 'the coordinator may have only older versions');
       const named = `${request.groupId} ${request.topics[0]!.partitions.map(({ partition }) => partition).join()}`;
       requests.push({ named, respond: () => resolve(failedResults(request, errorCode.NONE)) });
     });

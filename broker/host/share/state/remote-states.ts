@@ -86,7 +86,12 @@ export class RemoteStates {
     const [first] = attempts.values();
     if (first === undefined) return;
     const { groupId } = first.command;
-    const call = { request: requestOf(groupId, attempts.values()), timeoutMs: this.#timeoutMs };
+    // Kafka 4.1 has only version 0 of two of these APIs.
+    const call = {
+      request: requestOf(groupId, attempts.values()),
+      timeoutMs: this.#timeoutMs,
+      negotiates: true,
+    };
     let failure = stateFailure(errorCode.UNKNOWN_SERVER_ERROR, 'The response lacks this partition.');
     try {
       const api = stateApis[first.name] as (typeof stateApis)['delete'];
