@@ -70,7 +70,8 @@ export class Broker {
   private constructor(context: BrokerContext) {
     const partitions = this.#add(partitionsPart(context));
     const { changes } = this.#add(changesPart(context));
-    const { shareStates } = this.#add(shareStatePart(context, partitions));
+    const shareState = this.#add(shareStatePart(context, partitions));
+    const { shareStates } = shareState;
     const groups = this.#add(groupsPart(context, partitions, changes, shareStates));
     const { transactions } = this.#add(transactionsPart(context, partitions, groups.groups));
     const { protection } = this.#add(protectionPart(context, partitions, groups, shareStates));
@@ -79,7 +80,7 @@ export class Broker {
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
     const { sessions } = this.#add(dataPart(context, partitions, folds, housekeeping));
     const { shareLeader, describeHere, shareProgress } = this.#add(
-      shareLeaderPart(context, partitions, shareStates),
+      shareLeaderPart(context, partitions, shareState),
     );
     this.#add(queueWatchPart(context, partitions, groups, describeHere));
     const { absences } = this.#add(adminPart(context, partitions, protection));

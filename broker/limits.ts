@@ -155,7 +155,14 @@ export const batchBytesMax: number = 100 * mib;
 
 /** Limits of the stored state of share groups. */
 export const shareStateLimits: Readonly<
-  Record<'spareRecordsMax' | 'pruneIntervalMs' | 'snapshotsPerBatch' | 'requestsInFlightMax', number>
+  Record<
+    | 'spareRecordsMax'
+    | 'pruneIntervalMs'
+    | 'snapshotsPerBatch'
+    | 'requestsInFlightMax'
+    | 'deadLetterReminderMs',
+    number
+  >
 > = {
   /** Records in a partition of `__share_group_state`, beyond two for each share partition. With more, its log is pruned at once. */
   spareRecordsMax: 20_000,
@@ -165,6 +172,8 @@ export const shareStateLimits: Readonly<
   snapshotsPerBatch: 200,
   /** Requests for the state of one group, with one operation and to one broker. Further calls wait, and share the next request. */
   requestsInFlightMax: 4,
+  /** At this interval, leaders are told of records that wait for their dead letters. */
+  deadLetterReminderMs: 10_000,
 };
 
 /** Limits of the replicas of a broker. */

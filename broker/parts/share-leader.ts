@@ -5,7 +5,6 @@ import type { ShareProgress } from '../../common/admin-api/group-status.ts';
 import type { BrokerPeers } from '../host/broker-peers.ts';
 import type { PartitionOfTopic } from '../host/replication/read/leader-offsets.ts';
 import type { ShareLeader } from '../host/share/leader/share-leader.ts';
-import type { ShareStates } from '../host/share/share-states.ts';
 import { ReadPath } from '../host/replication/read/read-path.ts';
 import { storageLimits } from '../limits.ts';
 import { observeShareLeader } from '../observe/share-leader-gauges.ts';
@@ -16,6 +15,7 @@ import type { ShareRequests, WithShareRequests } from '../server/api/share/share
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
+import type { ShareStatePart } from './share-state.ts';
 
 export interface ShareLeaderPart extends Part {
   /** Undefined before the first request. */
@@ -29,7 +29,7 @@ export interface ShareLeaderPart extends Part {
 export function shareLeaderPart(
   context: BrokerContext,
   { replicas, lookUps }: PartitionsPart,
-  shareStates: ShareStates,
+  { shareStates, onWaitingDeadLetters }: ShareStatePart,
 ): ShareLeaderPart {
   const { ports, storage, cluster, deadlines, internalTopics, image, config, traffic } = context;
   let requests: ShareRequests | undefined;
@@ -51,6 +51,7 @@ export function shareLeaderPart(
   };
   const withRequests: WithShareRequests = (use) =>
     requests === undefined ? (loading ??= load()).then(use) : use(requests);
+  onWaitingDeadLetters((keys) => void withRequests(({ leader }) => leader.resumeDeadLetters(keys)));
   const shareLeader = (): ShareLeader | undefined => requests?.leader;
   return {
     shareLeader,

@@ -1,6 +1,7 @@
 // The stored state of share groups: this broker's share coordinator, and the way to all others. Their code is loaded when the cluster
 // uses share groups.
 
+import type { SharePartitionKey } from '../core/share/state/share-state.ts';
 import { shareStateTopic } from '../host/coordinator/internal-topics.ts';
 import type { ShareStates } from '../host/share/share-states.ts';
 import { ShareStateHost } from '../host/share/state/state-host.ts';
@@ -15,14 +16,18 @@ import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
 
+type DeadLetterListener = (keys: readonly SharePartitionKey[]) => void;
+
 export interface ShareStatePart extends Part {
   readonly shareStates: ShareStates;
+  readonly onWaitingDeadLetters: (listener: DeadLetterListener) => void;
 }
 
 export function shareStatePart(
   { ports, brokerId, metadata, config, cluster, internalTopics }: BrokerContext,
   { replicas, membership, coordinatorReads }: PartitionsPart,
 ): ShareStatePart {
+  const listeners: DeadLetterListener[] = [];
   const host = new ShareStateHost({
     ...ports,
     brokerId,
@@ -34,9 +39,13 @@ export function shareStatePart(
     peers: cluster.peers?.('share-state'),
     config,
     batchBytesMax,
+    onWaitingDeadLetters(keys) {
+      for (const listener of listeners) listener(keys);
+    },
   });
   return {
     shareStates: host.states,
+    onWaitingDeadLetters: (listener) => void listeners.push(listener),
     routes: [
       deleteShareGroupStateRoute(host),
       initializeShareGroupStateRoute(host),

@@ -4,6 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import '../../../broker/host/fold/fold-work.ts';
 import { writableCount } from '../../../broker/core/metadata/fold.ts';
+import { shareStateLimits } from '../../../broker/limits.ts';
+import {
+  alterPartitionReassignmentsApi,
+  alterPartitionReassignmentsRequest,
+} from '../../../common/protocol/generated/alter-partition-reassignments.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { openBatch } from '../../../client/batch-decoder.ts';
 import { MetricRegistry } from '../../../common/base/metrics.ts';
@@ -101,6 +106,35 @@ test('a record waits while its dead-letter topic has the wrong name, is missing 
       );
     },
   ));
+
+for (const [where, isLocal] of [
+  ['the share coordinator', true],
+  ['another broker', false],
+] as const)
+  test(`waiting dead letters are written without any worker when ${where} becomes their leader`, () =>
+    QueueStage.play({ group: withLetters }, async (stage) => {
+      const { three } = stage;
+      const coordinator = stage.leaderId('__share_group_state');
+      const next = isLocal ? coordinator : (coordinator % 3) + 1;
+      const lead = async (id: number): Promise<void> => {
+        const topics = [{ name: 'jobs', partitions: [{ partitionIndex: 0, replicas: [id] }] }];
+        await three.client.cluster.askAdmin(
+          alterPartitionReassignmentsApi,
+          alterPartitionReassignmentsRequest({ topics }),
+        );
+        await stage.sleep(3_000);
+        assert.equal(stage.leaderId(), id);
+      };
+      await lead((next % 3) + 1);
+      await stage.produce(1);
+      const ada = await stage.member('ada');
+      assert.equal(await ada.close(verdicts((await ada.fetch()).records, 'reject')), 'NONE');
+      await lead(next);
+      await three.create(letterTopic, 1, takesLetters);
+      await stage.sleep(shareStateLimits.deadLetterReminderMs + 1_000);
+      assert.deepEqual([await stage.storedStart(), stage.leaderId('__share_group_state')], [1, coordinator]);
+      assert.equal((await lettersOf(stage)).length, 1);
+    }));
 
 test('with dead letters, a lost connection counts as a delivery, and the broker can create their topic', () =>
   QueueStage.play(

@@ -10,6 +10,7 @@ import type { ShareSnapshotValue } from '../../../../common/protocol/generated/r
 import type { ShareUpdateValue } from '../../../../common/protocol/generated/record/share-update-value.ts';
 import {
   coordinatorKeyOf,
+  deliveryState,
   type InitializeStateCommand,
   type ReadStateCommand,
   type ReadStateResult,
@@ -129,6 +130,15 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
 
   keys(): SharePartitionKey[] {
     return Array.from(this.#entries.values(), ({ key }) => key);
+  }
+
+  /** The share partitions with records that wait for their dead letters. */
+  archiving(): SharePartitionKey[] {
+    return [...this.#entries.values()]
+      .filter(({ state }) =>
+        state.stateBatches.some((batch) => batch.deliveryState === deliveryState.archiving),
+      )
+      .map(({ key }) => key);
   }
 
   /** False if the topic was deleted, or a fold has removed the partition. */

@@ -7,6 +7,7 @@ import type { ShareFetchRequest } from '../../../../common/protocol/generated/sh
 import { type AcknowledgementBatch, batchesProblem } from '../../../core/share/partition/acknowledgements.ts';
 import { notAcquired } from '../../../core/share/partition/share-partition.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
+import { remindLeaders } from './dead-letter-reminder.ts';
 import { DelayedShareFetch } from './delayed-share-fetch.ts';
 import type { FetchedRecords } from './fetched-records.ts';
 import { LedSharePartition } from './led-share-partition.ts';
@@ -50,6 +51,7 @@ export class ShareLeader {
   readonly #dependencies: ShareLeaderDependencies;
   readonly partitions: SharePartitions;
   readonly sessions: ShareSessions;
+  #isReminding = false;
 
   constructor(dependencies: ShareLeaderDependencies) {
     this.#dependencies = dependencies;
@@ -175,6 +177,14 @@ export class ShareLeader {
       if (fetched !== undefined) session.onServed(one);
       one.toldCode = code;
     }
+  }
+
+  /** Makes the leaders of these share partitions, on any broker, write their dead letters. */
+  async resumeDeadLetters(keys: readonly SharePartitionKey[]): Promise<void> {
+    if (this.#isReminding) return;
+    this.#isReminding = true;
+    await remindLeaders(this.#dependencies, this.partitions, keys);
+    this.#isReminding = false;
   }
 
   /** The settings of groups may have changed. */

@@ -1,10 +1,12 @@
 // The share coordinator of this broker. It has a `StateShard` for each partition of `__share_group_state` that this broker leads.
 
+import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
 import {
   coordinatorKeyOf,
+  type SharePartitionKey,
   type StateCommand,
   stateFailure,
   type StateOperation,
@@ -26,10 +28,13 @@ export interface ShareCoordinatorOptions extends Omit<ShardDependencies, 'store'
   readonly metadata: Pick<MetadataView, 'image'>;
   readonly replicas: ReplicaManager;
   readonly config: () => BrokerConfig;
+  /** Called periodically while records wait for their dead letters. A new leader does not know of them until it loads the state. */
+  readonly onWaitingDeadLetters: (keys: readonly SharePartitionKey[]) => void;
 }
 
 export class ShareCoordinator {
   readonly #shards: CoordinatorShards<StateShard>;
+  #reminder: TimerHandle;
 
   constructor(options: ShareCoordinatorOptions) {
     const { metadata, replicas, clock, timers, config } = options;
@@ -54,6 +59,15 @@ export class ShareCoordinator {
       sweepIntervalMs: () => shareStateLimits.pruneIntervalMs,
     });
     this.#shards.start();
+    this.#reminder = this.#nextReminder(options);
+  }
+
+  #nextReminder(options: ShareCoordinatorOptions): TimerHandle {
+    return options.timers.after(shareStateLimits.deadLetterReminderMs, () => {
+      this.#reminder = this.#nextReminder(options);
+      const keys = [...this.shards()].flatMap(({ machine }) => machine?.archiving() ?? []);
+      if (keys.length > 0) options.onWaitingDeadLetters(keys);
+    });
   }
 
   /** Resolves when the result is committed. Another broker's share partition gets NOT_COORDINATOR. */
@@ -104,6 +118,7 @@ export class ShareCoordinator {
   }
 
   stop(): void {
+    this.#reminder.cancel();
     this.#shards.close();
   }
 }

@@ -1,0 +1,48 @@
+// A new leader writes the waiting dead letters of a share partition when it loads the state. If the workers are gone, no fetch causes that
+// load. So the share coordinator asks for a description of the partition, which loads it too. After a failure, its next reminder follows.
+
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
+import { describeSharePartitionsApi } from '../../../../common/protocol/generated/describe-share-partitions.ts';
+import { noLeader } from '../../../core/metadata/partition-image.ts';
+import type { SharePartitionKey } from '../../../core/share/state/share-state.ts';
+import { shareLimits } from '../../../limits.ts';
+import { describeQueue } from './queue-description.ts';
+import type { ShareLeaderDependencies } from './share-dependencies.ts';
+import type { SharePartitions } from './share-partitions.ts';
+
+const timeoutMs = 10_000;
+
+async function remindPeer(
+  { peers }: ShareLeaderDependencies,
+  to: BrokerId,
+  keys: readonly SharePartitionKey[],
+): Promise<void> {
+  try {
+    for (const [groupId, ofGroup] of Map.groupBy(keys, (key) => key.groupId)) {
+      const request = { groupId, partitions: ofGroup.slice(0, shareLimits.describedPartitionsMax) };
+      // A broker of Apache Kafka lacks this API, and would close the connection.
+      await peers?.call(to, describeSharePartitionsApi, { request, timeoutMs, negotiates: true });
+    }
+  } catch (error) {
+    if (!isPeerFailure(error)) throw error;
+  }
+}
+
+export async function remindLeaders(
+  dependencies: ShareLeaderDependencies,
+  partitions: SharePartitions,
+  keys: readonly SharePartitionKey[],
+): Promise<void> {
+  const { byId } = dependencies.image().topics;
+  const isLedHere = (key: SharePartitionKey): boolean => !('errorCode' in partitions.leaderOf(key));
+  const byLeader = Map.groupBy(
+    keys.filter((key) => !isLedHere(key)),
+    ({ topicId, partition }) => byId.get(topicId)?.partitions[partition]?.leader ?? noLeader,
+  );
+  byLeader.delete(noLeader);
+  await Promise.all([
+    ...keys.filter(isLedHere).map((key) => describeQueue(dependencies, partitions, key)),
+    ...Array.from(byLeader, ([leader, ofLeader]) => remindPeer(dependencies, leader, ofLeader)),
+  ]);
+}
