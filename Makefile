@@ -177,10 +177,11 @@ chaos-cluster: build
 cuts: $(INSTALLED)
 	CAUDAL_CUTS=16000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/crash/store-crash.test.ts
 
-## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, with random faults
+## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, and 500 of share groups, with random faults
 worlds: $(INSTALLED)
 	CAUDAL_SEEDS=1000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{brokers/brokers,cluster/cluster,cluster/compaction,quorum/quorum,raft/raft,broker-life/broker-life,formation/formation}.test.ts
 	GROUP_RUNS=20000 node --test test/sim/groups/groups.test.ts
+	CAUDAL_SEEDS=500 CAUDAL_SEED=$${SEED:-1} node --test test/sim/share/share.test.ts
 
 ## folds: simulates 300 topics that lose partitions under random faults, and plants all bugs of folds; the first seed is SEED
 folds: $(INSTALLED)
