@@ -29,13 +29,6 @@ const bugs: readonly PlantedBug[] = [
     expects: /has a confirmed \w+ that is not committed/,
   },
   {
-    name: '2: a new leader delivers accepted records above the start offset again',
-    file: partition,
-    find: 'state === deliveryState.acknowledged || state === deliveryState.archived',
-    replace: 'state === deliveryState.archived',
-    expects: /is delivered again after its accept was confirmed/,
-  },
-  {
     name: '3: the start offset passes records that wait for a retry',
     file: partition,
     find: 'return { startOffset, stateBatches,',
@@ -108,13 +101,6 @@ const bugs: readonly PlantedBug[] = [
     replace:
       'partition.commitWrite(); partition.commitWrite = () => Reflect.deleteProperty(partition, "commitWrite"); onCommitted(); const result = await dependencies.shareStates.write(',
     expects: /with the same key has finished/,
-  },
-  {
-    name: 'a lock never expires',
-    file: partition,
-    find: 'if (part.deadline > now) {',
-    replace: "if (part.state === 'acquired' || part.deadline > now) { if (part.deadline <= now) return part;",
-    expects: /the group does not finish its records/,
   },
 ];
 

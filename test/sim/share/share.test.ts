@@ -15,7 +15,8 @@ const firstSeed = seedOfRun(1);
 
 test(`a share group keeps its invariants under faults, and finishes each record (${seeds} seeds)`, async (t) => {
   const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
-  const results = await mapInOwnThread(import.meta.resolve('./run.ts'), run, all);
+  const results = await mapInOwnThread(import.meta.resolve('./run.ts'), run, [...all, firstSeed]);
+  assert.deepEqual(results.pop(), results[0], 'runs with the same seed are identical');
   const totals = queueCases.map(
     (name) => [name, results.reduce((sum, { cases }) => sum + (cases.get(name) ?? 0), 0)] as const,
   );
@@ -26,9 +27,4 @@ test(`a share group keeps its invariants under faults, and finishes each record 
       totals.filter(([, total]) => total === 0),
       [],
     );
-});
-
-test('runs of a share group with the same seed are identical', async () => {
-  const [one, other] = await mapInOwnThread(import.meta.resolve('./run.ts'), run, [firstSeed, firstSeed]);
-  assert.deepEqual(one, other);
 });
