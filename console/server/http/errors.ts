@@ -24,6 +24,12 @@ export class HttpError extends Error {
   }
 }
 
+interface Violation {
+  readonly instancePath: string;
+  readonly params: object;
+  readonly message?: string;
+}
+
 /** By the name of a Kafka error. The first match counts. */
 const statuses: readonly (readonly [RegExp, number])[] = [
   [/AUTHORIZATION_FAILED$|^TOPIC_DELETION_DISABLED$/, 403],
@@ -35,6 +41,15 @@ const statuses: readonly (readonly [RegExp, number])[] = [
   [/^UNSUPPORTED_|^SECURITY_DISABLED$/, 501],
   [/^REQUEST_TIMED_OUT$/, 504],
 ];
+
+/** Says how a part of a request breaks its schema. The messages of the validators name neither an unknown field nor the allowed values. */
+export function violationText(part: string, { instancePath, params, message }: Violation): string {
+  const { additionalProperty, allowedValues } = params as Record<string, unknown>;
+  const place = part + instancePath;
+  if (typeof additionalProperty === 'string') return `${place}/${additionalProperty} is an unknown field`;
+  if (Array.isArray(allowedValues)) return `${place} must be one of: ${allowedValues.join(', ')}`;
+  return `${place} ${message ?? 'is not valid'}`;
+}
 
 export function problemOf(error: unknown, logger: Logger): ProblemOptions {
   if (error instanceof HttpError) return { status: error.status, detail: error.message };
@@ -49,7 +64,11 @@ export function problemOf(error: unknown, logger: Logger): ProblemOptions {
     return error.retriable
       ? { status: 503, detail: `The cluster does not answer: ${error.message}` }
       : { status: 502, detail: error.message };
-  const { statusCode = 500, message = '' } = (error ?? {}) as Partial<FastifyError>;
+  const { statusCode = 500, message = '', ...refusal } = (error ?? {}) as Partial<FastifyError>;
+  const [violation] = refusal.validation ?? [];
+  if (violation !== undefined)
+    return { status: 400, detail: violationText(refusal.validationContext ?? 'request', violation) };
+  if (statusCode === 415) return { status: 415, detail: 'A body needs Content-Type: application/json.' };
   if (statusCode < 500) return { status: statusCode, detail: message };
   logger.error('console request failed', { error });
   return { status: 500, detail: 'Internal error. See the log of the console.' };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { formatBytes, formatCount, formatDuration, formatRate, formatTime } from './format.ts';
+import { formatBytes, formatCount, formatDuration, formatRate, formatTime, plural } from './format.ts';
 
 test('an offset above 2^53 keeps all its digits', () => {
   assert.equal(formatCount('9223372036854775807'), '9,223,372,036,854,775,807');
@@ -30,4 +30,9 @@ test('sizes, rates and durations have a unit, and zero differs from unknown', ()
 test('a time is local, and a timestamp that is no date stays a number', () => {
   assert.equal(formatTime(new Date(2030, 0, 31, 12).getTime()), '2030-01-31 12:00:00');
   assert.equal(formatTime(9e15), '9000000000000000 ms');
+});
+
+test('a count of one has the singular, also as a decimal string', () => {
+  assert.equal(plural('1', 'offset'), '1 offset');
+  assert.equal(plural('9007199254740993', 'offset'), '9,007,199,254,740,993 offsets');
 });

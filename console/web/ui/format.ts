@@ -57,5 +57,5 @@ export function formatTime(ms: Maybe<number>, { millis = false } = {}): string {
     .slice(0, millis ? -1 : -5);
 }
 
-export const plural = (count: number, one: string, many = `${one}s`): string =>
-  `${formatCount(count)} ${count === 1 ? one : many}`;
+export const plural = (count: number | string, one: string, many = `${one}s`): string =>
+  `${formatCount(count)} ${Number(count) === 1 ? one : many}`;

@@ -29,6 +29,7 @@ const options: ConsoleOptions = {
   allowedHosts: [],
 };
 const named = schema(Type.Object({ name: Type.String() }));
+const choice = schema(Type.Object({ to: Type.Enum(['start', 'end']) }, { additionalProperties: false }));
 const denied = new ApiError(errorCode.TOPIC_AUTHORIZATION_FAILED, 'orders');
 const ends: Promise<void>[] = [];
 let floodLines = 0;
@@ -42,6 +43,7 @@ function addRoutes(routes: Routes): void {
     response: named,
     handle: async ({ params }) => params,
   });
+  routes.json({ ...read('/choose'), query: choice, handle: async () => undefined });
   routes.json({ ...read('/ask'), method: 'POST', body: named, handle: async () => undefined });
   routes.json({ ...read('/change'), method: 'POST', writes: true, handle: () => assert.fail('it ran') });
   routes.stream({
@@ -102,6 +104,19 @@ test('a read-only console refuses only the routes that write, and a large body g
     body: { name: 'x'.repeat(bodyBytesMax) },
   });
   assert.equal(large.json<Problem>().detail, `The body has more than ${bodyBytesMax} bytes.`);
+});
+
+test('a refusal names the unknown field, the allowed values or the content type', async () => {
+  const refusal = async (path: string, init?: RequestInit): Promise<string> => {
+    const { status, detail } = (await (await fetch(api + path, init)).json()) as Problem;
+    return `${status} ${detail}`;
+  };
+  assert.equal(await refusal('/choose?to=end&limt=1'), '400 querystring/limt is an unknown field');
+  assert.equal(await refusal('/choose?to=first'), '400 querystring/to must be one of: start, end');
+  assert.equal(
+    await refusal('/ask', { method: 'POST', body: new URLSearchParams({ name: 'a' }) }),
+    '415 A body needs Content-Type: application/json.',
+  );
 });
 
 test('every name survives the path, and stays text in a header', async () => {

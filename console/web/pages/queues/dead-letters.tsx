@@ -145,7 +145,7 @@ function Letters({
     );
   const sendAll = count > 0 && (
     <Button icon="undo" writes onClick={() => setChosen({ count, ranges })}>
-      Send all {formatCount(count)} back
+      {count === 1 ? 'Send it back' : `Send all ${formatCount(count)} back`}
     </Button>
   );
   return (

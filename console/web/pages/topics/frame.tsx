@@ -32,7 +32,7 @@ const factsOf = (topic: TopicDetail): string =>
   [
     plural(topic.partitionCount, 'partition'),
     plural(topic.replicationFactor, 'replica'),
-    topic.offsetCount !== undefined && `${formatCount(topic.offsetCount)} offsets`,
+    topic.offsetCount !== undefined && plural(topic.offsetCount, 'offset'),
     topic.sizeBytes !== undefined && formatBytes(topic.sizeBytes),
     topic.offsetsPerSecond !== undefined && formatRate(topic.offsetsPerSecond),
     topic.retentionMs !== undefined && `kept for ${formatDuration(topic.retentionMs)}`,
