@@ -78,9 +78,9 @@ export class Broker {
     const { folds } = this.#add(foldsPart(context, partitions));
     this.#add(undeletePart(context, partitions));
     const { housekeeping } = this.#add(backgroundPart(context, partitions, protection));
-    const { sessions } = this.#add(dataPart(context, partitions, folds, housekeeping));
+    const { sessions, readPath } = this.#add(dataPart(context, partitions, folds, housekeeping));
     const { shareLeader, describeHere, shareProgress } = this.#add(
-      shareLeaderPart(context, partitions, shareState),
+      shareLeaderPart(context, partitions, shareState, readPath),
     );
     this.#add(queueWatchPart(context, partitions, groups, describeHere));
     const { absences } = this.#add(adminPart(context, partitions, protection));

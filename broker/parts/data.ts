@@ -31,6 +31,8 @@ import type { PartitionsPart } from './partitions.ts';
 
 export interface DataPart extends Part {
   readonly sessions: FetchSessionCache;
+  /** Share groups use it too, so that all consumers have one limit for what is read in advance. */
+  readonly readPath: ReadPath;
 }
 
 const fetchSessionEvictIdleMs = 120_000;
@@ -62,6 +64,7 @@ export function dataPart(
   const logDir = storage.store.context.directory;
   return {
     sessions,
+    readPath,
     routes: [
       ...producerRoutes(context, partitions, folds),
       fetchRoute({ replicas, sessions, readPath, deadlines, clock, logger, observer, maxBytes }),

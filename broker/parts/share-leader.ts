@@ -5,8 +5,7 @@ import type { ShareProgress } from '../../common/admin-api/group-status.ts';
 import type { BrokerPeers } from '../host/broker-peers.ts';
 import type { PartitionOfTopic } from '../host/replication/read/leader-offsets.ts';
 import type { ShareLeader } from '../host/share/leader/share-leader.ts';
-import { ReadPath } from '../host/replication/read/read-path.ts';
-import { storageLimits } from '../limits.ts';
+import type { ReadPath } from '../host/replication/read/read-path.ts';
 import { observeShareLeader } from '../observe/share-leader-gauges.ts';
 import { describeSharePartitionsRoute } from '../server/api/share/describe-share-partitions.ts';
 import { shareAcknowledgeRoute } from '../server/api/share/share-acknowledge.ts';
@@ -30,19 +29,15 @@ export function shareLeaderPart(
   context: BrokerContext,
   { replicas, lookUps }: PartitionsPart,
   { shareStates, onWaitingDeadLetters }: ShareStatePart,
+  readPath: ReadPath,
 ): ShareLeaderPart {
-  const { ports, storage, cluster, deadlines, internalTopics, image, config, traffic } = context;
+  const { ports, cluster, deadlines, internalTopics, image, config, traffic } = context;
   let requests: ShareRequests | undefined;
   let loading: Promise<ShareRequests> | undefined;
   let isStopped = false;
   let leaders: BrokerPeers | undefined;
   const load = async (): Promise<ShareRequests> => {
     const module = await import('../server/api/share/share-requests.ts');
-    const readPath = new ReadPath({
-      pool: storage.pool,
-      crc32c: ports.crc32c,
-      coldReadsMax: storageLimits.coldReadsMax,
-    });
     const peers = cluster.peers?.('dead-letters');
     const parts = { replicas, shareStates, readPath, lookUps, deadlines, internalTopics, peers };
     requests = new module.ShareRequests({ ...ports, ...parts, image, config }, traffic);

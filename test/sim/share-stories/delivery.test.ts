@@ -2,13 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { storageLimits } from '../../../broker/limits.ts';
 import { deleteTopics } from '../../../client/admin/admin.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { askBroker } from '../world/sim-request.ts';
-import { verdicts } from '../world/sim-share-session.ts';
+import { type SharedRecord, verdicts } from '../world/sim-share-session.ts';
 import { offsetsOf, QueueStage, span, topic } from './queue-stage.ts';
 
 const exactly = (maxRecords: number) => ({ maxRecords, shareAcquireMode: 1 });
@@ -111,6 +112,44 @@ test('a fetch waits for minBytes, and a response has only the batches of its rec
     );
   }));
 
+test('a member that acquires a small part of a large batch gets only these records', () =>
+  QueueStage.play({}, async (stage) => {
+    for (let batch = 0; batch < 2; batch++) await stage.produce(1000);
+    const ada = await stage.member('ada');
+    const fetchOnly = async (offsets: readonly number[], released: readonly SharedRecord[] = []) => {
+      const fetched = await ada.fetch(exactly(offsets.length), verdicts(released, 'release'));
+      assert.deepEqual(
+        fetched.records.map(({ offset, value }) => [offset, value]),
+        offsets.map((offset) => [offset, `job-${offset % 1000}`]),
+      );
+      const { length } = wholeRecordBytes(fetched.response.responses[0]!.partitions[0]!.records);
+      assert.ok(length < 200 + 20 * offsets.length, `${length} bytes for ${offsets.length} records`);
+      return fetched.records;
+    };
+    const first = await fetchOnly(span(0, 490));
+    await fetchOnly([3, 400, ...span(490, 980)], [first[3]!, first[400]!]);
+    await fetchOnly([7, ...span(980, 1010)], [first[7]!]);
+  }));
+
+test('a backlog is read in advance, so most fetches read no file', (context) =>
+  QueueStage.play({ placement: [2] }, async (stage) => {
+    const batches = 30;
+    for (let batch = 0; batch < batches; batch++) await stage.produce(50);
+    await stage.leader.stop();
+    await stage.three.start([2]);
+    await stage.three.until(() => stage.leaderId() === 2);
+    const ada = await stage.member('ada');
+    await ada.fetch({ maxRecords: 0 });
+    await stage.sleep(1_000);
+    const { mock } = context.mock.method(stage.leader.storage.pool, 'take');
+    for (let batch = 0; batch < batches; batch++)
+      assert.deepEqual(offsetsOf(await ada.fetch({ maxRecords: 1 })), span(50 * batch, 50 * (batch + 1)));
+    assert.ok(
+      mock.callCount() < batches / 2,
+      `buffers of ${mock.calls.map((call) => call.arguments).join()} bytes`,
+    );
+  }));
+
 test('a completed fetch keeps no memory, also if it has read files', () =>
   QueueStage.play({ placement: [2] }, async (stage) => {
     for (let batch = 0; batch < 20; batch++) await stage.produce(50);
@@ -130,8 +169,8 @@ test('a completed fetch keeps no memory, also if it has read files', () =>
       fetched.flatMap(offsetsOf).sort((one, other) => one - other),
       span(0, 920),
     );
-    await stage.sleep(100);
-    assert.ok(taken.length >= 4);
+    await stage.sleep(3 * storageLimits.sequentialReads.idleMs);
+    assert.ok(taken.length > 0);
     for (const chunk of taken) assert.throws(() => chunk.retain(), /a freed chunk/);
     assert.deepEqual(
       stage.leader

@@ -17,7 +17,7 @@ export interface FetchBudget {
 export class FetchedRecords {
   readonly claim: Claim;
   readonly budget: FetchBudget;
-  /** Whole batches. Each has an acquired record. */
+  /** Batches. Each has an acquired record. */
   readonly parts: Uint8Array[] = [];
   readonly chunks: Chunk[] = [];
   bytes = 0;

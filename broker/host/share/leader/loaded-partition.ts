@@ -18,6 +18,7 @@ import { KeyScanner } from './key-scanner.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import { type BatchRead, releaseChunks, type ShareLog } from './share-log.ts';
 import { StateWriter } from './state-writer.ts';
+import { trimmedBatch } from './trimmed-batch.ts';
 
 export type ShareCounts = DeliveryCounts & DeadLetterCounts;
 
@@ -184,7 +185,7 @@ export class LoadedPartition {
 
   #acquire(fetched: FetchedRecords, read: BatchRead): void {
     const { claim, budget } = fetched;
-    const { log } = this.#options;
+    const { log, dependencies } = this.#options;
     fetched.hasFailed ||= read.hasFailed;
     if (this.isClosed || budget.isCancelled || log.leader.hasEnded || read.end === read.first) {
       claim.isFull = true;
@@ -197,8 +198,10 @@ export class LoadedPartition {
       offset = batch.end;
       this.#batchBytes = batch.length;
       this.#recordBytes = batch.length / (batch.end - batch.first);
+      const sizeBefore = claim.size;
       if (batch.end > limit || (batch.length > budget.bytes && !budget.isEmpty)) claim.isFull = true;
-      else if (this.partition.acquire(claim, batch, now)) fetched.add(batch);
+      else if (this.partition.acquire(claim, batch, now))
+        fetched.add(trimmedBatch(batch, claim.acquired, claim.size - sizeBefore, dependencies.crc32c));
       if (claim.isFull) break;
     }
     if (!claim.isFull && offset < read.end) this.partition.skip(offset, read.end);

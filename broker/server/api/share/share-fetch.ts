@@ -3,7 +3,7 @@
 //
 // - Epoch 0 opens a share session, and -1 closes it. Later requests name only the partitions that change.
 // - The acknowledgements are committed first. A request that has any does not wait for records, so that they are confirmed at once.
-// - The response has whole batches. Only the records in `acquiredRecords` belong to the member. The first batch is returned even if it is
+// - Only the records in `acquiredRecords` belong to the member; a batch may have others too. The first batch is returned even if it is
 //   larger than `maxBytes`.
 // - The client needs the right Read on the group, and on each topic at each request of a session.
 
