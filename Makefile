@@ -123,6 +123,11 @@ partitions: build
 	CAUDAL_PARTITIONS=load node --test test/clients/cluster/partition-count.test.ts
 	CAUDAL_PARTITIONS=bestEffort node --test test/clients/cluster/partition-count.test.ts
 
+.PHONY: queues
+## queues: Java workers of share groups at full size: broker kills, 100 failing records among 100,000, and order per key with 50 workers
+queues: build
+	CAUDAL_QUEUES=full node --test test/clients/share/cluster.test.ts
+
 .PHONY: installs variants
 ## variants: also runs the variants that CI leaves out: each test runner with each client, Kafka Streams with both guarantees, all modes
 ## of Testcontainers, and all quick rows of the benchmark

@@ -76,6 +76,11 @@ export const suites: readonly Suite[] = [
     files: about('groups'),
     quick: ['test/*/groups/{kafka-comparison,consumer-comparison,versions}.test.ts'],
   },
+  {
+    name: 'share',
+    files: ['test/clients/share/*.test.ts'],
+    quick: ['test/clients/share/java-client.test.ts'],
+  },
   { name: 'transactions', files: about('transactions'), quick: [] },
   { name: 'conformance', files: about('conformance'), quick: ['test/clients/conformance/clients.test.ts'] },
   { name: 'ecosystem', files: about('ecosystem'), quick: ['test/clients/ecosystem/streams-join.test.ts'] },

@@ -100,13 +100,19 @@ export class MixedCluster {
   }
 
   /** Moves the partition of the orders to these brokers, and lets the first one lead. */
-  async move(...replicas: readonly number[]): Promise<void> {
-    await this.#reassign([{ topic, partition: 0, replicas }]);
-    if ((await this.orders.partition()).leader !== replicas[0]) {
-      const election = await this.#file({ partitions: [{ topic, partition: 0 }] });
+  move(...replicas: readonly number[]): Promise<void> {
+    return this.moveTopic(topic, replicas);
+  }
+
+  /** The same for any topic with one partition. */
+  async moveTopic(name: string, replicas: readonly number[]): Promise<void> {
+    await this.#reassign([{ topic: name, partition: 0, replicas }]);
+    const [described] = await describeTopics(this.orders.client, [name]);
+    if (described!.topic!.partitions[0]!.leader !== replicas[0]) {
+      const election = await this.#file({ partitions: [{ topic: name, partition: 0 }] });
       await this.run('leader-election', `--path-to-json-file ${election} --election-type PREFERRED`);
     }
-    await this.#untilMoved([topic], ({ leader }) => leader === replicas[0]);
+    await this.#untilMoved([name], ({ leader }) => leader === replicas[0]);
   }
 
   /** Moves all partitions of all topics to one broker. */

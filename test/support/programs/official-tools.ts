@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compileJava, smallJvm } from './java.ts';
 import { JsonLines } from '../json-lines.ts';
+import { patienceMs } from '../patience.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
 
@@ -15,6 +16,10 @@ const tools = {
   'console-producer': 'org.apache.kafka.tools.ConsoleProducer',
   'console-consumer': 'org.apache.kafka.tools.consumer.ConsoleConsumer',
   'consumer-groups': 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand',
+  'console-share-consumer': 'org.apache.kafka.tools.consumer.ConsoleShareConsumer',
+  'share-groups': 'org.apache.kafka.tools.consumer.group.ShareGroupCommand',
+  'share-consumer-perf-test': 'org.apache.kafka.tools.ShareConsumerPerformance',
+  'verifiable-share-consumer': 'org.apache.kafka.tools.VerifiableShareConsumer',
   'producer-perf-test': 'org.apache.kafka.tools.ProducerPerformance',
   'consumer-perf-test': 'org.apache.kafka.tools.ConsumerPerformance',
   'verifiable-producer': 'org.apache.kafka.tools.VerifiableProducer',
@@ -56,7 +61,7 @@ export class OfficialTools {
 
   /** Runs one tool until it exits. Concurrent calls run one after another. */
   async run(tool: ToolName, args: readonly string[], stdin = ''): Promise<ToolOutput> {
-    return (await this.#lines.ask({ main: tools[tool], args, stdin }, 60_000)) as unknown as ToolOutput;
+    return (await this.#lines.ask({ main: tools[tool], args, stdin }, patienceMs)) as unknown as ToolOutput;
   }
 
   close(): Promise<void> {

@@ -1,0 +1,14 @@
+/** All clients of share groups, and then workers under faults, on one cluster of three brokers. */
+import { describe } from 'node:test';
+import { skipWithout } from '../../support/toolchain.ts';
+import { testJavaClient } from './java-client.contract.ts';
+import { testOtherClients } from './other-clients.contract.ts';
+import { stageOf, threeBrokers } from './stage.ts';
+import { testWorkers } from './workers.contract.ts';
+
+describe('share groups on three brokers', { skip: await skipWithout('java') }, () => {
+  const stage = stageOf(threeBrokers);
+  describe('the Java client', { concurrency: true }, () => testJavaClient(stage));
+  describe('other clients', { concurrency: true }, () => testOtherClients(stage));
+  describe('workers', () => testWorkers(stage));
+});

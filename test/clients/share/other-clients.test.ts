@@ -1,0 +1,9 @@
+/** The official tools, franz-go and confluent-kafka as members of share groups on a single broker. */
+import { describe } from 'node:test';
+import { skipWithout } from '../../support/toolchain.ts';
+import { testOtherClients } from './other-clients.contract.ts';
+import { oneBroker, stageOf } from './stage.ts';
+
+describe('other clients on one broker', { skip: await skipWithout('java'), concurrency: true }, () => {
+  testOtherClients(stageOf(oneBroker));
+});
