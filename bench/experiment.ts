@@ -12,6 +12,8 @@ export interface Target {
   readonly value: number;
   /** Upper bound for Caudal's own figure, in the unit of the measure. */
   readonly absoluteAtMost?: number;
+  /** Lower bound for the same. */
+  readonly absoluteAtLeast?: number;
   /** Upper bound for the largest of Caudal's own figures, in the unit of the measure. */
   readonly maximumAtMost?: number;
 }

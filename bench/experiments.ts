@@ -21,6 +21,7 @@ import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
 import { performanceLevels } from './rows/performance-level.ts';
 import { replicated } from './rows/replicated.ts';
+import { shareGroups } from './rows/share.ts';
 import { smallServers } from './rows/small-servers.ts';
 import { start } from './rows/start.ts';
 import { sustained } from './rows/sustained.ts';
@@ -50,6 +51,7 @@ export const experiments: readonly Experiment[] = [
   clusterFootprint,
   manyPartitions,
   transactions,
+  shareGroups,
   performanceLevels,
   accessRules,
   smallServers,

@@ -63,3 +63,10 @@ test('a target with a maximum is missed when a single figure is above it', () =>
   assert.equal(isReached({ measure, ours: { min: 80, median: 90, max: 1500 }, ratio }), true);
   assert.equal(isReached({ measure, ours: { min: 80, median: 90, max: 1501 }, ratio }), false);
 });
+
+test('a figure of Caudal alone can have a lower bound', () => {
+  const target = { ratio: 'at most', value: Number.POSITIVE_INFINITY, absoluteAtLeast: 30 } as const;
+  const measure = { key: 'gain', row: 1, metric: 'gain', unit: 'x', target };
+  assert.equal(isReached({ measure, ours: { min: 1, median: 30, max: 50 } }), true);
+  assert.equal(isReached({ measure, ours: { min: 1, median: 29, max: 50 } }), false);
+});

@@ -70,6 +70,9 @@ export function isReached({ measure, ours, ratio }: MeasureResult): boolean | un
   if (target.absoluteAtMost !== undefined && ours.median > target.absoluteAtMost) {
     return false;
   }
+  if (target.absoluteAtLeast !== undefined && ours.median < target.absoluteAtLeast) {
+    return false;
+  }
   if (target.maximumAtMost !== undefined && ours.max > target.maximumAtMost) {
     return false;
   }
@@ -99,9 +102,10 @@ function targetText(target: Target, unit: string): string {
   const sign = target.ratio === 'at least' ? '>=' : '<=';
   const relative = Number.isFinite(target.value) ? `${sign} ${target.value}x` : undefined;
   const absolute = target.absoluteAtMost === undefined ? undefined : `<= ${target.absoluteAtMost} ${unit}`;
+  const least = target.absoluteAtLeast === undefined ? undefined : `>= ${target.absoluteAtLeast} ${unit}`;
   const maximum =
     target.maximumAtMost === undefined ? undefined : `maximum <= ${target.maximumAtMost} ${unit}`;
-  return [relative, absolute, maximum].filter((text) => text !== undefined).join(', ');
+  return [relative, absolute, least, maximum].filter((text) => text !== undefined).join(', ');
 }
 
 function spread(values: Spread | undefined): string {
