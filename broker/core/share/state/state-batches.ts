@@ -88,3 +88,21 @@ export function mergeBatches(
   const merged = overlay(stored, sorted(written, startOffset), startOffset);
   return merged.length > exactBatchesMax ? joinFinished(merged) : merged;
 }
+
+/**
+ * Drops the offsets that are finished in `stored`. Both lists are results of a merge. After a reload, a leader counts deliveries again
+ * from the stored number. So a write from before the reload can have a higher count than the acknowledgement that it would replace.
+ */
+export function withoutFinished(written: readonly StateBatch[], stored: readonly StateBatch[]): StateBatch[] {
+  const finished = stored.filter(isFinished);
+  const kept: StateBatch[] = [];
+  let at = 0;
+  for (const batch of written)
+    for (let next = batch.firstOffset; next <= batch.lastOffset; ) {
+      while (at < finished.length && finished[at]!.lastOffset < next) at++;
+      const { firstOffset = Infinity, lastOffset = Infinity } = finished[at] ?? {};
+      if (next < firstOffset) kept.push(partOf(batch, next, Math.min(batch.lastOffset, firstOffset - 1)));
+      next = lastOffset + 1;
+    }
+  return kept;
+}

@@ -170,3 +170,21 @@ test('a load from any offset up to the oldest needed snapshot gives the same sta
   fixture.ask('rewrite', fixture.machine.keys());
   assert.equal(firstNeeded(), fixture.log.length);
 });
+
+test('a late release with a higher delivery count does not bring an accepted record back', () => {
+  const fixture = new Fixture();
+  const released = (first: number, last: number): StateBatch => ({
+    ...accepted(first, last),
+    deliveryState: 0,
+    deliveryCount: 3,
+  });
+  fixture.write({ stateBatches: [accepted(11, 12), accepted(15, 20)] });
+  assert.equal(fixture.write({ stateBatches: [released(10, 16), released(20, 21)] }), 'NONE');
+  assert.deepEqual(fixture.batches(), [
+    released(10, 10),
+    accepted(11, 12),
+    released(13, 14),
+    accepted(15, 20),
+    released(21, 21),
+  ]);
+});

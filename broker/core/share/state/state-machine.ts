@@ -22,7 +22,7 @@ import {
   uninitializedOffset,
   type WriteStateCommand,
 } from './share-state.ts';
-import { mergeBatches } from './state-batches.ts';
+import { mergeBatches, withoutFinished } from './state-batches.ts';
 import type { StateRecord } from './state-records.ts';
 import { commandProblem } from './state-validation.ts';
 
@@ -208,7 +208,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     const change = {
       startOffset,
       deliveryCompleteCount: completeCountAfter(state, command),
-      stateBatches: mergeBatches([], command.stateBatches, startOffset),
+      stateBatches: withoutFinished(mergeBatches([], command.stateBatches, startOffset), state.stateBatches),
     };
     return { records: [this.#recordOf(entry, change, now)], response: success };
   }
