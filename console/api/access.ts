@@ -2,14 +2,13 @@
 import { Type } from 'typebox';
 
 import { accessOperations, accessResourceTypes } from './access-terms.ts';
-import { part, schema, type Schema } from './schema.ts';
+import { closed, part, schema, type Schema } from './schema.ts';
 
 export type AccessOperation = (typeof accessOperations)[number];
 export type AccessResourceType = (typeof accessResourceTypes)[number];
 
 const name = (description: string): Type.TString =>
   Type.String({ minLength: 1, maxLength: 8000, description });
-const closed = { additionalProperties: false };
 const resourceType = Type.Enum([...accessResourceTypes], { type: 'string' });
 const operation = Type.Enum([...accessOperations], { type: 'string' });
 

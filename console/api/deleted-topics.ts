@@ -1,7 +1,7 @@
 /** Topics that the cluster keeps after their deletion. */
 import { Type } from 'typebox';
 
-import { epochMs, int64, schema, type Schema } from './schema.ts';
+import { closed, epochMs, int64, schema, type Schema } from './schema.ts';
 
 export interface KeptTopic {
   readonly name: string;
@@ -59,6 +59,6 @@ export interface Undeletion {
 export const undeletionSchema: Schema<Undeletion> = schema(
   Type.Object(
     { name: Type.String({ minLength: 1, maxLength: 249, description: 'Its former name, or a new one.' }) },
-    { additionalProperties: false },
+    closed,
   ),
 );

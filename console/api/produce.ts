@@ -2,10 +2,9 @@
 import { Type } from 'typebox';
 
 import { offsetSchema, partitionSchema } from './records.ts';
-import { type Schema, schema } from './schema.ts';
+import { closed, type Schema, schema } from './schema.ts';
 
 const { Optional } = Type;
-const closed = { additionalProperties: false };
 
 export const producedRecordsMax = 1000;
 export const resentRecordsMax = 100;

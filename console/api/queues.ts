@@ -2,10 +2,9 @@
 import { Type } from 'typebox';
 
 import { offsetSchema, partitionSchema, type RecordContent } from './records.ts';
-import { epochMs, int64, part, schema, type Schema } from './schema.ts';
+import { closed, epochMs, int64, part, schema, type Schema } from './schema.ts';
 
 const { Optional } = Type;
-const closed = { additionalProperties: false };
 
 export interface QueueBacklog {
   readonly ready: string;

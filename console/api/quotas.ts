@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 
 import type { quotaKeys } from './access-terms.ts';
-import { part, schema, type Schema } from './schema.ts';
+import { closed, part, schema, type Schema } from './schema.ts';
 
 export type QuotaLimits = Partial<Record<(typeof quotaKeys)[number], number>>;
 
@@ -16,7 +16,6 @@ export interface ClientQuota {
   readonly limits: QuotaLimits;
 }
 
-const closed = { additionalProperties: false };
 const limit = (description: string): Type.TOptional<Type.TNumber> =>
   Type.Optional(Type.Number({ exclusiveMinimum: 0, description }));
 

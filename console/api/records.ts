@@ -1,7 +1,7 @@
 /** Reading records: pages, searches, the live tail and downloads. The content of a record is always a string, so no number is rounded. */
 import { Type } from 'typebox';
 
-import { epochMs, int64, part, type Schema, schema } from './schema.ts';
+import { closed, epochMs, int64, part, type Schema, schema } from './schema.ts';
 
 const { Optional } = Type;
 const text = (description: string): Type.TString => Type.String({ description });
@@ -224,7 +224,6 @@ const previewBytes = Optional(
   }),
 );
 const limit = Optional(Type.Integer({ minimum: 1, description: 'End after this many records.' }));
-const closed = { additionalProperties: false };
 
 export type PageQuery = RecordSelection & { limit?: number; previewBytes?: number };
 

@@ -1,7 +1,7 @@
 /** A reset of a group has two steps: a preview finds the offsets, and a second request commits exactly these. */
 import { Type } from 'typebox';
 
-import { epochMs, int64, schema, type Schema } from './schema.ts';
+import { closed, epochMs, int64, schema, type Schema } from './schema.ts';
 
 export type ResetKind = 'earliest' | 'latest' | 'time' | 'offset' | 'shift';
 
@@ -36,7 +36,7 @@ export const resetQuerySchema: Schema<ResetQuery> = schema(
         Type.Boolean({ description: 'By default, an offset outside of the log becomes its nearest end.' }),
       ),
     },
-    { additionalProperties: false },
+    closed,
   ),
 );
 
@@ -80,10 +80,7 @@ export interface OffsetsChange {
   readonly fenceMembers?: boolean;
 }
 
-const newOffset = Type.Object(
-  { ...place, offset: int64('The next offset that the group reads.') },
-  { additionalProperties: false },
-);
+const newOffset = Type.Object({ ...place, offset: int64('The next offset that the group reads.') }, closed);
 
 export const offsetsChangeSchema: Schema<OffsetsChange> = schema(
   Type.Object(
@@ -96,7 +93,7 @@ export const offsetsChangeSchema: Schema<OffsetsChange> = schema(
         }),
       ),
     },
-    { additionalProperties: false },
+    closed,
   ),
 );
 

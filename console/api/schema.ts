@@ -10,6 +10,9 @@ export interface Schema<T> {
 
 export const schema = <S extends TSchema>(definition: S): Schema<Static<S>> => definition;
 
+/** Options of an object in a request. An unknown field is refused, so that a request never does less than its caller thinks. */
+export const closed = { additionalProperties: false };
+
 /** Uses a schema inside another one. */
 export const part = <T>(whole: Schema<T>): Type.TUnsafe<T> => whole as Type.TUnsafe<T>;
 

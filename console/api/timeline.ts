@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 
 import { type Gap, gapsSchema } from './sampled.ts';
-import { epochMs, epochMsInput, int64, part, schema, type Schema } from './schema.ts';
+import { closed, epochMs, epochMsInput, int64, part, schema, type Schema } from './schema.ts';
 import { readerFields, type TopicReader } from './topics.ts';
 
 export interface TimelineQuery {
@@ -32,7 +32,7 @@ export const timelineQuerySchema: Schema<TimelineQuery> = schema(
       ),
       group: Type.Optional(Type.String({ description: 'Only this group. By default, the 6 that lag most.' })),
     },
-    { additionalProperties: false },
+    closed,
   ),
 );
 

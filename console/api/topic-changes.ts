@@ -1,9 +1,8 @@
 /** Creating and deleting topics, their settings, and their number of partitions. */
 import { Type } from 'typebox';
 
-import { epochMs, epochMsInput, schema, type Schema } from './schema.ts';
+import { closed, epochMs, epochMsInput, schema, type Schema } from './schema.ts';
 
-const closed = { additionalProperties: false };
 const force = Type.Optional(
   Type.Boolean({
     description: 'Also change a topic that a Kubernetes resource owns. Without it, that gets 409.',

@@ -1,12 +1,11 @@
 /** Users with SCRAM credentials. No response has a password. */
 import { Type } from 'typebox';
 
-import { schema, type Schema } from './schema.ts';
+import { closed, schema, type Schema } from './schema.ts';
 
 export type UserMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
 const mechanism = Type.Enum(['SCRAM-SHA-256', 'SCRAM-SHA-512']);
-const closed = { additionalProperties: false };
 // Control characters separate the fields of SASL messages, so nobody could sign in with them.
 const text = (maxLength: number, description: string): Type.TString =>
   Type.String({ minLength: 1, maxLength, pattern: '^\\P{Cc}*$', description });

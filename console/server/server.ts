@@ -5,6 +5,7 @@ import { fastify, type FastifyInstance } from 'fastify';
 import { version } from '../../common/base/version.ts';
 import { problemSchema } from '../../common/http/problem.ts';
 import type { Logger } from '../../common/port/logger.ts';
+import { checkBody, withBody } from './http/bodies.ts';
 import { sendError } from './http/errors.ts';
 import { checkHost, checkOrigin, safetyHeaders } from './http/guard.ts';
 import { servePage } from './http/page-files.ts';
@@ -46,6 +47,7 @@ const documentation = (pathPrefix: string): SwaggerOptions => ({
     security: [{ password: [] }, { token: [] }, {}],
   },
   stripBasePath: false,
+  transform: ({ schema, url }) => ({ schema: withBody(schema), url }),
   refResolver: {
     buildLocalReference: ({ $id }, _base, _fragment, at) => (typeof $id === 'string' ? $id : `def-${at}`),
   },
@@ -89,6 +91,7 @@ export async function buildServer(options: ConsoleOptions, parts: ServerParts): 
   await app.register(
     async (api) => {
       api.addHook('onRequest', async ({ headers }) => checkOrigin(headers, options));
+      api.addHook('preValidation', checkBody);
       api.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());
       callers.addRoutes(api, logger);
       const routes = new Routes(api, { options, logger, identify: (request) => callers.identify(request) });

@@ -5,7 +5,6 @@
 import { once } from 'node:events';
 
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { Check, Errors } from 'typebox/value';
 
 import type { Cluster } from '../../../client/cluster.ts';
 import { problem, problemContentType } from '../../../common/http/problem.ts';
@@ -41,8 +40,6 @@ export interface Operation<P, Q, B> {
   readonly query?: Schema<Q>;
   readonly body?: Schema<B>;
   readonly bodyBytesMax?: number;
-  /** Refuses a body with wrong types. Otherwise fastify converts them: a rounded number to a string, and an empty string to null. */
-  readonly hasExactTypes?: boolean;
 }
 
 interface JsonRoute<P, Q, B, R> extends Operation<P, Q, B> {
@@ -189,7 +186,7 @@ export class Routes {
     answer: (call: Call<P, Q, B>, reply: FastifyReply) => Promise<void>,
   ): void {
     const { method, path, operationId, summary, description, params, query, body, bodyBytesMax } = route;
-    const parts = Object.entries({ description, params, querystring: query, body });
+    const parts = Object.entries({ description, params, querystring: query, exactBody: body });
     const callers = new WeakMap<FastifyRequest, Identity>();
     this.#app.route({
       method,
@@ -209,11 +206,6 @@ export class Routes {
         if (reason !== undefined) throw new HttpError(403, `The console is read-only. ${reason}`);
         const names = request.params as Record<string, string>;
         for (const [key, segment] of Object.entries(names)) names[key] = nameOf(segment);
-      },
-      preValidation: async (request) => {
-        if (!route.hasExactTypes || Check(body!, request.body)) return;
-        const [first] = Errors(body!, request.body);
-        throw new HttpError(400, `body${first?.instancePath ?? ''} ${first?.message ?? 'is not valid'}`);
       },
       handler: async (request, reply) => {
         const identity = callers.get(request)!;

@@ -59,7 +59,10 @@ export class Callers {
     app.get('/session', { schema: documented('getSession', 'Describe the caller') }, async (request) =>
       this.#describe(await this.#find(request)),
     );
-    const signIn = { ...documented('signIn', 'Sign in, and get a session cookie'), body: credentialsSchema };
+    const signIn = {
+      ...documented('signIn', 'Sign in, and get a session cookie'),
+      exactBody: credentialsSchema,
+    };
     app.post<{ Body: Credentials }>('/session', { schema: signIn }, async (request, reply) => {
       if (this.#shared !== undefined) throw new HttpError(400, 'This cluster has no sign-in.');
       const address = request.ip;

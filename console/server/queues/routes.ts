@@ -67,7 +67,6 @@ export function deadLetterRoutes(routes: Routes): void {
     description:
       'All groups of the source topic get these records again. The dead letters stay in their topic. The status is 200 also if some failed.',
     writes: true,
-    hasExactTypes: true,
     params,
     body: api.sendBackBodySchema,
     response: api.sentBackSchema,

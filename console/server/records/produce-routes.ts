@@ -64,7 +64,6 @@ export function produceRoutes(routes: Routes): void {
   const writing = {
     method: 'POST',
     writes: true,
-    hasExactTypes: true,
     params,
     response: api.deliveriesSchema,
   } as const;

@@ -6,6 +6,7 @@ import { after, test } from 'node:test';
 
 import type { Problem } from '../../../common/http/problem.ts';
 import type { ClusterSummary } from '../../../console/api/cluster.ts';
+import type { ScanLine } from '../../../console/api/records.ts';
 import type { Session } from '../../../console/api/session.ts';
 import { caudalCommand, caudalPeer } from '../../support/caudal.ts';
 import { basic, startConsole } from '../../support/console/console.ts';
@@ -39,6 +40,29 @@ test('the console serves while the cluster is down, says so, and finds it later'
   await open.until(() => open.err.some((line) => line.includes('the cluster does not answer')));
   await broker.start();
   assert.equal((await open.json<ClusterSummary>('/cluster')).isCaudal, true);
+});
+
+test('a script creates a topic, writes a record and finds it; a body with a wrong type changes nothing', async () => {
+  const post = (path: string, body: object): Promise<Response> => open.fetch(path, { method: 'POST', body });
+  for (const wrong of [
+    { name: 7 },
+    { name: 'a', partitionCount: '2' },
+    { name: 'a', settings: { 'retention.ms': 2 ** 60 } },
+  ])
+    assert.equal((await post('/topics', wrong)).status, 400, JSON.stringify(wrong));
+  assert.equal((await post('/topics', { name: 'a' })).status, 201);
+  const text = '{"id":9007199254740993}';
+  await post('/topics/a/records', {
+    records: [{ value: { text } }, { value: { text: '{"id":9007199254740992}' } }],
+  });
+  const lines = await open.lines<ScanLine>('/topics/a/records/search?field=id&fieldValue=9007199254740993');
+  assert.deepEqual(
+    lines.flatMap(({ records }) => records.map(({ value }) => value?.text)),
+    [text],
+  );
+  assert.equal(lines.at(-1)?.end, 'complete');
+  const { paths } = await open.json<{ paths: Record<string, { post: object }> }>('/openapi.json');
+  assert.match(JSON.stringify(paths['/api/v1/topics']?.post), /"requestBody".*"partitionCount"/);
 });
 
 test('the ready line has the address and the mode', () => {
@@ -159,6 +183,7 @@ test('a sign-in cannot name a broker, and is only accepted as JSON', async () =>
     400,
   );
   assert.equal((await signIn({ username: 'ann' })).status, 400);
+  assert.equal((await signIn({ username: 'ann', password: 1 })).status, 400);
   const headers = { 'content-type': 'text/plain' };
   assert.equal((await guarded.fetch('/session', { method: 'POST', body: {}, headers })).status, 415);
 });

@@ -1,0 +1,25 @@
+/**
+ * Bodies must have the exact types of their schema. The validator of fastify converts types, which suits only paths and queries: it
+ * would turn a rounded number into an offset, and an empty string into null. So routes name their schema `exactBody`, which it ignores.
+ */
+import type { FastifyRequest, FastifySchema } from 'fastify';
+import { Check, Errors } from 'typebox/value';
+
+import { HttpError } from './errors.ts';
+
+declare module 'fastify' {
+  interface FastifySchema {
+    exactBody?: object;
+  }
+}
+
+export async function checkBody({ routeOptions, body }: FastifyRequest): Promise<void> {
+  const exactBody = routeOptions.schema?.exactBody;
+  if (exactBody === undefined || Check(exactBody, body)) return;
+  const [first] = Errors(exactBody, body);
+  throw new HttpError(400, `body${first?.instancePath ?? ''} ${first?.message ?? 'is not valid'}`);
+}
+
+/** The schema of a route as the OpenAPI document needs it. */
+export const withBody = ({ exactBody, ...others }: FastifySchema = {}): FastifySchema =>
+  exactBody === undefined ? others : { ...others, body: exactBody };
