@@ -11,7 +11,7 @@ import { assemble } from './assemble.ts';
 import { History, type SampledSeries } from './history.ts';
 import { Queues } from './queues.ts';
 import { Rates } from './rates.ts';
-import type { ClusterSnapshot } from './snapshot.ts';
+import { type ClusterSnapshot, sumOf } from './snapshot.ts';
 import { noAnswer, Surveys } from './survey.ts';
 import { firstAnswer, within } from './waits.ts';
 
@@ -19,6 +19,11 @@ import { firstAnswer, within } from './waits.ts';
 const freshMs = 1_000;
 /** A caller waits this long for a round, and then gets the last snapshot. */
 const callerWaitMs = 500;
+/**
+ * A round costs console and brokers time for each partition. So in a larger cluster than this, callers do not wait for it, and a
+ * snapshot stays fresh longer, in proportion.
+ */
+const quickPartitionsMax = 2_000;
 const idleRoundMs = 30_000;
 const metadataPatienceMs = 400;
 /** Without metadata for this time, all brokers count as silent. */
@@ -68,8 +73,10 @@ export class Sampler {
   async snapshot(): Promise<ClusterSnapshot> {
     const latest = this.#latest;
     if (latest === undefined) return this.#round();
-    if (performance.now() - this.#endedMs < freshMs) return latest;
-    const next = await within(callerWaitMs, this.#round());
+    const size =
+      (sumOf(this.#metadata!.topics, ({ partitions }) => partitions.length) ?? 0) / quickPartitionsMax;
+    if (performance.now() - this.#endedMs < freshMs * Math.max(1, size)) return latest;
+    const next = await within(size > 1 ? 0 : callerWaitMs, this.#round());
     if (next !== undefined || performance.now() - this.#askedMs < silenceMs) return next ?? latest;
     return { ...latest, silent: latest.brokers.map(({ id }) => ({ brokerId: id, reason: noAnswer })) };
   }
