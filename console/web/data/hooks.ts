@@ -1,6 +1,6 @@
 /** Hooks that load data, run actions, and know the session. */
 import { createContext } from 'preact';
-import { useCallback, useContext, useEffect, useState } from 'preact/hooks';
+import { useCallback, useContext, useLayoutEffect, useState } from 'preact/hooks';
 
 import type { Session } from '../../api/session.ts';
 import { request } from './api.ts';
@@ -17,7 +17,8 @@ export interface Polled<T> {
 export function usePoll<T>(address: string | undefined, everyMs = 5000): Polled<T> {
   const [state, setState] = useState<{ address?: string; data?: T; error?: Error; loadedAtMs?: number }>({});
   const [round, setRound] = useState(0);
-  useEffect(() => {
+  // A normal effect would wait for the next frame before it sends the request.
+  useLayoutEffect(() => {
     if (address === undefined) return undefined;
     const end = new AbortController();
     const { signal } = end;

@@ -1,6 +1,6 @@
 /** The shell: loads the session, asks for a sign-in if needed, and shows the page of the address. */
 import type { ComponentType, JSX } from 'preact';
-import { useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import type { ClusterSummary } from '../../api/cluster.ts';
 import type { Session } from '../../api/session.ts';
@@ -19,7 +19,7 @@ const loaded = new WeakMap<Page, ComponentType<PageProps>>();
 function PageView({ page, params }: PageProps & { page: Page }): JSX.Element {
   const [state, setState] = useState<{ error?: Error }>({});
   const [crash] = useErrorBoundary(reportError) as [Error | undefined, unknown];
-  useEffect(() => {
+  useLayoutEffect(() => {
     page.load().then(
       (module) => {
         loaded.set(page, module.default);

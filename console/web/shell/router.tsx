@@ -28,13 +28,13 @@ export function navigate(to: string, { replace = false } = {}): void {
   dispatchEvent(new Event(changeEvent));
 }
 
-function current(): { readonly path: string; readonly query: URLSearchParams } {
+export function currentLocation(): { readonly path: string; readonly query: URLSearchParams } {
   const { pathname, search } = location;
   const inner = pathname.startsWith(prefix) ? pathname.slice(prefix.length) : pathname;
   return { path: inner.replace(/\/$/, '') || '/', query: new URLSearchParams(search) };
 }
 
-export function useLocation(): ReturnType<typeof current> {
+export function useLocation(): ReturnType<typeof currentLocation> {
   const [, setHref] = useState(location.href);
   useLayoutEffect(() => {
     const end = new AbortController();
@@ -42,12 +42,12 @@ export function useLocation(): ReturnType<typeof current> {
       addEventListener(name, () => setHref(location.href), { signal: end.signal });
     return () => end.abort();
   }, []);
-  return current();
+  return currentLocation();
 }
 
 /** Changes some parameters of the address. `undefined` removes one. With `push`, the Back button undoes it. */
 export function setQuery(changes: Query, { push = false } = {}): void {
-  const { path, query } = current();
+  const { path, query } = currentLocation();
   for (const [name, value] of Object.entries(changes))
     if (value === undefined) query.delete(name);
     else query.set(name, String(value));

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import UPlot from 'uplot';
 
-import { formatByteRate, formatBytes, formatTime } from './format.ts';
+import { formatByteRate, formatBytes, formatDuration, formatTime } from './format.ts';
 
 interface ChartProps {
   readonly label: string;
@@ -27,6 +27,18 @@ export function colourOf(variable: string): string {
 const markerColour = (_: UPlot, at: number): string => `var(--series-${((at - 1) % 5) + 1})`;
 
 const binarySteps = Array.from({ length: 60 }, (_, at) => 2 ** at);
+const durationSteps = [
+  ...[1, 10, 100, 500],
+  ...[1000, 60_000].flatMap((unit) => [1, 2, 5, 10, 15, 30].map((count) => count * unit)),
+  ...[1, 2, 3, 6, 12].map((hours) => hours * 3_600_000),
+  ...binarySteps.map((days) => days * 86_400_000),
+];
+
+/** Distances of ticks that are round in the unit of a format. The default is decimal. */
+const stepsOf = (format: ChartProps['format']): { incrs?: number[] } => {
+  if (format === formatDuration) return { incrs: durationSteps };
+  return format === formatBytes || format === formatByteRate ? { incrs: binarySteps } : {};
+};
 
 /** Without a cursor, the legend shows the newest values. */
 const legendValue =
@@ -64,7 +76,7 @@ function optionsOf({ series, format, height = 200 }: ChartProps, element: HTMLEl
       {
         ...axis,
         size: 84,
-        ...(format === formatBytes || format === formatByteRate ? { incrs: binarySteps } : {}),
+        ...stepsOf(format),
         grid: { stroke: () => colourOf('--line'), width: 1 },
         values: (_, ticks) => ticks.map((tick) => format(tick)),
       },

@@ -17,6 +17,10 @@ test('sizes, rates and durations have a unit, and zero differs from unknown', ()
     '–',
   ]);
   assert.equal(formatRate(12_345, 'records'), '12.3K records/s');
+  assert.deepEqual(
+    [0, 0.5, 0.05, 0.001].map((rate) => formatRate(rate)),
+    ['0/s', '0.5/s', '3/min', '3.6/h'],
+  );
   assert.deepEqual([0, 250, 1500, 59_900, 7_500_000, 604_800_000].map(formatDuration), [
     '0 s',
     '250 ms',

@@ -25,8 +25,15 @@ export function formatBytes(bytes: Maybe<number | string>): string {
 export const formatByteRate = (perSecond: Maybe<number>): string =>
   perSecond == null ? missing : `${formatBytes(perSecond)}/s`;
 
-export const formatRate = (perSecond: Maybe<number>, unit = ''): string =>
-  perSecond == null ? missing : `${formatCompact(perSecond)}${unit && ` ${unit}`}/s`;
+const periods = Object.entries({ s: 1, min: 60, h: 3600, d: 86_400 });
+
+/** A slow rate gets a longer period: 3/min. */
+export function formatRate(perSecond: Maybe<number>, unit = ''): string {
+  if (perSecond == null) return missing;
+  const fitting = periods.find(([, length]) => perSecond === 0 || perSecond * length >= 0.1);
+  const [period, seconds] = fitting ?? periods.at(-1)!;
+  return `${formatCompact(perSecond * seconds)}${unit && ` ${unit}`}/${period}`;
+}
 
 /** At most two units: 2 h 5 min. */
 export function formatDuration(ms: Maybe<number>): string {

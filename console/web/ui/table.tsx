@@ -162,7 +162,7 @@ export function Table<R>(props: TableProps<R>): JSX.Element {
   const noun = label.toLowerCase();
   return (
     <div class="table">
-      {(search || toolbar) && (
+      {((search && rows.length > 0) || toolbar) && (
         <div class="table-bar row">
           {search && (
             <TextField

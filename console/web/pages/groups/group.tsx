@@ -10,11 +10,12 @@ import { Button } from '../../ui/controls.tsx';
 import { ConfirmByName, Dialog } from '../../ui/dialog.tsx';
 import { formatCompact, formatCount, formatDuration, plural } from '../../ui/format.ts';
 import { GapNotice } from '../../ui/gaps.tsx';
+import { HistoryCard } from '../../ui/history-card.tsx';
 import { Badge, CodeBlock, PageHeader, Stat, Stats, Time } from '../../ui/layout.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
 import { toast } from '../../ui/toasts.tsx';
 import { Queue } from '../queues/queue.tsx';
-import { groupName, GroupState, HistoryCard, lagTone } from './marks.tsx';
+import { groupName, GroupState, lagTone } from './marks.tsx';
 import { OwnerNotice } from './owner.tsx';
 import { ResetDialog } from './reset.tsx';
 import {
@@ -68,15 +69,15 @@ function Figures({ group }: { group: GroupDetail }): JSX.Element {
   return (
     <Stats>
       <Stat
-        label="Behind"
+        label="Lag in time"
         value={formatDuration(group.lagMs)}
         tone={lagTone(group.lagMs)}
         hint="age of the oldest unread record"
       />
       <Stat
-        label="Lag"
+        label="Lag in offsets"
         value={formatCount(group.lag)}
-        hint={`offsets in ${plural(partitions.length, 'partition')} of ${plural(topics, 'topic')}`}
+        hint={`in ${plural(partitions.length, 'partition')} of ${plural(topics, 'topic')}`}
       />
       <Stat
         label="Members"
@@ -98,7 +99,7 @@ const Progress = ({ group }: { group: GroupDetail }): JSX.Element => (
   <>
     <Figures group={group} />
     <div class="columns">
-      <HistoryCard title="Time behind" label="Behind" history={group.lagMsHistory} format={formatDuration} />
+      <HistoryCard title="Lag in time" label="Lag" history={group.lagMsHistory} format={formatDuration} />
       <HistoryCard title="Lag in offsets" label="Lag" history={group.lagHistory} format={formatCompact} />
     </div>
     <TopicsCard group={group} />

@@ -42,7 +42,7 @@ export default function Groups(): JSX.Element {
     <>
       <PageHeader
         title="Groups"
-        description="A group is as far behind as the oldest record that it has not committed."
+        description="Lag in time is the age of the oldest record that a group has not committed."
       />
       <Loaded from={usePoll<GroupList>('/groups')}>
         {({ groups, gaps }) => (

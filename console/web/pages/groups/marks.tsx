@@ -1,13 +1,11 @@
-/** Small parts that the pages of groups and the overview share. */
+/** Small parts that all pages with groups share. */
 import type { JSX } from 'preact';
 
 import type { GroupSummary } from '../../../api/groups.ts';
-import type { Series } from '../../../api/sampled.ts';
 import { path } from '../../data/api.ts';
 import { Link } from '../../shell/router.tsx';
-import { Chart } from '../../ui/chart.tsx';
 import { formatCount, formatDuration } from '../../ui/format.ts';
-import { Badge, Card, type Tone } from '../../ui/layout.tsx';
+import { Badge, type Tone } from '../../ui/layout.tsx';
 import type { Column } from '../../ui/table.tsx';
 
 const states: Readonly<Record<string, readonly [string, Tone]>> = {
@@ -27,7 +25,11 @@ export function GroupState({ state }: { state: string }): JSX.Element {
 export const groupName = (groupId: string): string => (groupId === '' ? '(empty id)' : groupId);
 
 /** Streams groups have no page. */
-export const GroupLink = ({ group: { groupId, type } }: { group: GroupSummary }): JSX.Element =>
+export const GroupLink = ({
+  group: { groupId, type },
+}: {
+  group: { groupId: string; type?: string };
+}): JSX.Element =>
   type === 'streams' ? (
     <span>{groupId}</span>
   ) : (
@@ -46,38 +48,16 @@ export const lagTone = (lagMs = 0): Tone | undefined => (lagMs >= 300_000 ? 'war
 export const lagColumns: readonly Column<Pick<GroupSummary, 'lag' | 'lagMs'>>[] = [
   {
     id: 'lag',
-    title: 'Lag (offsets)',
+    title: 'Lag in offsets',
     numeric: true,
     cell: ({ lag }) => formatCount(lag),
     sort: ({ lag }) => exact(lag),
   },
   {
     id: 'behind',
-    title: 'Behind',
+    title: 'Lag in time',
     numeric: true,
     cell: ({ lagMs }) => <span class={lagTone(lagMs)}>{formatDuration(lagMs)}</span>,
     sort: ({ lagMs }) => lagMs,
   },
 ];
-
-interface HistoryProps {
-  readonly title: string;
-  readonly label: string;
-  readonly history: Series;
-  readonly format: (value: number) => string;
-}
-
-export const HistoryCard = ({
-  title,
-  label,
-  history: { timesMs, values },
-  format,
-}: HistoryProps): JSX.Element => (
-  <Card title={title} actions={<small class="muted">up to the last hour</small>}>
-    {values.filter((value) => value !== null).length < 2 ? (
-      <p class="history-pending muted">The console is collecting samples for this chart.</p>
-    ) : (
-      <Chart label={title} timesMs={timesMs} series={[{ label, values }]} format={format} height={160} />
-    )}
-  </Card>
-);

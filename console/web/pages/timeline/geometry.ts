@@ -98,14 +98,6 @@ export function remarkOf({ nowMs }: Timeline, { expiresAtMs, lagMs = 0 }: Timeli
   return expiresAtMs <= nowMs ? ' is past the edge' : ` falls off in ${inMinutes(expiresAtMs - nowMs)}`;
 }
 
-/** A low rate is per minute, hour or day. */
-export function rateText(perSecond: number, noun = ''): string {
-  const units = Object.entries({ s: 1, min: 60, h: 3600, d: 86_400 });
-  const [unit, seconds] =
-    perSecond === 0 ? units[0]! : (units.find((one) => perSecond * one[1] >= 1) ?? units[3]!);
-  return `${formatCompact(perSecond * seconds)}${noun && ` ${noun}`}/${unit}`;
-}
-
 export const shortName = (name: string): string => (name.length > 24 ? `${name.slice(0, 23)}…` : name);
 
 /** Returns a function that puts each flag into the lowest lane with room. */

@@ -3,12 +3,11 @@ import type { JSX } from 'preact';
 
 import type { Timeline, TimelineGroup } from '../../../api/timeline.ts';
 import type { TopicDetail } from '../../../api/topics.ts';
-import { path } from '../../data/api.ts';
-import { Link } from '../../shell/router.tsx';
-import { formatCount, formatDuration, plural } from '../../ui/format.ts';
-import { Badge, Time } from '../../ui/layout.tsx';
+import { formatCount, formatDuration, formatRate, plural } from '../../ui/format.ts';
+import { Time } from '../../ui/layout.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { between, colourOfGroup, type Geometry, rateText } from './geometry.ts';
+import { GroupLink, GroupState, lagColumns } from '../groups/marks.tsx';
+import { between, colourOfGroup, type Geometry } from './geometry.ts';
 
 /** Clocks of producers may be a little ahead. */
 const skewMs = 60_000;
@@ -43,7 +42,7 @@ export function Legend({ at, topic }: { at: Geometry; topic: TopicDetail }): JSX
       <div class="timeline-keys">
         {rateMax > 0 && (
           <span>
-            0 <i class="timeline-ramp" /> {rateText(rateMax, 'offsets')}
+            Writes to each partition: 0 <i class="timeline-ramp" /> {formatRate(rateMax, 'offsets')}
           </span>
         )}
         {at.marks.length > 0 && (
@@ -88,7 +87,7 @@ export function GroupTable({ timeline }: { timeline: Timeline }): JSX.Element {
       cell: ({ groupId }) => (
         <>
           <i class="timeline-swatch" style={{ background: colourOfGroup(timeline, groupId) }} />{' '}
-          <Link to={path`/groups/${groupId}`}>{groupId}</Link>
+          <GroupLink group={{ groupId }} />
         </>
       ),
     },
@@ -96,23 +95,10 @@ export function GroupTable({ timeline }: { timeline: Timeline }): JSX.Element {
       id: 'state',
       title: 'State',
       optional: true,
-      cell: ({ state }) => <Badge tone={state === 'Stable' ? 'good' : 'neutral'}>{state}</Badge>,
+      cell: ({ state }) => <GroupState state={state} />,
     },
     { id: 'outlook', title: 'Outlook', cell: (group) => <Outlook group={group} nowMs={timeline.nowMs} /> },
-    {
-      id: 'lag',
-      title: 'Lag in offsets',
-      numeric: true,
-      optional: true,
-      cell: ({ lag }) => formatCount(lag),
-    },
-    {
-      id: 'age',
-      title: 'Lag in time',
-      numeric: true,
-      optional: true,
-      cell: ({ lagMs }) => formatDuration(lagMs),
-    },
+    ...lagColumns.map((column) => ({ ...column, optional: true })),
   ];
   return (
     <Table

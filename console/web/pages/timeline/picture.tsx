@@ -2,14 +2,13 @@
 import type { JSX } from 'preact';
 
 import type { TopicDetail } from '../../../api/topics.ts';
-import { formatCompact } from '../../ui/format.ts';
+import { formatCompact, formatRate } from '../../ui/format.ts';
 import { targetOf } from '../topics/fold.ts';
 import {
   between,
   clamp,
   type Geometry,
   laneHeight,
-  rateText,
   shadeCount,
   stepTime,
   ticksOf,
@@ -45,7 +44,7 @@ function Total({ at }: LayerProps): JSX.Element {
           y={base - totalHeight + 11}
           text-anchor="middle"
         >
-          peak {rateText(peak)}
+          peak {formatRate(peak)}
         </text>
       )}
       {at.width - at.right > 40 && (
@@ -104,7 +103,7 @@ function Labels({ at, topic }: LayerProps & { topic: TopicDetail }): JSX.Element
             </text>
             {offsets.length > 0 && at.width - at.right > 40 && (
               <text x={at.right + 14} y={y}>
-                {rateText((1000 * between(offsets[0], offsets.at(-1))) / (toMs - fromMs))}
+                {formatRate((1000 * between(offsets[0], offsets.at(-1))) / (toMs - fromMs))}
               </text>
             )}
           </g>

@@ -1,8 +1,8 @@
 /** Says what is under the cursor of a timeline, or what a drag will do. Screen readers announce it. */
 import type { JSX } from 'preact';
 
-import { formatCount, formatDuration, formatTime, plural } from '../../ui/format.ts';
-import { between, clamp, type Geometry, rateText, stepTime, timeOf, xOf } from './geometry.ts';
+import { formatCount, formatDuration, formatTime, formatRate, plural } from '../../ui/format.ts';
+import { between, clamp, type Geometry, stepTime, timeOf, xOf } from './geometry.ts';
 import type { Gesture } from './gestures.ts';
 
 const tooltipWidth = 250;
@@ -26,7 +26,7 @@ function pointTip(at: Geometry, { band, step }: Gesture & { kind: 'point' }): Ti
   const rate = (one ? [at.rates[band]!] : at.rates).reduce((sum, rates) => sum + (rates[step] ?? 0), 0);
   const timeMs = stepTime(timeline, step);
   const lines = [
-    `${plural(count, 'offset')} in ${formatDuration(timeline.stepMs)} · ${rateText(rate)}`,
+    `${plural(count, 'offset')} in ${formatDuration(timeline.stepMs)} · ${formatRate(rate)}`,
     ...(one && count > 0 ? [`From offset ${formatCount(one.offsets[step])}`] : []),
     ...(count > 0 && timeMs < (timeline.retentionEdgeMs ?? 0)
       ? ['Past the edge: may be deleted at any moment']

@@ -4,9 +4,9 @@ import { useState } from 'preact/hooks';
 
 import type { TopicDetail, TopicPartition } from '../../../api/topics.ts';
 import { Link, type PageProps } from '../../shell/router.tsx';
-import { Chart } from '../../ui/chart.tsx';
 import { Button } from '../../ui/controls.tsx';
 import { formatBytes, formatCount, formatRate } from '../../ui/format.ts';
+import { HistoryCard } from '../../ui/history-card.tsx';
 import { Badge, Card } from '../../ui/layout.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { numberColumn } from './columns.ts';
@@ -83,16 +83,12 @@ export default function Partitions({ params }: PageProps): JSX.Element {
             Offsets are end minus start. Transaction markers and compacted records have offsets too, so there
             may be fewer records.
           </p>
-          {topic.rateHistory.timesMs.length > 1 && (
-            <Card title="Rate in the last hour">
-              <Chart
-                label="Offsets per second"
-                timesMs={topic.rateHistory.timesMs}
-                series={[{ label: 'Offsets', values: topic.rateHistory.values }]}
-                format={formatRate}
-              />
-            </Card>
-          )}
+          <HistoryCard
+            title="Records written"
+            label="Offsets"
+            history={topic.rateHistory}
+            format={formatRate}
+          />
           {isChanging && (
             <PartitionCountDialog topic={topic} onDone={refresh} onClose={() => setChanging(false)} />
           )}

@@ -2,12 +2,12 @@
 import type { JSX } from 'preact';
 
 import type { TopicReader } from '../../../api/topics.ts';
-import { path } from '../../data/api.ts';
-import { Link, type PageProps } from '../../shell/router.tsx';
-import { formatCount, formatDuration } from '../../ui/format.ts';
-import { Badge, Card } from '../../ui/layout.tsx';
+import type { PageProps } from '../../shell/router.tsx';
+import { formatCount } from '../../ui/format.ts';
+import { Card } from '../../ui/layout.tsx';
 import { Empty } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
+import { GroupLink, GroupState, lagColumns } from '../groups/marks.tsx';
 import { numberColumn } from './columns.ts';
 import { TopicFrame } from './frame.tsx';
 
@@ -16,18 +16,17 @@ const columns: readonly Column<TopicReader>[] = [
     id: 'group',
     title: 'Group',
     sort: ({ groupId }) => groupId,
-    cell: ({ groupId }) => <Link to={path`/groups/${groupId}`}>{groupId}</Link>,
+    cell: ({ groupId }) => <GroupLink group={{ groupId }} />,
   },
   {
     id: 'state',
     title: 'State',
     optional: true,
     sort: ({ state }) => state,
-    cell: ({ state }) => <Badge tone={state === 'Stable' ? 'good' : 'neutral'}>{state}</Badge>,
+    cell: ({ state }) => <GroupState state={state} />,
   },
   { ...numberColumn('Partitions', (one) => one.partitionCount, formatCount), optional: true },
-  numberColumn('Lag in offsets', (one) => one.lag, formatCount),
-  numberColumn('Lag in time', (one: TopicReader) => one.lagMs, formatDuration),
+  ...lagColumns,
 ];
 
 export default function Readers({ params }: PageProps): JSX.Element {
@@ -45,7 +44,7 @@ export default function Readers({ params }: PageProps): JSX.Element {
             rows={groups}
             columns={columns}
             rowKey={({ groupId }) => groupId}
-            defaultSort="-lag-in-time"
+            defaultSort="-behind"
             empty={empty}
           />
         </Card>
