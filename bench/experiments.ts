@@ -8,6 +8,7 @@ import { catchUp } from './rows/catch-up.ts';
 import { clusterFailures } from './rows/cluster-failures.ts';
 import { clusterFootprint } from './rows/cluster-footprint.ts';
 import { compaction } from './rows/compaction.ts';
+import { consoleRows } from './rows/console.ts';
 import { durable } from './rows/durable.ts';
 import { endToEnd } from './rows/end-to-end.ts';
 import { fetch } from './rows/fetch.ts';
@@ -56,6 +57,7 @@ export const experiments: readonly Experiment[] = [
   accessRules,
   smallServers,
   tls,
+  consoleRows,
   operator,
   kubernetes,
 ].flat();

@@ -13,6 +13,11 @@ export const cpuSecondsOf = (...pids: readonly number[]): Promise<number> => sum
 /** Resident memory of these processes together, in bytes. */
 export const residentBytesOf = (...pids: readonly number[]): Promise<number> => sumOf(pids, residentBytes);
 
+/** The most resident memory that this process ever had, in bytes. */
+export async function peakResidentBytesOf(pid: number): Promise<number> {
+  return kilobytes(await readFile(`/proc/${pid}/status`, 'utf8'), 'VmHWM') * 1024;
+}
+
 async function sumOf(pids: readonly number[], read: (pid: number) => Promise<number>): Promise<number> {
   const values = await Promise.all(pids.map(read));
   return values.reduce((total, value) => total + value, 0);

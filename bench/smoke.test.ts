@@ -53,7 +53,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 84)],
+    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 88)],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });
@@ -172,6 +172,14 @@ if (runsAllVariants)
     timeout: 600_000,
   }, async () => {
     await shortPair(numbers(80, 84), { theirs: 'caudal', ours: 'caudal' });
+  });
+
+if (runsAllVariants)
+  test('the rows of the console give a report with every figure', {
+    skip: await skipWithout('kcat'),
+    timeout: 600_000,
+  }, async () => {
+    await shortPair(numbers(85, 88), { theirs: 'caudal', ours: 'caudal' });
   });
 
 test('the operator writes nothing in a steady state, and the operator rows give a report with every figure', {
