@@ -143,6 +143,11 @@ installs: build
 registry: build
 	node --test test/clients/schemas/apicurio.ts
 
+.PHONY: screenshots
+## screenshots: takes the pictures in docs/images, from the data of `caudal dev --demo`; ALL=folder also takes each page in each theme
+screenshots: build
+	node scripts/screenshots.ts $(ALL)
+
 ## flink: tests the exactly-once sink of Apache Flink
 flink: build
 	node --test test/clients/ecosystem/flink/sink.ts

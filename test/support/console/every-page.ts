@@ -18,6 +18,9 @@ export const pagePatterns: readonly string[] = Array.from(
 );
 assert.equal(pagePatterns.length, list.match(/ import\(/g)?.length);
 
+/** Matches when a page has its data. */
+export const loadedPage = 'main:has(h1):not(:has(.loading, .spinner))';
+
 export interface Visit {
   readonly text: string;
   /** The texts of error states. */
@@ -41,7 +44,7 @@ export async function visitPages(
     };
     page.on('response', note);
     await page.goto(url + filled(pattern, names).slice(1));
-    await page.locator('main:has(h1):not(:has(.loading, .spinner))').waitFor();
+    await page.locator(loadedPage).waitFor();
     const main = page.getByRole('main');
     visits.set(pattern, {
       text: await main.innerText(),

@@ -4,21 +4,29 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import { type Browser, chromium, type Page, type ViewportSize } from 'playwright-core';
 
 import { patienceMs } from '../patience.ts';
 
 const desktop = { width: 1360, height: 860 };
-const views = [
+
+interface View {
+  readonly name: string;
+  readonly colorScheme: 'light' | 'dark';
+  readonly size: ViewportSize;
+}
+
+export const views: readonly View[] = [
   { name: 'light', colorScheme: 'light', size: desktop },
   { name: 'dark', colorScheme: 'dark', size: desktop },
   { name: 'narrow', colorScheme: 'light', size: { width: 400, height: 800 } },
-] as const;
+];
 
 export const startBrowser = (): Promise<Browser> =>
   chromium.launch({
     executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
-    args: ['--disable-gpu'],
+    // Grey edges of letters make screenshots smaller than coloured ones.
+    args: ['--disable-gpu', '--disable-lcd-text'],
     timeout: patienceMs,
   });
 

@@ -1,0 +1,71 @@
+// `make screenshots`: takes the pictures in docs/images from the demo data. With a folder as its argument, it also takes each page
+// of the console in light, in dark and at 400 px, for a review of the design.
+
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+
+import { startDemo } from '../cli/dev/demo/demo.ts';
+import { parseEndpoints } from '../cli/commands/parsers.ts';
+import { startCaudal } from '../test/support/caudal.ts';
+import { startConsole } from '../test/support/console/console.ts';
+import { filled, loadedPage, pagePatterns } from '../test/support/console/every-page.ts';
+import { startBrowser, views } from '../test/support/programs/browser.ts';
+
+const pictureBytesMax = 150_000;
+/** Charts and forecasts need some samples. */
+const historyMs = 70_000;
+const sampleEveryMs = 5_100;
+
+const pictures = [
+  { name: 'timeline', path: 'topics/page-views', colorScheme: 'light', shows: '.timeline-plot', height: 730 },
+  { name: 'overview', path: '', colorScheme: 'light', shows: 'canvas', height: 810 },
+  { name: 'records', path: 'topics/orders/records', colorScheme: 'dark', shows: 'tbody tr', height: 550 },
+  { name: 'group', path: 'groups/analytics', colorScheme: 'light', shows: 'canvas', height: 810 },
+] as const;
+
+async function takePictures(page: Page, url: string): Promise<void> {
+  mkdirSync('docs/images', { recursive: true });
+  for (const { name, path, colorScheme, shows, height } of pictures) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width: 1280, height });
+    await page.goto(url + path);
+    await page.locator(`${loadedPage} ${shows}`).first().waitFor();
+    const picture = await page.screenshot();
+    writeFileSync(`docs/images/console-${name}.png`, picture);
+    assert.ok(picture.length < pictureBytesMax, `${name} has ${picture.length} bytes`);
+  }
+}
+
+async function takeAllPages(page: Page, url: string, folder: string): Promise<void> {
+  for (const pattern of pagePatterns) {
+    await page.goto(url + filled(pattern, { topic: 'orders', group: 'analytics', broker: '1' }).slice(1));
+    await page.locator(loadedPage).waitFor();
+    for (const { name, colorScheme, size } of views) {
+      await page.emulateMedia({ colorScheme });
+      await page.setViewportSize(size);
+      await page.screenshot({ path: join(folder, `${name}${pattern.replace(/\W+/g, '-')}.png`) });
+    }
+  }
+}
+
+await using cleanUp = new AsyncDisposableStack();
+const broker = await startCaudal({ settings: { 'caudal.topic.undelete.ms': '86400000' } });
+cleanUp.defer(() => broker.remove());
+const running = await startConsole(broker);
+cleanUp.defer(() => running.stop());
+const end = new AbortController();
+cleanUp.defer(() => end.abort());
+await startDemo({ bootstrap: parseEndpoints(broker.bootstrap), signal: end.signal });
+const starting = startBrowser();
+cleanUp.defer(async () => (await starting).close());
+for (const untilMs = Date.now() + historyMs; Date.now() < untilMs; await sleep(sampleEveryMs))
+  await running.json('/topics/page-views/timeline');
+const page = await (await starting).newPage({
+  locale: 'en-US',
+  reducedMotion: 'reduce',
+});
+await takePictures(page, running.url);
+if (process.argv[2] !== undefined) await takeAllPages(page, running.url, process.argv[2]);
