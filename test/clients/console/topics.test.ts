@@ -8,7 +8,7 @@ import type { KeptTopics } from '../../../console/api/deleted-topics.ts';
 import type { TopicDetail } from '../../../console/api/topics.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
-import { commit, hourMs, minuteMs, sampled, topicWith } from '../../support/console/topic-data.ts';
+import { append, commit, hourMs, minuteMs, sampled, topicWith } from '../../support/console/topic-data.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
@@ -80,6 +80,8 @@ test('a topic is created, found, changed, grown and folded', async (t) => {
   };
   await change(4, 'may go to another partition', 'Grow to 4');
   await page.getByText(/^4 partitions/).waitFor();
+  // Empty partitions would be gone at once.
+  await append(client, 'orders', [[], [], [], [Date.now()]]);
   await change(2, 'go to partition p mod 2', 'Fold to 2');
   await page.getByText('Folds into 1').waitFor();
   await tab(page, 'Timeline').click();
