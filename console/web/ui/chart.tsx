@@ -28,7 +28,7 @@ const markerColour = (_: UPlot, at: number): string => `var(--series-${((at - 1)
 
 const binarySteps = Array.from({ length: 60 }, (_, at) => 2 ** at);
 const durationSteps = [
-  ...[1, 10, 100, 500],
+  ...[0, 1, 2].map((power) => 10 ** power),
   ...[1000, 60_000].flatMap((unit) => [1, 2, 5, 10, 15, 30].map((count) => count * unit)),
   ...[1, 2, 3, 6, 12].map((hours) => hours * 3_600_000),
   ...binarySteps.map((days) => days * 86_400_000),

@@ -72,7 +72,7 @@ function Figures({ group }: { group: GroupDetail }): JSX.Element {
         label="Lag in time"
         value={formatDuration(group.lagMs)}
         tone={lagTone(group.lagMs)}
-        hint="age of the oldest unread record"
+        hint="oldest unread record"
       />
       <Stat
         label="Lag in offsets"
@@ -82,7 +82,7 @@ function Figures({ group }: { group: GroupDetail }): JSX.Element {
       <Stat
         label="Members"
         value={formatCount(group.members.length)}
-        hint={`${group.assignor ? `${group.assignor} assignor, ` : ''}coordinator ${group.coordinator}`}
+        hint={`${group.assignor ? `${group.assignor} assignor, ` : ''}coordinator\u00a0${group.coordinator}`}
       />
       {group.canFenceMembers && (
         <Stat

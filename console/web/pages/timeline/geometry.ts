@@ -1,6 +1,6 @@
 /** Where the parts of a timeline are drawn, in pixels. Pure. */
 import type { Timeline, TimelineBand, TimelineGroup } from '../../../api/timeline.ts';
-import { formatCompact, formatDuration, formatTime } from '../../ui/format.ts';
+import { formatDuration, formatTime } from '../../ui/format.ts';
 
 export const laneHeight = 28;
 export const totalHeight = 62;
