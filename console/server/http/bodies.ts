@@ -5,7 +5,7 @@
 import type { FastifyRequest, FastifySchema } from 'fastify';
 import { Check, Errors } from 'typebox/value';
 
-import { HttpError } from './errors.ts';
+import { HttpError, violationText } from './errors.ts';
 
 declare module 'fastify' {
   interface FastifySchema {
@@ -17,7 +17,12 @@ export async function checkBody({ routeOptions, body }: FastifyRequest): Promise
   const exactBody = routeOptions.schema?.exactBody;
   if (exactBody === undefined || Check(exactBody, body)) return;
   const [first] = Errors(exactBody, body);
-  throw new HttpError(400, `body${first?.instancePath ?? ''} ${first?.message ?? 'is not valid'}`);
+  // For an unknown field, typebox says "schema is false".
+  const isUnknown = first!.keyword === 'boolean';
+  throw new HttpError(
+    400,
+    violationText('body', isUnknown ? { ...first!, message: 'is an unknown field' } : first!),
+  );
 }
 
 /** The schema of a route as the OpenAPI document needs it. */

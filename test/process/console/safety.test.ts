@@ -50,6 +50,10 @@ test('a script creates a topic, writes a record and finds it; a body with a wron
     { name: 'a', settings: { 'retention.ms': 2 ** 60 } },
   ])
     assert.equal((await post('/topics', wrong)).status, 400, JSON.stringify(wrong));
+  assert.match(
+    await (await post('/topics', { name: 'a', size: 1 })).text(),
+    /body\/size is an unknown field/,
+  );
   assert.equal((await post('/topics', { name: 'a' })).status, 201);
   const text = '{"id":9007199254740993}';
   await post('/topics/a/records', {
