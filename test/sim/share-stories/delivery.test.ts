@@ -144,10 +144,10 @@ test('a backlog is read in advance, so most fetches read no file', (context) =>
     const { mock } = context.mock.method(stage.leader.storage.pool, 'take');
     for (let batch = 0; batch < batches; batch++)
       assert.deepEqual(offsetsOf(await ada.fetch({ maxRecords: 1 })), span(50 * batch, 50 * (batch + 1)));
-    assert.ok(
-      mock.callCount() < batches / 2,
-      `buffers of ${mock.calls.map((call) => call.arguments).join()} bytes`,
-    );
+    // Other work of the broker takes the smallest buffers.
+    const sizes = mock.calls.map((call) => call.arguments[0]);
+    const reads = sizes.filter((bytes) => bytes > storageLimits.poolChunkBytesMin);
+    assert.ok(reads.length < batches / 3, `reads of ${reads.join()} bytes`);
   }));
 
 test('a completed fetch keeps no memory, also if it has read files', () =>
