@@ -84,7 +84,10 @@ async function letterOf(record: FoundRecord, registry: SchemaRegistry | undefine
 }
 
 /** Reads each partition from its end to its first dead letter before `sinceMs`. */
-export async function listDeadLetters(search: LetterSearch, sinceMs: number = -Infinity): Promise<DeadLetterList> {
+export async function listDeadLetters(
+  search: LetterSearch,
+  sinceMs: number = -Infinity,
+): Promise<DeadLetterList> {
   const topic = await deadLetterTopicOf(search.cluster, search.groupId);
   if (topic === undefined) return { letters: [], count: 0, hasMore: false, ranges: [], gaps: [] };
   const route = await search.cluster.route(topic);
