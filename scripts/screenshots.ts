@@ -21,7 +21,7 @@ const sampleEveryMs = 5_100;
 
 const pictures = [
   { name: 'timeline', path: 'topics/page-views', colorScheme: 'light', shows: '.timeline-plot', height: 730 },
-  { name: 'overview', path: '', colorScheme: 'light', shows: 'canvas', height: 810 },
+  { name: 'overview', path: '', colorScheme: 'light', shows: 'canvas', height: 940 },
   { name: 'records', path: 'topics/orders/records', colorScheme: 'dark', shows: 'tbody tr', height: 550 },
   { name: 'group', path: 'groups/analytics', colorScheme: 'light', shows: 'canvas', height: 810 },
 ] as const;

@@ -229,7 +229,7 @@ export const demoGroups: readonly DemoGroup[] = [
     groupId: 'fraud-check',
     topic: 'orders',
     members: ['fraud-check-0'],
-    lagMs: (timeMs) => (35 + 10 * wave(timeMs, hourMs)) * minuteMs,
+    lagMs: () => 35 * minuteMs,
   },
   // It reads at a quarter of the speed of the writers, so retention overtakes it in less than two hours.
   {
