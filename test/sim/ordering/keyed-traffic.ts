@@ -69,8 +69,13 @@ export class KeyedTraffic {
       const replicas =
         cluster.partitions()[partition]?.replicas.filter((id) => cluster.brokers.has(id)) ?? [];
       if (replicas.length === 0) continue;
+      // A broker without power closes no connection, so the read needs a short timeout.
       const values = await client
-        .read(replicas[this.#prng.below(replicas.length)]!, { partition, fetchOffset: offset })
+        .read(replicas[this.#prng.below(replicas.length)]!, {
+          partition,
+          fetchOffset: offset,
+          timeoutMs: 1_000,
+        })
         .catch((error: unknown) => (isPeerFailure(error) ? [] : Promise.reject(error as Error)));
       if (typeof values === 'string' || values.length === 0) continue;
       for (const value of values.slice(0, this.isSlow(partition) ? 6 : undefined)) {

@@ -300,7 +300,7 @@ scenario(
     actors.cluster.cut(3, 1);
     const askedMs = actors.cluster.nowMs;
     assert.deepEqual(await partition(), [2, 0, undefined, undefined]);
-    assert.ok(actors.cluster.nowMs - askedMs <= 3_000);
+    assert.equal(Math.round((actors.cluster.nowMs - askedMs) / 1_000), 3, 'seconds until the answer');
     actors.cluster.heal();
   },
 );

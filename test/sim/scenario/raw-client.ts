@@ -56,7 +56,7 @@ interface RawWrite {
   readonly timeoutMs?: number;
 }
 
-type Position = Partial<FetchRequestPartition> & { readonly rackId?: string };
+type Position = Partial<FetchRequestPartition> & { readonly rackId?: string; readonly timeoutMs?: number };
 
 const patienceMs = 60_000;
 const offsetOr = (code: number, offset: number): OffsetOrError => (code === 0 ? offset : errorName(code));
@@ -119,11 +119,15 @@ export class RawClient {
     }, noResponse);
   }
 
-  async fetch(id: number, { rackId = '', ...position }: Position = {}): Promise<FetchResponsePartition> {
+  async fetch(
+    id: number,
+    { rackId = '', timeoutMs = patienceMs, ...position }: Position = {},
+  ): Promise<FetchResponsePartition> {
     const partitions = [fetchRequestPartition({ partitionMaxBytes: 1_000_000, ...position })];
     const topics = [fetchRequestTopic({ topic: orders, partitions })];
     const request = fetchRequest({ rackId, maxWaitMs: 500, minBytes: 1, topics });
-    return (await this.ask(id, { api: fetchApi, version: 12, request })).responses[0]!.partitions[0]!;
+    return (await this.ask(id, { api: fetchApi, version: 12, request, timeoutMs })).responses[0]!
+      .partitions[0]!;
   }
 
   /** Like `fetch`, but returns only the values, or the name of the error code. */
