@@ -206,7 +206,10 @@ story(
     cluster.cut(3, 2);
     assert.equal(await client.write(3, 'never committed', { acks: 1 }), 1);
     cluster.kill(3);
+    // The link stays cut until broker 2 leads, because it would deliver the response with the record.
+    await cluster.until(() => cluster.partition().leader === 2);
     cluster.heal();
+    assert.equal(cluster.log(2).logEndOffset, 1, 'the new leader must not have the record');
     // Compaction removes the first records of the new leader epoch.
     await topic.keepCompacting();
     await cluster.start([4]);
