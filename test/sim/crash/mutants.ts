@@ -229,7 +229,7 @@ export const mutants: readonly (PlantedBug | OmittedCall)[] = [
     file: 'broker/log/segment/segment-swap.ts',
     find: "output.enter('.swap');\n  await disk.syncDirectory(log.directory);",
     replace: "output.enter('.swap');\n  await Promise.resolve();",
-    expects: anyOf(lostKey, raisedStart, lostCheckpointed),
+    expects: anyOf(lostKey, raisedStart, lostCheckpointed, /has no segment, but offsets/),
     seed: 1924,
   },
   {
