@@ -33,7 +33,7 @@ export async function sideBySide<J>(
       const hasRoomNow = await Promise.race([machine.hasRoom(), ...running]);
       if (hasRoomNow === true && running.size < most) break;
     }
-    const run = work(job).finally(() => running.delete(run));
+    const run: Promise<void> = work(job).finally(() => running.delete(run));
     running.add(run);
   }
   await Promise.all(running);
