@@ -73,10 +73,11 @@ export function testJavaClient(stage: () => Stage): void {
 
   test('with record_limit, two consumers share one batch', async (context) => {
     const queue = await queueOf('limit');
-    await queue.produce({ count: 5, padding: 2000 });
+    await queue.produce({ count: 20, padding: 500 });
     const config = { ...explicit, 'share.acquire.mode': 'record_limit', 'max.poll.records': 2 };
     assert.equal(brief(await (await consumerOf(context, queue, config)).next()), '0#1 1#1');
-    assert.equal(brief(await (await consumerOf(context, queue, config)).next()), '2#1 3#1');
+    // The first consumer may have fetched its next two records already.
+    assert.match(brief(await (await consumerOf(context, queue, config)).next()), /^(2#1 3#1|4#1 5#1)$/);
   });
 
   test('with read_committed, a consumer gets no aborted record', async (context) => {
