@@ -7,6 +7,7 @@ import type { Cryptography } from '../common/port/cryptography.ts';
 import type { Disk } from '../common/port/disk.ts';
 import type { Logger } from '../common/port/logger.ts';
 import type { Network } from '../common/port/network.ts';
+import type { ObjectStore } from '../common/port/object-store.ts';
 import type { Random } from '../common/port/random.ts';
 import type { Timers } from '../common/port/timers.ts';
 
@@ -20,4 +21,6 @@ export interface BrokerPorts {
   readonly compression: Compression;
   readonly cryptography: Cryptography;
   readonly logger: Logger;
+  /** Only if the settings name a bucket. */
+  readonly bucket?: ObjectStore;
 }

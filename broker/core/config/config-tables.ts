@@ -2,6 +2,7 @@
 
 import { brokerAccessConfigDefinitions } from './tables/broker-access-configs.ts';
 import { brokerBalanceConfigDefinitions } from './tables/broker-balance-configs.ts';
+import { brokerBucketConfigDefinitions } from './tables/broker-bucket-configs.ts';
 import {
   brokerControllerConfigDefinitions,
   idleControllerConfigDefinitions,
@@ -38,7 +39,8 @@ export type BrokerConfig = TypedConfig<typeof brokerLogConfigDefinitions> &
   TypedConfig<typeof brokerControllerConfigDefinitions> &
   TypedConfig<typeof brokerQuotaConfigDefinitions> &
   TypedConfig<typeof brokerReplicationConfigDefinitions> &
-  TypedConfig<typeof brokerBalanceConfigDefinitions>;
+  TypedConfig<typeof brokerBalanceConfigDefinitions> &
+  TypedConfig<typeof brokerBucketConfigDefinitions>;
 
 /** Effective configuration of a group. `consumerSessionTimeoutMs` is `consumer.session.timeout.ms`. */
 export type GroupConfigs = TypedConfig<typeof groupConfigDefinitions>;
@@ -72,6 +74,7 @@ export const brokerConfigs: ReadonlyMap<string, BrokerConfigDefinition> = new Ma
     ...brokerQuotaConfigDefinitions,
     ...brokerReplicationConfigDefinitions,
     ...brokerBalanceConfigDefinitions,
+    ...brokerBucketConfigDefinitions,
     ...idleControllerConfigDefinitions,
     ...brokerSaslConfigDefinitions,
     ...idleSaslConfigDefinitions,

@@ -1,0 +1,41 @@
+// What one broker knows about its bucket: the answer of `GET /v1/bucket`.
+
+export interface BucketProblem {
+  /**
+   * The first four are errors of the bucket (`common/port/object-store.ts`), and `unavailable` also stands for all its other errors.
+   * - `feature`: the cluster has a node that cannot read the objects.
+   * - `superseded`: another cluster was restored from this one, and owns the objects now.
+   * - `damaged`: an object is missing or has wrong bytes.
+   */
+  readonly reason:
+    | 'no-bucket'
+    | 'credentials'
+    | 'denied'
+    | 'unavailable'
+    | 'feature'
+    | 'superseded'
+    | 'damaged';
+  readonly message: string;
+  /** Wall-clock time in milliseconds. */
+  readonly since: number;
+}
+
+export interface RestorePointStatus {
+  /** Wall-clock time in milliseconds. The point has all records that were committed before it, except in failed partitions. */
+  readonly time: number;
+  readonly failedPartitions: number;
+}
+
+export interface BucketStatus {
+  /** Null if the settings name no bucket. */
+  readonly url: string | null;
+  /** False until the first test of the bucket has ended. */
+  readonly isTested: boolean;
+  readonly problem: BucketProblem | null;
+  /** Bytes of the partitions that this broker leads which wait for their upload. */
+  readonly pendingBytes: number;
+  /** Bytes of those partitions in the bucket. */
+  readonly storedBytes: number;
+  /** Only the active controller knows it. */
+  readonly restorePoint: RestorePointStatus | null;
+}
