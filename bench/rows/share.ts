@@ -79,7 +79,7 @@ async function drain(queue: Queue, options: WorkerOptions, records: Records): Pr
 const throughput: Experiment = {
   ...onClusters,
   name: 'share group: throughput',
-  how: '8 Java workers with default settings finish a backlog of 1,000,000 records of 100 B, in batches of 16 KB. One broker leads all 4 partitions; three replicas',
+  how: '8 Java workers with default settings finish a backlog of 400,000 records of 100 B, in batches of 16 KB. One broker leads all 4 partitions; three replicas',
   measures: [
     {
       key: 'shareAccepted',
@@ -94,7 +94,7 @@ const throughput: Experiment = {
   ],
   run: async (side, { share }) => {
     const queue = await newQueue(side, { partitions: 4 });
-    const shareAccepted = await drain(queue, { workers: 8 }, { count: 1e6 * share, partitions: 4 });
+    const shareAccepted = await drain(queue, { workers: 8 }, { count: 4e5 * share, partitions: 4 });
     return readingOf(side, { shareAccepted }, queue);
   },
 };
