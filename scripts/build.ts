@@ -50,6 +50,19 @@ const lazyChildProcess: Plugin = {
       : undefined,
 };
 
+/** The AWS SDK has a single CommonJS file per package, with all operations. Of its ES modules, only the used ones are bundled. */
+const awsModules: Plugin = {
+  name: 'ES modules of the AWS SDK',
+  resolveId: {
+    filter: { id: /^@(?:aws-sdk|smithy)\/[^/]+$/ },
+    async handler(source, importer) {
+      const found = await this.resolve(source, importer);
+      if (found?.id.endsWith('/dist-cjs/index.js') !== true) return found;
+      return this.resolve(found.id.replace('/dist-cjs/', '/dist-es/'), importer);
+    },
+  },
+};
+
 const commandEntry = join(process.cwd(), 'cli/main.ts');
 const brokerEntry = join(process.cwd(), 'broker/main.ts');
 /** What only the broker, the operator, the console or a command without a cluster needs. */
@@ -88,7 +101,7 @@ const bundler = await rolldown({
   input: { command: commandEntry },
   platform: 'node',
   external: (id) => externalPackages.some((name) => id === name || id.startsWith(`${name}/`)),
-  plugins: [withoutUnusedPackages, withoutCallers, lazyChildProcess],
+  plugins: [withoutUnusedPackages, withoutCallers, lazyChildProcess, awsModules],
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.write({

@@ -27,6 +27,7 @@ import type { GroupControl } from '../../common/admin-api/group-control.ts';
 import type { GroupStatusView } from '../../common/admin-api/group-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import { addressOf } from '../../common/port/network.ts';
+import type { ObjectStore } from '../../common/port/object-store.ts';
 import type { SafetyView } from '../../common/admin-api/safety-view.ts';
 import { noTracer } from '../../common/port/tracer.ts';
 import type { NodeLogger } from '../../common/telemetry/logs.ts';
@@ -35,6 +36,7 @@ import { prometheusText } from '../../common/telemetry/prometheus.ts';
 import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
 import { portsFor } from './adaptors.ts';
+import { bucketSettingsOf, openBucket } from './bucket.ts';
 import type { Addresses } from './ready-message.ts';
 import type { ShutdownRequest } from '../../common/os/shutdown.ts';
 import { settingsProblems } from './settings.ts';
@@ -56,6 +58,7 @@ export class BrokerProcess {
   readonly #stopWatching: () => void;
   #admin: AdminListener | undefined;
   #broker: Broker | undefined;
+  #bucket: ObjectStore | undefined;
   #groups: GroupStatusView | undefined;
   #telemetry: Promise<Telemetry | undefined> | undefined;
 
@@ -81,12 +84,14 @@ export class BrokerProcess {
     const { loaded, clusterId, hasExisted, logger, ending } = this.#options;
     if (loaded.admin !== undefined) this.#admin = await this.#openAdmin(loaded.admin);
     const ports = portsFor(logger);
+    if (loaded.config.caudalRemoteUrl !== '') this.#bucket = openBucket(bucketSettingsOf(loaded.config));
     const traffic = new TrafficMetrics(this.#metrics);
     const broker = await Broker.start({
       ports: {
         ...ports,
         disk: new MeasuredDisk(ports.disk, ports.clock, this.#metrics),
         compression: new MeasuredCompression(ports.compression, this.#metrics),
+        ...(this.#bucket && { bucket: this.#bucket }),
       },
       loaded,
       clusterId,
@@ -204,6 +209,7 @@ export class BrokerProcess {
   async stop(): Promise<void> {
     this.#health.stops();
     await this.#broker?.stop();
+    this.#bucket?.close();
     await Promise.all([this.#telemetry?.then((telemetry) => telemetry?.stop()), this.#admin?.close()]);
     this.#stopWatching();
   }

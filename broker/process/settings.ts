@@ -14,6 +14,7 @@ import {
 } from '../config.ts';
 import { storedNodeId } from '../log/files/log-dir.ts';
 import { nodeDisk } from '../os/disk.ts';
+import { bucketSettingsOf, checkBucketSettings } from './bucket.ts';
 import { withoutVariables, withProviders } from './provided-settings.ts';
 import type { ScramUser } from './sasl-arguments.ts';
 
@@ -92,7 +93,10 @@ function withStoredNodeId(input: ConfigInput): LoadedConfig {
 /** Returns the problems of a file with these settings, when there is no other source. */
 export function settingsProblems(settings: Readonly<Record<string, string>>): readonly string[] {
   try {
-    loadConfig({ flags: [], environment: {}, file: withoutVariables(settings) });
+    const file = withoutVariables(settings);
+    const bucket = bucketSettingsOf(loadConfig({ flags: [], environment: {}, file }).config);
+    const isUrlVariable = 'caudal.remote.url' in settings && !('caudal.remote.url' in file);
+    checkBucketSettings(isUrlVariable ? { ...bucket, url: 's3://unknown' } : bucket);
     return [];
   } catch (error) {
     if (error instanceof ConfigError) return error.problems;
@@ -138,6 +142,7 @@ export async function loadSettings(
     hostName: hostname(),
   };
   const loaded = await withProviders(input, withJaasFile);
+  checkBucketSettings(bucketSettingsOf(loaded.config));
   if (loaded.cluster !== undefined && !loaded.static.has('node.id'))
     throw new ConfigError(['node.id: each node of a cluster needs its own id; set --node-id']);
   const dataDirectories = loaded.dataDirectories.map((folder) =>

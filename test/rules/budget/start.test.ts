@@ -26,6 +26,7 @@ const lateCode: readonly string[] = [
   'broker/core/txn/txn-machine.ts',
   'broker/kafka-import/',
   'broker/offline/',
+  'broker/os/s3.ts',
   'common/os/compression.ts',
   'common/os/tls/',
   'broker/server/access/',

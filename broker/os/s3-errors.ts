@@ -1,0 +1,77 @@
+// Converts the errors of the S3 client to those of the port. Only the code of S3 can say that an object is missing: a proxy or a
+// wrong endpoint also answers 404.
+
+import { printable } from '../../common/base/printable.ts';
+import { ObjectStoreError, type ObjectStoreErrorCode } from '../../common/port/object-store.ts';
+import type { S3Keys } from './s3-credentials.ts';
+
+/** What the SDK adds to an error. */
+interface SdkError extends NodeJS.ErrnoException {
+  /** From the body of the response. */
+  readonly Code?: string;
+  readonly Region?: string;
+  readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
+}
+
+const namesOfCode: readonly (readonly [ObjectStoreErrorCode, readonly string[]])[] = [
+  ['not-found', ['NoSuchKey']],
+  // All but the first mean that the region is wrong.
+  ['no-bucket', ['NoSuchBucket', 'AuthorizationHeaderMalformed', 'IllegalLocationConstraintException']],
+  ['credentials', ['InvalidAccessKeyId', 'SignatureDoesNotMatch', 'InvalidSecurity', 'RequestTimeTooSkewed']],
+  ['credentials', ['ExpiredToken', 'InvalidToken', 'InvalidTokenId', 'TokenRefreshRequired']],
+  ['checksum', ['BadDigest', 'InvalidDigest', 'XAmzContentChecksumMismatch']],
+  ['throttled', ['SlowDown', 'SlowDownRead', 'SlowDownWrite', 'RequestLimitExceeded']],
+  ['unavailable', ['RequestTimeout', 'IncompleteBody', 'OperationAborted']],
+];
+
+const codeOfStatus: Readonly<Record<number, ObjectStoreErrorCode>> = {
+  301: 'no-bucket',
+  307: 'no-bucket',
+  401: 'credentials',
+  403: 'denied',
+  408: 'unavailable',
+  416: 'short',
+  429: 'throttled',
+  501: 'other',
+};
+
+/** Garage answers AccessDenied also to a wrong key. */
+const wrongKeyOfGarage = /^Forbidden: (?:No such key|Invalid signature)/;
+const messageLengthMax = 400;
+
+function codeOf({ Code = '', message }: SdkError, status: number): ObjectStoreErrorCode {
+  if (wrongKeyOfGarage.test(message)) return 'credentials';
+  const named = namesOfCode.find(([, names]) => names.includes(Code))?.[0];
+  return named ?? codeOfStatus[status] ?? (status >= 500 || status < 300 ? 'unavailable' : 'other');
+}
+
+/** An error of several addresses of one host has only a code. */
+export const reasonOf = (error: unknown): string =>
+  (error as SdkError).message?.split('\n')[0] || ((error as SdkError).code ?? 'unknown error');
+
+function explained(error: SdkError): ObjectStoreError {
+  const { statusCode: status, headers } = error.$response ?? {};
+  if (status === undefined) {
+    const hint = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY)/.test(error.code ?? '');
+    const reason = hint ? `${error.code}; NODE_EXTRA_CA_CERTS can name a private authority` : reasonOf(error);
+    return new ObjectStoreError('unavailable', `no complete answer: ${reason}`);
+  }
+  const code = codeOf(error, status);
+  const region = headers?.['x-amz-bucket-region'] ?? error.Region;
+  const isWrongRegion = code === 'no-bucket' && error.Code !== 'NoSuchBucket' && region !== undefined;
+  const reason = isWrongRegion ? `set caudal.remote.region to ${region}` : reasonOf(error);
+  const answer =
+    error.Code === undefined && !isWrongRegion
+      ? 'without a valid body of S3'
+      : `${error.Code ?? 'Redirect'}: ${reason}`;
+  return new ObjectStoreError(code, `the server answered ${status} ${answer}`);
+}
+
+/** `call` says what has failed. A server may repeat `keys` in its answer, so they are removed. */
+export function portError(error: unknown, call: string, keys: S3Keys | undefined): ObjectStoreError {
+  const { code, message } = error instanceof ObjectStoreError ? error : explained(error as SdkError);
+  let text = message;
+  for (const secret of [keys?.sessionToken, keys?.secretAccessKey, keys?.accessKeyId])
+    if (secret) text = text.replaceAll(secret, '[hidden]');
+  return new ObjectStoreError(code, printable(`${call}: ${text.slice(0, messageLengthMax)}`));
+}

@@ -1,0 +1,61 @@
+// Parses the settings that name a bucket. A problem never repeats a value, because a mistaken one may contain a password.
+
+/** The settings `caudal.remote.*`. Each is empty if it is not set. */
+export interface BucketSettings {
+  readonly url: string;
+  readonly endpoint: string;
+  readonly region: string;
+  readonly credentials: string;
+}
+
+/** Where the objects of an ObjectStore are. */
+export interface S3Location extends Omit<BucketSettings, 'url'> {
+  readonly bucket: string;
+  /** Empty, or it ends with `/`. */
+  readonly prefix: string;
+}
+
+const noKeysHere = 'it must not contain a user or a password; set caudal.remote.credentials';
+/** The longest key of S3 has 1,024 bytes. */
+const prefixLengthMax = 512;
+
+/** The URL must have no problem. */
+export function locationOf({ url, ...others }: BucketSettings): S3Location {
+  const [bucket = '', ...folders] = url.slice('s3://'.length).replace(/\/$/, '').split('/');
+  return { ...others, bucket, prefix: folders.map((folder) => `${folder}/`).join('') };
+}
+
+function urlProblem(settings: BucketSettings): string | undefined {
+  if (settings.url.includes('@')) return noKeysHere;
+  const { bucket, prefix } = locationOf(settings);
+  if (!settings.url.startsWith('s3://') || !/^[a-z\d][\w.-]{1,253}[a-z\d]$/i.test(bucket))
+    return 'it must look like s3://BUCKET or s3://BUCKET/PREFIX; a server belongs in caudal.remote.endpoint';
+  if (bucket.endsWith('--x-s3'))
+    return 'a directory bucket cannot be used, because it does not sort its keys';
+  // Clients and proxies remove the folders . and .. from a path.
+  if (prefix.length > prefixLengthMax || !/^(?:(?!\.\.?\/)[\w.=-]+\/)*$/.test(prefix))
+    return `the prefix may have ${prefixLengthMax} letters, digits and the signs / . _ = -, and no folder that is empty, . or ..`;
+  return undefined;
+}
+
+function endpointProblem({ url, endpoint }: BucketSettings): string | undefined {
+  if (endpoint.includes('@')) return noKeysHere;
+  if (!/^https?:\/\/[^\s/?#][^\s?#]*$/.test(endpoint) || !URL.canParse(endpoint))
+    return 'it must look like https://HOST or http://HOST:PORT';
+  return url === '' ? 'it needs caudal.remote.url, which names the bucket' : undefined;
+}
+
+const regionProblem = ({ region }: BucketSettings): string | undefined =>
+  /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/i.test(region) ? undefined : 'it must be a name such as eu-west-1';
+
+export function bucketProblems(settings: BucketSettings): string[] {
+  const checks = [
+    ['url', urlProblem],
+    ['endpoint', endpointProblem],
+    ['region', regionProblem],
+  ] as const;
+  return checks.flatMap(([name, problemOf]) => {
+    const problem = settings[name] === '' ? undefined : problemOf(settings);
+    return problem === undefined ? [] : [`Invalid value for configuration caudal.remote.${name}: ${problem}`];
+  });
+}

@@ -1,0 +1,209 @@
+// The port of a bucket, on the S3 client of the AWS SDK. Each call makes one attempt. It fails when no byte has moved for a while, and
+// then its connection is closed, so that nothing reads or writes the buffers of the caller later.
+
+import { Readable } from 'node:stream';
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+  S3Client,
+} from '@aws-sdk/client-s3';
+import {
+  type ObjectPage,
+  type ObjectQuery,
+  type ObjectStore,
+  ObjectStoreError,
+} from '../../common/port/object-store.ts';
+import { notOfS3, pageOf, startOfBody } from './s3-answers.ts';
+import { readKeys, type S3Keys } from './s3-credentials.ts';
+import { portError, reasonOf } from './s3-errors.ts';
+import type { S3Location } from './s3-location.ts';
+
+export interface S3Timeouts {
+  readonly connectMs: number;
+  /** For a call in which no byte moves. */
+  readonly stallMs: number;
+  /** For a whole call. */
+  readonly callMs: number;
+}
+
+const usualTimeouts: S3Timeouts = { connectMs: 10_000, stallMs: 30_000, callMs: 900_000 };
+/** An upload shows its progress after each piece. */
+const pieceBytes = 256 * 1024;
+/** The SDK asks for new keys five minutes before they expire. So it reads the files again after a second. */
+const keysValidMs = 301_000;
+
+interface Attempt {
+  readonly abortSignal: AbortSignal;
+  /** Restarts the timeout for a stall. */
+  readonly moved: () => void;
+}
+
+function clientFor({ endpoint, region, credentials }: S3Location, timeouts: S3Timeouts): S3Client {
+  const ignore = (): void => undefined;
+  const keysOfFiles = async (): Promise<S3Keys & { expiration: Date }> => ({
+    ...(await readKeys(credentials)),
+    expiration: new Date(Date.now() + keysValidMs),
+  });
+  return new S3Client({
+    region: region || process.env['AWS_REGION'] || 'us-east-1',
+    // A private server seldom has a host name for each bucket.
+    ...(endpoint !== '' && { endpoint, forcePathStyle: true }),
+    ...(credentials !== '' && { credentials: keysOfFiles }),
+    ignoreConfiguredEndpointUrls: true,
+    // The mode `auto` would ask the metadata service of the machine.
+    defaultsMode: 'standard',
+    maxAttempts: 1,
+    retryMode: 'standard',
+    // Otherwise the SDK computes checksums in JavaScript, and sends them in a form that many servers lack.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    // Otherwise the SDK writes warnings to the console.
+    logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
+    requestHandler: {
+      // The callers limit the number of calls. With an Agent of ours, a large put would not wait for `100 Continue`, and its
+      // refusal could look like a broken connection.
+      httpAgent: { keepAlive: true, maxSockets: Infinity },
+      httpsAgent: { keepAlive: true, maxSockets: Infinity },
+      connectionTimeout: timeouts.connectMs,
+      // For the exchange of a web identity, which all calls wait for and none can abort.
+      socketTimeout: 2 * timeouts.stallMs,
+    },
+  });
+}
+
+function* piecesOf(parts: readonly Uint8Array[], moved: () => void): Generator<Uint8Array> {
+  for (const part of parts)
+    for (let at = 0; at < part.length; at += pieceBytes) {
+      yield part.subarray(at, at + pieceBytes);
+      moved();
+    }
+}
+
+export class S3Store implements ObjectStore {
+  readonly #location: S3Location;
+  readonly #timeouts: S3Timeouts;
+  readonly #client: S3Client;
+  /** The functions that end the pending calls. */
+  readonly #pending = new Set<(reason: string) => void>();
+  #isClosed = false;
+
+  constructor(location: S3Location, timeouts: S3Timeouts = usualTimeouts) {
+    this.#location = location;
+    this.#timeouts = timeouts;
+    this.#client = clientFor(location, timeouts);
+  }
+
+  put(key: string, parts: readonly Uint8Array[], crc32c: number): Promise<void> {
+    const checksum = Buffer.alloc(4);
+    checksum.writeUInt32BE(crc32c >>> 0);
+    return this.#call('put', key, async ({ abortSignal, moved }) => {
+      const command = new PutObjectCommand({
+        ...this.#object(key),
+        // The SDK neither copies nor hashes a stream.
+        Body: Readable.from(piecesOf(parts, moved), { objectMode: false }),
+        ContentLength: parts.reduce((sum, { length }) => sum + length, 0),
+        ChecksumCRC32C: checksum.toString('base64'),
+      });
+      const { ETag } = await this.#client.send(command, { abortSignal });
+      if (ETag === undefined) throw notOfS3('it has no ETag');
+    });
+  }
+
+  get(key: string, position: number, into: Uint8Array): Promise<void> {
+    return this.#call('get', key, async ({ abortSignal, moved }) => {
+      const Range = `bytes=${position}-${position + into.length - 1}`;
+      const command = new GetObjectCommand({ ...this.#object(key), Range });
+      const answer = await this.#client.send(command, { abortSignal });
+      /** The place of the next byte in `into`. */
+      let at = startOfBody(answer, position, into.length) - position;
+      for await (const chunk of answer.Body as AsyncIterable<Uint8Array>) {
+        abortSignal.throwIfAborted();
+        moved();
+        into.set(chunk.subarray(Math.max(0, -at), into.length - at), Math.max(0, at));
+        at += chunk.length;
+        // This closes the connection. After a body of the right length, it is used again.
+        if (at > into.length) break;
+      }
+      if (at < into.length) throw new ObjectStoreError('unavailable', 'the answer ends too early');
+    });
+  }
+
+  list({ prefix, startAfter = '', groupsFolders, keysMax, page }: ObjectQuery): Promise<ObjectPage> {
+    const { bucket, prefix: root } = this.#location;
+    return this.#call('list', prefix, async ({ abortSignal }) => {
+      // SeaweedFS and Garage give wrong results for a start outside the prefix.
+      const isInside = startAfter !== '' && startAfter.startsWith(prefix);
+      if (!isInside && startAfter > prefix) return { objects: [], folders: [], next: undefined };
+      const command = new ListObjectsV2Command({
+        Bucket: bucket,
+        Prefix: root + prefix,
+        StartAfter: isInside && page === undefined ? root + startAfter : undefined,
+        Delimiter: groupsFolders === true ? '/' : undefined,
+        MaxKeys: keysMax ?? 1000,
+        ContinuationToken: page,
+        // Keys of other programs may have characters that XML cannot hold.
+        EncodingType: 'url',
+      });
+      return pageOf(await this.#client.send(command, { abortSignal }), root);
+    });
+  }
+
+  async delete(key: string): Promise<void> {
+    try {
+      await this.#call('delete', key, ({ abortSignal }) =>
+        this.#client.send(new DeleteObjectCommand(this.#object(key)), { abortSignal }),
+      );
+    } catch (error) {
+      // Unlike Amazon S3, some servers report a missing object.
+      if ((error as ObjectStoreError).code !== 'not-found') throw error;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const end of this.#pending) end('the client of the bucket is closed');
+    this.#client.destroy();
+  }
+
+  #object(key: string): { readonly Bucket: string; readonly Key: string } {
+    return { Bucket: this.#location.bucket, Key: this.#location.prefix + key };
+  }
+
+  /** The client would get the keys by itself, but then its errors could not be told from those of the bucket. */
+  async #keys(): Promise<S3Keys> {
+    try {
+      return await this.#client.config.credentials();
+    } catch (error) {
+      if (error instanceof ObjectStoreError) throw error;
+      const reason = `caudal.remote.credentials is not set, and the environment gives none: ${reasonOf(error)}`;
+      throw new ObjectStoreError('credentials', reason);
+    }
+  }
+
+  async #call<T>(operation: string, key: string, request: (attempt: Attempt) => Promise<T>): Promise<T> {
+    if (this.#isClosed) throw new ObjectStoreError('unavailable', 'the client of the bucket is closed');
+    const { stallMs, callMs } = this.#timeouts;
+    const controller = new AbortController();
+    const ended = Promise.withResolvers<never>();
+    const end = (reason: string): void => ended.reject(new ObjectStoreError('unavailable', reason));
+    const stall = setTimeout(end, stallMs, `no byte has moved for ${stallMs} ms`);
+    const deadline = setTimeout(end, callMs, `the call has not ended within ${callMs} ms`);
+    this.#pending.add(end);
+    let keys: S3Keys | undefined;
+    try {
+      keys = await Promise.race([ended.promise, this.#keys()]);
+      const attempt = { abortSignal: controller.signal, moved: () => void stall.refresh() };
+      return await Promise.race([ended.promise, request(attempt)]);
+    } catch (error) {
+      controller.abort();
+      const { bucket, prefix } = this.#location;
+      throw portError(error, `${operation} s3://${bucket}/${prefix}${key}`, keys);
+    } finally {
+      clearTimeout(stall);
+      clearTimeout(deadline);
+      this.#pending.delete(end);
+    }
+  }
+}

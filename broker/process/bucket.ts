@@ -1,0 +1,43 @@
+// The port of the bucket, made from its settings. The S3 client is loaded at the first call, so that it delays no start.
+
+import { type ObjectStore, ObjectStoreError } from '../../common/port/object-store.ts';
+import { ConfigError } from '../config.ts';
+import type { BrokerConfig } from '../core/config/config-tables.ts';
+import { bucketProblems, type BucketSettings, locationOf } from '../os/s3-location.ts';
+
+export const bucketSettingsOf = (config: BrokerConfig): BucketSettings => ({
+  url: config.caudalRemoteUrl,
+  endpoint: config.caudalRemoteEndpoint,
+  region: config.caudalRemoteRegion,
+  credentials: config.caudalRemoteCredentials,
+});
+
+/** Throws ConfigError. */
+export function checkBucketSettings(settings: BucketSettings): void {
+  const problems = bucketProblems(settings);
+  if (problems.length > 0) throw new ConfigError(problems);
+}
+
+/** Throws ConfigError. It neither reads the credentials nor connects: their problems are errors of the calls. */
+export function openBucket(settings: BucketSettings): ObjectStore {
+  if (settings.url === '') throw new ConfigError(['caudal.remote.url must name a bucket']);
+  checkBucketSettings(settings);
+  let store: ObjectStore | undefined;
+  let isClosed = false;
+  const loaded = async (): Promise<ObjectStore> => {
+    if (store !== undefined) return store;
+    const { S3Store } = await import('../os/s3.ts');
+    if (isClosed) throw new ObjectStoreError('unavailable', 'the client of the bucket is closed');
+    return (store ??= new S3Store(locationOf(settings)));
+  };
+  return {
+    put: async (key, parts, crc32c) => (await loaded()).put(key, parts, crc32c),
+    get: async (key, position, into) => (await loaded()).get(key, position, into),
+    list: async (query) => (await loaded()).list(query),
+    delete: async (key) => (await loaded()).delete(key),
+    close: () => {
+      isClosed = true;
+      store?.close();
+    },
+  };
+}
