@@ -32,7 +32,7 @@ test: lint build
 	node scripts/run-tests.ts quick
 
 ## test-rest: all tests that `make test` does not run
-test-rest: build kubernetes
+test-rest: build kubernetes s3-servers
 	node scripts/run-tests.ts rest
 
 ## test-all: runs test and test-rest, as CI does; the last line has the totals of both parts
@@ -43,10 +43,15 @@ test-all:
 kubernetes: $(INSTALLED)
 	@node test/support/kubernetes/binaries.ts >/dev/null || echo "the Kubernetes programs could not be installed; the tests that need them are skipped with the reason"
 
+.PHONY: s3-servers
+## s3-servers: installs SeaweedFS and Garage for the tests into the cache, before any test timeout starts
+s3-servers: $(INSTALLED)
+	@node test/support/programs/s3/install.ts || echo "the S3 servers could not be installed; the tests that need them say why"
+
 ## e2e: end-to-end tests on Kubernetes: the chart, the examples, the documented commands, and faults under load. For another cluster:
 ## KUBECONFIG=... IMAGE=repository:tag EXAMPLE_IMAGE=repository:tag
 OTHER_CLUSTER = $(if $(filter command line,$(origin KUBECONFIG)),CAUDAL_E2E_KUBECONFIG=$(abspath $(KUBECONFIG)) CAUDAL_E2E_IMAGE=$(IMAGE) CAUDAL_E2E_EXAMPLE_IMAGE=$(EXAMPLE_IMAGE))
-e2e: build $(if $(OTHER_CLUSTER),,kubernetes)
+e2e: build $(if $(OTHER_CLUSTER),,kubernetes s3-servers)
 	$(OTHER_CLUSTER) node scripts/run-tests.ts e2e
 
 ## e2e-all: the same with all examples, then all faults with one and with three brokers, and 50 random orders of creation, scaling and deletion

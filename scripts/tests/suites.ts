@@ -33,7 +33,7 @@ export const suites: readonly Suite[] = [
     name: 'ports',
     files: [...about('contract'), 'test/support/**/*.test.ts', `test/sim/{${worlds}}/**/*.test.ts`],
     quick: [
-      'test/process/contract/*.test.ts',
+      'test/process/contract/!(object-store-*).test.ts',
       'test/support/hunt/planted-bug.test.ts',
       'test/sim/{world,stories,share-stories,readers,interleavings}/*.test.ts',
       'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering}.test.ts',

@@ -1,0 +1,39 @@
+/** Garage of conda-forge: a second S3 server, for the contract of the port. */
+import { randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { mustRun } from '../../process.ts';
+import { reservePort } from '../../reserved-port.ts';
+import { condaProgram } from '../conda-package.ts';
+import { type S3Program, testRegion } from './s3-server.ts';
+
+export const installGarage = (): Promise<string> => condaProgram('garage', '2.2.0', 'garage');
+
+export const garage: S3Program = async ({ folder, host, port, keys }) => {
+  const rpc = `127.0.0.1:${await reservePort()}`;
+  const settings = [
+    `metadata_dir = "${join(folder, 'meta')}"`,
+    `data_dir = "${join(folder, 'data')}"`,
+    'replication_factor = 1',
+    'compression_level = "none"',
+    `rpc_bind_addr = "${rpc}"`,
+    `rpc_public_addr = "${rpc}"`,
+    `rpc_secret = "${randomBytes(32).toString('hex')}"`,
+    '[s3_api]',
+    `s3_region = "${testRegion}"`,
+    `api_bind_addr = "${host}:${port}"`,
+  ];
+  const env = { GARAGE_CONFIG_FILE: join(folder, 'garage.toml') };
+  await writeFile(env.GARAGE_CONFIG_FILE, settings.join('\n'), { mode: 0o600 });
+  const program = await installGarage();
+  const ask = async (...args: string[]): Promise<string> =>
+    (await mustRun(program, args, { env })).stdout.toString();
+  const setUp = async (): Promise<void> => {
+    const [node] = (await ask('node', 'id', '--quiet')).split('@');
+    await ask('layout', 'assign', '--zone', 'test', '--capacity', '1G', node!);
+    await ask('layout', 'apply', '--version', '1');
+    await ask('key', 'import', '--yes', keys.accessKeyId, keys.secretAccessKey);
+    await ask('key', 'allow', '--create-bucket', keys.accessKeyId);
+  };
+  return { program, args: ['server'], env, setUp };
+};

@@ -1,0 +1,5 @@
+/** `make s3-servers`: installs the S3 servers into the cache. */
+import { installGarage } from './garage.ts';
+import { installSeaweedFs } from './seaweedfs.ts';
+
+await Promise.all([installSeaweedFs(), installGarage()]);
