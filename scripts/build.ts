@@ -44,8 +44,8 @@ const withoutCallers: Plugin = {
 /** The package of the command line imports `child_process` and never calls it. So that module is loaded at its first use. */
 const lazyChildProcess: Plugin = {
   name: 'child_process at its first use',
-  renderChunk: (code, { isEntry }) =>
-    isEntry
+  renderChunk: (code, { moduleIds }) =>
+    moduleIds.some((id) => id.includes('/node_modules/commander/'))
       ? code.replace('require("node:child_process")', 'new Proxy({}, { get: (_, name) => $&[name] })')
       : undefined,
 };
@@ -69,21 +69,22 @@ const brokerEntry = join(process.cwd(), 'broker/main.ts');
 const notForClients = /\/(?:broker\/main|broker\/offline\/[^/]+|(?:operator|console)\/main)\.ts$/;
 
 /**
- * Returns the file of a module that every broker loads at its start. There are two such files: one for the modules that commands
- * like `caudal topic` need too, and one for the rest. The bundler would make a hundred, one for each set of commands that share a
- * module. Then a start would take a fifth longer, and an idle broker would need 8 MB more.
+ * Returns the file of a module that every broker loads at its start. There are three such files: one for the parser of the command
+ * line, one for the modules that commands like `caudal topic` need too, and one for the rest. The bundler would make a hundred, one for
+ * each set of commands that share a module. Then a start would take a fifth longer, and an idle broker would need 8 MB more.
  */
 function fileOfBrokerModule(): (id: string, context: ChunkingContext) => string | null {
-  let found: { readonly broker: ReadonlySet<string>; readonly clients: ReadonlySet<string> } | undefined;
+  let found: Readonly<Record<'broker' | 'clients' | 'everyCommand', ReadonlySet<string>>> | undefined;
   return (id, context) => {
     found ??= {
       broker: reachableFrom(brokerEntry, (from) => context.getModuleInfo(from)?.importedIds ?? []),
+      everyCommand: reachableFrom(commandEntry, (from) => context.getModuleInfo(from)?.importedIds ?? []),
       clients: reachableFrom(commandEntry, (from) => {
         const { importedIds = [], dynamicallyImportedIds = [] } = context.getModuleInfo(from) ?? {};
         return [...importedIds, ...dynamicallyImportedIds].filter((to) => !notForClients.test(to));
       }),
     };
-    if (!found.broker.has(id)) return null;
+    if (!found.broker.has(id)) return found.everyCommand.has(id) && id !== commandEntry ? 'parser' : null;
     return found.clients.has(id) ? 'common' : 'broker';
   };
 }
@@ -117,7 +118,10 @@ const { output } = await bundler.write({
   chunkFileNames: 'chunks/[name]-[hash].js',
   codeSplitting: {
     includeDependenciesRecursively: false,
-    groups: [{ name: fileOfBrokerModule(), debugName: 'modules of a broker start' }],
+    groups: [
+      { name: fileOfBrokerModule(), debugName: 'modules of a broker start' },
+      { name: 'aws-sdk', test: /node_modules\/@(?:aws|aws-sdk|smithy)\// },
+    ],
   },
   // Functions keep their names, for stack traces.
   minify: { compress: { target: 'node24' }, mangle: false, codegen: { removeWhitespace: true } },
