@@ -15,12 +15,15 @@ const node = (name: string): Voter => ({
 });
 const nodes = (names: string): Voter[] => (names === '' ? [] : names.split(' ').map(node));
 const nameOf = ({ directoryId }: Voter): string => directoryId.slice('disk '.length);
+const namesOf = (next: ReturnType<typeof nextVoters>): string | undefined =>
+  next instanceof VoterSet ? next.voters.map(nameOf).join(' ') : next;
 
 interface Row {
   readonly what: string;
   readonly voters: string;
   readonly candidates?: string;
   readonly silent?: string;
+  readonly unconfirmed?: string;
   readonly gone?: string;
   readonly leaving?: string;
   readonly votersMax?: number;
@@ -39,6 +42,27 @@ const rows: readonly Row[] = [
   { what: 'another maximum can be set', voters: '1 2 3', candidates: '4 5', votersMax: 3 },
   { what: 'voters above the maximum leave', voters: '1 2 3 4 5', votersMax: 3, next: '1 2 3 4' },
   { what: 'a silent one leaves first', voters: '1 2 3 4', silent: '2', votersMax: 3, next: '1 3 4' },
+  {
+    what: 'an active voter stays until a majority of the others has fetched again',
+    voters: '1 2 3 4',
+    unconfirmed: '2 3',
+    isAtRest: true,
+    next: 'wait',
+  },
+  {
+    what: 'it does not wait for all of them',
+    voters: '1 2 3 4',
+    unconfirmed: '3 4',
+    isAtRest: true,
+    next: '1 2 3',
+  },
+  {
+    what: 'a silent voter leaves without that wait',
+    voters: '1 2 3 4',
+    silent: '2',
+    unconfirmed: '2 3 4',
+    next: '1 3 4',
+  },
   { what: 'two voters at most are one', voters: '1 2', candidates: '3', votersMax: 2, next: '1' },
   { what: 'two voters wait for a third one', voters: '1 2' },
   { what: 'two voters at rest become one', voters: '1 2', isAtRest: true, next: '1' },
@@ -102,6 +126,7 @@ for (const row of rows)
       voters,
       candidates = '',
       silent = '',
+      unconfirmed = '',
       gone = '',
       leaving = '',
       isAtRest = false,
@@ -113,12 +138,13 @@ for (const row of rows)
       leader: node('1'),
       candidates: nodes(candidates),
       silent: nodes(silent),
+      unconfirmed: nodes(unconfirmed),
       gone: nodes(gone),
       leaving: nodes(leaving),
       votersMax,
       isAtRest,
     };
-    assert.equal(nextVoters(situation)?.voters.map(nameOf).join(' '), next);
+    assert.equal(namesOf(nextVoters(situation)), next);
   });
 
 test('a node that was removed by request does not join', () => {
@@ -127,18 +153,14 @@ test('a node that was removed by request does not join', () => {
     voters,
     leader: node('1'),
     silent: [],
+    unconfirmed: [],
     gone: [],
     leaving: [],
     votersMax: 5,
     isAtRest: false,
   };
   assert.equal(nextVoters({ ...situation, candidates: nodes('3') }), undefined);
-  assert.equal(
-    nextVoters({ ...situation, candidates: nodes('3 4') })
-      ?.voters.map(nameOf)
-      .join(' '),
-    '1 2 4',
-  );
+  assert.equal(namesOf(nextVoters({ ...situation, candidates: nodes('3 4') })), '1 2 4');
   assert.equal(voters.with(node('3')).isRemoved(node('3')), false, 'until it is added by request');
 });
 
@@ -150,10 +172,12 @@ test('a leader with another address changes its own entry', () => {
     leader,
     candidates: [],
     silent: [],
+    unconfirmed: [],
     gone: [],
     leaving: [],
     votersMax: 5,
     isAtRest: false,
   });
-  assert.deepEqual(next?.find(1), leader);
+  assert.ok(next instanceof VoterSet);
+  assert.deepEqual(next.find(1), leader);
 });

@@ -12,6 +12,8 @@ export interface VoterSituation {
   readonly candidates: readonly Voter[];
   /** Voters that do not fetch at the moment. */
   readonly silent: readonly ReplicaKey[];
+  /** Voters that have not fetched since the plan began to answer `wait`. Before that, all but the leader. */
+  readonly unconfirmed: readonly ReplicaKey[];
   /** Voters that have not fetched for minutes. */
   readonly gone: readonly ReplicaKey[];
   /** Voters that an administrator wants to remove from the cluster. */
@@ -22,15 +24,22 @@ export interface VoterSituation {
   readonly isAtRest: boolean;
 }
 
-/** Returns the next voters, which differ by one voter. Undefined if nothing has to change. */
-export function nextVoters(situation: VoterSituation): VoterSet | undefined {
+/** Returns the next voters, which differ by one voter. Undefined if nothing has to change. `wait` until more voters are confirmed. */
+export function nextVoters(situation: VoterSituation): VoterSet | 'wait' | undefined {
+  const { voters, silent, unconfirmed } = situation;
   const next = wantedVoters(situation);
-  if (next === undefined) return undefined;
-  const isSilent = (voter: ReplicaKey): boolean => situation.silent.some((one) => isSameReplica(one, voter));
   // The new voters commit the change.
-  const active = next.voters.filter((voter) => !isSilent(voter));
-  return active.length >= next.majority ? next : undefined;
+  if (next === undefined || !hasMajorityWithout(next, silent)) return undefined;
+  // A voter that has just died is not silent yet. So before an active one is removed, a majority of those that stay must fetch once more.
+  const removesActive = voters.voters.some((voter) => !next.has(voter) && !isAmong(silent, voter));
+  return removesActive && !hasMajorityWithout(next, unconfirmed) ? 'wait' : next;
 }
+
+const isAmong = (keys: readonly ReplicaKey[], voter: ReplicaKey): boolean =>
+  keys.some((one) => isSameReplica(one, voter));
+
+const hasMajorityWithout = ({ voters, majority }: VoterSet, absent: readonly ReplicaKey[]): boolean =>
+  voters.filter((voter) => !isAmong(absent, voter)).length >= majority;
 
 function wantedVoters({
   voters,

@@ -51,8 +51,8 @@ export class VoterUpkeep {
   /** The leadership that is observed, and the last time at which a node wanted to vote in it. */
   #leadership: Leadership | undefined;
   #restsSince = 0;
-  /** Since this time, the plan has been to remove a voter that still fetches. */
-  #removalSince: number | undefined;
+  /** Since this time, the plan has answered `wait`. */
+  #waitsSince: number | undefined;
 
   constructor(options: VoterUpkeepOptions) {
     this.#options = options;
@@ -113,28 +113,22 @@ export class VoterUpkeep {
     const candidates = this.#readyCandidates(leadership, now);
     if (candidates.length > 0 || leadership !== this.#leadership || voters.size % 2 === 1)
       this.#restsSince = now;
-    if (leadership !== this.#leadership) this.#removalSince = undefined;
+    if (leadership !== this.#leadership) this.#waitsSince = undefined;
     this.#leadership = leadership;
-    const silent = leadership.silent(voters, now - silentMs);
+    const waitsSince = this.#waitsSince ?? now;
     const next = nextVoters({
       voters,
       leader: node.self,
       candidates,
-      silent,
+      silent: leadership.silent(voters, now - silentMs),
+      unconfirmed: leadership.silent(voters, waitsSince + 1),
       gone: leadership.silent(voters, now - goneMs),
       leaving: voters.voters.filter(({ id }) => isLeaving(id)),
       votersMax: votersMax(),
       isAtRest: now - this.#restsSince > restMs,
     });
-    const removesActive = voters.voters.some(
-      (voter) => next?.has(voter) === false && !silent.includes(voter),
-    );
-    this.#removalSince = removesActive ? (this.#removalSince ?? now) : undefined;
-    if (next === undefined) return false;
-    // A voter that has just died is not silent yet. So a majority of those that stay must fetch once more.
-    const unconfirmed = removesActive ? leadership.silent(next, this.#removalSince! + 1) : [];
-    if (next.size - unconfirmed.length < next.majority) return false;
-    this.#removalSince = undefined;
+    this.#waitsSince = next === 'wait' ? waitsSince : undefined;
+    if (next === undefined || next === 'wait') return false;
     const added = next.voters.find((voter) => !voters.has(voter));
     if (added !== undefined) {
       // It comes last when it asks again. A voter that nobody can reach would never vote.
