@@ -14,7 +14,7 @@ import { parseStartPosition, type StartPosition } from '../consume/start-positio
 import { addClientOptions, type ClientOptions, withCluster } from './client-options.ts';
 import { parseInteger } from './parsers.ts';
 import { UsageError } from '../terminal/failure.ts';
-import { addRegistryOptions, namesRegistry, openRegistry, type RegistryOptions } from './registry-options.ts';
+import { addRegistryOptions, openRegistry, type RegistryOptions } from './registry-options.ts';
 
 const partitionMax = 100_000;
 
@@ -100,7 +100,7 @@ export function consumeCommand(): Command {
         .choices(['accept', 'release', 'reject'])
         .default('accept'),
     );
-  addRegistryOptions(command)
+  addRegistryOptions(command, ' if --decode is given')
     .option('--decode', 'decode records with the schema registry of the profile or of --command-config')
     .option('--no-schema-registry', 'print the bytes of records that have a schema');
   return addClientOptions(command).action(
@@ -112,8 +112,7 @@ export function consumeCommand(): Command {
       checkQueueOptions(command, shareGroup);
       const format = options.output === 'json' ? jsonFormat : options.format;
       await withCluster(options, async (cluster, settings) => {
-        const decodes = options.decode === true || namesRegistry(options);
-        const registry = decodes ? await openRegistry(options, settings) : undefined;
+        const registry = await openRegistry(options, settings, { isStoredEnough: options.decode === true });
         if (options.decode === true && registry === undefined)
           throw new UsageError('--decode needs a schema registry');
         const chosen = { ...options, format, registry };

@@ -23,11 +23,12 @@ export interface RegistryOptions {
   readonly schemaRegistryCa?: string;
 }
 
-export const addRegistryOptions = (command: Command): Command =>
+/** `condition` tells when the command uses the registry of the profile. */
+export const addRegistryOptions = (command: Command, condition = ''): Command =>
   command
     .option(
       '--schema-registry <url>',
-      'address of a Confluent-compatible schema registry (default: schema.registry.url of the profile, or $CAUDAL_SCHEMA_REGISTRY_URL)',
+      `address of a Confluent-compatible schema registry (default: schema.registry.url of the profile${condition}, or $CAUDAL_SCHEMA_REGISTRY_URL)`,
     )
     .option(
       '--schema-registry-ca <file>',
@@ -45,14 +46,14 @@ export function registrySettingsOf({ schemaRegistry, schemaRegistryCa }: Registr
 const urlIn = (settings: SecuritySettings): string | undefined =>
   settings.get(urlSetting)?.trim().replace(/\/$/, '') || undefined;
 
-/** False if at most a profile or `--command-config` names a registry. Such files often serve other programs too. */
-export const namesRegistry = ({ schemaRegistry }: RegistryOptions): boolean =>
-  typeof schemaRegistry === 'string' || Boolean(process.env['CAUDAL_SCHEMA_REGISTRY_URL']);
-
-/** `stored` has the settings of the profile or of `--command-config`. Returns undefined if nothing names a registry. */
+/**
+ * `stored` has the settings of the profile or of `--command-config`. Returns undefined if nothing names a registry. Without
+ * `isStoredEnough`, an option or the environment must name one, because such files often serve other programs too.
+ */
 export async function openRegistry(
   options: RegistryOptions,
   stored: SecuritySettings,
+  { isStoredEnough }: { readonly isStoredEnough: boolean } = { isStoredEnough: true },
 ): Promise<SchemaRegistry | undefined> {
   const environment = new Map(
     Object.entries(variables).flatMap(([variable, name]) =>
@@ -62,6 +63,7 @@ export async function openRegistry(
   const sources = [environment, stored, registrySettingsOf(options)];
   const url = sources.map(urlIn).findLast((text) => text !== undefined);
   if (url === undefined || options.schemaRegistry === false) return undefined;
+  if (!isStoredEnough && !sources.some((source) => source !== stored && urlIn(source))) return undefined;
   const settings = sources
     .filter((source) => (urlIn(source) ?? url) === url)
     .flatMap((source) => [...source]);
