@@ -2,9 +2,10 @@
 import { printable } from '../../common/base/printable.ts';
 import { alterConfigs } from '../../client/admin/configs.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { UsageError } from '../terminal/failure.ts';
+import { printMessage, UsageError } from '../terminal/failure.ts';
 import { report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
+import { deadLetterWarning } from './dead-letter-check.ts';
 
 export interface GroupAlterOptions {
   readonly config?: ReadonlyMap<string, string>;
@@ -24,7 +25,10 @@ export async function alterCommand(
   const both = remove.find((key) => set.has(key));
   if (both !== undefined)
     throw new UsageError(`${both} is in --config and in --delete-config; remove one of them`);
+  const letterTopic = set.get('errors.deadletterqueue.topic.name')?.trim();
+  const warning = letterTopic ? await deadLetterWarning(cluster, letterTopic) : undefined;
   await alterConfigs(cluster, { type: 'group', name }, { set, remove }, { validateOnly: dryRun });
+  if (warning !== undefined) printMessage(warning);
   const text = `${dryRun ? 'Would alter' : 'Altered'} group ${printable(name)}.`;
   await report(options.output, [{ name, text, value: { altered: !dryRun } }], []);
 }

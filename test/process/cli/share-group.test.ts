@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, describe, test } from 'node:test';
 
+import { deadLetterWarning } from '../../../cli/group/dead-letter-check.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { shareBacklog, totalBacklog } from '../../../client/share/share-backlog.ts';
 import { findShareGroup } from '../../../client/share/share-groups.ts';
@@ -58,9 +59,11 @@ describe('share groups', { concurrency: 3 }, () => {
       values: ['a', 'b', 'c', 'd', 'e', 'f'],
       timestamp: Date.now() - 500_000,
     });
-    await run(
-      'group alter mixed -c caudal.share.backoff.ms=200000 -c errors.deadletterqueue.topic.name=dlq.none',
-    );
+    const alter =
+      'group alter mixed -c caudal.share.backoff.ms=200000 -c errors.deadletterqueue.topic.name=dlq.none';
+    const { code, stdout, stderr } = await caudal(alter.split(' '));
+    assert.deepEqual([code, stdout], [0, 'Altered group mixed.\n']);
+    assert.match(stderr, /^caudal: the dead-letter topic dlq.none does not exist; rejected records wait/);
     const worker = await QueueWorker.start(peer.bootstrap, 'mixed');
     t.after(() => worker.close());
     await worker.take(['release', 'reject', undefined]);
@@ -83,6 +86,22 @@ describe('share groups', { concurrency: 3 }, () => {
     assert.match(await run('group list --type share'), /\nmixed +share +Stable\n/);
     const message = /group mixed cannot be reset while it is Stable with 1 member/;
     await failsWith(caudal, { code: 1, message }, ['group', 'reset', 'mixed', '--to', 'latest', '--execute']);
+  });
+
+  test('each kind of unusable dead-letter topic gets a warning', async () => {
+    const enabled = { 'errors.deadletterqueue.group.enable': 'true' };
+    await createTopic(cluster, 'dlq.good', 1, enabled);
+    await createTopic(cluster, 'letters', 1, enabled);
+    await createTopic(cluster, 'dlq.closed', 1);
+    await createTopic(cluster, 'dlq.compacted', 1, { ...enabled, 'cleanup.policy': 'compact' });
+    assert.equal(await deadLetterWarning(cluster, 'dlq.good'), undefined);
+    for (const [topic, warning] of [
+      ['letters', /does not begin with "dlq\."/],
+      ['dlq.closed', /does not have errors.deadletterqueue.group.enable=true/],
+      ['dlq.compacted', /is compacted/],
+      ['dlq.a b', /INVALID_TOPIC_EXCEPTION/],
+    ] as const)
+      assert.match((await deadLetterWarning(cluster, topic)) ?? '', warning);
   });
 
   test('a release costs each record one delivery, and a reject makes a dead letter', async () => {

@@ -15,10 +15,14 @@ test('sending back needs Write on the source topic, and Read on it if the dead l
   const asAdmin = (line: string): Promise<string> =>
     succeeds(caudalFor(secured.broker.bootstrap), [...line.split(' '), ...secured.args]);
   await Promise.all([
-    asAdmin('topic create jobs dlq.jobs --partitions 1').then(() =>
-      asAdmin('group reset workers --share -t jobs --to earliest --execute'),
+    asAdmin(
+      'topic create jobs dlq.jobs --partitions 1 --config errors.deadletterqueue.group.enable=true',
+    ).then(() =>
+      Promise.all([
+        asAdmin('group reset workers --share -t jobs --to earliest --execute'),
+        asAdmin('group alter workers -c errors.deadletterqueue.topic.name=dlq.jobs'),
+      ]),
     ),
-    asAdmin('group alter workers -c errors.deadletterqueue.topic.name=dlq.jobs'),
     asAdmin('acl allow ann --group workers --topic jobs --operation Describe,DescribeConfigs'),
     asAdmin('acl allow ann --topic dlq.jobs --operation read'),
   ]);
