@@ -11,6 +11,7 @@ import { build, type ChunkingContext, type OutputChunk, type Plugin, rolldown } 
 
 import { buildConsole } from './build-console.ts';
 import { buildTesting } from './build-testing.ts';
+import { lateCodecs } from './late-codecs.ts';
 
 const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly dependencies: Readonly<Record<string, string>>;
@@ -102,7 +103,7 @@ const bundler = await rolldown({
   input: { command: commandEntry },
   platform: 'node',
   external: (id) => externalPackages.some((name) => id === name || id.startsWith(`${name}/`)),
-  plugins: [withoutUnusedPackages, withoutCallers, lazyChildProcess, awsModules],
+  plugins: [withoutUnusedPackages, withoutCallers, lazyChildProcess, awsModules, lateCodecs()],
   preserveEntrySignatures: false,
 });
 const { output } = await bundler.write({
@@ -134,7 +135,11 @@ await build({
   input: 'cli/launch.ts',
   platform: 'node',
   transform: {
-    define: { mainFileOfBundle: JSON.stringify(basename(chunks.find(({ isEntry }) => isEntry)!.fileName)) },
+    define: {
+      mainFileOfBundle: JSON.stringify(
+        basename(chunks.find(({ facadeModuleId }) => facadeModuleId === commandEntry)!.fileName),
+      ),
+    },
   },
   output: { file: 'dist/caudal.js', format: 'cjs', strict: true, comments: false },
 });

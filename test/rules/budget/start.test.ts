@@ -12,9 +12,9 @@ import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts
 import { BrokerCommand } from '../../process/broker/broker-command.ts';
 import { type Budget, Costs } from './costs.ts';
 
-/** The limits leave a tenth of room. Bytes are counted before white space is removed. */
+/** The limits leave a twentieth of room. Bytes are counted before white space is removed. */
 const limits: Budget = {
-  bytes: 2_400_000,
+  bytes: 2_250_000,
   // Each file costs the module loader time and memory, however small it is.
   files: 6,
 };
@@ -22,8 +22,10 @@ const limits: Budget = {
 /** These folders and files must be loaded after the start. */
 const lateCode: readonly string[] = [
   'broker/admin/routes.ts',
+  'broker/core/share/partition/',
   'broker/core/share/state/state-machine.ts',
   'broker/core/txn/txn-machine.ts',
+  'broker/host/share/leader/',
   'broker/kafka-import/',
   'broker/offline/',
   'broker/os/s3.ts',
@@ -33,6 +35,9 @@ const lateCode: readonly string[] = [
   'operator/',
   'console/',
 ];
+
+/** The generated functions that read and write the messages of share groups. scripts/late-codecs.ts moves them out of the start. */
+const lateCodec = /function (?:read|write)\w*Share\w*(?:Request|Response|Value)\(/g;
 
 /** A start loads no other packages than these: the parser of the command line, and the logger with its dependencies. */
 const startPackages: ReadonlySet<string> = new Set([
@@ -78,6 +83,8 @@ test('a start loads only what it needs', async (context) => {
   const costs = new Costs();
   for (const [file, fileBytes] of await filesOfStart(context)) {
     costs.add('files', 1, relative(dist, file));
+    for (const [codec] of readFileSync(file, 'utf8').matchAll(lateCodec))
+      costs.add('codecs that must be loaded later', 1, codec);
     const modules = modulesOf[relative(dist, file)] ?? {
       [file === launcher ? 'cli/launch.ts' : file]: fileBytes,
     };
