@@ -154,10 +154,18 @@ describe(`${kills} kills of the broker, seed ${seed}`, { skip }, () => {
   }
 
   test('the broker starts after each kill, and all clients continue', {
-    timeout: 2 * patienceMs + kills * 15_000,
+    timeout: 4 * patienceMs + kills * 15_000,
   }, async () => {
-    for (let round = 1; restarts.kills < kills; round++) {
+    // The first deletion needs enough records, and a restart must follow it.
+    let hasDeleted = false;
+    for (let round = 1; restarts.kills < kills || !hasDeleted; round++) {
+      if (restarts.kills >= kills)
+        await eventually(
+          async () => observer.recordsDeleted,
+          (count) => count > 0,
+        );
       await sleep(random.between(lifeMs.min, lifeMs.max));
+      hasDeleted = observer.recordsDeleted > 0;
       if (round % stopEvery === 0) await restarts.stop();
       else await restarts.kill();
       const early = round % earlyEvery === 0 ? random.between(1, 3) : 0;

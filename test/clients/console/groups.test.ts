@@ -12,12 +12,16 @@ import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
 import { commit, createTopic, fillTopics, firstRecordMs, offsetsOf } from '../../support/console/groups.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
 import { WireClient } from '../../support/wire/client.ts';
 
 const settings = { 'group.initial.rebalance.delay.ms': '0' };
 const [broker, browser] = await Promise.all([startCaudal({ settings }), startBrowser()]);
-const [running, client] = [await startConsole(broker), ownClient(broker.bootstrap)];
+const [running, client] = [
+  await startConsole(broker),
+  ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs }),
+];
 after(async () => {
   client.close();
   await browser.close();

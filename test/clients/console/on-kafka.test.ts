@@ -4,13 +4,18 @@ import { after, before, test } from 'node:test';
 import type { Browser } from 'playwright-core';
 
 import type { Cluster } from '../../../client/cluster.ts';
+import { GroupMembership } from '../../../client/groups/group-membership.ts';
 import type { AccessDecision } from '../../../console/api/access.ts';
 import type { ClusterBrokers } from '../../../console/api/brokers.ts';
+import type { GroupDetail } from '../../../console/api/groups.ts';
+import type { ClusterOverview } from '../../../console/api/overview.ts';
 import type { ClientQuotas } from '../../../console/api/quotas.ts';
+import type { ResetPreview } from '../../../console/api/resets.ts';
 import type { UserList } from '../../../console/api/users.ts';
 import { type ConsoleProcess, startConsole } from '../../support/console/console.ts';
 import { assertNoErrors, visitPages } from '../../support/console/every-page.ts';
-import { commit, fillTopics, offsetsOf } from '../../support/console/groups.ts';
+import { commit, fillTopics, firstRecordMs, offsetsOf } from '../../support/console/groups.ts';
+import { sampled } from '../../support/console/topic-data.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { newPage, startBrowser } from '../../support/programs/browser.ts';
 import { type KafkaPeer, startKafka } from '../../support/programs/kafka-peer.ts';
@@ -46,7 +51,12 @@ test(
   async (context) => {
     const records = [{ key: { text: 'k' }, value: { text: '{"id":9007199254740993}' } }];
     await api.json('/topics/orders/records', { method: 'POST', body: { records } });
-    const [broker] = (await api.json<ClusterBrokers>('/brokers')).brokers;
+    const {
+      brokers: [broker],
+    } = await sampled(
+      () => api.json<ClusterBrokers>('/brokers'),
+      ({ gaps }) => gaps.length === 0,
+    );
     assert.deepEqual([broker!.state, broker!.isDraining, broker!.disks.length], ['active', undefined, 1]);
     const visits = await visitPages(await newPage(browser, context), api.url, {
       topic: 'orders',
@@ -82,13 +92,21 @@ test(
   options,
   async () => {
     await api.json('/access/users', { method: 'POST', body: { name: 'ann', password: 'ann-secret' } });
-    assert.equal((await api.json<UserList>('/access/users')).users[0]?.credentials.length, 2);
+    // Kafka responds before its broker has applied a change.
+    await sampled(
+      () => api.json<UserList>('/access/users'),
+      ({ users }) => users[0]?.credentials.length === 2,
+    );
     const quota = {
       entity: [{ type: 'user', name: 'ann' }, { type: 'client-id' }],
       limits: { producer_byte_rate: 1000 },
     };
     await api.json('/access/quotas', { method: 'PUT', body: quota });
-    assert.deepEqual((await api.json<ClientQuotas>('/access/quotas')).quotas, [quota]);
+    const { quotas } = await sampled(
+      () => api.json<ClientQuotas>('/access/quotas'),
+      (found) => found.quotas.length > 0,
+    );
+    assert.deepEqual(quotas, [quota]);
     const question = {
       principal: 'User:ann',
       operation: 'Read',
@@ -104,9 +122,46 @@ test(
     };
     const ask = (): Promise<AccessDecision> => api.json(`/access/decision?${new URLSearchParams(question)}`);
     await api.json('/access/rules', { method: 'POST', body: { rules: [rule] } });
-    const { verdict, decidingRules } = await ask();
-    assert.deepEqual([verdict, decidingRules], ['allowed', [rule]]);
+    const { decidingRules } = await sampled(ask, ({ verdict }) => verdict === 'allowed');
+    assert.deepEqual(decidingRules, [rule]);
     await api.json(`/access/rules?${new URLSearchParams(rule)}`, { method: 'DELETE' });
-    assert.equal((await ask()).reason, 'settings-hidden');
+    await sampled(ask, ({ reason }) => reason === 'settings-hidden');
+  },
+);
+
+test(
+  'on Apache Kafka, a group lacks the facts of Caudal, and a reset needs an empty group',
+  options,
+  async () => {
+    await fillTopics(kafka.bootstrap, ['t']);
+    await commit(client, 'g', 't', [7, 9007199254740993n]);
+    const member = new GroupMembership(client, 'g', 'm');
+    await member.heartbeat(['t']);
+    const { canFenceMembers, lastRebalance, members, partitions } = await api.json<GroupDetail>('/groups/g');
+    assert.deepEqual([canFenceMembers, lastRebalance, members.length], [false, undefined, 1]);
+    assert.deepEqual(
+      partitions.map((one) => [one.committedOffset, one.lag]),
+      [
+        ['7', '3'],
+        ['9007199254740993', '0'],
+      ],
+    );
+    const { disks, moves } = await sampled(
+      () => api.json<ClusterOverview>('/overview'),
+      (overview) =>
+        overview.gaps.length === 0 && overview.laggingGroups.some(({ groupId }) => groupId === 'g'),
+    );
+    assert.deepEqual([disks.length, moves ?? []], [1, []]);
+
+    const preview = await api.json<ResetPreview>(
+      `/groups/g/reset-preview?to=time&timeMs=${firstRecordMs + 1}`,
+    );
+    const offsets = preview.offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+    const reset = () =>
+      api.fetch('/groups/g/offsets', { method: 'PATCH', body: { offsets, fenceMembers: true } });
+    assert.equal((await reset()).status, 409);
+    await member.leave();
+    assert.equal((await reset()).status, 200);
+    assert.deepEqual(await offsetsOf(client, 'g'), [1, 1]);
   },
 );

@@ -11,11 +11,15 @@ import { eventually } from '../../process/traps/trial.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { startConsole } from '../../support/console/console.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
 import { createTopic, fillQueue, type QueueContent, QueueWorker } from '../../support/queue.ts';
 
 const [broker, browser] = await Promise.all([startCaudal(), startBrowser()]);
-const [running, client] = [await startConsole(broker), ownClient(broker.bootstrap)];
+const [running, client] = [
+  await startConsole(broker),
+  ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs }),
+];
 after(async () => {
   client.close();
   await browser.close();
@@ -83,7 +87,10 @@ test('the overview, the list and the page of a queue show its backlog; its setti
   await see(page, '1 for a retry');
   await seeRow(page, /^mails\s+0\s+1\s+7\s+3\s+2\s+1\s+2 h/);
   await seeRow(page, /127\.0\.0\.1\s+mails: 0/);
-  const { groups } = await running.json<Timeline>('/topics/mails/timeline');
+  const { groups } = await eventually(
+    () => running.json<Timeline>('/topics/mails/timeline'),
+    ({ gaps }) => gaps.length === 0,
+  );
   assert.deepEqual(
     groups.map(({ groupId, positions }) => [groupId, positions[0]?.offset]),
     [['mails', '1']],

@@ -22,6 +22,7 @@ import { basic, startConsole } from '../../support/console/console.ts';
 import { assertNoErrors, filled, pagePatterns, visitPages } from '../../support/console/every-page.ts';
 import { commit, createTopic } from '../../support/console/groups.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
@@ -55,6 +56,7 @@ async function clientOf(user: string) {
   const settings = { ...tls, ...passwordLogin('SCRAM-SHA-512', user, `${user}-secret`) };
   return ownClient(broker.bootstrap, {
     ports: await securePorts(systemClientPorts(), new Map(Object.entries(settings))),
+    retryTimeoutMs: patienceMs,
   });
 }
 const [admin, ann] = await Promise.all([clientOf('admin'), clientOf('ann')]);

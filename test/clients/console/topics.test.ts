@@ -152,6 +152,7 @@ test('a deletion needs the name and says whether it is final; a deleted topic co
   await button(page, 'Undelete').waitFor();
   await assertAccessible(page, 'deleted-topics');
   await button(page, 'Undelete').click();
+  await page.getByRole('dialog').waitFor();
   await page.keyboard.press('Enter');
   await page.getByRole('alert').getByText('TOPIC_ALREADY_EXISTS').waitFor();
   await page.getByLabel('Name', { exact: true }).fill('saved');
@@ -191,6 +192,7 @@ test('the timeline shows the edge and the groups; a click opens records, and a d
   await assertAccessible(page, 'timeline');
 
   await page.goto(`${running.url}topics/clicks?${range}`);
+  await mark.waitFor();
   const box = (await page.getByRole('application').boundingBox())!;
   const xOf = (minute: number): number => box.x + (box.width * minute) / 120;
   const dotY = async (): Promise<number> =>
@@ -229,6 +231,7 @@ test('the timeline works by keyboard, and pages through many partitions', async 
   await press('Home', 'ArrowDown', 'Shift+ArrowRight', 'Shift+ArrowRight', 'Shift+ArrowRight');
   await page.getByRole('status').getByText('From offset 1').waitFor();
   assert.equal((await nextAddress(page, () => press('Enter'))).search, `?partitions=0&timeMs=${at(30)}`);
+  await page.getByRole('slider').first().waitFor();
   await page.getByRole('application').focus();
   await press('Tab', 'Home', 'ArrowRight');
   assert.equal(

@@ -1,4 +1,7 @@
-/** KafkaShareConsumer and Admin of Java, one feature in each test. */
+/**
+ * KafkaShareConsumer and Admin of Java, one feature in each test. After a poll with records, the consumer may fetch once more in the
+ * background. So each test must allow for one fetch in advance.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -52,6 +55,8 @@ export function testJavaClient(stage: () => Stage): void {
     await queue.produce({ count: 1 });
     const slow = await consumerOf(context, queue);
     await slow.next();
+    // Otherwise the next lock could expire too, and a fetch in advance could bring the record back to the first consumer.
+    await queue.ask('configure', { config: { 'share.record.lock.duration.ms': 15_000 } });
     const other = await consumerOf(context, queue);
     const [again] = await other.next();
     assert.ok(again!.value === '0' && again!.deliveryCount > 1);

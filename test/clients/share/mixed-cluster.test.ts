@@ -68,14 +68,22 @@ describe('a cluster of Caudal and Apache Kafka', { skip: await skipWithout('java
     const expected = [...(end === 0 ? [] : [`${end - 2}#2`]), `${end}#1`, `${end + 1}#1`];
     await queue.produce({ from: end, count: 2 });
     const delivered: JavaRecord[] = [];
+    let hasLostLock = false;
     while (delivered.length < expected.length) {
       const records = await member.next();
-      delivered.push(...records);
-      assert.deepEqual(
-        await member.commit(...records.map(({ offset }) => (offset === end ? 'release' : 'accept'))),
-        [],
+      const errors = await member.commit(
+        ...records.map(({ offset }) => (offset === end ? 'release' : 'accept')),
       );
+      // The member may have fetched its released record in advance, before the move. Then its lock may be gone.
+      if (errors.length > 0 && !hasLostLock && brief(records) === `${end - 2}#2`) {
+        hasLostLock = true;
+        continue;
+      }
+      assert.deepEqual(errors, []);
+      delivered.push(...records);
     }
+    // An expired lock counts as a delivery, and one of a former leader does not.
+    if (hasLostLock && delivered[0]!.deliveryCount === 3) expected[0] = `${end - 2}#3`;
     assert.equal(brief(delivered), expected.join(' '));
     end += 2;
     await assertStored();

@@ -39,6 +39,8 @@ async function scalesWithBurst(cluster: GroupCluster, wire: WireClient): Promise
   await cluster.applyGroup('jobs', { share: { startFrom: 'Earliest' }, scale });
   await cluster.until('jobs', 'the settings are applied', ({ conditions }) => conditions !== undefined);
   const workers = new ShareWorkers(cluster, 'jobs');
+  // The backlog must last until all workers have joined, however long that takes.
+  workers.recordMs = 200;
   try {
     await cluster.until(
       'jobs',
@@ -49,13 +51,14 @@ async function scalesWithBurst(cluster: GroupCluster, wire: WireClient): Promise
       until('there are 20 replicas', () => workers.sizes.includes(20), 60_000),
       produce(wire, 'jobs', burst),
     ]);
+    await until('each worker has got records', () => workers.productive.size >= 20);
+    workers.recordMs = 2;
     await until('all records are accepted', () => workers.accepted.length >= burst, 300_000);
     await until('one replica is left', () => workers.sizes.at(-1) === 1);
   } finally {
     await workers.stop();
   }
   assert.equal(workers.sizes[0], 1);
-  assert.ok(workers.productive.size > 10, `only ${workers.productive.size} workers have got records`);
   assert.deepEqual(
     workers.accepted.toSorted((left, right) => left - right),
     span(burst),

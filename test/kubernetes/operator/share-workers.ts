@@ -8,7 +8,6 @@ import { ownClient } from '../../support/own-client.ts';
 import { patienceMs } from '../../support/patience.ts';
 import type { GroupCluster } from './group-cluster.ts';
 
-const recordMs = 10;
 /** Each look starts kubectl. */
 const lookMs = 1_000;
 
@@ -19,6 +18,8 @@ export class ShareWorkers {
   readonly sizes: number[] = [];
   /** The workers that have accepted a record. */
   readonly productive: Set<string> = new Set();
+  /** Time for one record. */
+  recordMs = 10;
   readonly #cluster: GroupCluster;
   readonly #name: string;
   readonly #running: AbortController[] = [];
@@ -70,7 +71,7 @@ export class ShareWorkers {
       consumer = new ShareConsumer(kafka, await kafka.route(this.#name), options);
       while (!signal.aborted) {
         const delivery = await consumer.poll(25);
-        await sleep(recordMs * delivery.records.length);
+        await sleep(this.recordMs * delivery.records.length);
         await delivery.acknowledge(() => 'accept');
         this.accepted.push(...delivery.records.map(({ record }) => record.offset));
         if (delivery.records.length > 0) this.productive.add(memberId);

@@ -13,11 +13,16 @@ import { startCaudal } from '../../support/caudal.ts';
 import { basic, startConsole } from '../../support/console/console.ts';
 import { commit, createTopic, fillTopics, firstRecordMs, offsetsOf } from '../../support/console/groups.ts';
 import { startSecuredBroker } from '../../support/console/secured.ts';
+import { sampled } from '../../support/console/topic-data.ts';
 import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { passwordLogin, saslClient } from '../../support/sasl.ts';
 
 const broker = await startCaudal();
-const [api, client] = [await startConsole(broker), ownClient(broker.bootstrap)];
+const [api, client] = [
+  await startConsole(broker),
+  ownClient(broker.bootstrap, { retryTimeoutMs: patienceMs }),
+];
 after(async () => {
   client.close();
   await api.stop().finally(() => broker.remove());
@@ -116,12 +121,18 @@ test('the access rules of the caller decide what it sees and resets', async (con
     (await running.fetch(`/groups/${id}/offsets`, { ...change('0', { fenceMembers: true }), headers }))
       .status;
 
-  const { groups } = await running.json<GroupList>('/groups', { headers });
+  const { groups } = await sampled(
+    () => running.json<GroupList>('/groups', { headers }),
+    ({ gaps }) => gaps.length === 0,
+  );
   assert.deepEqual(
     groups.map(({ groupId }) => groupId),
     ['read', 'seen'],
   );
-  const { disks, moves, health, groupCount } = await running.json<ClusterOverview>('/overview', { headers });
+  const { disks, moves, health, groupCount } = await sampled(
+    () => running.json<ClusterOverview>('/overview', { headers }),
+    ({ gaps }) => gaps.length === 0,
+  );
   assert.deepEqual([disks, moves, health.state, groupCount], [[], undefined, 'healthy', 2]);
   assert.equal((await running.fetch('/groups/hidden', { headers })).status, 403);
   await assert.rejects(groupStatus(ann, 'hidden'), { code: errorCode.GROUP_AUTHORIZATION_FAILED });

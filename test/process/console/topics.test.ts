@@ -184,19 +184,20 @@ test('a missing right hides only its fact', async (t) => {
     () => own.json<TopicDetail>('/topics/seen', as('admin')),
     ({ groupCount, sizeBytes }) => groupCount === 1 && sizeBytes !== undefined,
   );
-  const { topics, gaps } = await sampled(
+  const { topics } = await sampled(
     () => own.json<TopicList>('/topics', as('ann')),
-    (list) => list.topics[0]?.offsetCount !== undefined,
+    (list) => list.gaps.length === 0,
   );
   assert.deepEqual(
-    [gaps, topics.map((one) => [one.name, one.offsetCount, one.sizeBytes, one.groupCount])],
-    [[], [['seen', '1', undefined, 0]]],
+    topics.map((one) => [one.name, one.offsetCount, one.sizeBytes, one.groupCount]),
+    [['seen', '1', undefined, 0]],
   );
   assert.equal((await own.json<TopicDetail>('/topics/seen', as('ann'))).retentionMs, undefined);
-  assert.equal(
-    (await own.json<Timeline>('/topics/seen/timeline', as('ann'))).partitions[0]!.offsets.at(-1),
-    '1',
+  const timeline = await sampled(
+    () => own.json<Timeline>('/topics/seen/timeline', as('ann')),
+    ({ gaps }) => gaps.length === 0,
   );
+  assert.equal(timeline.partitions[0]!.offsets.at(-1), '1');
   for (const path of ['/topics/hidden', '/topics/seen/settings'])
     assert.equal((await own.fetch(path, as('ann'))).status, 403);
 });
@@ -211,15 +212,11 @@ test('a broker that hangs is named, and delays nothing that the others know', as
   process.kill(pid, 'SIGSTOP');
   t.after(() => process.kill(pid, 'SIGCONT'));
   const startedMs = performance.now();
-  await sampled(
-    () => running.json<TopicList>('/topics'),
-    ({ gaps }) => gaps.map(({ brokerId }) => brokerId).join() === '3',
-  );
-  const { partitions } = await topicOf('spread');
-  const timeline = await sampled(
-    () => running.json<Timeline>('/topics/spread/timeline'),
-    ({ gaps }) => gaps.length === 1,
-  );
+  const lacksOnlyIt = ({ gaps }: Pick<TopicList, 'gaps'>): boolean =>
+    gaps.map(({ brokerId }) => brokerId).join() === '3';
+  await sampled(() => running.json<TopicList>('/topics'), lacksOnlyIt);
+  const { partitions } = await sampled(() => topicOf('spread'), lacksOnlyIt);
+  const timeline = await sampled(() => running.json<Timeline>('/topics/spread/timeline'), lacksOnlyIt);
   assert.ok(performance.now() - startedMs < atOnceMs);
   const expected = partitions.map(({ leader }) => (leader === 3 ? undefined : '1'));
   assert.deepEqual(expected.filter(Boolean), ['1', '1']);

@@ -63,7 +63,7 @@ export async function commit(
   assert.deepEqual(await commitOffsets(cluster, groupId, places), []);
 }
 
-/** The console answers from samples, so a change by another client shows a moment later. */
+/** The console answers from samples. A change by another client shows a moment later, and a sample lacks the facts of a slow broker. */
 export async function sampled<T>(read: () => Promise<T>, isThere: (value: T) => boolean): Promise<T> {
   const deadline = performance.now() + patienceMs;
   for (;;) {
