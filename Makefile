@@ -135,9 +135,11 @@ queues: build
 
 .PHONY: installs variants
 ## variants: also runs the variants that CI leaves out: each test runner with each client, Kafka Streams with both guarantees, all modes
-## of Testcontainers, and all quick rows of the benchmark
+## of Testcontainers, all compose files, builds without a native package, each page of the console beside a hanging broker,
+## restarts under each group client, and all quick rows of the benchmark
 variants: test-image bench-smoke
-	TEST_VARIANTS=all node scripts/run-tests.ts test/clients/testing/runners.test.ts test/clients/ecosystem/streams.test.ts
+	TEST_VARIANTS=all node scripts/run-tests.ts test/clients/testing/runners.test.ts test/clients/ecosystem/streams.test.ts \
+	  test/clients/console/outage.test.ts test/clients/groups/real-clients.test.ts
 
 ## installs: tests `npm install -g` from git and from the tarball, and the package on Node 24.12 and Node 12
 installs: build
@@ -168,16 +170,18 @@ bench-report: $(INSTALLED)
 bench-smoke: build
 	TEST_VARIANTS=all node --test bench/smoke.test.ts
 
-## fuzz: sends five million invalid frames
+## fuzz: sends five million invalid frames, and the largest arrays in the oldest and the latest version of each API
 fuzz: build
 	CAUDAL_FRAMES=5000000 CAUDAL_SEED=$${SEED:-$$RANDOM} node --test common/protocol/decode-fuzz.test.ts
 	CAUDAL_FRAMES=5000000 node --test test/process/hostile/frames.test.ts
+	TEST_VARIANTS=all node --test test/process/hostile/endless-arrays.test.ts
 
 ## chaos: kills a broker 300 times while real clients use it, and runs chaos-cluster
 chaos: chaos-cluster
 	CAUDAL_ROUNDS=2 node --test test/clients/cluster/faults.test.ts
 	CAUDAL_KILLS=300 node --test test/clients/chaos/kill.test.ts
 	CAUDAL_KILLS=50 node --test test/clients/groups/kill.test.ts
+	CAUDAL_KILLS=10 node --test test/clients/transactions/exactly-once.test.ts
 	CAUDAL_RECOVERY_MB=2048 node --test test/process/chaos/recovery.test.ts
 	CAUDAL_MINUTES=30 node --test test/clients/cluster/transaction-chain.test.ts
 	CAUDAL_RECORDS=100000 node --test test/clients/cluster/franz-go.test.ts
@@ -188,15 +192,23 @@ chaos-cluster: build
 		CAUDAL_BROKERS=$$((3 + run % 2 * 2)) CAUDAL_ROUNDS=2 node --test test/clients/cluster/network-faults.test.ts || exit; \
 	done
 
-## cuts: tests 16,000 power cuts on the simulated disk
+## cuts: tests 16,000 power cuts on the simulated disk, and more seeds of the write-ahead log and of compaction
 cuts: $(INSTALLED)
 	CAUDAL_CUTS=16000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/crash/store-crash.test.ts
+	CAUDAL_WAL_SEEDS=20 CAUDAL_HISTORIES=300 CAUDAL_SEED=$${SEED:-1} node --test test/sim/log/{wal-power-cuts,compaction-histories}.test.ts
 
-## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, and 500 of share groups, with random faults
+## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, 500 of share groups, and 100 of replication and of
+## undelete, with random faults
 worlds: $(INSTALLED)
 	CAUDAL_SEEDS=1000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{brokers/brokers,cluster/cluster,cluster/compaction,quorum/quorum,raft/raft,broker-life/broker-life,formation/formation}.test.ts
 	GROUP_RUNS=20000 node --test test/sim/groups/groups.test.ts
 	CAUDAL_SEEDS=500 CAUDAL_SEED=$${SEED:-1} node --test test/sim/share/share.test.ts
+	CAUDAL_SEEDS=100 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{replication/replication,undelete/undelete}.test.ts
+
+.PHONY: hunts
+## hunts: plants all bugs in all simulations
+hunts: $(INSTALLED)
+	CAUDAL_MUTANTS=1000 node --test 'test/sim/**/mutants.test.ts'
 
 ## folds: simulates 300 topics that lose partitions under random faults, and plants all bugs of folds; the first seed is SEED
 folds: $(INSTALLED)

@@ -1,7 +1,7 @@
 /**
  * `make bench-smoke`: runs the benchmark in a few seconds. It tests that the load tools check their arguments and the responses,
  * and that all quick experiments produce a complete report. It checks no performance, because other processes disturb a machine
- * that runs tests. `make test-all` runs only a few rows.
+ * that runs tests. `make test-all` runs only one row, with Caudal on both sides.
  */
 import assert from 'node:assert/strict';
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
@@ -139,24 +139,28 @@ suite('pairs', { skip: skipPairs, timeout: 600_000 }, () => {
     }
   });
 
+  test('one short pair gives a report with every figure', async () => {
+    await shortPair([1], { theirs: 'caudal', ours: 'caudal' });
+  });
+
+  if (!runsAllVariants) return;
+
   test('one short pair with Apache Kafka gives a report with every figure', async () => {
-    await shortPair(runsAllVariants ? [1, 4, 8, 9, 14, 16] : [1], sides);
+    await shortPair([1, 4, 8, 9, 14, 16], sides);
   });
 
   test('rows that start their own brokers give a report with every figure', async () => {
-    await shortPair(runsAllVariants ? [22, 23, 24, 25, 26, 49, 76, 77, 78] : [22], {
-      theirs: 'caudal',
-      ours: 'caudal',
-    });
+    await shortPair([22, 23, 24, 25, 26, 49, 76, 77, 78], { theirs: 'caudal', ours: 'caudal' });
   });
 });
 
-test('rows of clusters with three brokers give a report with every figure', {
-  skip: skipTools,
-  timeout: 600_000,
-}, async () => {
-  await shortPair(runsAllVariants ? [31, 34, 36, 38, 39] : [31], { theirs: 'caudal', ours: 'caudal' });
-});
+if (runsAllVariants)
+  test('rows of clusters with three brokers give a report with every figure', {
+    skip: skipTools,
+    timeout: 600_000,
+  }, async () => {
+    await shortPair([31, 34, 36, 38, 39], { theirs: 'caudal', ours: 'caudal' });
+  });
 
 if (runsAllVariants)
   test('a row of transactions gives a report with every figure', {
@@ -182,14 +186,15 @@ if (runsAllVariants)
     await shortPair(numbers(85, 88), { theirs: 'caudal', ours: 'caudal' });
   });
 
-test('the operator writes nothing in a steady state, and the operator rows give a report with every figure', {
-  skip: skipOperator,
-  timeout: 300_000,
-}, async () => {
-  const results = await shortPair([27, 28, 29], { theirs: 'caudal', ours: 'caudal' });
-  const writes = results.find(({ measure }) => measure.key === 'steadyWrites');
-  assert.equal(writes?.ours?.median, 0, 'the operator wrote to the API server in a steady state');
-});
+if (runsAllVariants)
+  test('the operator writes nothing in a steady state, and the operator rows give a report with every figure', {
+    skip: skipOperator,
+    timeout: 300_000,
+  }, async () => {
+    const results = await shortPair([27, 28, 29], { theirs: 'caudal', ours: 'caudal' });
+    const writes = results.find(({ measure }) => measure.key === 'steadyWrites');
+    assert.equal(writes?.ours?.median, 0, 'the operator wrote to the API server in a steady state');
+  });
 
 async function shortPair(wanted: readonly number[], on: Options['sides']): Promise<readonly MeasureResult[]> {
   const rows = new Set(wanted);

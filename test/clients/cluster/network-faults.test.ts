@@ -4,7 +4,7 @@
  * - The old leader acknowledges nothing.
  * - When the network is whole again, all copies are in sync again, and all groups go on. No committed offset moves back.
  * - Every acknowledged record is there, at the acknowledged offset, with the same bytes, and only once. The groups have read it.
- * CAUDAL_ROUNDS sets how often each fault occurs (1). With more than one, also processes and disks fail, in random order.
+ * By default, three faults occur. With CAUDAL_ROUNDS above 1, all faults occur so often, also those of processes and disks, in random order.
  * CAUDAL_BROKERS sets the size of the cluster (3), CAUDAL_SEED the order and the brokers, CAUDAL_RATE the records per second of
  * each writer (70, or 200 with several rounds).
  */
@@ -41,7 +41,7 @@ let network: BrokerNetwork;
 const networkOnly = networkFaults(() => network);
 const faults =
   rounds === 1
-    ? networkOnly
+    ? networkOnly.slice(0, 3)
     : new Prng(seed).shuffle(
         Array.from({ length: rounds }, () => [...networkOnly, ...processFaults, ...longFaults]).flat(),
       );

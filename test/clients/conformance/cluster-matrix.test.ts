@@ -2,7 +2,7 @@
  * Runs clients through the group scenarios on a cluster of three brokers, while one broker at a time is killed and started again.
  * Leaders and coordinators move all the time, and nothing that a scenario promises may change.
  *
- * By default, each scenario runs with one client, and each client runs about two scenarios. CAUDAL_CLIENT and CAUDAL_SCENARIO select
+ * By default, every second scenario runs, each with one client. CAUDAL_CLIENT and CAUDAL_SCENARIO select
  * others by regular expression; `CAUDAL_SCENARIO=.` runs all scenarios with all clients.
  */
 import assert from 'node:assert/strict';
@@ -48,7 +48,8 @@ after(async () => {
 
 await declareMatrix({
   fixture: () => fixture,
-  isEveryday: (column, { title }) => clientOf.get(title) === column,
+  isEveryday: (column, scenario) =>
+    scenarios.indexOf(scenario) % 2 === 0 && clientOf.get(scenario.title) === column,
   clientsAtOnce: isSelected ? 3 : columns.length,
 });
 

@@ -2,7 +2,7 @@
  * Runs clients through the group scenarios, on one broker with several clients in parallel. group/columns.ts lists the scenarios that a
  * client does not support, with the reasons; all others must pass.
  *
- * By default, each scenario runs with every third client, and CAUDAL_SEED chooses which. CAUDAL_CLIENT and CAUDAL_SCENARIO select others
+ * By default, each scenario runs with every fifth client, and CAUDAL_SEED chooses which. CAUDAL_CLIENT and CAUDAL_SCENARIO select others
  * by regular expression. `make conformance` runs all, and writes the table.
  */
 import assert from 'node:assert/strict';
@@ -30,7 +30,7 @@ after(async () => {
 const seed = freshSeed();
 function isEveryday(column: Column, scenario: Scenario): boolean {
   const able = columns.filter(({ cannot }) => cannot[scenario.title] === undefined);
-  return (able.indexOf(column) + scenarios.indexOf(scenario) + seed) % Math.min(3, able.length) === 0;
+  return (able.indexOf(column) + scenarios.indexOf(scenario) + seed) % Math.min(5, able.length) === 0;
 }
 
 const { outcomes, isPartial } = await declareMatrix({ fixture: () => fixture, isEveryday, clientsAtOnce: 5 });

@@ -13,10 +13,11 @@ import {
 import type { GroupDetail } from '../../../console/api/groups.ts';
 import { CaudalCluster } from '../../support/caudal-cluster.ts';
 import { startConsole } from '../../support/console/console.ts';
-import { assertNoErrors, visitPages } from '../../support/console/every-page.ts';
+import { assertNoErrors, pagePatterns, visitPages } from '../../support/console/every-page.ts';
 import { commit } from '../../support/console/groups.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { assertAccessible, newPage, startBrowser } from '../../support/programs/browser.ts';
+import { runsAllVariants } from '../../support/seed.ts';
 
 const [cluster, browser] = await Promise.all([CaudalCluster.start(3), startBrowser()]);
 // This is longer than the test waits for a page. So a page that waits for a hanging broker fails it.
@@ -58,9 +59,24 @@ async function untilWhole(page: Page): Promise<void> {
   await page.getByText('what the others know').waitFor({ state: 'detached' });
 }
 
+/** One page for each way in which the console asks brokers. */
+const askingPages = [
+  '/brokers/:broker',
+  '/access/rules',
+  '/topics/:topic',
+  '/topics/:topic/records',
+  '/',
+  '/groups/:group',
+];
+
 /** Each page loads, and each page with samples names the broker. */
-async function assertGapOnPages(page: Page, id: number): Promise<void> {
-  const visits = await visitPages(page, api.url, { topic: 'orders', group: 'shop', broker: String(id) });
+async function assertGapOnPages(page: Page, id: number, patterns = pagePatterns): Promise<void> {
+  const visits = await visitPages(
+    page,
+    api.url,
+    { topic: 'orders', group: 'shop', broker: String(id) },
+    patterns,
+  );
   assertNoErrors(visits);
   for (const [pattern, { text }] of visits)
     if (!/^\/(access|deleted-topics)/.test(pattern))
@@ -129,7 +145,7 @@ test('while a broker hangs, no page waits for it; an open page recovers', async 
   process.kill(pid, 'SIGSTOP');
   try {
     await open.getByText(`Broker ${id} does not answer`).waitFor();
-    await assertGapOnPages(page, id);
+    await assertGapOnPages(page, id, runsAllVariants ? pagePatterns : askingPages);
   } finally {
     process.kill(pid, 'SIGCONT');
   }

@@ -195,7 +195,7 @@ async function assertNeedsApproval(): Promise<void> {
 const lines = (count: number, text: (line: number) => string): string[] =>
   Array.from({ length: count }, (_, line) => text(line));
 
-for (const each of ['at_least_once', 'exactly_once_v2'] as const)
+for (const each of [...(runsAllVariants ? (['at_least_once'] as const) : []), 'exactly_once_v2'] as const)
   describe(`word count with ${each}`, { skip }, () => {
     let first: Jvm;
     let second: Jvm;
@@ -211,9 +211,6 @@ for (const each of ['at_least_once', 'exactly_once_v2'] as const)
       await write(lines(200, (line) => `all streams lead to kafka and kafka leads ${line % 7}`));
       await untilCounted(first);
     });
-
-    // The remaining tests prove the same with both guarantees.
-    if (each === 'at_least_once' && !runsAllVariants) return;
 
     test('the internal topics have the requested configurations', async () => {
       const repartitionConfigs = await configsOf(repartition);

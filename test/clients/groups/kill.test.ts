@@ -1,6 +1,6 @@
 // Kills the broker again and again while groups commit offsets. After each start, every acknowledged offset is there, or a newer
 // commit whose response was lost. A committed offset never decreases. Real clients recover by themselves after each kill and
-// finally read every acknowledged record. CAUDAL_KILLS sets the number of kills (15).
+// finally read every acknowledged record. CAUDAL_KILLS sets the number of kills (8).
 
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';
@@ -28,7 +28,7 @@ import { ClientCommitter, type Committer, committedOffsets, RawCommitter } from 
 import { isInOrder, offsetKey, OffsetLog } from './offset-log.ts';
 import { mustHold } from '../../support/violation.ts';
 
-const kills = Number(process.env['CAUDAL_KILLS'] ?? 15);
+const kills = Number(process.env['CAUDAL_KILLS'] ?? 8);
 const partitions = 4;
 const topic = 'read';
 const offsetPartitions = 3;

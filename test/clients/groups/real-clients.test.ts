@@ -6,6 +6,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CaudalPeer, startCaudal } from '../../support/caudal.ts';
 import { atOnceMs, patienceMs } from '../../support/patience.ts';
+import { runsAllVariants } from '../../support/seed.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { batchOf, record } from '../../support/wire/batch.ts';
 import { WireClient } from '../../support/wire/client.ts';
@@ -106,7 +107,10 @@ async function scenario(kind: MemberKind, name: string): Promise<void> {
   }
 }
 
-for (const [index, kind] of [...memberKinds, ...consumerKinds].entries()) {
+/** One client for each protocol. kill.test.ts and the conformance tests have the others too. */
+const kinds = runsAllVariants ? [...memberKinds, ...consumerKinds] : [memberKinds[0]!, consumerKinds.at(-1)!];
+
+for (const [index, kind] of kinds.entries()) {
   const skip = await skipWithout(...kind.tools);
   describe(kind.name, { skip }, () => {
     test('members share partitions, and continue at the committed offsets after leaves and restarts', () =>

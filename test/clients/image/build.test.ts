@@ -52,11 +52,7 @@ suite('docker build', { skip, timeout: imageTimeoutMs }, () => {
     );
   });
 
-  // Without this package, a broker would start, and only be slower.
-  for (const name of [
-    '@node-rs/crc32',
-    ...(runsAllVariants ? ['@antoniomuso/lz4-napi', '@napi-rs/snappy'] : []),
-  ])
+  for (const name of runsAllVariants ? ['@antoniomuso/lz4-napi', '@napi-rs/snappy', '@node-rs/crc32'] : [])
     test(`the build fails without the native package of ${name}`, async () => {
       const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8');
       const removal = `rm -r /opt/caudal/node_modules/${name}-linux-*`;

@@ -11,6 +11,7 @@ import { skipWithoutPlugin, usePlugin } from '../../support/programs/docker-plug
 import { installKcat, kcat } from '../../support/programs/kcat.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
+import { runsAllVariants } from '../../support/seed.ts';
 import { engineWithImage, imageTimeoutMs, testImage } from './test-image.ts';
 
 interface Style {
@@ -25,7 +26,7 @@ interface Style {
 
 const styles: readonly Style[] = [
   { file: 'compose/apache.yaml', data: '.', records: ['first'] },
-  { file: 'compose/confluent.yaml', data: '.', records: ['first'] },
+  ...(runsAllVariants ? [{ file: 'compose/confluent.yaml', data: '.', records: ['first'] }] : []),
   { file: 'compose/confluent-zookeeper.yaml', data: 'data', records: ['first'], logged: /zookeeper/i },
   { file: 'compose/bitnami.yaml', data: 'kafka/data', records: ['first'] },
   { file: '../../../examples/compose.yaml', data: '.', records: [] },

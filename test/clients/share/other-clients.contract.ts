@@ -96,11 +96,13 @@ export function testOtherClients(stage: () => Stage): void {
       KGO_TEST_RECORDS: '5000',
       KGO_LOG_LEVEL: 'none',
     };
-    const args = ['-test.run=^TestShareGroup', '-test.v', '-test.parallel=4'];
+    // The longest one runs only on a cluster.
+    const wanted = franzTests.filter((name) => ids.length > 1 || name !== 'TestShareGroupETL');
+    const args = [`-test.run=^(${wanted.join('|')})$`, '-test.v', '-test.parallel=4'];
     const output = (await run(program, args, { env, timeoutMs: 3 * patienceMs })).stdout.toString();
     // They skip themselves on a broker without share groups.
     const passed = Array.from(output.matchAll(/^--- PASS: (\w+)/gm), ([, name]) => name!);
-    assert.deepEqual(passed.sort(), franzTests, output.slice(-5000));
+    assert.deepEqual(passed.sort(), wanted, output.slice(-5000));
   });
 
   test('confluent-kafka for Python accepts, releases and rejects', { skip: skipPython }, async () => {

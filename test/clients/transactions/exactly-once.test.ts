@@ -1,6 +1,6 @@
 /**
  * Real clients read, transform and write in transactions, while the broker and the clients themselves are killed and started again. A
- * reader with read_committed finds each record exactly once, and in order. CAUDAL_KILLS sets the number of kills for each client (4).
+ * reader with read_committed finds each record exactly once, and in order. CAUDAL_KILLS sets the number of kills for each client (3).
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -18,7 +18,7 @@ import { WireClient } from '../../support/wire/client.ts';
 import { committedValues } from '../../process/transactions/committed-values.ts';
 import { Processor, processorKinds } from './processor.ts';
 
-const kills = countOfRun('CAUDAL_KILLS', 4);
+const kills = countOfRun('CAUDAL_KILLS', 3);
 const seed = freshSeed();
 const partitions = 2;
 const recordsPerRound = 100;

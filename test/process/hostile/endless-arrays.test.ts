@@ -9,6 +9,7 @@ import { arrayElementsMax } from '../../../common/protocol/reader.ts';
 import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
 import { type Field, primitives } from '../../../scripts/protocol-grammar.ts';
 import { patienceMs } from '../../support/patience.ts';
+import { runsAllVariants } from '../../support/seed.ts';
 import { type CatalogEntry, type Fields, isIn } from '../../clients/golden/catalog.ts';
 import { ConnectionClosed, WireConnection } from '../../support/wire/connection.ts';
 import { requestBody, requestFrame } from '../../support/wire/request-frame.ts';
@@ -68,13 +69,15 @@ function smallest(type: string, index: number): unknown {
   return type === 'bool' ? false : index;
 }
 
-/** Each served API, in its oldest and latest version. */
+/** Each served API in its latest version, and with all variants also in its oldest one. */
 async function servedVersions(): Promise<RequestKind[]> {
   const connection = await WireConnection.connect(broker.bootstrap);
   const answer = await connection.request(apiVersionsApi, 3, apiVersionsRequest(ownClientSoftware));
   await connection.close();
   const kinds = await servedKinds(answer.apiKeys);
-  return kinds.filter(({ api }, at) => kinds[at - 1]?.api !== api || kinds[at + 1]?.api !== api);
+  return kinds.filter(
+    ({ api }, at) => kinds[at + 1]?.api !== api || (runsAllVariants && kinds[at - 1]?.api !== api),
+  );
 }
 
 /** Sends one frame on a separate connection and waits until the broker has processed it. */

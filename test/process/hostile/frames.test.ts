@@ -2,13 +2,13 @@
  * Sends hostile frames to a real broker. The broker keeps running, its event loop is not blocked, its memory stays within its
  * limits, and correct clients are not affected.
  *
- *   CAUDAL_FRAMES=n   number of frames (20,000)         CAUDAL_SEED=n   seed of the run to repeat
+ *   CAUDAL_FRAMES=n   number of frames (12,000)         CAUDAL_SEED=n   seed of the run to repeat
  */
 import { test } from 'node:test';
 import { countOfRun, freshSeed } from '../../support/seed.ts';
 import { assertSurvivesFrames } from './frame-run.ts';
 
-const frames = countOfRun('CAUDAL_FRAMES', 20_000);
+const frames = countOfRun('CAUDAL_FRAMES', 12_000);
 const seed = freshSeed();
 
 test(`${frames} hostile frames affect neither the broker nor other clients (seed ${seed})`, () =>

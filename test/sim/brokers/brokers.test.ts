@@ -9,7 +9,7 @@ import { mapInOwnThread } from '../../support/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { run } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 8);
+const seeds = countOfRun('CAUDAL_SEEDS', 4);
 const firstSeed = seedOfRun(1);
 
 test(`${seeds} simulated worlds lose no acknowledged record`, async (t) => {

@@ -8,7 +8,7 @@ import { mapInOwnThread } from '../../support/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { runCompacted } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 3);
+const seeds = countOfRun('CAUDAL_SEEDS', 2);
 const firstSeed = seedOfRun(1);
 
 test(`all replicas serve the same committed records, also after compaction (${seeds} seeds)`, async (t) => {

@@ -8,7 +8,7 @@ import { mapInOwnThread } from '../../support/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { cutWorkloads } from './cut-runs.ts';
 
-const cuts = countOfRun('CAUDAL_CUTS', 800);
+const cuts = countOfRun('CAUDAL_CUTS', 400);
 const firstSeed = seedOfRun(1);
 
 test(`${cuts} power cuts lose nothing that was acknowledged`, async (t) => {

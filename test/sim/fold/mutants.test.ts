@@ -1,7 +1,6 @@
-// Tests the simulation of folds: it must find the planted bugs. CAUDAL_MUTANTS sets how many are planted, from the start of the list.
+// Tests the simulation of folds: it must find the planted bugs.
 
-import { findsEachBug } from '../../support/hunt/mutants.contract.ts';
-import { countOfRun } from '../../support/seed.ts';
+import { findsEachBug, firstBugs } from '../../support/hunt/mutants.contract.ts';
 import { mutants } from './mutants.ts';
 
-findsEachBug(import.meta.url, mutants.slice(0, countOfRun('CAUDAL_MUTANTS', 5)), 30);
+findsEachBug(import.meta.url, firstBugs(mutants, 2), 30);

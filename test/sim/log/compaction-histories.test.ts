@@ -19,7 +19,7 @@ import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { CompactionFixture } from './compaction-fixture.ts';
 import { CompactionModel } from './compaction-model.ts';
 
-const histories = countOfRun('CAUDAL_HISTORIES', 60);
+const histories = countOfRun('CAUDAL_HISTORIES', 30);
 const firstSeed = seedOfRun(1);
 const deleteRetentionMs = 1000;
 

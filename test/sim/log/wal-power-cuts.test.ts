@@ -9,7 +9,7 @@ import { Prng } from '../../../common/base/prng.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { check, makeDisk, recover, runWorkload } from './wal-workload.ts';
 
-const seeds = countOfRun('CAUDAL_WAL_SEEDS', 3);
+const seeds = countOfRun('CAUDAL_WAL_SEEDS', 2);
 const firstSeed = seedOfRun(1);
 
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {

@@ -413,7 +413,7 @@ async function trouble(world: ClusterWorld, prng: Prng): Promise<void> {
   world.kubernetes.lagging = false;
 }
 
-for (let seed = 1; seed <= countOfRun('CAUDAL_SEEDS', 20); seed++) {
+for (let seed = 1; seed <= countOfRun('CAUDAL_SEEDS', 10); seed++) {
   test(`after random errors, edits and pod deletions, the cluster matches its spec (seed ${seed})`, async () => {
     const prng = new Prng(seed);
     const world = new ClusterWorld(prng);

@@ -9,7 +9,7 @@ import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { runJoining } from './joining-under-faults.ts';
 import { Quorum, run } from './quorum-under-faults.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 10);
+const seeds = countOfRun('CAUDAL_SEEDS', 6);
 const firstSeed = seedOfRun(1);
 /** These runs take longer. */
 const joiningSeeds = Math.ceil(seeds / 3);

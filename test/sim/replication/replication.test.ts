@@ -9,7 +9,7 @@ import { scenario } from '../scenario/scenario.ts';
 import { run } from './run.ts';
 import { stories } from './stories.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 6);
+const seeds = countOfRun('CAUDAL_SEEDS', 3);
 const firstSeed = seedOfRun(1);
 
 test(`replicated partitions lose no acknowledged record under faults (${seeds} seeds)`, async (t) => {

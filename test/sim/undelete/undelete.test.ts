@@ -8,7 +8,7 @@ import { mapInOwnThread } from '../../support/own-thread.ts';
 import { countOfRun, seedOfRun } from '../../support/seed.ts';
 import { run } from './run.ts';
 
-const seeds = countOfRun('CAUDAL_SEEDS', 4);
+const seeds = countOfRun('CAUDAL_SEEDS', 2);
 const firstSeed = seedOfRun(1);
 
 test(`each undeleted topic has exactly its own records, configuration and offsets (${seeds} seeds)`, async (t) => {

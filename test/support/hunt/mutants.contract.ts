@@ -4,6 +4,10 @@ import { Hunter } from './hunter.ts';
 import type { HuntedBug } from './planted-bug.ts';
 import { countOfRun } from '../seed.ts';
 
+/** For a slow simulation: the first bugs of its list. CAUDAL_MUTANTS sets another count; `make hunts` plants all. */
+export const firstBugs = <Bug>(bugs: readonly Bug[], count: number): readonly Bug[] =>
+  bugs.slice(0, countOfRun('CAUDAL_MUTANTS', count));
+
 /** `caller` is the `import.meta.url` of the test. A hunt gives up after `seedsMax` seeds. */
 export function findsEachBug(caller: string, bugs: readonly HuntedBug[], seedsMax: number): void {
   const hunter = new Hunter(new URL('.', caller), seedsMax);

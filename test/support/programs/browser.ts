@@ -1,4 +1,4 @@
-/** Debian's Chromium, driven by Playwright. A test fails on an error of its page, or a violation of the Content-Security-Policy. */
+/** Debian's headless Chromium, driven by Playwright. A test fails on an error of its page, or a violation of the Content-Security-Policy. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ export const views: readonly View[] = [
 
 export const startBrowser = (): Promise<Browser> =>
   chromium.launch({
-    executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
+    executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium-headless-shell',
     // Grey edges of letters make screenshots smaller than coloured ones.
     args: ['--disable-gpu', '--disable-lcd-text'],
     timeout: patienceMs,
@@ -52,7 +52,14 @@ export async function newPage(browser: Browser, test: TestContext): Promise<Page
   return page;
 }
 
-const findViolations = `axe.run({ resultTypes: ['violations'], preload: false }).then(({ violations }) =>
+/** The theme changes only colours, and the width changes none. The check of their contrast takes longest. */
+const rulesOfView: Readonly<Record<string, object>> = {
+  dark: { runOnly: ['color-contrast', 'link-in-text-block'] },
+  narrow: { rules: { 'color-contrast': { enabled: false } } },
+};
+
+const findViolations = ({ name }: View): string =>
+  `axe.run(${JSON.stringify({ resultTypes: ['violations'], preload: false, ...rulesOfView[name] })}).then(({ violations }) =>
   violations.flatMap(({ id, nodes }) => nodes.map((node) => id + ': ' + node.html + ' ' + node.failureSummary)))`;
 
 /**
@@ -72,7 +79,7 @@ export async function assertAccessible(page: Page, name: string): Promise<void> 
       mkdirSync(folder, { recursive: true });
       await page.screenshot({ path: join(folder, `${name}-${view.name}.png`), fullPage: true });
     }
-    const found = await page.evaluate<string[]>(findViolations);
+    const found = await page.evaluate<string[]>(findViolations(view));
     if (await page.evaluate('document.documentElement.scrollWidth > innerWidth'))
       found.push('the page is too wide');
     faults.push(...found.map((fault) => `${name}, ${view.name}: ${fault}`));
