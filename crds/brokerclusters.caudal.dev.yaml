@@ -170,12 +170,56 @@ spec:
                       default: Retain
                   description: The volumes for the logs of the brokers.
                   default: {}
+                bucket:
+                  type: object
+                  properties:
+                    url:
+                      type: string
+                      maxLength: 512
+                      description: The bucket, as s3://BUCKET or s3://BUCKET/PREFIX. It must exist, and be private.
+                      pattern: ^s3://[^/@]+(/.*)?$
+                    endpoint:
+                      type: string
+                      maxLength: 512
+                      description: The URL of an S3-compatible server. If omitted, Amazon S3.
+                      pattern: ^https?://[^@]+$
+                    region:
+                      type: string
+                      maxLength: 63
+                      description: The region of the bucket.
+                      minLength: 1
+                    secretName:
+                      type: string
+                      maxLength: 253
+                      description: A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A change of its content restarts no
+                        broker.
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                    serviceAccountName:
+                      type: string
+                      maxLength: 253
+                      description: A ServiceAccount of yours that has access to the bucket, as with IRSA or Pod Identity. The brokers run with
+                        it.
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  required:
+                    - url
+                  description: An S3-compatible bucket for the old records of topics with remote.storage.enable=true, and for restore
+                    points.
+                  x-kubernetes-validations:
+                    - rule: has(self.secretName) != has(self.serviceAccountName)
+                      message: choose secretName or serviceAccountName
                 restoreFrom:
                   type: string
                   maxLength: 253
                   description: A BrokerBackup of a cluster with this name. A new cluster starts with its data. It has no effect on a
                     cluster that has started.
                   minLength: 1
+                restoreFromBucket:
+                  type: string
+                  maxLength: 253
+                  description: The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. A new
+                    cluster with empty volumes starts from its newest point. It has no effect on a cluster that has
+                    started.
+                  pattern: ^[-_A-Za-z0-9]{1,63}$
                 zones:
                   type: array
                   items:
@@ -788,6 +832,8 @@ spec:
               x-kubernetes-validations:
                 - rule: "!has(self.console) || self.listeners.all(l, l.name != 'console' || l.type == 'Internal')"
                   message: the Service of a listener named console would have the name of the Service of spec.console
+                - rule: "!has(self.restoreFromBucket) || has(self.bucket) && !has(self.restoreFrom)"
+                  message: restoreFromBucket needs spec.bucket, and excludes restoreFrom
               default: {}
             status:
               type: object
@@ -829,6 +875,10 @@ spec:
                   type: string
                   maxLength: 63
                   description: The version of the operator that last reconciled the cluster completely.
+                restorePointTime:
+                  type: string
+                  format: date-time
+                  description: Time of the newest restore point in the bucket.
                 work:
                   type: object
                   properties:

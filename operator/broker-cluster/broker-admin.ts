@@ -2,6 +2,7 @@
  * The interface of the BrokerCluster controller to the brokers. Each request goes to a single broker. All calls reject with
  * BrokersUnavailableError if the broker does not respond, or with BrokerRefusal if it rejects the request.
  */
+import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type { KeyPair } from '../runtime/cryptography.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
@@ -80,6 +81,7 @@ export interface BrokerAdmin {
   alter(address: BrokerAddress, brokerId: number, change: SettingsChange): Promise<void>;
   /** Undefined if the disk has failed. */
   disk(address: BrokerAddress): Promise<BrokerDisk | undefined>;
+  bucket(address: BrokerAddress): Promise<BucketStatus>;
   overview(address: BrokerAddress): Promise<ClusterOverview>;
   /**
    * Returns what would become unavailable if these brokers stopped now, but not if they stopped later or one after the other; empty if

@@ -253,7 +253,9 @@ export class FactGatherer {
     const identity = await responseOf(this.#admin.identity(address));
     const facts = { id, pod, identity, settings: undefined };
     if (identity === undefined || !serves(facts)) return facts;
-    return { ...facts, settings: await responseOf(this.#admin.settings(address, identity.id)) };
+    const settings = await responseOf(this.#admin.settings(address, identity.id));
+    if (cluster.spec.bucket === undefined) return { ...facts, settings };
+    return { ...facts, settings, bucket: await responseOf(this.#admin.bucket(address)) };
   }
 
   async #verdict(

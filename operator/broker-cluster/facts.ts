@@ -8,6 +8,7 @@ import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
 import { parseRfc3339 } from '../runtime/rfc3339.ts';
 import type { Summary } from '../runtime/summary.ts';
+import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type { Refusal } from './applying.ts';
 import type { BrokerDisk, BrokerIdentity, Setting } from './broker-admin.ts';
@@ -34,6 +35,8 @@ export interface BrokerFacts {
   readonly identity: BrokerIdentity | undefined;
   /** Undefined if the settings were not read, or the broker did not respond. */
   readonly settings: readonly Setting[] | undefined;
+  /** Only read if the spec has a bucket. */
+  readonly bucket?: BucketStatus | undefined;
   /** Only read while brokers leave the cluster. */
   readonly disk?: BrokerDisk | undefined;
 }

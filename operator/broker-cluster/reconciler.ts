@@ -115,6 +115,8 @@ function requeueMs(
   // Nor does it report Secrets, or what the brokers have loaded from them.
   if (secrets.obstacle !== undefined || secrets.problem !== undefined) return refusedMs;
   if (replicas > 1 || security?.replacement !== undefined) return clusterResyncMs;
+  // Nor does it report the state of the bucket.
+  if (conditionOf(conditions, 'BucketReady') !== undefined) return clusterResyncMs;
   // Nor does it report the Ingress or HTTPRoute of the console.
   const isConsoleDown = conditionOf(conditions, 'ConsoleReady')?.status === 'False';
   return isConsoleDown || addresses?.publicUrl !== undefined ? refusedMs : resyncMs;

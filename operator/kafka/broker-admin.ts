@@ -25,6 +25,7 @@ import { Connection, type ConnectionOptions } from '../../client/connection.ts';
 import { ApiError } from '../../client/errors.ts';
 import { describeFeatures, setFeatureLevel } from '../../client/admin/features.ts';
 import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
+import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
 import type {
   BrokerAddress,
@@ -168,6 +169,10 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     const replicas = folder.topics.flatMap(({ partitions }) => partitions);
     const storedBytes = replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0);
     return { storedBytes, freeBytes: folder.usableBytes };
+  }
+
+  async bucket(address: BrokerAddress): Promise<BucketStatus> {
+    return (await askAt(urlOf(address), '/v1/bucket', await this.#optionsFor(address))) as BucketStatus;
   }
 
   async overview(address: BrokerAddress): Promise<ClusterOverview> {

@@ -16,6 +16,7 @@ import {
   stringMap,
   type StringMap,
   text,
+  time,
   word,
 } from '../schema.ts';
 import {
@@ -27,6 +28,7 @@ import {
   type TemplateSpec,
   zones,
 } from './broker-spec.ts';
+import { type BucketSpec, bucketSpec } from './bucket.ts';
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
 import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
@@ -57,7 +59,9 @@ export interface BrokerClusterSpec {
   readonly image?: string;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
   readonly storage: StorageSpec;
+  readonly bucket?: BucketSpec;
   readonly restoreFrom?: string;
+  readonly restoreFromBucket?: string;
   readonly zones?: readonly string[];
   readonly allowedNamespaces?: readonly string[];
   readonly userNamespaces?: readonly UserNamespace[];
@@ -108,6 +112,7 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly clusterId?: string;
   readonly version?: string;
   readonly operatorVersion?: string;
+  readonly restorePointTime?: string;
   readonly work?: WorkStatus;
   readonly brokers?: readonly BrokerStatus[];
   readonly listeners?: readonly ListenerStatus[];
@@ -244,11 +249,19 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         default: {},
       },
     ),
+    bucket: optional(bucketSpec),
     restoreFrom: optional(
       text({
         description:
           'A BrokerBackup of a cluster with this name. A new cluster starts with its data. It has no effect on a cluster that has started.',
         minLength: 1,
+      }),
+    ),
+    restoreFromBucket: optional(
+      text({
+        description:
+          'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. A new cluster with empty volumes starts from its newest point. It has no effect on a cluster that has started.',
+        pattern: '^[-_A-Za-z0-9]{1,63}$',
       }),
     ),
     zones: optional(zones('any zone')),
@@ -321,6 +334,10 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
         rule: "!has(self.console) || self.listeners.all(l, l.name != 'console' || l.type == 'Internal')",
         message: 'the Service of a listener named console would have the name of the Service of spec.console',
       },
+      {
+        rule: '!has(self.restoreFromBucket) || has(self.bucket) && !has(self.restoreFrom)',
+        message: 'restoreFromBucket needs spec.bucket, and excludes restoreFrom',
+      },
     ],
   },
 );
@@ -370,6 +387,7 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
         maxLength: 63,
       }),
     ),
+    restorePointTime: optional(time({ description: 'Time of the newest restore point in the bucket.' })),
     work: optional(workStatus),
     brokers: optional(keyedList(broker, { description: 'The brokers.', maxItems: 1000, keys: ['pod'] })),
     listeners: optional(

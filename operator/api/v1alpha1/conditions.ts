@@ -10,7 +10,7 @@ import { type Field, fields, int64, keyedList, optional, text, time, word } from
  * - `Reconciling`: work is in progress.
  * - `Stalled`: nothing changes until somebody acts.
  *
- * Types of some kinds: `Paused`; `StorageMatches` and `ConsoleReady` (BrokerCluster); `Lagging`, `LosingRecords` and
+ * Types of some kinds: `Paused`; `StorageMatches`, `BucketReady` and `ConsoleReady` (BrokerCluster); `Lagging`, `LosingRecords` and
  * `ScaleActive` (ConsumerGroup).
  */
 export type ConditionType =
@@ -19,6 +19,7 @@ export type ConditionType =
   | 'Stalled'
   | 'Paused'
   | 'StorageMatches'
+  | 'BucketReady'
   | 'ConsoleReady'
   | 'Lagging'
   | 'LosingRecords'

@@ -44,6 +44,21 @@ test('BrokerCluster: rejects names that are too long for Services and pods', () 
   }
 });
 
+test('BrokerCluster: a bucket has one source of credentials, and a restore from it needs it', () => {
+  const bucket = { url: 's3://logs/main', secretName: 'keys' };
+  takes(brokerClusterKind, { bucket, restoreFromBucket: 'latest' });
+  takes(brokerClusterKind, { bucket: { url: bucket.url, serviceAccountName: 'brokers' } });
+  for (const wrong of [{ url: bucket.url }, { ...bucket, serviceAccountName: 'brokers' }])
+    refuses(brokerClusterKind, [{ bucket: wrong }], '.bucket', 'choose secretName or serviceAccountName');
+  for (const others of [{}, { bucket, restoreFrom: 'monday' }])
+    refuses(
+      brokerClusterKind,
+      [{ restoreFromBucket: 'latest', ...others }],
+      '',
+      'restoreFromBucket needs spec.bucket, and excludes restoreFrom',
+    );
+});
+
 test('BrokerCluster: rejects a console whose fields contradict each other', () => {
   const ingress = { host: 'example.org' };
   const httpRoute = { ...ingress, parentRef: { name: 'public' } };

@@ -16,6 +16,7 @@ export const brokerContainer = 'broker';
 export const dataVolume = 'data';
 export const settingsVolume = 'settings';
 export const tokensVolume = 'caudal-admin-tokens';
+export const bucketVolume = 'caudal-bucket';
 export const certificatesVolume = 'caudal-certificates';
 
 /** Environment variable of a broker with `advertised.listeners`. */
@@ -38,6 +39,7 @@ export const settingsFolder = '/etc/caudal';
 export const settingsFile = 'broker.yaml';
 export const tokensFolder = '/etc/caudal-admin';
 export const tokensFile = 'tokens';
+export const bucketFolder = '/etc/caudal-bucket';
 export const certificatesFolder = '/etc/caudal-certificates';
 export const adminPort = 9644;
 /** Port of the metadata quorum. */

@@ -67,11 +67,16 @@ function secretMounts(cluster: BrokerCluster, { security }: TemplateOptions): re
   const items = [{ key: names.tokensFile, path: names.tokensFile }];
   const tokens = { secretName: names.tokensKey(key).name, items };
   const certificates = { secretName: names.certificatesKey(key).name };
+  // A broker must start without this Secret: it then reports that it has no credentials.
+  const bucket = { secretName: cluster.spec.bucket?.secretName ?? '', optional: true };
   return [
     { name: names.tokensVolume, mountPath: names.tokensFolder, secret: tokens },
     ...(nodeTlsIn(security) === undefined
       ? []
       : [{ name: names.certificatesVolume, mountPath: names.certificatesFolder, secret: certificates }]),
+    ...(bucket.secretName === ''
+      ? []
+      : [{ name: names.bucketVolume, mountPath: names.bucketFolder, secret: bucket }]),
   ];
 }
 
@@ -169,7 +174,7 @@ function podSpec(cluster: BrokerCluster, member: Member, options: TemplateOption
     labelSelector,
   });
   return {
-    serviceAccountName: metadata.name,
+    serviceAccountName: spec.bucket?.serviceAccountName ?? metadata.name,
     automountServiceAccountToken: false,
     // Otherwise environment variables for Services in the namespace could be mistaken for settings.
     enableServiceLinks: false,

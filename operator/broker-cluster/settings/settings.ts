@@ -8,6 +8,7 @@ import type { BrokerCluster } from '../../runtime/resources.ts';
 import { fingerprintOf } from '../objects/fingerprint.ts';
 import {
   adminPort,
+  bucketFolder,
   controllerListener,
   controllerPort,
   dataFolder,
@@ -24,6 +25,19 @@ export const listenerName = ({ name }: ListenerSpec): string => name.toUpperCase
 
 /** Three replicas, of which two must be in sync, survive the loss of one broker. */
 const replicasMax = 3;
+
+function bucketSettings({ spec: { bucket, restoreFromBucket } }: BrokerCluster): [string, string][] {
+  const values = {
+    url: bucket?.url,
+    endpoint: bucket?.endpoint,
+    region: bucket?.region,
+    credentials: bucket?.secretName && bucketFolder,
+    restore: restoreFromBucket,
+  };
+  return Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [[`caudal.remote.${name}`, value] satisfies [string, string]],
+  );
+}
 
 /** `brokers`: the number of brokers, with those that still leave. */
 export function settingsOf(
@@ -56,6 +70,7 @@ export function settingsOf(
       ? []
       : [['quorum.voters.max', String(spec.voters)] satisfies [string, string]]),
     ...given,
+    ...bucketSettings(cluster),
     ['admin.listener', `:${adminPort}`],
     ['controller.listener.names', controllerListener],
     ...(forBrokers === undefined

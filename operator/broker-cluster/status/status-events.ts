@@ -1,4 +1,4 @@
-/** Records Events for changes of the conditions Ready, Stalled, StorageMatches and ConsoleReady. */
+/** Records Events for changes of the conditions Ready, Stalled, StorageMatches, BucketReady and ConsoleReady. */
 import type { BrokerClusterStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import { conditionOf } from '../../runtime/conditions.ts';
 import type { EventRecorder } from '../../runtime/kubernetes.ts';
@@ -23,12 +23,13 @@ export function recordStatusEvents(
   }
   for (const [type, harmless] of [
     ['StorageMatches', ['Growing', 'Migrating', 'Modifying']],
+    ['BucketReady', []],
     ['ConsoleReady', ['Starting', 'Stopped']],
   ] as const) {
     const now = conditionOf(status.conditions, type);
     const before = conditionOf(cluster.status?.conditions, type);
     const isRecorded = before?.reason === now?.reason && before?.message === now?.message;
-    if (now?.status === 'False' && !harmless.some((reason) => reason === now.reason) && !isRecorded)
+    if (now?.status === 'False' && !harmless.some((reason: string) => reason === now.reason) && !isRecorded)
       events.warning(cluster, now.reason, now.message);
   }
 }

@@ -5,7 +5,7 @@
  * - `Ready`: all brokers are ready and match the spec, or `spec.replicas` is 0.
  * - `Reconciling`: the operator is working, or waits for something that will happen.
  * - `Stalled`: the user must act.
- * - `Paused`, `StorageMatches` and `ConsoleReady` do not affect the others. The last one only exists with a console.
+ * - `Paused`, `StorageMatches`, `BucketReady` and `ConsoleReady` do not affect the others. The last two only exist with a bucket or a console.
  */
 import type { BrokerClusterStatus, BrokerState, BrokerStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
@@ -19,6 +19,7 @@ import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from '../f
 import * as names from '../objects/names.ts';
 import { nodeTlsIn, reachedNodeTls, runningAnnotations } from '../security/node-tls.ts';
 import type { ClusterPlan } from '../plan/plan.ts';
+import { bucketCondition, restorePointOf } from './bucket-status.ts';
 import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from '../plan/pool-volumes.ts';
 import { sizeOf } from '../plan/storage-plan.ts';
@@ -98,7 +99,7 @@ function conditionsOf({ cluster, facts, plan, outcome, consoleState }: ClusterSt
         })
       : judge('Paused', 'False', { reason: 'NotAsked', message: 'The operator applies the spec.' }),
     commonStorageCondition(cluster, facts, outcome.refusedVolumeChange),
-    ...(consoleState.condition === undefined ? [] : [consoleState.condition]),
+    ...[bucketCondition(cluster, facts.brokers), consoleState.condition].filter((one) => one !== undefined),
   ];
 }
 
@@ -152,6 +153,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     ...(clusterId === undefined ? {} : { clusterId }),
     version: commonVersion(brokers),
     ...(reconciledBy === undefined ? {} : { operatorVersion: reconciledBy }),
+    ...restorePointOf(cluster, facts.brokers),
     ...(work === undefined ? {} : { work }),
     brokers,
     listeners: listenerStatuses(cluster, facts),

@@ -13,6 +13,7 @@ import {
   type BrokerConfigLayers,
 } from '../../../broker/core/config/effective-config.ts';
 import { settingLayers } from '../../../operator/broker-cluster/settings/setting-layers.ts';
+import type { BucketStatus } from '../../../common/admin-api/bucket-status.ts';
 import type { BrokerOverview, ClusterOverview } from '../../../common/admin-api/cluster-overview.ts';
 import type {
   BrokerAddress,
@@ -84,6 +85,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   /** The highest number of replicas of a topic. */
   replicationFactorMax = 1;
   unreplicatedTopics: readonly string[] = [];
+  /** What the broker with this id reports about the bucket of its settings. */
+  bucketOf: (id: number) => Partial<BucketStatus> = () => ({});
   /** Ids of the brokers that the cluster knows. */
   readonly registered: Set<number> = new Set();
   /** Called before each request. It may throw to simulate a broker that does not answer. */
@@ -185,6 +188,13 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   async disk({ host }: BrokerAddress): Promise<BrokerDisk> {
     const replicas = this.#volumeOf(this.#at(host).id)?.replicas ?? 0;
     return { storedBytes: replicas * 1e9, freeBytes: this.freeBytes };
+  }
+
+  async bucket({ host }: BrokerAddress): Promise<BucketStatus> {
+    const { id, started } = this.#at(host);
+    const url = started.get('caudal.remote.url') ?? null;
+    const sound = { url, isTested: true, problem: null, pendingBytes: 0, storedBytes: 0, restorePoint: null };
+    return { ...sound, ...this.bucketOf(id) };
   }
 
   async overview({ host }: BrokerAddress): Promise<ClusterOverview> {

@@ -306,10 +306,13 @@ export class MemoryWorkloads {
     const settings = this.#kubernetes.find<ConfigMap>(configMaps, settingsKeyOf(pod));
     const { namespace = '' } = pod.metadata;
     const volumes = (pod.spec?.volumes ?? []) as readonly {
-      readonly secret?: { readonly secretName: string };
+      readonly secret?: { readonly secretName: string; readonly optional?: boolean };
     }[];
     const lacksSecret = volumes.some(
-      ({ secret }) => secret && !this.#kubernetes.find(secrets, { namespace, name: secret.secretName }),
+      ({ secret }) =>
+        secret &&
+        secret.optional !== true &&
+        !this.#kubernetes.find(secrets, { namespace, name: secret.secretName }),
     );
     // The kubelet waits for a missing ConfigMap or Secret.
     if (settings === undefined || lacksSecret) return;

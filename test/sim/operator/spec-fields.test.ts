@@ -62,6 +62,7 @@ const full: BrokerClusterSpec = {
     migrate: true,
     deletionPolicy: 'Delete',
   },
+  bucket: { url: 's3://logs', endpoint: 'https://s3.example.org', region: 'a', secretName: 'b' },
   zones: ['zone-0', 'zone-1'],
   clusterDomain: 'cluster.local',
   replaceLostAfterSeconds: 60,
@@ -148,8 +149,11 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
     }));
     await world.settle();
     world.kubernetes.remove(brokerClusters, key);
+    assert.equal(world.brokers.starts, 1);
+    await world.settle();
+    world.create({ bucket: { url: 's3://logs', serviceAccountName: 'a' }, restoreFromBucket: 'latest' });
+    await world.settle();
   });
-  assert.equal(world.brokers.starts, 1);
   // Other controllers read them: other-namespaces.test.ts and user.test.ts.
   assert.deepEqual(
     left.filter((path) => !path.startsWith('spec.userNamespaces')),

@@ -27,6 +27,15 @@ export const brokerBucketConfigDefinitions = [
     documentation: 'Region of the bucket. Without it, the variable AWS_REGION applies, or else us-east-1.',
   },
   {
+    name: 'caudal.remote.restore',
+    type: 'string',
+    default: '',
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. Nodes with empty folders then found their cluster from its newest point. It has no effect on a cluster that exists.',
+  },
+  {
     name: 'caudal.remote.credentials',
     type: 'string',
     default: '',
