@@ -188,14 +188,18 @@ export class S3Store implements ObjectStore {
     const controller = new AbortController();
     const ended = Promise.withResolvers<never>();
     const end = (reason: string): void => ended.reject(new ObjectStoreError('unavailable', reason));
-    const stall = setTimeout(end, stallMs, `no byte has moved for ${stallMs} ms`);
+    let stall: NodeJS.Timeout | undefined;
+    const moved = (): void => {
+      clearTimeout(stall);
+      if (this.#pending.has(end)) stall = setTimeout(end, stallMs, `no byte has moved for ${stallMs} ms`);
+    };
     const deadline = setTimeout(end, callMs, `the call has not ended within ${callMs} ms`);
     this.#pending.add(end);
+    moved();
     let keys: S3Keys | undefined;
     try {
       keys = await Promise.race([ended.promise, this.#keys()]);
-      const attempt = { abortSignal: controller.signal, moved: () => void stall.refresh() };
-      return await Promise.race([ended.promise, request(attempt)]);
+      return await Promise.race([ended.promise, request({ abortSignal: controller.signal, moved })]);
     } catch (error) {
       controller.abort();
       const { bucket, prefix } = this.#location;

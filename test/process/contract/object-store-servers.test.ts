@@ -37,7 +37,7 @@ for (const [name, program, habits] of [
   });
 
 test('a store works again after an outage, and each call is one request', { skip }, async (context) => {
-  const server = await serverOf(seaweedFs);
+  const server = await serverOf(garage);
   const proxy = await BucketProxy.start(server.endpoint);
   context.after(() => proxy.close());
   const store = openBucket((await server.newBucket({ endpoint: proxy.endpoint })).location);

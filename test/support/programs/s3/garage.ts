@@ -1,13 +1,14 @@
-/** Garage of conda-forge: a second S3 server, for the contract of the port. */
+/** Garage of conda-forge, a second S3 server. It starts within a second, and checks checksums. */
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mustRun } from '../../process.ts';
 import { reservePort } from '../../reserved-port.ts';
-import { condaProgram } from '../conda-package.ts';
-import { type S3Program, testRegion } from './s3-server.ts';
+import { condaProgram, skipWithoutConda } from '../conda-package.ts';
+import { type S3Program, S3Server, testRegion } from './s3-server.ts';
 
 export const installGarage = (): Promise<string> => condaProgram('garage', '2.2.0', 'garage');
+export const skipWithoutGarage = (): Promise<string | false> => skipWithoutConda('Garage');
 
 export const garage: S3Program = async ({ folder, host, port, keys }) => {
   const rpc = `127.0.0.1:${await reservePort()}`;
@@ -37,3 +38,6 @@ export const garage: S3Program = async ({ folder, host, port, keys }) => {
   };
   return { program, args: ['server'], env, setUp };
 };
+
+export const startGarage = (options: { readonly host?: string } = {}): Promise<S3Server> =>
+  S3Server.start(garage, options);

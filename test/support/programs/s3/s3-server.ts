@@ -95,7 +95,7 @@ export class S3Server {
     return startedOrRemoved(server);
   }
 
-  /** Starts the server again after `stop`, with its objects and its port. Resolves when it has stored an object. */
+  /** Starts the server again after `stop`, with its objects and its port. Resolves when it stores objects. */
   async start(): Promise<void> {
     const { program, args, env, setUp } = this.#command;
     const isFirst = this.#child === undefined;
@@ -111,12 +111,13 @@ export class S3Server {
     if (isFirst && setUp !== undefined) await this.#until(setUp);
     if (isFirst) await this.#until(() => this.#create(probeBucket));
     const probe = { Bucket: probeBucket, Key: 'probe' };
-    // SeaweedFS answers a put that comes too early only after 13 s.
-    let waitMs = 0;
-    await this.#until(() => {
-      const abortSignal = AbortSignal.timeout((waitMs += 400));
-      return this.client.send(new PutObjectCommand({ ...probe, Body: 'probe' }), { abortSignal });
-    });
+    // SeaweedFS stores its first object at once, and the second only when it is ready. It would answer that put up to 10 s late.
+    let waitMs = 1000;
+    for (const Body of ['first', 'second'])
+      await this.#until(() => {
+        const abortSignal = AbortSignal.timeout((waitMs += 100));
+        return this.client.send(new PutObjectCommand({ ...probe, Body }), { abortSignal });
+      });
     await this.client.send(new DeleteObjectCommand(probe));
   }
 

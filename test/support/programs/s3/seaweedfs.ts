@@ -1,4 +1,4 @@
-/** SeaweedFS of conda-forge: the S3 server of all tests with a bucket. */
+/** SeaweedFS of conda-forge, as an S3 server. It does not check checksums. */
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,6 +6,7 @@ import { reservePort } from '../../reserved-port.ts';
 import { condaProgram, skipWithoutConda } from '../conda-package.ts';
 import { type S3Program, S3Server } from './s3-server.ts';
 
+/** Each start waits 15 s for other volume servers. Version 4.09 does not wait, but it ends some lists too early. */
 export const installSeaweedFs = (): Promise<string> => condaProgram('seaweedfs', '4.18', 'weed');
 export const skipWithoutSeaweedFs = (): Promise<string | false> => skipWithoutConda('SeaweedFS');
 
@@ -24,7 +25,7 @@ export const seaweedFs: S3Program = async ({ folder, host, port, keys }) => {
     'ip.bind': '127.0.0.1',
     'master.telemetry': false,
     'master.peers': 'none',
-    // Otherwise a restart waits 15 s for an election.
+    // So that a restart waits for no election.
     'master.resumeState': false,
     'master.volumeSizeLimitMB': 256,
     'volume.max': 1000,
