@@ -1,3 +1,5 @@
+// The settings that name a bucket, and the port that is made from them.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { locationOf } from '../os/s3-location.ts';
