@@ -63,8 +63,9 @@ test('each package that the bundle loads is installed with it', () => {
   );
   assert.ok(names.includes('fastify'));
   const require = createRequire(chunks[0]!);
-  // The packages `debug` and `ws` try these, and go on without them.
-  for (const name of new Set(names).difference(new Set(['supports-color', 'bufferutil', 'utf-8-validate'])))
+  // The packages `debug` and `ws` try the first three, and go on without them. The last is only in the text of an error.
+  const unneeded = new Set(['supports-color', 'bufferutil', 'utf-8-validate', '@aws-sdk/signature-v4-crt']);
+  for (const name of new Set(names).difference(unneeded))
     assert.ok(isBuiltin(name) || require.resolve(name).startsWith(installed.folder), name);
 });
 
