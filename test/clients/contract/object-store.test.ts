@@ -27,12 +27,12 @@ for (const [name, program, habits] of [
     async open(problem) {
       const server = await serverOf(program);
       const { location } = await server.newBucket({ prefix: 'some/prefix' });
-      if (problem === 'no-bucket') return { store: openBucket({ ...location, url: 's3://missing' }) };
-      if (problem === undefined) return { store: openBucket(location) };
+      if (problem === 'no-bucket') return openBucket({ ...location, url: 's3://missing' });
+      if (problem === undefined) return openBucket(location);
       const credentials = `${location.credentials}.wrong`;
       const id = server.secret.AWS_ACCESS_KEY_ID;
       await writeFile(credentials, `[default]\naws_access_key_id=${id}\naws_secret_access_key=wrong`);
-      return { store: openBucket({ ...location, credentials }) };
+      return openBucket({ ...location, credentials });
     },
   });
 

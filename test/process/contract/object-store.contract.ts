@@ -6,18 +6,12 @@ import { describe, test } from 'node:test';
 import { nodeCrc32c } from '../../../common/os/checksum.ts';
 import type { ObjectQuery, ObjectStore, ObjectStoreErrorCode } from '../../../common/port/object-store.ts';
 
-export interface StoreUnderTest {
-  readonly store: ObjectStore;
-  /** Resolves like the call. A simulation lets its time pass for that. */
-  readonly settle?: <T>(call: Promise<T>) => Promise<T>;
-}
-
 export interface ObjectStoreHarness {
   readonly checksChecksums: boolean;
   readonly deniesPutWithoutBucket?: boolean;
   readonly skip?: string | false;
   /** Returns an empty store, or one whose calls have this problem. */
-  open(problem?: 'credentials' | 'no-bucket'): Promise<StoreUnderTest>;
+  open(problem?: 'credentials' | 'no-bucket'): Promise<ObjectStore>;
 }
 
 export const failsWith = (code: ObjectStoreErrorCode, message: RegExp = /./): object => ({
@@ -161,9 +155,9 @@ const listCases: Readonly<Record<string, Case>> = {
 export function objectStoreContract(name: string, harness: ObjectStoreHarness): void {
   const add = (title: string, run: Case, problem?: 'credentials' | 'no-bucket'): void =>
     void test(title, async (context) => {
-      const { store, settle = (call) => call } = await harness.open(problem);
+      const store = await harness.open(problem);
       context.after(() => store.close());
-      await settle(run(store, harness));
+      await run(store, harness);
     });
   void describe(`the port of a bucket: ${name}`, { skip: harness.skip ?? false }, () => {
     for (const [title, run] of Object.entries({ ...objectCases, ...listCases })) add(title, run);
