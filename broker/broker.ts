@@ -33,6 +33,7 @@ import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { type ProtectionPart, protectionPart } from './parts/protection.ts';
 import { queueWatchPart } from './parts/queue-watch.ts';
+import { type RemotePart, remotePart } from './parts/remote.ts';
 import { type ShareStatePart, shareStatePart } from './parts/share-state.ts';
 import { type ShareLeaderPart, shareLeaderPart } from './parts/share-leader.ts';
 import { type TransactionsPart, transactionsPart } from './parts/transactions.ts';
@@ -53,6 +54,8 @@ export class Broker {
   readonly replicas: PartitionsPart['replicas'];
   readonly leaderOffsets: PartitionsPart['leaderOffsets'];
   readonly partitionVerifier: PartitionsPart['partitionVerifier'];
+  readonly tiered: RemotePart['tiered'];
+  readonly bucketStatus: RemotePart['bucketStatus'];
   readonly changes: ChangesPart['changes'];
   readonly groups: GroupsPart['groups'];
   readonly control: GroupsPart['control'];
@@ -69,6 +72,7 @@ export class Broker {
 
   private constructor(context: BrokerContext) {
     const partitions = this.#add(partitionsPart(context));
+    const { tiered, bucketStatus } = this.#add(remotePart(context, partitions));
     const { changes } = this.#add(changesPart(context));
     const shareState = this.#add(shareStatePart(context, partitions));
     const { shareStates } = shareState;
@@ -96,6 +100,8 @@ export class Broker {
     this.replicas = partitions.replicas;
     this.leaderOffsets = partitions.leaderOffsets;
     this.partitionVerifier = partitions.partitionVerifier;
+    this.tiered = tiered;
+    this.bucketStatus = bucketStatus;
     this.changes = changes;
     this.groups = groups.groups;
     this.control = groups.control;

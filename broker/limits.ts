@@ -153,6 +153,25 @@ export const storageLimits: StorageLimits = {
  */
 export const batchBytesMax: number = 100 * mib;
 
+/** Limits of tiered topics. */
+export interface BucketLimits {
+  /** Records in one object. One batch may exceed it. */
+  readonly objectBytesMax: number;
+  /** Memory for the uploads in flight. */
+  readonly uploadBytesMax: number;
+  /** Memory for all readers of the bucket. */
+  readonly readBytesMax: number;
+  /** On a fuller disk, uploaded segments are dropped before the end of their local retention. */
+  readonly diskPercentMax: number;
+}
+
+export const bucketLimits: BucketLimits = {
+  objectBytesMax: 64 * mib,
+  uploadBytesMax: 192 * mib,
+  readBytesMax: 128 * mib,
+  diskPercentMax: 80,
+};
+
 /** Limits of the stored state of share groups. */
 export const shareStateLimits: Readonly<
   Record<

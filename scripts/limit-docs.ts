@@ -54,6 +54,7 @@ function body(): string {
     section('Limits of connections', { ...connectionLimits }),
     section('Limits of logins', { ...limits.loginLimits }),
     section('Limits of storage', { ...limits.storageLimits }),
+    section('Limits of tiered topics', { ...limits.bucketLimits }),
     section('Other limits', { ...limits }),
   ].join('\n');
 }

@@ -24,6 +24,7 @@ import {
   reflectorMetrics,
 } from '../operator/runtime/runtime-metrics.ts';
 import { code, type GeneratedPage, table } from './generated-page.ts';
+import { remoteMetrics } from '../broker/observe/tables/remote-metrics.ts';
 import { undeleteMetrics } from '../broker/observe/tables/undelete-metrics.ts';
 
 const sections: readonly (readonly [string, Readonly<Record<string, MetricDefinition>>])[] = [
@@ -40,6 +41,7 @@ const sections: readonly (readonly [string, Readonly<Record<string, MetricDefini
   ['State of share groups', shareStateMetrics],
   ['Fewer partitions', foldMetrics],
   ['Deleted topics', undeleteMetrics],
+  ['Bucket', remoteMetrics],
   ['Quotas', quotaMetrics],
   ['Process', processMetrics],
   ['Operator: reconciliations', reconcileMetrics],

@@ -23,6 +23,7 @@ const viewOf = (changes: BrokerView['changes']): BrokerView => ({
   metricsText: () => [],
   liveness: () => [],
   settingsProblems: () => [],
+  bucket: () => undefined,
   overview: () => Promise.resolve(undefined),
   safety: () => Promise.resolve(undefined),
   readiness: () => [],

@@ -44,6 +44,7 @@ function viewOf(parts: Partial<BrokerView>): BrokerView {
     metricsText: () => [],
     liveness: () => [ok],
     settingsProblems: () => [],
+    bucket: () => undefined,
     overview: () => Promise.resolve(undefined),
     safety: () => Promise.resolve(undefined),
     readiness: () => [ok],
@@ -157,6 +158,7 @@ test('the OpenAPI document describes each route and has no dangling references',
     '/v1/settings/check',
     '/v1/brokers',
     '/v1/brokers/{broker}/absence',
+    '/v1/bucket',
   ]);
   assert.deepEqual(Object.keys(document.paths['/readyz']?.get.responses ?? {}), ['200', '503']);
   const references = [...JSON.stringify(document).matchAll(/"\$ref":"#\/components\/schemas\/([^"]+)"/g)];

@@ -22,6 +22,7 @@ import { registerRoutes } from './routes.ts';
 import { registerSafetyRoutes } from './safety-routes.ts';
 import { registerSettingsRoutes } from './settings-routes.ts';
 import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import { registerBucketRoute } from './bucket-route.ts';
 
 /** Default limit for request bodies. Routes with larger bodies set their own limit. */
 const bodyBytesMax = 16 * 1024;
@@ -117,6 +118,7 @@ export async function buildAdmin(
     registerSettingsRoutes(scope, view);
     registerOverviewRoute(scope, view);
     registerAbsenceRoutes(scope, view);
+    registerBucketRoute(scope, view);
     scope.get('/openapi.json', { schema: { hide: true } }, () => app.swagger());
     done();
   });

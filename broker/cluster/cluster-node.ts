@@ -389,7 +389,7 @@ export class ClusterNode {
     const withQuorum = { ...dependencies, ...this.#quorumDependencies() };
     const { metadata, configs } = dependencies;
     const undeleteError = (): ApiError | undefined =>
-      keepingError({ image: metadata.image(), configs }, this.#voterIds());
+      keepingError({ image: metadata.image(), configs }, this.voterIds());
     return [
       ...clusterCommandRoutes(withQuorum)
         .map((command) => forwarded(command, forwarding))
@@ -407,18 +407,18 @@ export class ClusterNode {
 
   /** Level of `kraft.version`. With level 0, Kafka's controllers have fixed voters, which are not in the metadata log. */
   get quorumLevel(): number {
-    return this.#voterIds().length > 0 ? kRaftVersion : 0;
+    return this.voterIds().length > 0 ? kRaftVersion : 0;
   }
 
   #quorumDependencies(): Required<Pick<AdminDependencies, 'voterIds' | 'untilNodesKnow'>> {
     return {
-      voterIds: () => this.#voterIds(),
+      voterIds: () => this.voterIds(),
       untilNodesKnow: async () =>
         this.quorum?.node.knownCommits.untilKnown(this.quorum.node.raft.highWatermark),
     };
   }
 
-  #voterIds(): readonly number[] {
+  voterIds(): readonly number[] {
     return this.quorum?.node.raft.voters.voters.map(({ id }) => id) ?? [];
   }
 

@@ -50,6 +50,8 @@ interface Mark {
   readonly epochs: RecoveryPoint['epochs'];
   readonly aborted: NonNullable<RecoveryPoint['aborted']>;
   readonly walGroup: number;
+  /** A batch that is not durable may have a truncation after `walGroup`. */
+  readonly syncedOffset: number;
 }
 
 /** A checkpoint that covers no records. */
@@ -157,6 +159,7 @@ export class Checkpointer {
       epochs: log.epochs.starts.map(({ epoch, startOffset }) => [epoch, startOffset] as const),
       aborted: abortedChecksums(log.segments, crc32c),
       walGroup: this.#store.wal.durableGroup,
+      syncedOffset: Math.min(active.baseOffset, stored.durableOffset),
     };
     const { truncations } = log;
     const snapshot = this.#snapshotProducers(stored, mark.offset);
@@ -210,13 +213,15 @@ export class Checkpointer {
     this.#points.set(stored, point);
     stored.snapshotOffset = point.snapshot;
     stored.recoverySegment = point.segment;
+    stored.coveredOffset = stored.syncedOffset = point.segment;
   }
 
-  #setRecoveryPoint({ stored, aborted, ...mark }: Mark, snapshot: number): void {
+  #setRecoveryPoint({ stored, aborted, syncedOffset, ...mark }: Mark, snapshot: number): void {
     const { log } = stored;
     const { offset } = mark;
     assert(offset <= log.writtenOffset, 'a checkpoint covers only written records');
     stored.snapshotOffset = snapshot;
+    stored.syncedOffset = syncedOffset;
     log.recoveryPoint = offset;
     this.#points.set(stored, {
       topic: log.topic,
@@ -307,7 +312,10 @@ export class Checkpointer {
     for (const stored of this.#points.keys()) if (stored.log.closed) this.#points.delete(stored);
     // Our own file first: once it exists, a start ignores the others, which identify topics by name alone.
     await writeRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, points, crc32c);
-    for (const [stored, segment] of segments) stored.recoverySegment = segment;
+    for (const [stored, segment] of segments) {
+      stored.recoverySegment = segment;
+      stored.coveredOffset = stored.syncedOffset;
+    }
     await writeOffsetCheckpoint(disk, `${directory}/${logStartCheckpointName}`, starts);
     await writeOffsetCheckpoint(disk, `${directory}/${recoveryPointCheckpointName}`, ends);
     await writeOffsetCheckpoint(disk, `${directory}/${highWatermarkCheckpointName}`, committed);

@@ -167,6 +167,10 @@ export class Housekeeping {
   async retainOne(stored: StoredPartition, limit: Offset): Promise<number> {
     const { log } = stored;
     if (!(await this.#prepare(log, limit)) || log.closed) return 0;
+    // The leader deletes the objects later, when all replicas have the new start.
+    if (log.hasRemoteRecords && limit > log.logStartOffset)
+      await this.#store.deleteRecordsBefore(stored, Math.min(limit, log.localStartOffset) as Offset);
+    if (log.closed) return 0;
     const now = this.#store.context.clock.wall();
     log.producers.expire(now, this.#limits.producerIdExpirationMs());
     const facts = factsOf(log, limit);

@@ -60,6 +60,7 @@ export class LogStore {
   onStateChange: () => void = () => {};
   /** Called when a checkpoint may become due: after writes, and when an operation asks for one. */
   onActivity: () => void = () => {};
+  onAdded: (log: PartitionLog) => void = () => {};
 
   constructor(context: LogStoreContext, wal: WriteAheadLog) {
     this.context = context;
@@ -130,6 +131,7 @@ export class LogStore {
     this.#partitions.set(name, stored);
     this.#byTopicId.set(`${topicId}/${partition}`, stored);
     this.folders.track(log);
+    this.onAdded(log);
     return stored;
   }
 
@@ -257,8 +259,12 @@ export class LogStore {
       this.requireWal();
       log.advanceStart(offset);
       stored.checkpointDue = true;
+      stored.pendingStarts++;
       stored.startLogged = this.untilLogged((onDurable) =>
-        this.wal.startOffset(stored.walClient!, offset, onDurable),
+        this.wal.startOffset(stored.walClient!, offset, () => {
+          stored.pendingStarts--;
+          onDurable();
+        }),
       );
     }
     await stored.startLogged;

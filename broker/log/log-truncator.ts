@@ -8,7 +8,14 @@ import { DiskError } from '../../common/port/disk.ts';
 import { ensureFolder, type FolderContext } from './files/folder-changes.ts';
 import type { ScheduledDeletions } from './scheduled-deletions.ts';
 import type { StoredPartition } from './stored-partition.ts';
-import { rebuildProducers, restartLog, truncatedEnd, truncateLog } from './truncation.ts';
+import {
+  type LogResumption,
+  rebuildProducers,
+  restartLog,
+  resumeLog,
+  truncatedEnd,
+  truncateLog,
+} from './truncation.ts';
 import type { WriteAheadLog } from './wal/write-ahead-log.ts';
 
 /** The parts of `LogStore` that a truncation uses. */
@@ -21,6 +28,7 @@ interface TruncatedStore {
   requireWal(): void;
   untilLogged(add: (onDurable: () => void) => void): Promise<void>;
   askForCheckpoint(): void;
+  askForReturn(stored: StoredPartition): void;
   onWriteFailure(error: DiskError): void;
 }
 
@@ -45,6 +53,8 @@ export class LogTruncator {
   async truncate(stored: StoredPartition, offset: Offset): Promise<void> {
     const store = this.#store;
     const { log } = stored;
+    // No segment would remain to rebuild the producers from. The leader tells the empty log where to continue.
+    if (log.isRemote(offset)) return this.restartAt(stored, Math.min(offset, log.logStartOffset) as Offset);
     store.requireWal();
     store.endOfTurn();
     const end = await truncatedEnd(log, offset);
@@ -67,9 +77,10 @@ export class LogTruncator {
 
   /**
    * Removes all records, because the leader no longer has them. The log continues, empty, at `offset`, the start of the leader's log.
+   * With `resumption`, it continues later. Until a checkpoint has stored that, a start after a crash finds the empty log.
    * No batches may be placed until the promise resolves. Rejects with DiskError.
    */
-  async restartAt(stored: StoredPartition, offset: Offset): Promise<void> {
+  async restartAt(stored: StoredPartition, offset: Offset, resumption?: LogResumption): Promise<void> {
     const store = this.#store;
     const { log } = stored;
     store.requireWal();
@@ -87,6 +98,10 @@ export class LogTruncator {
       stored.snapshotOffset = undefined;
       stored.durableOffset = offset;
       this.#onRemoved(stored, 0 as Offset, files);
+      if (resumption === undefined) return;
+      resumeLog(log, resumption);
+      stored.skipOffsets();
+      store.askForReturn(stored);
     });
   }
 
@@ -126,6 +141,8 @@ export class LogTruncator {
   /** The records at and after `from` are gone. `files` are their renamed segments. */
   #onRemoved(stored: StoredPartition, from: Offset, files: readonly string[]): void {
     const { context, deletions } = this.#store;
+    stored.syncedOffset = Math.min(stored.syncedOffset, from);
+    stored.coveredOffset = Math.min(stored.coveredOffset, from);
     deletions.addFiles(files, context.clock.wall() + stored.log.config.fileDeleteDelayMs);
     // Until the next checkpoint, a start after a crash scans the whole segment with the log end.
     stored.checkpointDue = true;

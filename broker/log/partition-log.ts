@@ -1,6 +1,6 @@
 // The log of one partition: its segments, leader epochs and producer state. Order of its offsets:
 //
-//   logStartOffset <= writtenOffset <= logEndOffset
+//   logStartOffset <= localStartOffset <= writtenOffset <= logEndOffset
 //
 // `append` and `adopt` place batches in memory and advance `logEndOffset`. `write` runs once a turn: it writes all pending batches,
 // with one gathering write per segment, and advances `writtenOffset`. If the write fails, all pending batches are rolled back. The
@@ -33,6 +33,7 @@ import { type PendingBatch, runsOf } from './pending-batch.ts';
 import { type MaxTimestamp, Segment, type SegmentContext } from './segment/segment.ts';
 import { activeAge, boundFirstTimes } from './segment/segment-age.ts';
 import { type TailCache, TailRanges, type TailSlice } from './read/tail-cache.ts';
+import type { RemoteLog } from './read/read-result.ts';
 
 export interface PartitionLogOptions {
   readonly topic: string;
@@ -48,6 +49,7 @@ export interface PartitionLogOptions {
 export interface PartitionLogState {
   readonly segments: readonly Segment[];
   readonly logStartOffset: Offset;
+  readonly localStartOffset?: Offset;
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerState;
 }
@@ -78,6 +80,9 @@ export class PartitionLog {
   readonly #crc32c: Crc32c;
   #segments: Segment[];
   logStartOffset: Offset;
+  #localStart: number;
+  /** Reads the records below the local start. Only on a broker with a bucket. */
+  remote: RemoteLog | undefined;
   logEndOffset: Offset;
   /** Records below are in the segment files, but maybe only in the page cache. */
   writtenOffset: Offset;
@@ -118,6 +123,7 @@ export class PartitionLog {
     this.#segments = state === undefined ? [new Segment(this.context, 0, 0, 0)] : [...state.segments];
     assert(this.#segments.length > 0, 'a log has at least one segment');
     this.logStartOffset = state?.logStartOffset ?? (0 as Offset);
+    this.#localStart = state?.localStartOffset ?? 0;
     this.logEndOffset = Math.max(this.active.nextOffset, this.logStartOffset) as Offset;
     this.writtenOffset = this.logEndOffset;
     this.recoveryPoint = this.logEndOffset;
@@ -132,6 +138,24 @@ export class PartitionLog {
 
   get name(): string {
     return `${this.topic}-${this.partition}`;
+  }
+
+  /** The records from the log start up to this offset are only in the bucket. */
+  get localStartOffset(): Offset {
+    return Math.max(this.#localStart, this.logStartOffset) as Offset;
+  }
+
+  get hasRemoteRecords(): boolean {
+    return this.#localStart > this.logStartOffset;
+  }
+
+  /** True if the segments must not be asked for this offset. */
+  isRemote(offset: number): boolean {
+    return offset < this.#localStart && this.hasRemoteRecords;
+  }
+
+  advanceLocalStart(offset: Offset): void {
+    this.#localStart = Math.max(this.#localStart, offset);
   }
 
   get segments(): readonly Segment[] {
@@ -405,7 +429,7 @@ export class PartitionLog {
     const dropped = this.#segments.splice(0, count);
     this.namesDirty = true;
     const first = this.#segments[0]!;
-    if (first.baseOffset > this.logStartOffset) this.advanceStart(first.baseOffset as Offset);
+    if (first.baseOffset > this.localStartOffset) this.advanceStart(first.baseOffset as Offset);
     return dropped.flatMap((segment) => segment.markDeleted());
   }
 
@@ -458,6 +482,7 @@ export class PartitionLog {
     this.namesDirty = true;
     assert(this.#pending.length === 0, 'a log with unwritten batches was truncated');
     this.logStartOffset = Math.min(this.logStartOffset, offset) as Offset;
+    this.#localStart = Math.min(this.#localStart, offset);
     this.logEndOffset = offset;
     this.writtenOffset = offset;
     this.recoveryPoint = Math.min(this.recoveryPoint, offset) as Offset;

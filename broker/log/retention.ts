@@ -11,7 +11,11 @@ import type { LogConfig } from './log-config.ts';
 import type { SealedSegment } from './segment/sealed-segments.ts';
 
 /** A sealed segment. It does not expire by time while its newest timestamp is unknown. */
-export type RetainedSegment = Omit<SealedSegment, 'firstTimestamp'> & Partial<SealedSegment>;
+export type RetainedSegment = Omit<SealedSegment, 'firstTimestamp'> &
+  Partial<SealedSegment> & {
+    /** Only for records in the bucket: transaction markers follow this offset. */
+    readonly dataEndOffset?: number;
+  };
 
 export interface RetentionFacts {
   /** All but the active segment, oldest first. */

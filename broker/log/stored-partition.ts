@@ -58,6 +58,12 @@ export class StoredPartition {
   logged = false;
   /** Resolves once the newest log start offset of `deleteRecordsBefore` is durable. */
   startLogged: Promise<void> | undefined;
+  /** Number of log start offsets that are not durable yet. */
+  pendingStarts = 0;
+  /** A recovery needs no segment below this offset, and finds no truncation there. It limits the local start. */
+  coveredOffset = 0;
+  /** `coveredOffset` once the files of the running checkpoint are durable. */
+  syncedOffset = 0;
   /** Something changed since the last checkpoint. */
   checkpointDue = false;
   /**

@@ -8,6 +8,10 @@ import type { PartitionLog } from './partition-log.ts';
 import { batchesOf } from './segment/segment-batches.ts';
 import { indexedTimestamp, type MaxTimestamp, noTimestamp, type Segment } from './segment/segment.ts';
 import { fileNames, newestSnapshot, removeSnapshots } from './files/snapshot-files.ts';
+import type { EpochStart } from '../../common/base/leader-epochs.ts';
+import { producersBefore } from '../core/partition/earlier-producers.ts';
+import type { ProducerEntry } from '../core/partition/producer-state.ts';
+import { createLocalStart, removeLocalStarts } from './files/local-start-file.ts';
 
 /** The end of a batch, or the start of a segment. */
 interface Place {
@@ -81,7 +85,7 @@ export async function truncateLog(
   while (place.segment.removed && !log.closed) place = await placeOf(log, offset);
   if (log.closed) return;
   const end = endAfter(log, offset, place);
-  removeSnapshots(log.context, fileNames(log.context), (at) => at > end);
+  removeAbove(log, end);
   onTruncated(
     end > place.offset || end < log.segments[0]!.baseOffset
       ? log.truncateFullyTo(end)
@@ -89,9 +93,34 @@ export async function truncateLog(
   );
 }
 
+function removeAbove({ context }: PartitionLog, end: number): void {
+  const names = fileNames(context);
+  removeSnapshots(context, names, (at) => at > end);
+  removeLocalStarts(context, names, (at) => at > end);
+}
+
+/** The state of a log at an offset below which the bucket has all its records. */
+export interface LogResumption {
+  readonly offset: Offset;
+  readonly epochs: readonly EpochStart[];
+  readonly producers: readonly ProducerEntry[];
+}
+
+/** Continues a restarted log after the records in the bucket. It keeps its log start offset. Throws DiskError. */
+export function resumeLog(log: PartitionLog, { offset, epochs, producers }: LogResumption): void {
+  const { logStartOffset } = log;
+  createLocalStart(log.context, offset);
+  log.truncateFullyTo(offset);
+  log.logStartOffset = logStartOffset;
+  log.advanceLocalStart(offset);
+  for (const { epoch, startOffset } of epochs) log.epochs.assign(epoch, startOffset);
+  log.epochsDirty = true;
+  log.producers.restore(producers);
+}
+
 /** Removes all records and the state of their producers. Returns the renamed files. Throws DiskError. */
 export function restartLog(log: PartitionLog, offset: Offset): string[] {
-  removeSnapshots(log.context, fileNames(log.context), () => true);
+  removeAbove(log, -1);
   log.producers.clear();
   return log.truncateFullyTo(offset);
 }
@@ -105,7 +134,9 @@ export async function rebuildProducers(log: PartitionLog, emptyAt: number | unde
   const snapshot =
     emptyAt === undefined ? newestSnapshot(context, fileNames(context), logEndOffset) : undefined;
   const from = emptyAt ?? snapshot?.offset ?? 0;
-  producers.restore(snapshot?.entries ?? []);
+  const lacksBatches = log.hasRemoteRecords && emptyAt === undefined && snapshot === undefined;
+  const dropped = lacksBatches ? producersBefore(producers.entries(), log.segments[0]!.baseOffset) : [];
+  producers.restore(snapshot?.entries ?? dropped);
   for (const segment of log.segments.slice(log.segmentIndexFor(from))) {
     if (segment.size === 0 || segment.removed) continue;
     for await (const { bytes, start } of batchesOf(log, segment, segment.positionNear(from) ?? 0))

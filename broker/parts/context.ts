@@ -16,6 +16,7 @@ import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
+import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 
 export interface BrokerOptions {
   readonly ports: BrokerPorts;
@@ -40,6 +41,8 @@ export interface OpenedBroker extends Pick<BrokerOptions, 'ports' | 'loaded' | '
   readonly node: ClusterNode | undefined;
   /** Undefined if the settings name none. */
   readonly authorizer: Authorizer | undefined;
+  /** Only a broker with a bucket loads it. */
+  readonly remoteCode?: { readonly TieredStorage: typeof TieredStorage } | undefined;
 }
 
 export interface BrokerContext extends OpenedBroker {
@@ -91,6 +94,7 @@ export async function openContext(options: BrokerOptions): Promise<BrokerContext
     loaded.config.authorizerClassName === ''
       ? undefined
       : new (await import('../server/access/authorizer.ts')).Authorizer(loaded.config, ports);
+  const remoteCode = ports.bucket && (await import('../host/remote/tiered-storage.ts'));
   const joining = loaded.cluster && {
     ending: never,
     ...options,
@@ -130,5 +134,5 @@ export async function openContext(options: BrokerOptions): Promise<BrokerContext
   delete reasons.recovery;
   owner.diskIgnoresCase = storage.ignoresCase;
   if (node === undefined) authorizer?.load(cluster.metadata);
-  return contextOf({ ports, loaded, traffic, storage, cluster, configs, node, authorizer });
+  return contextOf({ ports, loaded, traffic, storage, cluster, configs, node, authorizer, remoteCode });
 }

@@ -58,7 +58,11 @@ export function partitionsPart(context: BrokerContext): PartitionsPart {
   return {
     replicas,
     membership,
-    lookUps: new TimestampLookups({ ...ports, lookUpsMax: storageLimits.timeLookUpsMax }),
+    lookUps: new TimestampLookups({
+      ...ports,
+      lookUpsMax: storageLimits.timeLookUpsMax,
+      tiering: () => replicas.tiering,
+    }),
     leaderOffsets,
     partitionVerifier,
     coordinatorReads: reads(storageLimits.coordinatorLoadsMax),

@@ -152,6 +152,7 @@ export class BrokerProcess {
       },
       overview: () => this.#overview(),
       safety: () => this.#safety(),
+      bucket: () => this.#broker?.bucketStatus(),
       metricsText: () => prometheusText(this.#metrics),
       liveness: () => health.liveness(),
       readiness: () => health.readiness(),

@@ -1,6 +1,7 @@
 // The view of a broker that its admin endpoint has. Only `control` and `absences` change anything.
 
 import type { AbsenceControl } from './absence-control.ts';
+import type { BucketStatus } from './bucket-status.ts';
 import type { ChangeView } from './change-view.ts';
 import type { ClusterOverview } from './cluster-overview.ts';
 import type { GroupControl } from './group-control.ts';
@@ -36,6 +37,8 @@ export interface BrokerView {
   /** Resolves with undefined while the broker starts, as `safety` does. */
   overview(): Promise<ClusterOverview | undefined>;
   safety(): Promise<SafetyView | undefined>;
+  /** Undefined while the broker starts. */
+  bucket(): BucketStatus | undefined;
   /** Returns all metrics in the Prometheus text format, in pieces. The event loop can run between two pieces. */
   metricsText(): Iterable<string>;
   /** State for the liveness probe: `failed` requests a restart of the process. A slow or full disk is not a failure here. */

@@ -131,7 +131,7 @@ test('topic configurations and their synonyms equal those of Kafka, except for o
     compare(ours, expected);
     const { synonyms = [] } = expected;
     assert.deepEqual(
-      ours.synonyms.map(({ name }) => name),
+      ours.synonyms.map(({ name }) => name).filter((name) => !name.startsWith('caudal.')),
       synonyms,
     );
     const [finest] = synonyms;

@@ -18,6 +18,7 @@ import { effectiveBrokerConfig, effectiveTopicConfig, ownGroupConfigs } from './
 import { type BoundedField, groupBounds } from './group-bounds.ts';
 import { advertisedProblem, parseListeners } from './listener-config.ts';
 import { nearestName } from './nearest-name.ts';
+import { tieringProblem } from './tiering-validation.ts';
 
 /** Returns the most similar name of a topic configuration. */
 export const nearestTopicConfigName = (name: string): string | undefined =>
@@ -68,6 +69,8 @@ export function topicConfigsProblem(
     const problem = changed.has(name) ? topicConfigProblem(name, text) : undefined;
     if (problem !== undefined) return problem;
   }
+  const tiering = tieringProblem(overrides, stored, changed, layers);
+  if (tiering !== undefined) return tiering;
   if (stored.size > 0 && !changed.has('min.compaction.lag.ms') && !changed.has('max.compaction.lag.ms'))
     return undefined;
   const { minCompactionLagMs, maxCompactionLagMs } = effectiveTopicConfig(overrides, layers);

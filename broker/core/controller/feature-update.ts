@@ -15,6 +15,7 @@ import {
   levelRecord,
   metadataVersion,
   quorumVersion,
+  remoteVersion,
   undeleteVersion,
   type FeaturesImage,
 } from '../metadata/features.ts';
@@ -75,6 +76,7 @@ function invalidUpdate(
     typeProblem(image.features, update) ??
     foldProblem(image, update) ??
     undeleteProblem(image.features, update) ??
+    remoteProblem(image.features, update) ??
     supportProblem(image, update, voterIds);
   if (problem === undefined) return undefined;
   return `Invalid update version ${update.maxVersionLevel} for feature ${update.feature}. ${problem}`;
@@ -97,6 +99,15 @@ const undeleteProblem = (
 ): string | undefined =>
   feature === undeleteVersion && level < levelOf(features, feature)
     ? 'The metadata may have records of deleted topics.'
+    : undefined;
+
+/** The controller does not know which replicas depend on the bucket. */
+const remoteProblem = (
+  features: FeaturesImage,
+  { feature, maxVersionLevel: level, upgradeType: type }: UpdateFeaturesRequestFeatureUpdate,
+): string | undefined =>
+  feature === remoteVersion && level < levelOf(features, feature) && type !== upgradeType.unsafeDowngrade
+    ? 'Some records may be only in the bucket. If all replicas have their whole logs, use an unsafe downgrade.'
     : undefined;
 
 function typeProblem(

@@ -54,12 +54,16 @@ export const foldVersion = 'caudal.fold.version';
 /** Level 1 keeps deleted topics (`deleted-topics.ts`). The first deletion with `caudal.topic.undelete.ms` finalizes it. */
 export const undeleteVersion = 'caudal.undelete.version';
 
+/** Level 1 allows objects in a bucket. A leader finalizes it before the first upload of a cluster. */
+export const remoteVersion = 'caudal.remote.version';
+
 /** The features in the registration of a broker. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
   range(ownApisVersion, 0, 2),
   range(foldVersion, 0, 1),
   range(undeleteVersion, 0, 1),
+  range(remoteVersion, 0, 1),
 ];
 
 /** What an active controller of this release can work with. It writes records in their newest form, and always has an ELR. */
@@ -67,6 +71,7 @@ export const controllerFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
   range(foldVersion, 0, 1),
   range(undeleteVersion, 0, 1),
+  range(remoteVersion, 0, 1),
 ].map((feature) => {
   const isFixed = [metadataVersion, elrVersion, quorumVersion].includes(feature.name);
   return isFixed ? { ...feature, minSupportedVersion: feature.maxSupportedVersion } : feature;

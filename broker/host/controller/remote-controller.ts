@@ -2,7 +2,7 @@
 // issues. Requests of administrators are forwarded as they are (server/cluster/forwarding.ts).
 //
 // All these requests may be repeated: epochs fence AlterPartition, a topic that exists is as good as a new one, and a block of producer ids
-// may remain unused. A configuration that is set twice has the same value. A purge removes only a topic that is deleted.
+// may remain unused. A configuration or feature that is set twice has the same value. A purge removes only a topic that is deleted.
 
 import type { ControllerCommandName, ControllerCommands } from '../../core/controller/controller.ts';
 import type { CreateTopicResult, CreateTopicsCommand } from '../../core/controller/topics/topic-creation.ts';
@@ -42,6 +42,7 @@ import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataArrival } from '../metadata/metadata-arrival.ts';
 import { configsRequest, configsResults } from './remote-configs.ts';
 import { purgeTopicsApi, type PurgeTopicsResponse } from '../../../common/protocol/generated/purge-topics.ts';
+import { updateFeaturesApi } from '../../../common/protocol/generated/update-features.ts';
 
 export interface RemoteControllerOptions {
   readonly ports: PeerPorts & { readonly clock: Clock };
@@ -80,6 +81,10 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
     },
     registerController: async (request) => {
       const { errorCode: code, errorMessage } = await call(this.#others, controllerRegistrationApi, request);
+      return { errorCode: code as ErrorCode, errorMessage };
+    },
+    updateFeatures: async (request) => {
+      const { errorCode: code, errorMessage } = await call(this.#others, updateFeaturesApi, request);
       return { errorCode: code as ErrorCode, errorMessage };
     },
     createTopics: (command) => this.#createTopics(command),

@@ -36,10 +36,11 @@ export async function readBatches(
   const offset = Math.max(from, log.logStartOffset);
   if (offset >= limit) return { batches: [], nextOffset: Math.max(from, limit) };
   // Get the aborted transactions first: during the read, compaction may replace a segment together with its transaction index.
-  const aborted = isCommitted ? abortedBetween(log, offset, limit) : [];
+  const onDisk = isCommitted ? abortedBetween(log, offset, limit) : [];
   // Read up to the end of the log: an empty batch that compaction has left may begin below `limit` and end above it.
   const range = { offset, limitOffset: log.writtenOffset, maxBytes: readBytes, minOneBatch: true };
-  const { parts, chunks } = await readPath.read(log, range);
+  const { parts, chunks, aborted: remote } = await readPath.read(log, range);
+  const aborted = isCommitted ? (remote ?? onDisk) : [];
   const batches: Uint8Array[] = [];
   let nextOffset = offset;
   for (const bytes of parts)

@@ -7,7 +7,7 @@
 import type { Offset } from '../../../common/base/brand.ts';
 import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
 import type { Housekeeping } from '../../log/housekeeping.ts';
-import { expiredSegments } from '../../log/retention.ts';
+import { expiredSegments, type RetentionFacts } from '../../log/retention.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { AnnounceChangesRequestExpiry as Expiry } from '../../../common/protocol/generated/announce-changes.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
@@ -44,7 +44,8 @@ export class RetentionDecisions {
     const due: Due[] = [];
     for (const topic of replicas.topics())
       for (const replica of topic.replicas) {
-        if (replica?.leader === undefined || replica.stored.log.size === 0) continue;
+        if (replica?.leader === undefined) continue;
+        if (replica.stored.log.size === 0 && !replica.stored.log.hasRemoteRecords) continue;
         const expiries = await this.#expiriesOf(topic, replica, housekeeping, holds);
         if (expiries.length > 0) due.push({ topic, replica, expiries });
       }
@@ -63,32 +64,47 @@ export class RetentionDecisions {
     return starts;
   }
 
+  /** Objects count as the oldest segments. The first `abandoned` go in any case. Undefined while the objects are unknown. */
+  #withObjects(
+    { stored: { log }, leader }: Replica,
+    local: RetentionFacts,
+  ): (RetentionFacts & { abandoned: number }) | undefined {
+    if (!log.hasRemoteRecords) return { ...local, abandoned: 0 };
+    const remote = leader && this.#dependencies.replicas.tiering?.retentionOf(leader, local);
+    if (remote === undefined) return undefined;
+    const onDisk = local.sealed.filter(({ nextBaseOffset }) => nextBaseOffset > log.localStartOffset);
+    const abandoned = remote.segments.filter(
+      ({ nextBaseOffset }) => nextBaseOffset <= remote.abandonedBelow,
+    ).length;
+    const highWatermark = Math.max(local.highWatermark, log.localStartOffset);
+    return { ...local, highWatermark, sealed: [...remote.segments, ...onDisk], abandoned };
+  }
+
   async #expiriesOf(
     topic: HostedTopic,
-    { stored, highWatermark, partition }: Replica,
+    replica: Replica,
     housekeeping: Housekeeping,
     holds: RetentionHolds,
   ): Promise<Expiry[]> {
     const { clock, readPath } = this.#dependencies;
+    const { stored, highWatermark, partition } = replica;
     const heldFrom = await holds.heldFrom(topic, partition);
-    const facts = await housekeeping.retentionFacts(stored, highWatermark);
+    const local = await housekeeping.retentionFacts(stored, highWatermark);
+    const facts = local && this.#withObjects(replica, local);
     if (facts === undefined) return [];
     const now = clock.wall();
-    const beyondLimit = expiredSegments(
-      { ...facts, config: { ...facts.config, ...holdLimits(topic.config) } },
-      now,
-    );
+    const expired = (config: RetentionFacts['config']): number =>
+      Math.max(facts.abandoned, expiredSegments({ ...facts, config }, now));
+    const beyondLimit = expired({ ...facts.config, ...holdLimits(topic.config) });
     const expiries: Expiry[] = [];
-    for (const [index, segment] of facts.sealed.slice(0, expiredSegments(facts, now)).entries()) {
+    for (const [index, segment] of facts.sealed.slice(0, expired(facts.config)).entries()) {
       const { nextBaseOffset: endOffset, firstTimestamp = -1, maxTimestamp = -1 } = segment;
       const startOffset = Math.max(segment.baseOffset, facts.logStartOffset);
       if (startOffset >= endOffset) continue;
-      const dataEndOffset = await readDataEnd(
-        readPath,
-        stored.log,
-        Math.max(startOffset, endOffset - markersMax),
-        endOffset,
-      );
+      const dataEndOffset =
+        segment.dataEndOffset === undefined
+          ? await readDataEnd(readPath, stored.log, Math.max(startOffset, endOffset - markersMax), endOffset)
+          : Math.max(startOffset, segment.dataEndOffset);
       if (index >= beyondLimit && heldFrom < dataEndOffset) break;
       const lastTimestamp = Math.ceil(maxTimestamp);
       expiries.push({

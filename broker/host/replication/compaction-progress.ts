@@ -45,7 +45,8 @@ export function describeCompaction(
     return describeCompactionResponse({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
   return describeCompactionResponse({
     partitionEpoch: topic.image.partitions[partition]!.partitionEpoch,
-    cleanedOffset: Math.max(log.cleanedOffset, log.logStartOffset),
+    // Records in the bucket are never compacted.
+    cleanedOffset: Math.max(log.hasRemoteRecords ? 0 : log.cleanedOffset, log.logStartOffset),
   });
 }
 
@@ -65,7 +66,8 @@ export class CompactionProgress {
   async removalLimits(stored: StoredPartition): Promise<RemovalLimits> {
     const { topicId, partition } = stored.log;
     const image = this.#replicas.topicById(topicId)?.image.partitions[partition];
-    if (image === undefined || image.isr.length < image.replicas.length) return keepAll;
+    if (image === undefined || image.isr.length < image.replicas.length || stored.log.hasRemoteRecords)
+      return keepAll;
     const calls = this.#calls;
     const others = image.replicas.filter((id) => id !== this.#brokerId && !calls.lacksOwnApis(id, apiLevel));
     if (others.length === 0) return noRemovalLimits;

@@ -36,6 +36,7 @@ import type { Fold } from '../../../common/protocol/fold.ts';
 import { AckQueue, type AckRefusal, type AckWaiter } from './ack-queue.ts';
 import type { PendingFetches } from './read/pending-fetches.ts';
 import { type FollowerPosition, positionProblem } from './read/reader-position.ts';
+import type { UnknownTag } from '../../../common/protocol/reader.ts';
 
 /** The replica that this broker leads. Its state outlives the leader epoch. */
 export interface LedReplica {
@@ -102,12 +103,17 @@ export class PartitionLeader {
   #verifications: TransactionVerifications | undefined;
   #hasEnded = false;
   inherited: InheritedProducers | undefined;
+  /** The election may have lost committed records. */
+  readonly isUnclean: boolean;
+  /** Tells followers which offsets are in the bucket. Each change is a new array. */
+  uploadedTags: UnknownTag[] | undefined;
 
   constructor(replica: LedReplica, image: PartitionImage, topic: ConfiguredTopic, context: LeaderContext) {
     this.#replica = replica;
     this.#topic = topic;
     this.#context = context;
     this.leaderEpoch = image.leaderEpoch;
+    this.isUnclean = image.leaderRecoveryState === 1;
     this.#epochStart = replica.stored.log.logEndOffset;
     // So new records, and with them new transactions, are above the high watermark and the last stable offset.
     assert(replica.highWatermark <= this.#epochStart, 'a leader appends only above the high watermark');
@@ -178,6 +184,11 @@ export class PartitionLeader {
   isSettled(offset: number): boolean {
     const replicated = lowestReplicatedOffset(this.stored.acknowledgeableOffset, this.#inSync);
     return !this.#hasEnded && !this.isUnderMinIsr() && replicated >= offset;
+  }
+
+  /** True if all replicas are in sync, and none has records that this log lacks. */
+  get isSettledEverywhere(): boolean {
+    return this.isr.committed.length === this.#image.replicas.length && this.isSettled(0);
   }
 
   /** The lowest log start offset in the ISR. */

@@ -35,6 +35,7 @@ import { SlicedWork } from './sliced-work.ts';
 import { withheldFrom, withhold, type WithholdingTopic } from './withheld-records.ts';
 import { isDeleted } from '../../core/metadata/deleted-topics.ts';
 import { idInHiddenName } from '../../../common/protocol/hidden-name.ts';
+import type { Tiering } from './tiering.ts';
 
 export interface HostedTopic extends WithholdingTopic {
   name: string;
@@ -75,7 +76,7 @@ export interface ReplicaManagerOptions {
 
 /** Records that were committed before the last checkpoint. The log may have lost its end since, and been deleted up to a later start. */
 function knownCommitted({ log, highWatermark }: StoredPartition): Offset {
-  return Math.max(log.logStartOffset, Math.min(highWatermark, log.writtenOffset)) as Offset;
+  return Math.max(log.localStartOffset, Math.min(highWatermark, log.writtenOffset)) as Offset;
 }
 
 export class ReplicaManager {
@@ -93,6 +94,8 @@ export class ReplicaManager {
   onLateLeader: (topic: HostedTopic) => void = () => {};
   /** Called when a follower has taken over the log start offset of its leader. */
   onStartFollowed: (stored: StoredPartition) => void = () => {};
+  /** Undefined without a bucket. */
+  tiering: Tiering | undefined;
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;

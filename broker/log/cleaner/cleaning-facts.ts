@@ -19,7 +19,7 @@ export function cleaningFacts(
   stableOffset: number,
   recoverySegment: number,
 ): CleaningFacts {
-  const { logStartOffset, cleanedOffset, config } = log;
+  const { localStartOffset: logStartOffset, cleanedOffset, config } = log;
   return {
     sealed: sealedSegments(log),
     logStartOffset,

@@ -17,6 +17,23 @@ export function bytesFrom(log: PartitionLog, offset: number): number | undefined
   return inTail(log, offset) ?? inSegments(log, offset);
 }
 
+/** Bytes of the segments in [from, end). Without an index in memory, the part of a segment is estimated by its offsets. */
+export function bytesBetween(log: PartitionLog, from: number, end: number): number {
+  if (from >= end) return 0;
+  let bytes = 0;
+  for (let at = log.segmentIndexFor(from); (log.segments[at]?.baseOffset ?? Infinity) < end; at++) {
+    const segment = log.segments[at]!;
+    const { baseOffset, nextOffset, size } = segment;
+    const positionOf = (offset: number): number =>
+      offset >= nextOffset
+        ? size
+        : (segment.positionNear(offset) ??
+          Math.floor((size * (offset - baseOffset)) / (nextOffset - baseOffset)));
+    bytes += positionOf(end) - positionOf(from);
+  }
+  return bytes;
+}
+
 function inTail(log: PartitionLog, offset: number): number | undefined {
   const { tail } = log;
   const index = tail.find(offset);

@@ -7,7 +7,8 @@ import {
   batchProducerId,
   isControlBatch,
 } from '../../../common/protocol/record-batch.ts';
-import { abortedBetween, type ReadRange, type ReadResult } from './log-reader.ts';
+import { abortedIn } from './log-reader.ts';
+import type { ReadRange, ReadResult } from './read-result.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 /** Maximum number of offsets that callers scan for markers. A longer range counts as data. */
@@ -47,12 +48,12 @@ export async function readDataStart(
   limit: number,
 ): Promise<number> {
   let [start, skippedBytes] = [from, 0];
-  await visitBatches(reader, log, { from, limit }, (bytes, at) => {
+  await visitBatches(reader, log, { from, limit }, (bytes, at, read) => {
     const [first, next] = [batchBaseOffset(bytes, at), batchLastOffset(bytes, at) + 1];
     const producerId = batchProducerId(bytes, at);
     const isSkipped =
       isControlBatch(bytes, at) ||
-      abortedBetween(log, first, next).some((aborted) => aborted.producerId === producerId);
+      abortedIn(log, read, first, next).some((aborted) => aborted.producerId === producerId);
     start = Math.max(start, isSkipped ? next : first);
     skippedBytes += batchBytes(bytes, at);
     return isSkipped && skippedBytes < skippedBytesMax;
@@ -65,17 +66,18 @@ async function visitBatches(
   reader: ColdReader,
   log: PartitionLog,
   { from, limit }: { readonly from: number; readonly limit: number },
-  visit: (bytes: Uint8Array, at: number) => boolean,
+  visit: (bytes: Uint8Array, at: number, read: ReadResult) => boolean,
 ): Promise<boolean> {
   try {
     for (let next = from, goesOn = true; goesOn && next < limit; ) {
       const range = { offset: next, limitOffset: limit, maxBytes: readBytes, minOneBatch: true };
-      const { parts, chunks } = await reader.read(log, range);
+      const read = await reader.read(log, range);
+      const { parts, chunks } = read;
       const before = next;
       for (const bytes of parts)
         for (let at = 0; goesOn && at < bytes.length; at += batchBytes(bytes, at)) {
           next = batchLastOffset(bytes, at) + 1;
-          goesOn = visit(bytes, at);
+          goesOn = visit(bytes, at, read);
         }
       for (const chunk of chunks) chunk.release();
       // The rest of the range was removed by compaction.

@@ -7,7 +7,8 @@ import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import { batchHeaderBytes } from '../../../common/protocol/record-batch.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
-import { type ReadRange, readCold, type ReadResult, readTail } from './log-reader.ts';
+import { readCold, readTail } from './log-reader.ts';
+import type { ReadRange, ReadResult } from './read-result.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { Segment } from '../segment/segment.ts';
 

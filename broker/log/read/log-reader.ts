@@ -19,32 +19,7 @@ import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from '../segment/segment.ts';
-
-export interface ReadRange {
-  readonly offset: number;
-  /** Offsets at or above are not visible to this reader. */
-  readonly limitOffset: number;
-  readonly maxBytes: number;
-  /** Return the first batch even if it alone exceeds `maxBytes`. */
-  readonly minOneBatch: boolean;
-}
-
-/** Whole batches. The chunks own the memory of the parts; the reader releases each chunk once. */
-export interface ReadResult {
-  readonly parts: readonly Uint8Array[];
-  readonly bytes: number;
-  readonly chunks: readonly Chunk[];
-  /** The end of the last batch, if it was read from a file. */
-  readonly end?: FilePlace;
-}
-
-/** A position between two batches of a segment file. */
-export interface FilePlace {
-  readonly segment: Segment;
-  readonly position: number;
-  /** `segment.truncations` at the time when the position was found. */
-  readonly truncations: number;
-}
+import type { FilePlace, ReadRange, ReadResult } from './read-result.ts';
 
 export const nothingRead: ReadResult = { parts: [], bytes: 0, chunks: [] };
 
@@ -97,6 +72,16 @@ export function abortedBetween(log: PartitionLog, from: number, to: number): Abo
     if (log.segments[index]!.transactions.collect(from, to, found)) break;
   return found;
 }
+
+/** Like `abortedBetween`, for offsets of `read`, which may be from the bucket. */
+export const abortedIn = (
+  log: PartitionLog,
+  read: ReadResult,
+  from: number,
+  to: number,
+): readonly AbortedTxn[] =>
+  read.aborted?.filter(({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < to) ??
+  abortedBetween(log, from, to);
 
 /** Reads `range` from memory. Returns undefined when the range starts before the cached tail. */
 export function readTail(log: PartitionLog, range: ReadRange): ReadResult | undefined {
@@ -261,7 +246,7 @@ const everything: ReadRange = { offset: 0, limitOffset: Infinity, maxBytes: Infi
  * Throws when records are missing between two segments. Only compaction leaves such gaps; otherwise a file is missing or truncated.
  */
 function assertNoHole(log: PartitionLog, segment: Segment, next: Segment, range: ReadRange): void {
-  if (range.offset >= next.baseOffset || range.offset < log.logStartOffset) return;
+  if (range.offset >= next.baseOffset || range.offset < log.localStartOffset) return;
   if (isCompacted(log.config)) return;
   const missing = `the records from ${range.offset} to ${next.baseOffset - 1} are missing`;
   throw new CorruptLogError(segment.logPath, segment.size, missing);
@@ -275,6 +260,8 @@ export async function readCold(
 ): Promise<ReadResult> {
   let from = range.offset;
   for (;;) {
+    // The first segment would return later records.
+    if (log.isRemote(range.offset)) return nothingRead;
     const segment = log.segments[log.segmentIndexFor(from)]!;
     const result = segment.size > 0 ? await readSegment(segment, log, range, dependencies) : undefined;
     if (result !== undefined) return result;

@@ -12,8 +12,7 @@ import {
 } from '../../../common/protocol/record-batch.ts';
 import { decodeRecords, exactTimestamp, type KafkaRecord } from '../../../common/protocol/record.ts';
 import { type Compression, DecompressionError } from '../../../common/port/compression.ts';
-import type { ScannedBatch } from '../segment/batch-scan.ts';
-import { decompressedPayload, requestBytesMax } from '../batch/decompressed-payload.ts';
+import { type BatchSlice, decompressedPayload, requestBytesMax } from '../batch/decompressed-payload.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { batchesOf } from '../segment/segment-batches.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -26,7 +25,7 @@ export interface TimestampedOffset {
 
 type RecordTime = Pick<KafkaRecord, 'offset' | 'timestamp' | 'largeTimestamp'>;
 
-interface Target {
+export interface LookupTarget {
   readonly log: PartitionLog;
   /** Records at or above this offset are not visible to the client. */
   readonly limitOffset: number;
@@ -38,7 +37,7 @@ interface Target {
  * compaction may replace it. The result is then discarded, and the search continues in the segment that now holds these offsets.
  */
 async function inSegments<T>(
-  { log, limitOffset }: Target,
+  { log, limitOffset }: LookupTarget,
   visit: (segment: Segment) => Promise<T | undefined>,
 ): Promise<T | undefined> {
   let from = log.logStartOffset as number;
@@ -60,7 +59,10 @@ async function inSegments<T>(
  * Returns offset and timestamp of each record. For a batch that is too large to decompress, its first offset stands for all records, so a
  * reader that starts there skips none.
  */
-async function timesOf(batch: ScannedBatch, { compression, log }: Target): Promise<Iterable<RecordTime>> {
+export async function timesOf(
+  batch: BatchSlice,
+  { compression, log }: LookupTarget,
+): Promise<Iterable<RecordTime>> {
   const header = batchHeader(batch.bytes, batch.start);
   const newest = batchNewestTime(batch.bytes, batch.start);
   try {
@@ -76,7 +78,7 @@ async function searchSegment(
   segment: Segment,
   position: number,
   timestamp: Long,
-  target: Target,
+  target: LookupTarget,
 ): Promise<TimestampedOffset | undefined> {
   const { log } = target;
   for await (const batch of batchesOf(log, segment, position)) {
@@ -99,7 +101,10 @@ async function searchSegment(
  * Returns the first visible record at or after `timestamp`. Rejects with DiskError, CorruptLogError, DecompressionError,
  * ProtocolError.
  */
-export function offsetForTimestamp(target: Target, exact: Long): Promise<TimestampedOffset | undefined> {
+export function offsetForTimestamp(
+  target: LookupTarget,
+  exact: Long,
+): Promise<TimestampedOffset | undefined> {
   const { indexIntervalBytes } = target.log.config;
   const timestamp = Number(exact);
   return inSegments(target, async (segment) => {
@@ -113,7 +118,7 @@ export function offsetForTimestamp(target: Target, exact: Long): Promise<Timesta
 }
 
 /** Returns the newest timestamp of a visible record, or -1. Reads the records of all batches that are not older than `from`. */
-async function newestVisible(target: Target, from: number): Promise<Long> {
+async function newestVisible(target: LookupTarget, from: number): Promise<Long> {
   const { log } = target;
   let newest: Long = -1;
   await inSegments(target, async (segment) => {
@@ -134,7 +139,7 @@ async function newestVisible(target: Target, from: number): Promise<Long> {
 }
 
 /** Returns the record with the newest timestamp; of several, the first. Rejects like `offsetForTimestamp`. */
-export async function offsetOfMaxTimestamp(target: Target): Promise<TimestampedOffset | undefined> {
+export async function offsetOfMaxTimestamp(target: LookupTarget): Promise<TimestampedOffset | undefined> {
   const { log } = target;
   let newest = -1;
   await inSegments(target, async (segment) => {

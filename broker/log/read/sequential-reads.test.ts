@@ -9,7 +9,8 @@ import { Prng } from '../../../common/base/prng.ts';
 import { ReadPath } from '../../host/replication/read/read-path.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { LogConfig } from '../log-config.ts';
-import { nextOffsetOf, type ReadResult } from './log-reader.ts';
+import { nextOffsetOf } from './log-reader.ts';
+import type { ReadResult } from './read-result.ts';
 
 const idleMs = 5_000;
 const abandonedAfterReads = 20;

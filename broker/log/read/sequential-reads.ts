@@ -15,14 +15,8 @@ import { DiskError } from '../../../common/port/disk.ts';
 import type { Timers } from '../../../common/port/timers.ts';
 import { batchBaseOffset } from '../../../common/protocol/record-batch.ts';
 import { isCompacted } from '../log-config.ts';
-import {
-  type FilePlace,
-  nothingRead,
-  type ReadRange,
-  type ReadResult,
-  readWholeBatches,
-  selectBatches,
-} from './log-reader.ts';
+import { nothingRead, readWholeBatches, selectBatches } from './log-reader.ts';
+import type { FilePlace, ReadRange, ReadResult } from './read-result.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface SequentialReadsOptions {

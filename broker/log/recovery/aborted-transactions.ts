@@ -13,7 +13,7 @@ import { scanBatches } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
 import type { RecoveryPoint } from '../files/recovery-checkpoint.ts';
 import type { RecoveryReads } from './recovery-reads.ts';
-import { type Segment, type SegmentContext, segmentName } from '../segment/segment.ts';
+import { type Segment, segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
 
 /** Checksums of all lists that are not empty, for a checkpoint. */
 export const abortedChecksums = (
@@ -23,6 +23,23 @@ export const abortedChecksums = (
   segments
     .filter(({ transactions }) => transactions.entries.length > 0)
     .map(({ baseOffset, transactions }) => [baseOffset, transactions.checksum(crc32c)] as const);
+
+/**
+ * Removes the lists of aborted transactions whose segment never reached the disk: a later segment could have the same name. Returns
+ * true if there were any.
+ */
+export function removeOrphans(
+  { disk, directory }: SegmentContext,
+  names: readonly string[],
+  bases: readonly number[],
+): boolean {
+  const orphans = names.filter((name) => {
+    const base = segmentBaseOffset(name, '.txnindex');
+    return base !== undefined && !bases.includes(base);
+  });
+  for (const name of orphans) disk.remove(`${directory}/${name}`);
+  return orphans.length > 0;
+}
 
 export interface LoadOptions {
   readonly context: SegmentContext;

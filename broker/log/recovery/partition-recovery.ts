@@ -16,7 +16,7 @@ import {
   batchLeaderEpoch,
   batchNewestTime,
 } from '../../../common/protocol/record-batch.ts';
-import { loadAborted } from './aborted-transactions.ts';
+import { loadAborted, removeOrphans } from './aborted-transactions.ts';
 import { readTextIfAny } from '../files/atomic-file.ts';
 import { scanBatches, type ScanEnd, type ScannedBatch } from '../segment/batch-scan.ts';
 import { CorruptLogError } from '../corrupt-log.ts';
@@ -28,6 +28,7 @@ import { ScannedTail } from './scanned-tail.ts';
 import { Segment, segmentBaseOffset, type SegmentContext, segmentName } from '../segment/segment.ts';
 import { finishSwaps, isLeftOver } from '../segment/segment-swap.ts';
 import { newestSnapshot, removeSnapshots } from '../files/snapshot-files.ts';
+import { recoverLocalStart } from '../files/local-start-file.ts';
 
 /** Durable bytes of a partition are damaged. Its files stay unchanged, and it is not served. */
 export class DamagedLogError extends Error {
@@ -70,6 +71,8 @@ interface Recovery {
   readonly scanned: ScannedTail;
   /** The producer state is complete up to this offset. */
   producersFrom: number;
+  /** The log start offset, if it is below the local start. */
+  readonly remoteFrom: number | undefined;
   truncatedBytes: number;
   /** Files were renamed or removed. */
   namesChanged: boolean;
@@ -120,23 +123,6 @@ function segmentsIn(
     return segment;
   });
   return { segments, removed };
-}
-
-/**
- * Removes the lists of aborted transactions whose segment never reached the disk: a later segment could have the same name. Returns
- * true if there were any.
- */
-function removeOrphans(
-  { disk, directory }: SegmentContext,
-  names: readonly string[],
-  bases: readonly number[],
-): boolean {
-  const orphans = names.filter((name) => {
-    const base = segmentBaseOffset(name, '.txnindex');
-    return base !== undefined && !bases.includes(base);
-  });
-  for (const name of orphans) disk.remove(`${directory}/${name}`);
-  return orphans.length > 0;
 }
 
 function readEpochs({ context, point }: OpenPartitionOptions): LeaderEpochs {
@@ -404,13 +390,16 @@ async function loadTransactions(
 /** Opens the folder. Throws DamagedLogError and DiskError. */
 export async function openPartition(given: OpenPartitionOptions): Promise<OpenedPartition> {
   const { context } = given;
-  const names = await listNames(context);
-  const options = { ...given, point: validPoint(given, names) };
+  const listed = await listNames(context);
+  const { offset: localStart, names } = recoverLocalStart(context, listed, given.truncatedTo);
+  // The segments need only reach back to the local start.
+  const logStartOffset = Math.max(given.logStartOffset, localStart);
+  const options = { ...given, logStartOffset, point: validPoint(given, names) };
   const { segments, removed } = segmentsIn(names, options);
   const wasTruncated = dropTruncated(options, segments);
   const hasDeleted = finishDeletions(options, segments);
   const hasRebuilt = await loadTransactions(given, segments, { names, end: durableEnd(options) });
-  const namesChanged = hasDeleted || removed || wasTruncated || hasRebuilt;
+  const namesChanged = hasDeleted || removed || wasTruncated || hasRebuilt || names.length < listed.length;
   if (segments.length === 0) {
     const end = options.point?.offset ?? 0;
     if (end > options.logStartOffset && options.truncatedTo === Infinity)
@@ -428,6 +417,7 @@ export async function openPartition(given: OpenPartitionOptions): Promise<Opened
     producers: new ProducerState(),
     scanned: new ScannedTail(),
     producersFrom: -1,
+    remoteFrom: localStart > given.logStartOffset ? given.logStartOffset : undefined,
     truncatedBytes: 0,
     namesChanged,
   };
@@ -475,7 +465,8 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
   const durableStart = recovery.options.logStartOffset;
   const segments = durableStart > found.at(-1)!.nextOffset ? restartAt(recovery, found, durableStart) : found;
   const end = segments.at(-1)!.nextOffset;
-  const start = Math.max(segments[0]!.baseOffset, durableStart);
+  const localStart = Math.max(segments[0]!.baseOffset, durableStart) as Offset;
+  const start = recovery.remoteFrom ?? localStart;
   recovery.producers.keep();
   recovery.epochs.truncateFromEnd(Math.max(end, 1) as Offset);
   recovery.epochs.truncateFromStart(start as Offset);
@@ -483,6 +474,7 @@ function finish(recovery: Recovery, found: readonly Segment[]): OpenedPartition 
     point: recovery.options.point,
     segments,
     logStartOffset: start as Offset,
+    ...(start < localStart && { localStartOffset: localStart }),
     epochs: recovery.epochs,
     producers: recovery.producers,
     scanned: recovery.scanned,

@@ -13,6 +13,7 @@ import { shareStateMetrics } from './share-state-metrics.ts';
 import { shareLeaderMetrics } from './share-leader-metrics.ts';
 import { transactionMetrics } from './transaction-metrics.ts';
 import { counter, gauge, histogram } from '../../../common/base/metric-kinds.ts';
+import { remoteMetrics } from './remote-metrics.ts';
 import { undeleteMetrics } from './undelete-metrics.ts';
 
 const topic = ['topic'] as const;
@@ -392,6 +393,7 @@ export const allMetrics: readonly MetricDefinition[] = [
   shareStateMetrics,
   foldMetrics,
   undeleteMetrics,
+  remoteMetrics,
   quotaMetrics,
   processMetrics,
 ].flatMap((table) => Object.values(table));

@@ -17,9 +17,18 @@ export interface Layer {
 /** Short names for several rows. */
 export const shortNames: Readonly<Record<'ground' | 'core', readonly string[]>> = {
   ground: ['common/base', 'common/port', 'common/protocol', 'common/peer', 'common/admin-api'],
-  core: ['metadata', 'config', 'raft', 'controller', 'balance', 'partition', 'group', 'txn', 'share'].map(
-    (name) => `broker/core/${name}`,
-  ),
+  core: [
+    'metadata',
+    'config',
+    'raft',
+    'controller',
+    'balance',
+    'partition',
+    'group',
+    'txn',
+    'share',
+    'remote',
+  ].map((name) => `broker/core/${name}`),
 };
 const { ground, core } = shortNames;
 const brokerGround = [...ground, 'broker/limits.ts', 'broker/ports.ts'];

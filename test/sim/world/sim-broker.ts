@@ -1,8 +1,9 @@
 /** Runs whole brokers on simulated machines. */
-// A simulation does not wait for files, so the code that a broker loads for share state must be there before.
+// A simulation does not wait for files, so the code that a broker loads for share state and a bucket must be there before.
 import '../../../broker/host/share/state/share-coordinator.ts';
 import '../../../broker/host/share/state/state-router.ts';
 import '../../../broker/server/api/share/share-requests.ts';
+import '../../../broker/host/remote/tiered-storage.ts';
 import { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';
 import { loadConfig } from '../../../broker/config.ts';
@@ -36,14 +37,16 @@ export function startBroker(
   machine: BrokerMachine,
   { settings = [], onFatal = throwIt, ...rest }: SimBrokerOptions = {},
 ): Promise<Broker> {
+  const { ports } = machine;
   const flags = [
     'log.dirs=/data',
     `listeners=PLAINTEXT://${machine.address}:${brokerPort}`,
     'admin.listener=',
+    ...(ports.bucket === undefined ? [] : ['caudal.remote.url=s3://simulated']),
     ...settings,
   ];
   return Broker.start({
-    ports: machine.ports,
+    ports,
     loaded: loadConfig({ flags, environment: {}, file: undefined }),
     clusterId: undefined,
     traffic: noTraffic,

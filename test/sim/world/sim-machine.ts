@@ -14,6 +14,7 @@ import { silentLogger } from '../../../common/port/logger.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { noCompression } from './no-compression.ts';
+import type { SimBucket } from './sim-bucket.ts';
 import { SimClock } from './sim-clock.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { LossModel } from './sim-inode.ts';
@@ -27,6 +28,7 @@ export interface MachineSurroundings {
   readonly timers: SimTimers;
   readonly network: SimNetwork;
   readonly prng: Prng;
+  readonly bucket?: SimBucket | undefined;
 }
 
 const diskLatencyMs = {
@@ -50,6 +52,8 @@ export class SimMachine {
   readonly clock: SimClock;
   /** All latencies of the disk are multiplied by this factor. */
   diskSlowness = 1;
+  /** False: its brokers have no bucket, although the world has one. */
+  hasBucket = true;
   readonly #world: MachineSurroundings;
   readonly #prng: Prng;
   #life: Life;
@@ -65,7 +69,9 @@ export class SimMachine {
 
   /** Ports of the current process. */
   get ports(): Life['ports'] {
-    return this.#life.ports;
+    const { ports } = this.#life;
+    const bucket = this.hasBucket ? this.#world.bucket?.open(ports.timers) : undefined;
+    return bucket === undefined ? ports : { ...ports, bucket };
   }
 
   get disk(): SimDisk {

@@ -1,6 +1,7 @@
 /** Simulated machines with a common network, clock and seed. */
 import { Prng } from '../../../common/base/prng.ts';
 import { sleep } from '../../../common/port/timers.ts';
+import { SimBucket } from './sim-bucket.ts';
 import { SimMachine } from './sim-machine.ts';
 import { SimNetwork } from './sim-network.ts';
 import { SimTimers } from './sim-timers.ts';
@@ -14,6 +15,8 @@ export class SimWorld {
   readonly network: SimNetwork;
   readonly #awaited: { readonly isTrue: () => boolean; readonly resolve: () => void }[] = [];
   #failure: { readonly error: unknown } | undefined;
+  /** Undefined until `addBucket`. */
+  bucket: SimBucket | undefined;
   /** Checks invariants. If it throws, the story fails. */
   afterEachEvent: () => void = () => {};
 
@@ -24,6 +27,11 @@ export class SimWorld {
 
   machine(address: string): SimMachine {
     return new SimMachine(address, this);
+  }
+
+  /** All brokers that start from now on use this bucket. */
+  addBucket(): SimBucket {
+    return (this.bucket = new SimBucket(this.timers, this.prng.fork()));
   }
 
   /** Watches a background task, which need not end. If it rejects, the story fails with its error. */

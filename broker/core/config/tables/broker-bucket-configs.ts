@@ -1,4 +1,4 @@
-// Broker configurations that name the bucket for old records and restore points.
+// Broker configurations of the bucket for old records and restore points.
 
 export const brokerBucketConfigDefinitions = [
   {
@@ -43,5 +43,76 @@ export const brokerBucketConfigDefinitions = [
     scope: 'read-only',
     documentation:
       'A credentials file of AWS, or a folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, such as a mounted Secret. A change of the files needs no restart. Without it, credentials come from the environment, as in other programs that use S3.',
+  },
+  {
+    name: 'caudal.remote.all.topics',
+    type: 'boolean',
+    default: null,
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Default of remote.storage.enable. With true, topics that tools create are tiered too.',
+  },
+  {
+    name: 'caudal.remote.interval.ms',
+    type: 'long',
+    default: '900000',
+    valid: { min: 1000 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Longest time for which committed records of a tiered topic wait for their upload.',
+  },
+  {
+    name: 'log.local.retention.bytes',
+    type: 'long',
+    default: '-2',
+    valid: { min: -2 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Default of local.retention.bytes.',
+  },
+  {
+    name: 'log.local.retention.ms',
+    type: 'long',
+    default: '-2',
+    valid: { min: -2 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Default of local.retention.ms.',
+  },
+  {
+    name: 'log.remote.copy.lag.bytes',
+    type: 'long',
+    default: '-1',
+    valid: { min: -1 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Default of remote.copy.lag.bytes.',
+  },
+  {
+    name: 'log.remote.copy.lag.ms',
+    type: 'long',
+    default: '0',
+    valid: { min: -1 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Default of remote.copy.lag.ms.',
+  },
+  {
+    name: 'remote.log.manager.copy.max.bytes.per.second',
+    type: 'long',
+    default: '9223372036854775807',
+    valid: { min: 1 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Limits the uploads of this broker to the bucket.',
+  },
+  {
+    name: 'remote.log.manager.fetch.max.bytes.per.second',
+    type: 'long',
+    default: '9223372036854775807',
+    valid: { min: 1 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Limits the downloads of this broker from the bucket.',
   },
 ] as const;

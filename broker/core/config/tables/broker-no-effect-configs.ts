@@ -6,14 +6,10 @@ import { definitionsFromRows, type BrokerConfigDefinition } from '../config-defi
 export const brokerIdleConfigDefinitions: readonly BrokerConfigDefinition[] = [
   ...definitionsFromRows(
     {
-      noEffect: 'there is no remote storage, so every record stays on the local disk',
+      noEffect: 'tiered topics need only caudal.remote.url, and no plugins, threads or tuning',
     },
     [
       ['follower.fetch.last.tiered.offset.enable', 'boolean', 'false', 'medium', 'cluster-wide'],
-      ['log.local.retention.bytes', 'long', '-2', 'medium', 'cluster-wide', { min: -2 }],
-      ['log.local.retention.ms', 'long', '-2', 'medium', 'cluster-wide', { min: -2 }],
-      ['log.remote.copy.lag.bytes', 'long', '-1', 'medium', 'cluster-wide', { min: -1 }],
-      ['log.remote.copy.lag.ms', 'long', '0', 'medium', 'cluster-wide', { min: -1 }],
       ['remote.fetch.max.wait.ms', 'int', '500', 'medium', 'cluster-wide', { min: 1 }],
       ['remote.list.offsets.request.timeout.ms', 'long', '30000', 'medium', 'cluster-wide', { min: 1 }],
       [
@@ -25,25 +21,9 @@ export const brokerIdleConfigDefinitions: readonly BrokerConfigDefinition[] = [
         { min: 1 },
       ],
       ['remote.log.manager.copier.thread.pool.size', 'int', '10', 'medium', 'cluster-wide', { min: 1 }],
-      [
-        'remote.log.manager.copy.max.bytes.per.second',
-        'long',
-        '9223372036854775807',
-        'medium',
-        'cluster-wide',
-        { min: 1 },
-      ],
       ['remote.log.manager.copy.quota.window.num', 'int', '11', 'medium', 'read-only', { min: 1 }],
       ['remote.log.manager.copy.quota.window.size.seconds', 'int', '1', 'medium', 'read-only', { min: 1 }],
       ['remote.log.manager.expiration.thread.pool.size', 'int', '10', 'medium', 'cluster-wide', { min: 1 }],
-      [
-        'remote.log.manager.fetch.max.bytes.per.second',
-        'long',
-        '9223372036854775807',
-        'medium',
-        'cluster-wide',
-        { min: 1 },
-      ],
       ['remote.log.manager.fetch.quota.window.num', 'int', '11', 'medium', 'read-only', { min: 1 }],
       ['remote.log.manager.fetch.quota.window.size.seconds', 'int', '1', 'medium', 'read-only', { min: 1 }],
       ['remote.log.manager.follower.thread.pool.size', 'int', '2', 'medium', 'cluster-wide', { min: 1 }],

@@ -265,10 +265,8 @@ export const topicConfigDefinitions = [
     default: '-2',
     valid: { min: -2 },
     importance: 'medium',
-    documentation:
-      'Maximum size of a partition on the local disk when remote storage is enabled; -2 means retention.bytes.',
+    documentation: 'Size of a tiered partition that stays on the disks; -2 means retention.bytes.',
     synonyms: [{ name: 'log.local.retention.bytes', scale: 1 }],
-    noEffect: 'there is no remote storage',
   },
   {
     name: 'local.retention.ms',
@@ -276,10 +274,8 @@ export const topicConfigDefinitions = [
     default: '-2',
     valid: { min: -2 },
     importance: 'medium',
-    documentation:
-      'Time for which records stay on the local disk when remote storage is enabled; -2 means retention.ms.',
+    documentation: 'Time for which records of a tiered topic stay on the disks; -2 means retention.ms.',
     synonyms: [{ name: 'log.local.retention.ms', scale: 1 }],
-    noEffect: 'there is no remote storage',
   },
   {
     name: 'max.compaction.lag.ms',
@@ -379,9 +375,9 @@ export const topicConfigDefinitions = [
     default: '-1',
     valid: { min: -1 },
     importance: 'medium',
-    documentation: 'Minimum number of bytes before data is copied to remote storage.',
+    documentation:
+      'With remote.copy.lag.ms, a segment is also uploaded when this many bytes follow it; -1 means local.retention.bytes.',
     synonyms: [{ name: 'log.remote.copy.lag.bytes', scale: 1 }],
-    noEffect: 'there is no remote storage',
   },
   {
     name: 'remote.copy.lag.ms',
@@ -389,36 +385,35 @@ export const topicConfigDefinitions = [
     default: '0',
     valid: { min: -1 },
     importance: 'medium',
-    documentation: 'Minimum age of records before they are copied to remote storage.',
+    documentation:
+      'Age of a segment at which it is uploaded; -1 means local.retention.ms. With 0, uploads wait for no segment.',
     synonyms: [{ name: 'log.remote.copy.lag.ms', scale: 1 }],
-    noEffect: 'there is no remote storage',
   },
   {
     name: 'remote.log.copy.disable',
     type: 'boolean',
     default: 'false',
     importance: 'medium',
-    documentation: 'Stops copying to remote storage. Reading from it continues.',
+    documentation:
+      'Stops the uploads. Records in the bucket stay readable, and new replicas copy the whole log.',
     synonyms: [],
-    noEffect: 'there is no remote storage',
   },
   {
     name: 'remote.log.delete.on.disable',
     type: 'boolean',
     default: 'false',
     importance: 'medium',
-    documentation: 'Deletes the data in remote storage when remote storage is disabled for the topic.',
+    documentation: 'Deletes the records that are only in the bucket while remote.storage.enable is false.',
     synonyms: [],
-    noEffect: 'there is no remote storage',
   },
   {
     name: 'remote.storage.enable',
     type: 'boolean',
     default: 'false',
     importance: 'medium',
-    documentation: 'Enables remote storage for older segments.',
-    synonyms: [],
-    noEffect: 'there is no remote storage',
+    documentation:
+      'Makes the topic tiered: its old records are only in the bucket. It needs caudal.remote.url. Compacted topics stay whole on the disks.',
+    synonyms: [{ name: 'caudal.remote.all.topics', scale: 1 }],
   },
   {
     name: 'retention.bytes',

@@ -17,6 +17,7 @@ import { zeroUuid } from '../../../../common/base/uuid.ts';
 import { absenceConfig, markDeletions } from '../../config/broker-marks.ts';
 import { type BrokerEndpoint, type BrokerImage, registrationRecord } from '../../metadata/brokers.ts';
 import {
+  remoteVersion,
   undeleteVersion,
   foldVersion,
   levelRecord,
@@ -124,7 +125,7 @@ function firstFeatureLevels(
   const levels = features
     .filter(
       ({ name }) =>
-        ![quorumVersion, ownApisVersion, foldVersion, undeleteVersion].includes(name) &&
+        ![quorumVersion, ownApisVersion, foldVersion, undeleteVersion, remoteVersion].includes(name) &&
         !image.features.has(name),
     )
     .filter(({ name }) => name !== shareVersion || image.brokers.size === 0)

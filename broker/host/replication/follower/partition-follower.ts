@@ -29,6 +29,9 @@ import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import { batchesToAdd, type CopyPosition, InvalidCopyError, startOfOverlap } from './copied-batches.ts';
 import type { ReadablePartition } from '../read/delayed-fetch.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
+import { bucketTags, resumptionIn, uploadedIn } from '../../../core/remote/fetch-tags.ts';
+import type { ValidOffsets } from '../../../core/remote/valid-offsets.ts';
+import { decodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
 
 /** The replica of this broker. Its state outlives the leader epoch. */
 export interface FollowingReplica {
@@ -96,6 +99,8 @@ export class PartitionFollower implements ReadablePartition {
   source: FollowerSource | undefined;
   /** Number of failed steps since the log last grew, or had everything. Each makes the next pause longer. */
   failures = 0;
+  /** The offsets that verified objects have, as the leader has told. */
+  uploaded: ValidOffsets | undefined;
   /** Records below it were written before the last response. */
   #writtenTo = 0;
   /** As of the last response. */
@@ -216,7 +221,7 @@ export class PartitionFollower implements ReadablePartition {
   request(maxBytes: number): FetchRequestPartition {
     const { log } = this.#replica.stored;
     assert(this.canFetch, 'a follower fetched before its records were durable');
-    return {
+    const request: FetchRequestPartition = {
       partition: this.partition,
       currentLeaderEpoch: this.leaderEpoch,
       fetchOffset: this.#fetchOffset,
@@ -226,6 +231,8 @@ export class PartitionFollower implements ReadablePartition {
       replicaDirectoryId: zeroUuid,
       highWatermark: this.#replica.highWatermark,
     };
+    if (log.remote?.isTiered === true) request.unknownTags = bucketTags();
+    return request;
   }
 
   /**
@@ -237,10 +244,18 @@ export class PartitionFollower implements ReadablePartition {
     response: FetchResponsePartition,
     chunk?: Chunk,
   ): FollowerStep | Promise<FollowerStep> {
+    // A session does not repeat it. It holds for this log only if the logs do not diverge.
+    if (
+      response.unknownTags !== undefined &&
+      response.errorCode === errorCode.NONE &&
+      response.divergingEpoch.endOffset < 0
+    )
+      this.uploaded = uploadedIn(response.unknownTags);
     if (this.#awaitsCheckpoint) return 'failed';
     if (this.#hasEnded || !this.canFetch) return 'same';
     // The disk has rejected records since the request. The missing offsets would look like a gap that compaction has left.
     if (fetchOffset > this.#fetchOffset) return 'failed';
+    if (response.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return this.#resume(response);
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
     const { divergingEpoch } = response;
     if (divergingEpoch.endOffset >= 0) return this.#truncate(this.#endOfCommonLog(divergingEpoch));
@@ -359,6 +374,24 @@ export class PartitionFollower implements ReadablePartition {
       );
     if (electionCodes.has(code)) return 'failed';
     return this.#fail(`the leader answered with error code ${code}`);
+  }
+
+  /** Empties the log, and continues after the records that are in the bucket. */
+  #resume({ logStartOffset, unknownTags }: FetchResponsePartition): FollowerStep | Promise<FollowerStep> {
+    const { log } = this.stored;
+    if (log.remote === undefined)
+      return this.#fail('its old records are in tiered storage, which this broker cannot read');
+    const field = resumptionIn(unknownTags);
+    // The leader uploads its newest records first.
+    if (field === undefined) return 'failed';
+    const { offset, epochs } = field;
+    const producers = decodeProducerSnapshot(field.snapshot, this.#context.crc32c);
+    if (producers === undefined || logStartOffset < 0 || offset <= Math.max(logStartOffset, log.logEndOffset))
+      return this.#fail(`the leader sent an invalid state for offset ${offset}`);
+    return this.#rewrite('restarted', async (store, stored) => {
+      await store.truncator.restartAt(stored, logStartOffset as Offset, { offset, epochs, producers });
+      if (!log.closed) this.#replica.advanceHighWatermark(offset);
+    });
   }
 
   #truncate(offset: Offset): Promise<FollowerStep> {

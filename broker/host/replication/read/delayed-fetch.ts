@@ -7,7 +7,8 @@
 import { type LeaderEpoch, monotonicAdd, type Offset } from '../../../../common/base/brand.ts';
 import { atLevel, fetchHold } from '../../../../common/base/performance-level.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import { abortedBetween, nextOffsetOf, nothingRead, type ReadResult } from '../../../log/read/log-reader.ts';
+import { abortedIn, nextOffsetOf, nothingRead } from '../../../log/read/log-reader.ts';
+import { noBucket, type ReadRange, type ReadResult, RemoteReadError } from '../../../log/read/read-result.ts';
 import type { StoredPartition } from '../../../log/stored-partition.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
@@ -295,8 +296,10 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       const { partition, fetchOffset } = target;
       const { log } = partition.stored;
       if (partition.hasEnded || log.closed || fetchOffset < log.logStartOffset) return Infinity;
-      if (fetchOffset < this.#limit(target))
-        bytes += Math.max(1, partition.fetches.committedBytes - target.committedBytes);
+      if (fetchOffset >= this.#limit(target)) continue;
+      // A download has ended.
+      if (log.isRemote(fetchOffset)) return Infinity;
+      bytes += Math.max(1, partition.fetches.committedBytes - target.committedBytes);
     }
     return bytes;
   }
@@ -316,8 +319,10 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
 
   #limit({ partition, fetchOffset, isHeld }: FetchTarget): number {
     const { reader } = this.#options;
-    if (isHeld) return fetchOffset;
-    if (reader === 'follower') return partition.stored.log.writtenOffset;
+    const { log } = partition.stored;
+    if (isHeld || (log.isRemote(fetchOffset) && log.remote?.isLoading(fetchOffset) === true))
+      return fetchOffset;
+    if (reader === 'follower') return log.writtenOffset;
     const end = reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
     return Math.min(end, partition.fetches.withheldFrom);
   }
@@ -362,12 +367,25 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     };
     if (range.maxBytes <= 0 && !minOneBatch) return unreadResult(partition);
     if (minOneBatch) range.maxBytes = Math.max(range.maxBytes, 1);
+    if (log.isRemote(fetchOffset)) return this.#readRemote(target, range);
     const read = this.#dependencies.readPath.read(log, range);
     if (!(read instanceof Promise)) return this.#result(target, read);
     return read.then(
       (result) => this.#result(target, result),
       (error: unknown) => this.#readFailed(partition, error),
     );
+  }
+
+  /** The other partitions do not wait for the bucket. Until its download has ended, this one has no records. */
+  #readRemote(target: FetchTarget, range: ReadRange): FetchResult {
+    try {
+      return this.#result(
+        target,
+        (target.partition.stored.log.remote ?? noBucket).poll(range) ?? nothingRead,
+      );
+    } catch (error) {
+      return this.#readFailed(target.partition, error);
+    }
   }
 
   #result({ partition, fetchOffset }: FetchTarget, read: ReadResult): FetchResult {
@@ -379,7 +397,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       releaseAll([result]);
       return resultOf(partition, nothingRead);
     }
-    const aborted = abortedBetween(log, fetchOffset, nextOffsetOf(read.parts));
+    const aborted = abortedIn(log, read, fetchOffset, nextOffsetOf(read.parts));
     return { ...result, aborted };
   }
 
@@ -395,6 +413,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
     // Deletion closed the log during the read. This is no disk error.
     if (partition.stored.log.closed) return failed('not-leader');
+    // The problems of the bucket have their own log lines.
+    if (error instanceof RemoteReadError) return failed('storage');
     // Clients read a damaged position again and again. One log line is enough.
     if (error instanceof CorruptLogError && !partition.stored.log.quarantine(error)) return failed('storage');
     this.#dependencies.logger.error('read failed', {

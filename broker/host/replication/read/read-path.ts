@@ -1,17 +1,11 @@
-// Reads for fetches: the newest records from memory, synchronously, and older ones from files. Readers that go through the log in order
+// Reads for fetches: the newest records from memory, synchronously, and older ones from files or the bucket. Readers that go through the log in order
 // get them in advance. Concurrent file reads are limited, so that consumers of old records do not occupy the whole thread pool.
 
 import type { SequentialReadLimits } from '../../../limits.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
-import {
-  nextOffsetOf,
-  nothingRead,
-  readCold,
-  type ReadRange,
-  type ReadResult,
-  readTail,
-} from '../../../log/read/log-reader.ts';
+import { nextOffsetOf, nothingRead, readCold, readTail } from '../../../log/read/log-reader.ts';
+import { noBucket, type ReadRange, type ReadResult } from '../../../log/read/read-result.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { SequentialReads } from '../../../log/read/sequential-reads.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
@@ -46,6 +40,18 @@ export class ReadPath {
   /** Returns a result synchronously, or a promise when the bytes are not in memory. Rejects with DiskError or CorruptLogError. */
   read(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {
     if (range.offset >= range.limitOffset || range.maxBytes <= 0) return nothingRead;
+    if (log.isRemote(range.offset)) return (log.remote ?? noBucket).read(range);
+    const read = this.#local(log, range);
+    if (!(read instanceof Promise) || log.remote === undefined) return read;
+    return read.then((result) => {
+      if (!log.isRemote(range.offset)) return result;
+      // The segment was dropped during the read, with its aborted transactions.
+      for (const chunk of result.chunks) chunk.release();
+      return this.read(log, range);
+    });
+  }
+
+  #local(log: PartitionLog, range: ReadRange): ReadResult | Promise<ReadResult> {
     const known = readTail(log, range) ?? this.#sequential?.read(log, range);
     if (known === undefined) return this.#cold(log, range);
     return known instanceof Promise ? known.then((read) => read ?? this.#cold(log, range)) : known;

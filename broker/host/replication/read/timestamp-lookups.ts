@@ -15,11 +15,14 @@ import { errorCode, type ErrorCode } from '../../../../common/protocol/error-cod
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import type { PartitionLeader } from '../partition-leader.ts';
 import { ConcurrencyLimit } from '../concurrency-limit.ts';
+import { RemoteReadError } from '../../../log/read/read-result.ts';
+import type { Tiering } from '../tiering.ts';
 
 export interface TimestampLookupsOptions {
   readonly compression: Compression;
   readonly logger: Logger;
   readonly lookUpsMax: number;
+  readonly tiering?: () => Tiering | undefined;
 }
 
 export class TimestampLookups {
@@ -41,10 +44,13 @@ export class TimestampLookups {
     limitOffset: number,
   ): Promise<TimestampedOffset | ErrorCode | undefined> {
     const target = { log: partition.stored.log, limitOffset, compression: this.#options.compression };
+    const inTurn = <T>(work: () => Promise<T>): Promise<T> => this.#limit.run(work);
+    const onDisk = (): Promise<TimestampedOffset | undefined> =>
+      inTurn(() => (wanted === 'newest' ? offsetOfMaxTimestamp(target) : offsetForTimestamp(target, wanted)));
+    const tiering = this.#options.tiering?.();
+    if (tiering === undefined && target.log.hasRemoteRecords) return errorCode.KAFKA_STORAGE_ERROR;
     try {
-      return await this.#limit.run(() =>
-        wanted === 'newest' ? offsetOfMaxTimestamp(target) : offsetForTimestamp(target, wanted),
-      );
+      return await (tiering?.lookUp({ ...target, wanted, onDisk, inTurn }) ?? onDisk());
     } catch (error) {
       return this.#codeOf(partition, error);
     }
@@ -54,6 +60,7 @@ export class TimestampLookups {
     const { log } = partition.stored;
     // The topic was deleted while the lookup was queued or running. This is no disk error.
     if (log.closed) return errorCode.NOT_LEADER_OR_FOLLOWER;
+    if (error instanceof RemoteReadError) return errorCode.KAFKA_STORAGE_ERROR;
     // A failing disk is logged as an error, for the operator. Records that cannot be decompressed are a fault of their producer and
     // are logged as a warning.
     const isStorageError = error instanceof DiskError || error instanceof CorruptLogError;

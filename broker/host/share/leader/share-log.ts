@@ -18,7 +18,8 @@ import { RecordCursor } from '../../../../common/protocol/record-cursor.ts';
 import type { OffsetSpan } from '../../../core/share/partition/offset-ranges.ts';
 import { decompressedPayload, storedBytesMax } from '../../../log/batch/decompressed-payload.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
-import { abortedBetween, nextOffsetOf, type ReadResult } from '../../../log/read/log-reader.ts';
+import { abortedIn, nextOffsetOf } from '../../../log/read/log-reader.ts';
+import { type ReadResult, RemoteReadError } from '../../../log/read/read-result.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
@@ -94,7 +95,7 @@ export class ShareLog {
       return emptyRead(from, false);
     }
     const to = Math.max(from, Math.min(limit, nextOffsetOf(read.parts)));
-    const aborted = this.isCommitted ? abortedBetween(log, from, to) : [];
+    const aborted = this.isCommitted ? abortedIn(log, read, from, to) : [];
     const batches: DataBatch[] = [];
     for (const bytes of read.parts)
       for (let start = 0; start < bytes.length; start += batchBytes(bytes, start)) {
@@ -120,6 +121,7 @@ export class ShareLog {
     if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
     const { log } = this.leader.stored;
     if (log.closed) return emptyRead(first, false);
+    if (error instanceof RemoteReadError) return emptyRead(first, true);
     const { topic, partition } = log;
     // Members read a damaged position again and again. One log line is enough.
     if (error instanceof DiskError || log.quarantine(error))

@@ -12,6 +12,7 @@
 // - A follower reads all written records. The leader counts the records below its fetch offset as replicated. So it must send its
 //   current broker epoch (version 15). Otherwise all partitions have an error: a forged replica id must not change the state of a
 //   partition.
+// - Records below the local start come from the bucket. A follower with a bucket gets OFFSET_MOVED_TO_TIERED_STORAGE instead.
 // - A consumer needs the right Read on each topic, at each request of a session. A follower needs ClusterAction.
 
 import { assert } from '../../../../common/base/assert.ts';
@@ -50,6 +51,8 @@ import type { WatchedPartition, WatchedTarget } from './watched-partition.ts';
 import { CurrentLeaders, unknownLeader } from '../current-leaders.ts';
 import type { Answer } from '../../handler.ts';
 import { type AnyRoute, route } from '../../route.ts';
+import type { UnknownTag } from '../../../../common/protocol/reader.ts';
+import type { Tiering } from '../../../host/replication/tiering.ts';
 
 export interface FetchHandlerDependencies extends FetchDependencies {
   readonly replicas: ReplicaManager;
@@ -101,6 +104,8 @@ interface Outcome {
   readonly result: FetchResult;
   /** The consumer should fetch from this in-sync replica in its rack. */
   readonly nearest?: BrokerId;
+  /** For the follower of a tiered topic. */
+  readonly tags?: UnknownTag[] | undefined;
 }
 
 /** The partitions of a response, in order. A partition has no outcome until it was read. */
@@ -155,6 +160,10 @@ class FetchHandler {
         outcomes.set(watched, {
           code: result.fault === undefined ? errorCode.NONE : codeOf[result.fault],
           result,
+          tags:
+            follower !== undefined && partition instanceof PartitionLeader
+              ? partition.uploadedTags
+              : undefined,
         });
       });
       const response = this.#respond(plan, outcomes, { request, usesTopicIds, context });
@@ -183,7 +192,12 @@ class FetchHandler {
     const find = (topic: HostedTopic | undefined, partition: number): PartitionLeader | NotServed =>
       replicas.leaderOf(topic, partition);
     const targets = this.#targets(plan, { usesTopicIds, isFollower: true }, outcomes, find);
-    return targets.filter((target) => reportFollower(follower, target, outcomes));
+    const { tiering } = replicas;
+    return targets.filter(
+      (target) =>
+        reportFollower(follower, target, outcomes) &&
+        !(tiering && sendToBucket(tiering, follower, target, outcomes)),
+    );
   }
 
   /** Returns the partitions that the consumer may read here, in the order of the plan. The others go to `outcomes`. */
@@ -246,7 +260,7 @@ class FetchHandler {
     const leaders = new CurrentLeaders(replicas.brokers, how.context.connection.listenerName);
     for (const [watched, outcome] of outcomes) {
       assert(outcome !== undefined, 'a partition of a fetch was not read');
-      const hasChanged = watched.tell(outcome.result);
+      const hasChanged = watched.tell(outcome.result, outcome.tags);
       const news = hasChanged || outcome.code !== errorCode.NONE || outcome.nearest !== undefined;
       if (plan.incremental && !news) continue;
       const key = how.usesTopicIds ? watched.topicId : watched.topic;
@@ -261,7 +275,9 @@ class FetchHandler {
       const answer = partitionAnswer(watched.partition, outcome, committedOnly(how.request));
       if (how.context.apiVersion >= currentLeaderVersion)
         answer.currentLeader = { ...leaders.forError(outcome.code, known, watched.partition) };
+      if (outcome.tags !== undefined) answer.unknownTags = outcome.tags;
       topic.partitions.push(answer);
+      if (outcome.code === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) continue;
       if (outcome.code !== errorCode.NONE) observer.onFetchFailed(known?.name, outcome.code);
       else if (known !== undefined) observer.onFetched(known.name, outcome.result.read.bytes);
     }
@@ -301,6 +317,23 @@ function reportFollower(
   if (error === undefined) target.partition.onFollowerFetch(id, epoch, target);
   else outcomes.set(target.watched, failedOutcome(error));
   return error === undefined;
+}
+
+/** Returns true if the follower must skip the records that are in the bucket. */
+function sendToBucket(
+  tiering: Tiering,
+  { id }: FetchingFollower,
+  { watched, partition }: WatchedTarget<PartitionLeader>,
+  outcomes: Outcomes,
+): boolean {
+  const tags = tiering.resumptionFor(partition, id, watched.position);
+  if (tags === undefined) return false;
+  outcomes.set(watched, {
+    code: errorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
+    result: unreadResult(partition),
+    tags,
+  });
+  return true;
 }
 
 /** Marks throttled partitions, which get no records now. Returns the time until the first of them may continue. */

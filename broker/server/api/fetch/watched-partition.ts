@@ -27,6 +27,7 @@ export class WatchedPartition {
   position: FetchRequestPartition;
   #toldHighWatermark = -1;
   #toldLogStartOffset = -1;
+  #toldTags: object | undefined;
 
   constructor({ topic, topicId }: FetchRequestTopic, position: FetchRequestPartition) {
     this.topic = topic;
@@ -59,12 +60,14 @@ export class WatchedPartition {
   }
 
   /** Records the offsets that the reader gets. Returns true if the response must include this partition. */
-  tell(result: FetchResult): boolean {
+  tell(result: FetchResult, tags?: object): boolean {
     const hasNews =
+      tags !== this.#toldTags ||
       result.fault !== undefined ||
       result.divergingEpoch !== undefined ||
       result.read.bytes > 0 ||
       !this.knows(result.highWatermark, result.logStartOffset);
+    this.#toldTags = tags;
     this.#toldHighWatermark = result.highWatermark;
     this.#toldLogStartOffset = result.logStartOffset;
     if (this.position.highWatermark < unknownHighWatermark)

@@ -3,9 +3,9 @@
 //   -1 latest                    the high watermark; with read_committed, the last stable offset
 //   -2 earliest                  the log start offset
 //   -3 max timestamp             the record with the highest timestamp (v7, KIP-734)
-//   -4 earliest local            same as earliest, because there is no tiered storage (v8)
-//   -5 latest tiered             always -1 (v9)
-//   -6 earliest pending upload   always -1 (v11)
+//   -4 earliest local            the local start (v8)
+//   -5 latest tiered             the last offset in the bucket, or -1 (v9)
+//   -6 earliest pending upload   the first offset after the bucket; -1 if it is unknown, or the topic is not tiered (v11)
 //
 // The offset is -1 if all records are older than the timestamp. The response has leader epochs from version 4 on.
 //
@@ -15,6 +15,7 @@
 // Before the broker reports an unknown partition, it catches up with the metadata. Other brokers may already list this one as the leader.
 // librdkafka passes UNKNOWN_TOPIC_OR_PARTITION to the application.
 
+import type { Offset } from '../../../../common/base/brand.ts';
 import type { Long } from '../../../../common/base/long.ts';
 import type { ClusterLink } from '../../../host/cluster-link.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
@@ -81,21 +82,33 @@ class ListOffsetsHandler {
     const { replicas, catchUp } = this.#dependencies;
     if (catchUp !== undefined && this.#hasUnknownPartition(request)) await catchUp();
     const response = listOffsetsResponse();
+    // Lookups in the bucket wait for the network, so they run together.
+    const remote: Promise<void>[] = [];
     for (const topic of request.topics) {
       const hosted = replicas.topicByName(topic.name);
       const partitions: ListOffsetsResponsePartition[] = [];
       for (const asked of topic.partitions) {
         const partition = replicas.leaderOf(hosted, asked.partitionIndex);
-        partitions.push(
-          partition instanceof PartitionLeader
-            ? await this.#lookUp(partition, asked, { readCommitted: request.isolationLevel === 1, version })
-            : answer(asked.partitionIndex, { errorCode: partition.errorCode }),
-        );
+        if (!(partition instanceof PartitionLeader)) {
+          partitions.push(answer(asked.partitionIndex, { errorCode: partition.errorCode }));
+          continue;
+        }
+        const found = this.#lookUp(partition, asked, {
+          readCommitted: request.isolationLevel === 1,
+          version,
+        });
+        if (!partition.stored.log.hasRemoteRecords) partitions.push(await found);
+        else {
+          const place = partitions.push(answer(asked.partitionIndex, {})) - 1;
+          remote.push(found.then((one) => void (partitions[place] = one)));
+        }
       }
-      // The field does not exist in these versions, and the encoder rejects a value in it.
-      if (version < leaderEpochVersion) for (const one of partitions) one.leaderEpoch = -1;
       response.topics.push({ name: topic.name, partitions });
     }
+    if (remote.length > 0) await Promise.all(remote);
+    // The field does not exist in these versions, and the encoder rejects a value in it.
+    if (version < leaderEpochVersion)
+      for (const { partitions } of response.topics) for (const one of partitions) one.leaderEpoch = -1;
     return response;
   }
 
@@ -128,15 +141,30 @@ class ListOffsetsHandler {
       return partition.knowsHighWatermark
         ? answer(partitionIndex, { offset: limit, leaderEpoch })
         : notAvailable(partitionIndex, how.version);
-    if (timestamp === earliest || timestamp === earliestLocal) {
-      const epoch = log.epochs.epochFor(log.logStartOffset);
-      return answer(partitionIndex, { offset: log.logStartOffset, leaderEpoch: epoch ?? -1 });
+    if (timestamp < 0 && timestamp !== maxTimestamp) {
+      const offset = this.#boundary(partition, Number(timestamp));
+      return answer(partitionIndex, { offset, leaderEpoch: log.epochs.epochFor(offset as Offset) ?? -1 });
     }
-    if (timestamp === latestTiered || timestamp === earliestPendingUpload) return answer(partitionIndex, {});
     const found = await this.#search(partition, partitionIndex, { timestamp, limit });
     // A record that matches may be committed, although this leader does not know it yet.
     const isUnsure = found.offset < 0 && found.errorCode === errorCode.NONE && !partition.knowsHighWatermark;
     return isUnsure ? notAvailable(partitionIndex, how.version) : found;
+  }
+
+  #boundary(partition: PartitionLeader, wanted: number): number {
+    const { log } = partition.stored;
+    if (wanted === earliest) return log.logStartOffset;
+    if (wanted === earliestLocal) return log.localStartOffset;
+    const { replicas } = this.#dependencies;
+    if (
+      replicas.storedTopic(log.topicId)?.config.remoteStorageEnable !== true ||
+      replicas.tiering === undefined
+    )
+      return -1;
+    const pending =
+      replicas.tiering.uploadedOffset(partition) ?? (log.hasRemoteRecords ? -1 : log.logStartOffset);
+    if (wanted === earliestPendingUpload) return pending;
+    return pending > log.logStartOffset ? pending - 1 : -1;
   }
 
   async #search(

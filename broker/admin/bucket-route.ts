@@ -1,0 +1,53 @@
+// GET /v1/bucket: what this broker knows about its bucket.
+
+import type { FastifyInstance } from 'fastify';
+import { Type } from 'typebox';
+
+import type { BrokerView } from '../../common/admin-api/broker-view.ts';
+import { sendProblem, unavailableResponse } from '../../common/http/problem.ts';
+
+const time = Type.Number({ description: 'Milliseconds since 1970.' });
+
+const problemSchema = Type.Object({
+  reason: Type.String({
+    description:
+      'no-bucket, credentials, denied, unavailable: errors of the bucket. feature: a node of the cluster cannot read objects. superseded: another cluster owns the objects. damaged: an object is missing or has wrong bytes.',
+  }),
+  message: Type.String(),
+  since: time,
+});
+
+const routeSchema = {
+  operationId: 'getBucket',
+  summary: 'The state of the bucket, as this broker sees it',
+  tags: ['broker'],
+  response: {
+    200: {
+      ...Type.Object({
+        url: Type.Union([Type.String(), Type.Null()], {
+          description: 'Null if the settings name no bucket.',
+        }),
+        isTested: Type.Boolean({ description: 'False until the first test of the bucket has ended.' }),
+        problem: Type.Union([problemSchema, Type.Null()]),
+        pendingBytes: Type.Integer({
+          description: 'Bytes of the partitions that it leads which wait for their upload.',
+        }),
+        storedBytes: Type.Integer({ description: 'Bytes of those partitions in the bucket.' }),
+        restorePoint: Type.Union([Type.Object({ time, failedPartitions: Type.Integer() }), Type.Null()], {
+          description: 'The newest restore point. Only the active controller knows it.',
+        }),
+      }),
+      description: 'Also if there is no bucket, or if it has a problem.',
+    },
+    ...unavailableResponse,
+  },
+};
+
+export function registerBucketRoute(app: FastifyInstance, view: BrokerView): void {
+  app.get('/v1/bucket', { schema: routeSchema }, async (_, reply) => {
+    const status = view.bucket();
+    if (status === undefined) return sendProblem(reply, { status: 503, detail: 'The broker is starting.' });
+    reply.header('cache-control', 'no-store');
+    return status;
+  });
+}

@@ -1,0 +1,16 @@
+// Derives the state of producers at an earlier offset from the present one, for a log that begins there. The batches from that offset on
+// then restore the present state. A producer is left out if all its kept batches are among those.
+
+import type { ProducerEntry } from './producer-state.ts';
+
+export function producersBefore(entries: Iterable<ProducerEntry>, offset: number): ProducerEntry[] {
+  const earlier: ProducerEntry[] = [];
+  for (const entry of entries) {
+    const batches = entry.batches.filter(({ lastOffset }) => lastOffset < offset);
+    const open = entry.currentTxnFirstOffset < offset ? entry.currentTxnFirstOffset : -1;
+    // An entry without batches has the epoch of a marker, which fences the former producer.
+    if (batches.length > 0 || entry.batches.length === 0 || open >= 0)
+      earlier.push({ ...entry, batches, currentTxnFirstOffset: open });
+  }
+  return earlier;
+}

@@ -1,0 +1,56 @@
+// Reads the settings of a tiered topic: if it uploads, when it does, and how much stays on the disks.
+
+import type { TopicConfig } from '../config/config-tables.ts';
+import { isInternalTopic } from '../metadata/topic-name.ts';
+
+/** -1: no limit. */
+export interface TieringLimits {
+  readonly retentionMs: number;
+  readonly retentionBytes: number;
+}
+
+/** Compaction changes old records, and objects never change. So compacted and internal topics stay whole on the disks. */
+export const mayUpload = (name: string, config: TopicConfig): boolean =>
+  !config.remoteLogCopyDisable && !config.cleanupPolicy.includes('compact') && !isInternalTopic(name);
+
+export const isTiered = (name: string, config: TopicConfig): boolean =>
+  config.remoteStorageEnable && mayUpload(name, config);
+
+export const localRetention = (config: TopicConfig): TieringLimits => ({
+  retentionMs: config.localRetentionMs === -2 ? config.retentionMs : config.localRetentionMs,
+  retentionBytes: config.localRetentionBytes === -2 ? config.retentionBytes : config.localRetentionBytes,
+});
+
+/** A sealed segment is uploaded when it has passed one of these limits. Undefined if uploads wait for none. */
+export function copyLag(config: TopicConfig): TieringLimits | undefined {
+  const local = localRetention(config);
+  const retentionMs = config.remoteCopyLagMs < 0 ? local.retentionMs : config.remoteCopyLagMs;
+  const retentionBytes = config.remoteCopyLagBytes < 0 ? local.retentionBytes : config.remoteCopyLagBytes;
+  const hasNone = retentionMs === 0 || retentionBytes === 0 || Math.max(retentionMs, retentionBytes) < 0;
+  return hasNone ? undefined : { retentionMs, retentionBytes };
+}
+
+export interface PendingUpload {
+  readonly bytes: number;
+  readonly ageMs: number;
+  readonly isDiskFilling: boolean;
+}
+
+export interface UploadPace {
+  readonly objectBytesMax: number;
+  readonly intervalMs: number;
+  /** Requests cost money, so a short local retention causes at most one small object in this time. */
+  readonly retentionCheckMs: number;
+}
+
+const smallObjectBytes = 1 << 20;
+
+export function isUploadDue(config: TopicConfig, pending: PendingUpload, pace: UploadPace): boolean {
+  const { bytes, ageMs, isDiskFilling } = pending;
+  if (bytes >= Math.min(pace.objectBytesMax, config.segmentBytes) || ageMs >= pace.intervalMs) return true;
+  if (isDiskFilling && bytes >= smallObjectBytes) return true;
+  const { retentionMs, retentionBytes } = localRetention(config);
+  const isExpired =
+    (retentionMs >= 0 && ageMs >= retentionMs) || (retentionBytes >= 0 && bytes > retentionBytes);
+  return (isExpired || isDiskFilling) && ageMs >= pace.retentionCheckMs;
+}

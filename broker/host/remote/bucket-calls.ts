@@ -1,0 +1,127 @@
+// The calls of this broker to its bucket, counted for metrics, and the pauses between them. `close` ends both at once.
+
+import {
+  type ObjectPage,
+  type ObjectQuery,
+  type ObjectStore,
+  ObjectStoreError,
+} from '../../../common/port/object-store.ts';
+import { keyBefore, parseObjectKey, type RemoteObject } from '../../core/remote/object-key.ts';
+import type { BrokerPorts } from '../../ports.ts';
+
+type Operation = 'put' | 'get' | 'list' | 'delete';
+
+export interface ListedRemoteObject extends RemoteObject {
+  /** The object has the size that its key says. */
+  readonly isWhole: boolean;
+}
+
+const backOffMsMin = 200;
+
+export class BucketCalls {
+  readonly requests: Record<Operation, number> = { put: 0, get: 0, list: 0, delete: 0 };
+  /** By operation and code, with a space between them. */
+  readonly errors: Map<string, number> = new Map();
+  readonly bytes: Record<'upload' | 'download', number> = { upload: 0, download: 0 };
+  failedPuts = 0;
+  onFailure: (error: ObjectStoreError) => void = () => {};
+  isClosed = false;
+  readonly #store: ObjectStore;
+  readonly #ports: Pick<BrokerPorts, 'timers' | 'random'>;
+  readonly #pauses = new Set<() => void>();
+
+  constructor(store: ObjectStore, ports: Pick<BrokerPorts, 'timers' | 'random'>) {
+    this.#store = store;
+    this.#ports = ports;
+  }
+
+  /** With `isProbe`, the checksum is wrong on purpose, and an error does not count. */
+  async put(key: string, parts: readonly Uint8Array[], crc: number, isProbe = false): Promise<void> {
+    await this.#call('put', () => this.#store.put(key, parts, crc), isProbe);
+    for (const { length } of parts) this.bytes.upload += length;
+  }
+
+  async get(key: string, position: number, into: Uint8Array): Promise<void> {
+    await this.#call('get', () => this.#store.get(key, position, into));
+    this.bytes.download += into.length;
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#call('delete', () => this.#store.delete(key));
+  }
+
+  async *pages(query: ObjectQuery): AsyncGenerator<ObjectPage> {
+    let page: string | undefined;
+    do {
+      const asked = page === undefined ? query : { ...query, page };
+      // A long listing must not begin again after each failed page.
+      const listed = await this.retry(page === undefined ? 1 : 4, () =>
+        this.#call('list', () => this.#store.list(asked)),
+      );
+      yield listed;
+      page = listed.next;
+    } while (page !== undefined);
+  }
+
+  /** The objects of a partition that end after `offset`, page by page. */
+  async *objects(prefix: string, offset: number, keysMax: number): AsyncGenerator<ListedRemoteObject[]> {
+    for await (const { objects } of this.pages({ prefix, startAfter: keyBefore(prefix, offset), keysMax }))
+      yield objects.flatMap(({ key, bytes }) => {
+        const object = parseObjectKey(prefix, key);
+        return object === undefined
+          ? []
+          : [{ ...object, isWhole: bytes === object.dataBytes + object.trailerBytes }];
+      });
+  }
+
+  async #call<T>(operation: Operation, send: () => Promise<T>, mayFail = false): Promise<T> {
+    this.requests[operation]++;
+    try {
+      return await send();
+    } catch (error) {
+      if (error instanceof ObjectStoreError && !mayFail && !this.isClosed) {
+        const kind = `${operation} ${error.code}`;
+        this.errors.set(kind, (this.errors.get(kind) ?? 0) + 1);
+        if (operation === 'put') this.failedPuts++;
+        this.onFailure(error);
+      }
+      throw error;
+    }
+  }
+
+  /** Rejects with the error of the last attempt. */
+  async retry<T>(attempts: number, work: () => Promise<T>): Promise<T> {
+    for (let failures = 0; ; failures++) {
+      try {
+        return await work();
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError) || failures + 1 >= attempts || this.isClosed) throw error;
+      }
+      await this.pause(this.backOffMs(failures));
+    }
+  }
+
+  /** Doubles with each earlier failure. Up to half of it is left out at random. */
+  backOffMs(failures: number, msMax = 15_000): number {
+    return Math.min(msMax, backOffMsMin * 2 ** failures) * (1 - this.#ports.random.uint32() / 2 ** 33);
+  }
+
+  pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.isClosed) return resolve();
+      const end = (): void => {
+        timer.cancel();
+        this.#pauses.delete(end);
+        resolve();
+      };
+      const timer = this.#ports.timers.after(Math.ceil(ms), end);
+      this.#pauses.add(end);
+    });
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.#store.close();
+    for (const end of this.#pauses) end();
+  }
+}

@@ -1,0 +1,99 @@
+// Tests the bucket: put, get, a put with a wrong checksum, list and delete. It runs after the start, after a failed call, and again while it
+// fails. So a single failed call is no problem, and a wrong key shows without a tiered topic.
+
+import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
+import { ObjectStoreError } from '../../../common/port/object-store.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import type { BucketCalls } from './bucket-calls.ts';
+
+/** Failed calls cause at most one test in this time. */
+const restMs = 10_000;
+const attempts = 3;
+
+export class BucketCheck {
+  isTested = false;
+  problem: BucketProblem | undefined;
+  /** False: the server accepts wrong bytes, so each upload is read back. Undefined until a test has found out. */
+  checksChecksums: boolean | undefined;
+  readonly #calls: BucketCalls;
+  readonly #ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
+  readonly #key: string;
+  #isRunning = false;
+  #isAsked = false;
+
+  /** Only this broker uses the keys that begin with `key`. */
+  constructor(calls: BucketCalls, ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>, key: string) {
+    this.#calls = calls;
+    this.#ports = ports;
+    this.#key = key;
+    calls.onFailure = ({ code }) => {
+      if (!['not-found', 'short', 'checksum', 'throttled'].includes(code)) this.ask();
+    };
+  }
+
+  ask(): void {
+    this.#isAsked = true;
+    if (!this.#isRunning) void this.#run();
+  }
+
+  async #run(): Promise<void> {
+    const calls = this.#calls;
+    this.#isRunning = true;
+    for (let failures = 0; this.#isAsked && !calls.isClosed; ) {
+      try {
+        await this.#test();
+        if (this.problem !== undefined) this.#ports.logger.info('the bucket works again', {});
+        [this.isTested, this.problem, this.#isAsked, failures] = [true, undefined, false, 0];
+        await calls.pause(restMs);
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError)) throw error;
+        if (!calls.isClosed) this.#report(error);
+        await calls.pause(calls.backOffMs(2 + failures++, restMs));
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  #report({ code, message }: ObjectStoreError): void {
+    const { clock, logger } = this.#ports;
+    const reason = code === 'no-bucket' || code === 'credentials' || code === 'denied' ? code : 'unavailable';
+    if (this.problem?.reason !== reason)
+      logger.error('the bucket cannot be used', { problem: reason, reason: message });
+    this.problem = { reason, message, since: this.problem?.since ?? clock.wall() };
+    this.isTested = true;
+  }
+
+  async #test(): Promise<void> {
+    const [calls, key] = [this.#calls, this.#key];
+    const content = new TextEncoder().encode('A broker of Caudal tests its bucket.\n');
+    const crc = this.#ports.crc32c(content, 0, content.length);
+    await calls.retry(attempts, async () => {
+      await calls.put(key, [content], crc);
+      const read = new Uint8Array(content.length);
+      await calls.get(key, 0, read);
+      if (read.some((byte, at) => byte !== content[at]))
+        throw new ObjectStoreError('other', 'the bucket returns other bytes than it has got');
+    });
+    await calls.retry(attempts, () => this.#probe(content, (crc ^ 1) >>> 0));
+    await calls.retry(attempts, async () => {
+      for await (const { objects } of calls.pages({ prefix: key }))
+        if (objects.some((one) => one.key === key)) return;
+      throw new ObjectStoreError('other', 'the bucket does not list a new object');
+    });
+    await calls.retry(attempts, () => calls.delete(key));
+  }
+
+  async #probe(content: Uint8Array, wrongCrc: number): Promise<void> {
+    try {
+      await this.#calls.put(this.#key, [content], wrongCrc, true);
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || (error.code !== 'checksum' && error.code !== 'other'))
+        throw error;
+      this.checksChecksums = error.code === 'checksum';
+      return;
+    }
+    if (this.checksChecksums !== false)
+      this.#ports.logger.warn('the bucket ignores checksums, so each upload is read back', {});
+    this.checksChecksums = false;
+  }
+}

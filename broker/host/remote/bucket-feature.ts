@@ -1,0 +1,70 @@
+// Raises `caudal.remote.version` before the first upload. The controller refuses while a node of the cluster cannot read objects.
+
+import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import {
+  updateFeaturesRequest,
+  updateFeaturesRequestFeatureUpdate,
+} from '../../../common/protocol/generated/update-features.ts';
+import { remoteVersion } from '../../core/metadata/features.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+
+export interface BucketFeatureOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly controller: ControllerGate;
+  readonly voterIds: () => readonly number[];
+}
+
+const retryMs = 10_000;
+
+export class BucketFeature {
+  problem: BucketProblem | undefined;
+  readonly #options: BucketFeatureOptions;
+  #askAt = -Infinity;
+
+  constructor(options: BucketFeatureOptions) {
+    this.#options = options;
+  }
+
+  get isRaised(): boolean {
+    return this.#options.metadata.image().features.has(remoteVersion);
+  }
+
+  /** `topics` want to upload. */
+  check(topics: () => readonly string[]): void {
+    const waiting = this.isRaised ? [] : topics();
+    if (waiting.length === 0) this.problem = undefined;
+    else if (this.#options.ports.clock.monotonic() >= this.#askAt) void this.#raise(waiting);
+  }
+
+  async #raise(topics: readonly string[]): Promise<void> {
+    const { ports, controller, voterIds } = this.#options;
+    if (this.#askAt === -Infinity) {
+      const fields = { topics: topics.slice(0, 20).join(), count: topics.length };
+      ports.logger.warn(
+        'remote.storage.enable takes effect: these topics begin to upload to the bucket',
+        fields,
+      );
+    }
+    this.#askAt = Infinity;
+    const featureUpdates = [
+      updateFeaturesRequestFeatureUpdate({ feature: remoteVersion, maxVersionLevel: 1 }),
+    ];
+    try {
+      const command = { ...updateFeaturesRequest({ featureUpdates }), voterIds: voterIds() };
+      const { errorCode: code, errorMessage } = await controller.propose('updateFeatures', command);
+      if (code === errorCode.NONE) return;
+      const message = `Uploads need ${remoteVersion} on all nodes. ${errorMessage ?? `Error code ${code}.`}`;
+      if (this.problem === undefined)
+        ports.logger.warn('tiered topics cannot upload yet', { reason: message });
+      this.problem = { reason: 'feature', message, since: this.problem?.since ?? ports.clock.wall() };
+    } catch (error) {
+      if (!(error instanceof ProposalError)) throw error;
+    } finally {
+      this.#askAt = ports.clock.monotonic() + retryMs;
+    }
+  }
+}

@@ -1,0 +1,117 @@
+// Finds the valid object with an offset of one log, and its trailer. One listing that begins at the offset is enough, so followers need no
+// state. A failed read is repeated, with another object if there is one. Only then does an object count as missing or damaged.
+
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { decodeTrailer, type ObjectTrailer } from '../../../core/remote/object-format.ts';
+import type { RemoteObject } from '../../../core/remote/object-key.ts';
+import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { RemoteReadError } from '../../../log/read/read-result.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { ObjectDamages } from '../object-damages.ts';
+
+export interface ObjectFinderOptions {
+  readonly calls: BucketCalls;
+  readonly crc32c: Crc32c;
+  readonly log: PartitionLog;
+  readonly prefix: string;
+  readonly damages: ObjectDamages;
+}
+
+/** An object, and those of its valid offsets that are below the local start. */
+export interface FoundObject extends ValidOffsets {
+  readonly object: RemoteObject;
+}
+
+export const wrongBytes = (): ObjectStoreError =>
+  new ObjectStoreError('checksum', 'a checksum does not match');
+
+const attempts = 4;
+const pageKeys = 100;
+const objectsKept = 2 * pageKeys;
+const trailersKept = 3;
+
+export class ObjectFinder {
+  readonly #options: ObjectFinderOptions;
+  #objects: readonly RemoteObject[] = [];
+  readonly #trailers = new Map<string, Promise<ObjectTrailer>>();
+
+  constructor(options: ObjectFinderOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves to undefined if the offset is no longer in the bucket. `work` may reject with ObjectStoreError. Rejects with RemoteReadError. */
+  async withObject<T>(offset: number, work: (found: FoundObject) => Promise<T>): Promise<T | undefined> {
+    const { calls, log } = this.#options;
+    const suspects = new Set<string>();
+    const isNeeded = (): boolean => !log.closed && offset >= log.logStartOffset && log.isRemote(offset);
+    for (let failures = 0; isNeeded(); failures++) {
+      let key: string | undefined;
+      try {
+        const found = await this.#find(offset, suspects);
+        key = found.object.key;
+        return await work(found);
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError)) throw error;
+        const isDamage = error.code === 'not-found' || error.code === 'short' || error.code === 'checksum';
+        if (isDamage) this.#objects = [];
+        if (isDamage && key !== undefined) suspects.add(key);
+        if ((failures + 1 >= attempts || calls.isClosed) && isNeeded()) {
+          const message = `offset ${offset} of ${log.name}, in ${key ?? 'the bucket'}: ${error.message}`;
+          if (isDamage) this.#options.damages.onFailed(offset, key, message);
+          throw new RemoteReadError(message);
+        }
+      }
+      await calls.pause(calls.backOffMs(failures));
+    }
+    return undefined;
+  }
+
+  /** Objects may overlap, so the right one can follow after any number of others. */
+  async #find(offset: number, suspects: ReadonlySet<string>): Promise<FoundObject> {
+    const { calls, log, prefix, damages } = this.#options;
+    let lastResort: FoundObject | undefined;
+    const among = (objects: readonly RemoteObject[]): FoundObject | undefined => {
+      for (const object of objects) {
+        if (offset < object.baseOffset || offset >= object.endOffset) continue;
+        const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);
+        const end = Math.min(valid?.end ?? 0, log.localStartOffset);
+        if (valid === undefined || offset < valid.from || offset >= end) continue;
+        lastResort = { object, from: valid.from, end };
+        if (!suspects.has(object.key) && !damages.has(object.key)) return lastResort;
+      }
+      return undefined;
+    };
+    const known = among(this.#objects);
+    if (known !== undefined) return known;
+    for await (const page of calls.objects(prefix, offset, pageKeys)) {
+      const found = among(page);
+      if (found === undefined) continue;
+      this.#objects = [...page, ...this.#objects].slice(0, objectsKept);
+      return found;
+    }
+    if (lastResort === undefined) throw new ObjectStoreError('not-found', 'no object has it');
+    return lastResort;
+  }
+
+  /** Rejects with ObjectStoreError. */
+  trailerOf(object: RemoteObject): Promise<ObjectTrailer> {
+    const trailers = this.#trailers;
+    let trailer = trailers.get(object.key);
+    if (trailer === undefined) {
+      if (trailers.size >= trailersKept) trailers.delete(trailers.keys().next().value!);
+      trailers.set(object.key, (trailer = this.#download(object)));
+      trailer.catch(() => trailers.delete(object.key));
+    }
+    return trailer;
+  }
+
+  async #download(object: RemoteObject): Promise<ObjectTrailer> {
+    const bytes = new Uint8Array(object.trailerBytes);
+    await this.#options.calls.get(object.key, object.dataBytes, bytes);
+    const trailer = decodeTrailer(bytes, object, this.#options.crc32c);
+    if (trailer === undefined) throw wrongBytes();
+    return trailer;
+  }
+}

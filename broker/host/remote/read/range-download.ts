@@ -1,0 +1,70 @@
+// Downloads consecutive blocks of an object with one request, and verifies them.
+
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
+import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
+import { batchBaseOffset, batchBytes } from '../../../../common/protocol/record-batch.ts';
+import { isIntactBlock, type ObjectBlock, type ObjectTrailer } from '../../../core/remote/object-format.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import { type FoundObject, wrongBytes } from './object-finder.ts';
+
+/** The blocks have all records of the offsets [from, end), and may have others around them. */
+export interface RangePlan extends FoundObject {
+  readonly blocks: readonly ObjectBlock[];
+  readonly position: number;
+  readonly bytes: number;
+  readonly aborted: readonly AbortedTxn[];
+}
+
+/** Takes the block with `offset`, and further ones up to `bytesMax`. Compaction may have left no block with it. */
+export function planRange(
+  found: FoundObject,
+  trailer: ObjectTrailer,
+  offset: number,
+  bytesMax: number,
+): RangePlan {
+  const blocks: ObjectBlock[] = [];
+  let [{ from, end }, position, bytes] = [found, 0, 0];
+  for (const block of trailer.blocks) {
+    if (block.endOffset <= offset) {
+      from = Math.max(from, block.endOffset);
+      position += block.bytes;
+      continue;
+    }
+    const last = blocks.at(-1);
+    if (last !== undefined && (last.endOffset >= end || bytes + block.bytes > bytesMax)) {
+      end = Math.min(end, last.endOffset);
+      break;
+    }
+    blocks.push(block);
+    bytes += block.bytes;
+  }
+  const aborted = trailer.aborted.filter(
+    ({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < end,
+  );
+  return { object: found.object, from, end, blocks, position, bytes, aborted };
+}
+
+/** Returns the length of the batches that begin before the end of the plan. Rejects with ObjectStoreError. */
+export async function downloadRange(
+  {
+    calls,
+    crc32c,
+    timers,
+  }: { readonly calls: BucketCalls; readonly crc32c: Crc32c; readonly timers: Timers },
+  plan: RangePlan,
+  into: Uint8Array,
+): Promise<number> {
+  if (plan.bytes > 0) await calls.get(plan.object.key, plan.position, into.subarray(0, plan.bytes));
+  let at = 0;
+  for (const block of plan.blocks) {
+    // Producers get their turn between two blocks.
+    if (at > 0) await new Promise<void>((resolve) => timers.atEndOfTurn(resolve));
+    if (!isIntactBlock(into.subarray(at, at + block.bytes), block, crc32c)) throw wrongBytes();
+    at += block.bytes;
+  }
+  if ((plan.blocks.at(-1)?.endOffset ?? 0) <= plan.end) return plan.bytes;
+  let length = 0;
+  while (length < plan.bytes && batchBaseOffset(into, length) < plan.end) length += batchBytes(into, length);
+  return length;
+}

@@ -1,0 +1,149 @@
+// Finds an offset by timestamp in a log whose oldest records are in the bucket. Keys, and then trailers, tell which blocks can have the
+// record. A leader skips most of the listing with its summary, so a lookup of a recent time needs no request.
+
+import type { Long } from '../../../../common/base/long.ts';
+import { batchBytes, batchLeaderEpoch, batchNewestTime } from '../../../../common/protocol/record-batch.ts';
+import { exactTimestamp } from '../../../../common/protocol/record.ts';
+import type { ObjectSummary } from '../../../core/remote/object-summary.ts';
+import type { ValidOffsets } from '../../../core/remote/valid-offsets.ts';
+import type { BatchSlice } from '../../../log/batch/decompressed-payload.ts';
+import { nextOffsetOf } from '../../../log/read/log-reader.ts';
+import { type TimestampedOffset, timesOf } from '../../../log/read/offset-lookup.ts';
+import type { TieredLookup } from '../../replication/tiering.ts';
+import type { FoundObject } from './object-finder.ts';
+import type { RemoteReader } from './remote-reader.ts';
+
+export class RemoteLookup {
+  readonly #lookup: TieredLookup;
+  readonly #reader: () => RemoteReader;
+  readonly #summary: ObjectSummary | undefined;
+
+  constructor(lookup: TieredLookup, reader: () => RemoteReader, summary: ObjectSummary | undefined) {
+    this.#lookup = lookup;
+    this.#reader = reader;
+    this.#summary = summary;
+  }
+
+  /** False if the summary shows that the record is on the disk. */
+  get needsBucket(): boolean {
+    const { log, wanted } = this.#lookup;
+    if (wanted === 'newest' || this.#summary === undefined) return true;
+    return log.isRemote(this.#summary.skipOlder(log.logStartOffset, Number(wanted)));
+  }
+
+  run(): Promise<TimestampedOffset | undefined> {
+    const { wanted } = this.#lookup;
+    return wanted === 'newest' ? this.#newest() : this.#first(wanted);
+  }
+
+  async #first(timestamp: Long): Promise<TimestampedOffset | undefined> {
+    const { log, onDisk } = this.#lookup;
+    for (let from = 0; ; ) {
+      const end = log.localStartOffset;
+      for await (const record of this.#records({ from, end }, Number(timestamp)))
+        if (record.timestamp >= timestamp) return record;
+      const found = await onDisk();
+      // Otherwise segments were dropped before they were searched.
+      if (!log.isRemote(end)) return found;
+      from = end;
+    }
+  }
+
+  /** Of several records with the newest timestamp, the first one counts. */
+  async #newest(): Promise<TimestampedOffset | undefined> {
+    const { log, onDisk } = this.#lookup;
+    const local = await onDisk();
+    const offsets = { from: 0, end: log.localStartOffset };
+    const atLeast = Number(local?.timestamp ?? 0);
+    let bound = atLeast;
+    if (this.#summary === undefined)
+      for await (const { object } of this.#objects(offsets, bound))
+        bound = Math.max(bound, object.maxTimestamp);
+    for (const span of this.#summary?.spans ?? [])
+      if (span.from < offsets.end) bound = Math.max(bound, span.maxTimestamp);
+    let best: TimestampedOffset | undefined;
+    // The record with the timestamp of the key may be deleted or not visible. Then all are read.
+    for (const from of new Set([bound, atLeast])) {
+      for await (const record of this.#records(offsets, from)) {
+        if (best === undefined || record.timestamp > best.timestamp) best = record;
+        if (best.timestamp === bound && Number.isSafeInteger(bound)) break;
+      }
+      if (best !== undefined) break;
+    }
+    return best === undefined || (local !== undefined && local.timestamp > best.timestamp) ? local : best;
+  }
+
+  /** The objects that may have a timestamp of at least `timestamp`, each with the offsets that no earlier one had. */
+  async *#objects({ from, end }: ValidOffsets, timestamp: number): AsyncGenerator<FoundObject> {
+    const { log } = this.#lookup;
+    for (let offset = from; ; ) {
+      offset = Math.max(offset, log.logStartOffset);
+      offset = this.#summary?.skipOlder(offset, timestamp) ?? offset;
+      if (offset >= end || log.closed || !log.isRemote(offset)) return;
+      const found = await this.#reader().finder.withObject(offset, async (one) => one);
+      if (found !== undefined && found.object.maxTimestamp >= timestamp) yield { ...found, from: offset };
+      offset = found?.end ?? offset;
+    }
+  }
+
+  /** The visible records with a timestamp of about `timestamp` or more, in order. */
+  async *#records(offsets: ValidOffsets, timestamp: number): AsyncGenerator<TimestampedOffset> {
+    for await (const { from, end } of this.#objects(offsets, timestamp))
+      for (let offset = from; offset < end; ) {
+        const block = await this.#nextBlock(Math.max(offset, this.#lookup.log.logStartOffset), timestamp);
+        if (block === undefined && offset >= this.#lookup.log.logStartOffset) return;
+        if (block !== undefined && block.from < end) yield* this.#recordsIn(block, timestamp);
+        offset = block?.end ?? this.#lookup.log.logStartOffset;
+      }
+  }
+
+  /** The next block of the object with `offset` that may have such a timestamp. Without one, no offsets at the end of the object. */
+  #nextBlock(offset: number, timestamp: number): Promise<ValidOffsets | undefined> {
+    const { finder } = this.#reader();
+    return finder.withObject(offset, async ({ object, end }) => {
+      const { blocks } = await finder.trailerOf(object);
+      const at = blocks.findIndex(
+        ({ endOffset, maxTimestamp }) => endOffset > offset && maxTimestamp >= timestamp,
+      );
+      if (at < 0) return { from: end, end };
+      return {
+        from: Math.max(offset, blocks[at - 1]?.endOffset ?? 0),
+        end: Math.min(end, blocks[at]!.endOffset),
+      };
+    });
+  }
+
+  async *#recordsIn({ from, end }: ValidOffsets, timestamp: number): AsyncGenerator<TimestampedOffset> {
+    const { log, limitOffset } = this.#lookup;
+    for (let offset = Math.max(from, log.logStartOffset); offset < end; ) {
+      const range = { offset, limitOffset, maxBytes: 1 << 20, minOneBatch: true };
+      const { parts, chunks } = await this.#reader().read(range);
+      if (parts.length === 0 && offset >= log.logStartOffset) return;
+      try {
+        for (const bytes of parts)
+          for (let start = 0; start < bytes.length; start += batchBytes(bytes, start))
+            if (batchNewestTime(bytes, start) >= timestamp)
+              yield* await this.#decode({ bytes, start, length: batchBytes(bytes, start) }, timestamp);
+        offset = Math.max(parts.length === 0 ? 0 : nextOffsetOf(parts), log.logStartOffset);
+      } finally {
+        for (const chunk of chunks) chunk.release();
+      }
+    }
+  }
+
+  #decode(batch: BatchSlice, from: number): Promise<TimestampedOffset[]> {
+    const { log, inTurn } = this.#lookup;
+    const leaderEpoch = batchLeaderEpoch(batch.bytes, batch.start);
+    return inTurn(async () => {
+      const found: TimestampedOffset[] = [];
+      for (const record of await timesOf(batch, this.#lookup)) {
+        const timestamp = exactTimestamp(record);
+        // A record that is not newer than an earlier one is never the answer.
+        const isNewer = found.length === 0 || timestamp > found.at(-1)!.timestamp;
+        if (isNewer && record.timestamp >= from && record.offset >= log.logStartOffset)
+          found.push({ offset: record.offset, timestamp, leaderEpoch });
+      }
+      return found;
+    });
+  }
+}

@@ -1,0 +1,44 @@
+// The part of a log that is in the bucket. Each log of a broker with a bucket has one. Its reader exists only while somebody reads.
+
+import { isTiered } from '../../core/remote/tiering-rules.ts';
+import type { ReadRange, ReadResult, RemoteLog } from '../../log/read/read-result.ts';
+import type { HostedTopic } from '../replication/replica-manager.ts';
+import { RemoteReader, type RemoteReaderOptions } from './read/remote-reader.ts';
+
+const idleMs = 30_000;
+
+export class RemotePartition implements RemoteLog {
+  readonly options: RemoteReaderOptions;
+  readonly #topic: () => HostedTopic | undefined;
+  #reader: RemoteReader | undefined;
+
+  constructor(options: RemoteReaderOptions, topic: () => HostedTopic | undefined) {
+    this.options = options;
+    this.#topic = topic;
+  }
+
+  get isTiered(): boolean {
+    const topic = this.#topic();
+    return topic !== undefined && isTiered(topic.name, topic.config);
+  }
+
+  get reader(): RemoteReader {
+    return (this.#reader ??= new RemoteReader(this.options));
+  }
+
+  poll(range: ReadRange): ReadResult | undefined {
+    return this.reader.poll(range);
+  }
+
+  isLoading(offset: number): boolean {
+    return this.#reader?.isLoading(offset) === true;
+  }
+
+  read(range: ReadRange): Promise<ReadResult> {
+    return this.reader.read(range);
+  }
+
+  forgetIdleReader(now: number): void {
+    if (this.#reader?.isEmpty === true && now - this.#reader.usedAt > idleMs) this.#reader = undefined;
+  }
+}

@@ -1,0 +1,264 @@
+// Tiered topics on one broker: connects its logs with the bucket, and visits all replicas once a second. Only a broker with a bucket loads
+// this folder.
+
+import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { ObjectStore } from '../../../common/port/object-store.ts';
+import type { TimerHandle } from '../../../common/port/timers.ts';
+import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
+import type { UnknownTag } from '../../../common/protocol/reader.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import { isInternalTopic } from '../../core/metadata/topic-name.ts';
+import { hasBucketTag } from '../../core/remote/fetch-tags.ts';
+import { clusterPrefix, partitionPrefix } from '../../core/remote/object-key.ts';
+import { isTiered } from '../../core/remote/tiering-rules.ts';
+import { bucketLimits } from '../../limits.ts';
+import type { PartitionLog } from '../../log/partition-log.ts';
+import type { TimestampedOffset } from '../../log/read/offset-lookup.ts';
+import type { RetentionFacts } from '../../log/retention.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { ConcurrencyLimit } from '../replication/concurrency-limit.ts';
+import type { PartitionLeader } from '../replication/partition-leader.ts';
+import { positionProblem } from '../replication/read/reader-position.ts';
+import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
+import type { RemoteRetention, TieredLookup, Tiering } from '../replication/tiering.ts';
+import type { Storage } from '../storage.ts';
+import { BucketCalls } from './bucket-calls.ts';
+import { BucketCheck } from './bucket-check.ts';
+import { BucketFeature, type BucketFeatureOptions } from './bucket-feature.ts';
+import { LocalRetention, type TieredReplica } from './local-retention.ts';
+import { ObjectDamages } from './object-damages.ts';
+import { ReadBuffers } from './read/read-buffers.ts';
+import { RemoteLookup } from './read/remote-lookup.ts';
+import { RemotePartition } from './remote-partition.ts';
+import { TransferRate } from './transfer-rate.ts';
+import { FollowerResumptions } from './upload/follower-resumptions.ts';
+import { LedObjects, type LedObjectsContext } from './upload/led-objects.ts';
+import { ObjectUploads } from './upload/object-uploads.ts';
+import { remoteRetention } from './upload/remote-retention.ts';
+
+export interface TieredStorageOptions extends BucketFeatureOptions {
+  readonly ports: BrokerPorts;
+  readonly bucket: ObjectStore;
+  readonly storage: Storage;
+  readonly replicas: ReplicaManager;
+  readonly config: () => BrokerConfig;
+}
+
+/** Of the partitions that this broker leads. `damaged` includes the others. */
+export interface BucketTotals {
+  pendingBytes: number;
+  pendingMs: number;
+  storedBytes: number;
+  readonly damaged: BucketProblem[];
+}
+
+const tickMs = 1_000;
+const listingsMax = 16;
+const lookupsMax = 32;
+
+export class TieredStorage implements Tiering {
+  readonly calls: BucketCalls;
+  readonly check: BucketCheck;
+  readonly buffers: ReadBuffers;
+  /** While it is set, this broker neither uploads nor deletes objects, and drops no segment. */
+  superseded: BucketProblem | undefined;
+  readonly #options: TieredStorageOptions;
+  readonly #feature: BucketFeature;
+  readonly #local: LocalRetention;
+  readonly #context: LedObjectsContext;
+  readonly #resumptions: FollowerResumptions;
+  readonly #fetchRate: TransferRate;
+  readonly #lookups = new ConcurrencyLimit(lookupsMax);
+  readonly #led = new Map<PartitionLeader, LedObjects>();
+  readonly #gapsSince = new WeakMap<LedObjects, number>();
+  readonly #running = new Set<Promise<void>>();
+  #timer: TimerHandle | undefined;
+  #isDropping = false;
+
+  constructor(options: TieredStorageOptions) {
+    const { ports, storage, config, replicas } = options;
+    const { store, pool, identity } = storage;
+    const calls = new BucketCalls(options.bucket, ports);
+    const check = new BucketCheck(
+      calls,
+      ports,
+      `${clusterPrefix(identity.clusterId)}tests/${identity.nodeId}.txt`,
+    );
+    const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
+    const mayWrite = (): boolean => this.#feature.isRaised && this.superseded === undefined;
+    this.#options = options;
+    this.calls = calls;
+    this.check = check;
+    this.buffers = new ReadBuffers(pool, ports.clock, bucketLimits.readBytesMax);
+    this.#feature = new BucketFeature(options);
+    this.#local = new LocalRetention(store);
+    this.#fetchRate = new TransferRate(
+      calls,
+      ports.clock,
+      () => config().remoteLogManagerFetchMaxBytesPerSecond,
+    );
+    this.#resumptions = new FollowerResumptions(ports, () => mayWrite() && check.problem === undefined);
+    this.#context = {
+      ports,
+      config,
+      calls,
+      check,
+      uploads: new ObjectUploads({ ports, calls, check, rate, pool, store }),
+      listings: new ConcurrencyLimit(listingsMax),
+      mayWrite,
+      isDiskFilling: () => this.#local.isDiskFilling,
+      track: (work) => this.#track(work),
+    };
+    replicas.tiering = this;
+    store.onAdded = (log) => this.#attach(log);
+    for (const { log } of store.partitions()) this.#attach(log);
+  }
+
+  #attach(log: PartitionLog): void {
+    const { ports, storage, replicas } = this.#options;
+    const { clock, timers, crc32c } = ports;
+    const topic = (): HostedTopic | undefined => replicas.storedTopic(log.topicId);
+    const prefix = partitionPrefix(storage.identity.clusterId, log.topicId, log.partition);
+    const shared = { clock, timers, crc32c, calls: this.calls, buffers: this.buffers, rate: this.#fetchRate };
+    const onLoaded = (): void => topic()?.replicas[log.partition]?.fetches.wake();
+    log.remote = new RemotePartition(
+      { ...shared, log, prefix, damages: new ObjectDamages(log, ports), onLoaded },
+      topic,
+    );
+  }
+
+  /** The first request waits for the first tick, so it does not delay the start. */
+  start(): void {
+    this.#timer = this.#options.ports.timers.after(tickMs, () => {
+      if (!this.check.isTested) this.check.ask();
+      this.#tick();
+      this.start();
+    });
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.calls.close();
+    for (const led of this.#led.values()) led.tick();
+  }
+
+  /** Resolves when nothing uses the logs any more. */
+  async finish(): Promise<void> {
+    while (this.#running.size > 0) await Promise.all(this.#running);
+  }
+
+  #track(work: Promise<void>): void {
+    const tracked: Promise<void> = work.then(() => void this.#running.delete(tracked));
+    this.#running.add(tracked);
+  }
+
+  #tick(): void {
+    const { ports, replicas } = this.#options;
+    const now = ports.clock.monotonic();
+    const tiered: TieredReplica[] = [];
+    for (const topic of replicas.storedTopics()) {
+      const uploads = isTiered(topic.name, topic.config) && this.#context.mayWrite();
+      for (const replica of isInternalTopic(topic.name) ? [] : topic.replicas) {
+        if (replica === undefined) continue;
+        remoteOf(replica.stored.log).forgetIdleReader(now);
+        const role = replica.leader === undefined ? replica.follower : this.objectsOf(replica.leader);
+        if (uploads) tiered.push({ topic, replica, uploaded: role?.uploaded });
+      }
+    }
+    for (const [leader, led] of this.#led) {
+      led.tick();
+      if (leader.hasEnded) this.#led.delete(leader);
+    }
+    this.buffers.evictIdle();
+    if (this.check.checksChecksums !== undefined) this.#feature.check(() => this.#uploadingTopics());
+    if (this.#isDropping) return;
+    this.#isDropping = true;
+    this.#track(this.#local.run(tiered).then(() => void (this.#isDropping = false)));
+  }
+
+  #uploadingTopics(): string[] {
+    const wanted = this.#led.values().filter((led) => led.isTiered || led.hasWaiters);
+    return [...new Set(wanted.map(({ place }) => place.topic.name))];
+  }
+
+  /** Undefined if the leader epoch has ended, and for internal topics. */
+  objectsOf(leader: PartitionLeader): LedObjects | undefined {
+    const { log } = leader.stored;
+    const topic = this.#options.replicas.storedTopic(log.topicId);
+    if (leader.hasEnded || topic === undefined || isInternalTopic(topic.name)) return undefined;
+    const { prefix, damages } = remoteOf(log).options;
+    const led = this.#led.get(leader) ?? new LedObjects(this.#context, { leader, topic, prefix, damages });
+    this.#led.set(leader, led);
+    return led;
+  }
+
+  resumptionFor(
+    leader: PartitionLeader,
+    id: BrokerId,
+    position: FetchRequestPartition,
+  ): UnknownTag[] | undefined {
+    if (position.fetchOffset >= leader.highWatermark || leader.isr.mayContain(id)) return undefined;
+    if (!hasBucketTag(position.unknownTags) || positionProblem(leader, position) !== undefined)
+      return undefined;
+    const led = this.objectsOf(leader);
+    return led?.isTiered === true && this.#context.mayWrite()
+      ? this.#resumptions.answer(led, id, position)
+      : undefined;
+  }
+
+  uploadedOffset(leader: PartitionLeader): number | undefined {
+    return this.objectsOf(leader)?.uploaded?.end;
+  }
+
+  retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined {
+    const led = this.objectsOf(leader);
+    return led && remoteRetention(led, local);
+  }
+
+  lookUp(lookup: TieredLookup): Promise<TimestampedOffset | undefined> {
+    const { log } = lookup;
+    const leader = this.#options.replicas.storedTopic(log.topicId)?.replicas[log.partition]?.leader;
+    const search = new RemoteLookup(
+      lookup,
+      () => remoteOf(log).reader,
+      leader && this.objectsOf(leader)?.summary,
+    );
+    return log.hasRemoteRecords && search.needsBucket ? this.#lookups.run(() => search.run()) : search.run();
+  }
+
+  /** At most one for each reason, the most urgent first. */
+  problems({ damaged }: BucketTotals): BucketProblem[] {
+    return [this.superseded, this.check.problem, this.#feature.problem, damaged[0]].filter(
+      (one) => one !== undefined,
+    );
+  }
+
+  totals(): BucketTotals {
+    const totals: BucketTotals = { pendingBytes: 0, pendingMs: 0, storedBytes: 0, damaged: [] };
+    for (const { log } of this.#options.storage.store.partitions())
+      totals.damaged.push(...remoteOf(log).options.damages.problems);
+    for (const led of this.#led.values()) {
+      if (led.place.leader.hasEnded) continue;
+      totals.pendingBytes += led.pendingBytes;
+      totals.pendingMs = Math.max(totals.pendingMs, led.pendingMs);
+      totals.storedBytes += led.summary?.bytes ?? 0;
+      // A reader may have found the same ones.
+      totals.damaged.push(...this.#gapProblems(led).slice(led.place.damages.problems.length));
+    }
+    return totals;
+  }
+
+  #gapProblems(led: LedObjects): BucketProblem[] {
+    const { gaps } = led;
+    if (gaps.length === 0) this.#gapsSince.delete(led);
+    else if (!this.#gapsSince.has(led)) this.#gapsSince.set(led, this.#options.ports.clock.wall());
+    return gaps.map(({ from, end }) => ({
+      reason: 'damaged',
+      message: `no intact object has the offsets ${from} to ${end - 1} of ${led.place.leader.stored.log.name}`,
+      since: this.#gapsSince.get(led)!,
+    }));
+  }
+}
+
+const remoteOf = (log: PartitionLog): RemotePartition => log.remote as RemotePartition;

@@ -1,0 +1,79 @@
+// Decides if a follower skips the records that are in the bucket. It then empties its log, and continues at the end of the objects. The
+// leader sends the leader epochs and the producers of that offset, so the follower needs no request to the bucket.
+//
+// Such a follower lacks committed records, so it is neither in sync nor eligible as a leader.
+
+import type { BrokerId, Offset } from '../../../../common/base/brand.ts';
+import type { FetchRequestPartition } from '../../../../common/protocol/generated/fetch.ts';
+import type { UnknownTag } from '../../../../common/protocol/reader.ts';
+import { producersBefore } from '../../../core/partition/earlier-producers.ts';
+import { resumptionTags } from '../../../core/remote/fetch-tags.ts';
+import { bucketLimits } from '../../../limits.ts';
+import { encodeProducerSnapshot } from '../../../log/files/producer-snapshot.ts';
+import { bytesBetween } from '../../../log/read/bytes-behind.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { LedObjects } from './led-objects.ts';
+
+/** An empty follower waits so long for the upload of the newest records. */
+const waitMsMax = 5_000;
+/** Fewer bytes are copied sooner than they are uploaded. */
+const copiedBytesMax = 1 << 20;
+/** Of the producers of all partitions, in one turn. So a response stays small. */
+const turnBytesMax = 8 << 20;
+
+export class FollowerResumptions {
+  readonly #ports: Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c'>;
+  readonly #mayUpload: () => boolean;
+  readonly #waits = new WeakMap<
+    LedObjects,
+    Map<BrokerId, { readonly end: number; readonly until: number }>
+  >();
+  #turnBytes = 0;
+
+  constructor(ports: Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c'>, mayUpload: () => boolean) {
+    this.#ports = ports;
+    this.#mayUpload = mayUpload;
+  }
+
+  /** See `Tiering.resumptionFor`. */
+  answer(led: LedObjects, id: BrokerId, position: FetchRequestPartition): UnknownTag[] | undefined {
+    const { log } = led.place.leader.stored;
+    const { fetchOffset } = position;
+    const isEmpty = fetchOffset === position.logStartOffset;
+    if (!isEmpty) this.#waits.get(led)?.delete(id);
+    else if (this.#mustWait(led, id)) return [];
+    const { from, end } = led.uploaded ?? { from: 0, end: log.localStartOffset };
+    if (fetchOffset >= end) return undefined;
+    // The follower may have records that the bucket has lost.
+    const mayLose = from > log.logStartOffset;
+    const isFarBehind = !mayLose && bytesBetween(log, fetchOffset, end) > bucketLimits.objectBytesMax;
+    return isEmpty || isFarBehind || log.isRemote(fetchOffset)
+      ? this.#resumeAt(led, id, end as Offset)
+      : undefined;
+  }
+
+  #mustWait(led: LedObjects, id: BrokerId): boolean {
+    if (led.pendingBytes <= copiedBytesMax || !this.#mayUpload()) return false;
+    const now = this.#ports.clock.monotonic();
+    const waits = this.#waits.get(led) ?? new Map();
+    const wait = waits.get(id) ?? { end: led.place.leader.lastStableOffset, until: now + waitMsMax };
+    this.#waits.set(led, waits.set(id, wait));
+    led.hurry(wait.end);
+    return now < wait.until && (led.uploaded?.end ?? 0) < wait.end;
+  }
+
+  #resumeAt(led: LedObjects, id: BrokerId, offset: Offset): UnknownTag[] {
+    if (this.#turnBytes > turnBytesMax) return [];
+    const { timers, crc32c } = this.#ports;
+    const { epochs, producers } = led.place.leader.stored.log;
+    const snapshot = encodeProducerSnapshot(producersBefore(producers.entries(), offset), crc32c);
+    if (this.#turnBytes === 0) timers.atEndOfTurn(() => (this.#turnBytes = 0));
+    this.#turnBytes += snapshot.length;
+    this.#waits.get(led)?.delete(id);
+    return resumptionTags({
+      offset,
+      epochs: epochs.starts.filter(({ startOffset }) => startOffset < offset),
+      snapshot,
+    });
+  }
+}

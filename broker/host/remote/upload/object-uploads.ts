@@ -1,0 +1,206 @@
+// Reads the next object of a log from its segments, and puts it into the bucket. An upload counts only when it is verified: the server has
+// checked its checksum, or it was read back. All uploads share a limit of memory and a rate, and give way to producers.
+
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
+import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { batchBytes, batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
+import { describeBlock, encodeTrailer, type ObjectBlock } from '../../../core/remote/object-format.ts';
+import { objectKey, type RemoteObject } from '../../../core/remote/object-key.ts';
+import { bucketLimits } from '../../../limits.ts';
+import type { LogStore } from '../../../log/log-store.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { abortedBetween, readCold } from '../../../log/read/log-reader.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { CatchUpPace } from '../../replication/follower/catch-up-pace.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCheck } from '../bucket-check.ts';
+import type { TransferRate } from '../transfer-rate.ts';
+
+export interface ObjectUploadsOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;
+  readonly calls: BucketCalls;
+  readonly check: BucketCheck;
+  readonly rate: TransferRate;
+  readonly pool: ChunkPool;
+  readonly store: LogStore;
+}
+
+export interface UploadOrder {
+  readonly log: PartitionLog;
+  readonly prefix: string;
+  readonly from: number;
+  /** At most the last stable offset. The object may end earlier. */
+  readonly end: number;
+  /** An estimate for these offsets. */
+  readonly bytes: number;
+  readonly isWanted: () => boolean;
+}
+
+interface Content {
+  readonly parts: Uint8Array[];
+  readonly chunks: Chunk[];
+  readonly blocks: ObjectBlock[];
+  leaderEpoch: number | undefined;
+  endOffset: number;
+  dataEndOffset: number;
+  crc: number;
+}
+
+const blockBytes = 1 << 20;
+const readBackBytes = 8 << 20;
+const uploadsMax = 16;
+/** Then the memory goes to the next partition, and this one waits again. */
+const attempts = 4;
+
+/** The batches before the first one of another leader epoch. */
+function ofEpoch(batches: Uint8Array, epoch: number): Uint8Array {
+  let end = 0;
+  while (end < batches.length && Math.max(0, batchLeaderEpoch(batches, end)) === epoch)
+    end += batchBytes(batches, end);
+  return batches.subarray(0, end);
+}
+
+export class ObjectUploads {
+  readonly #options: ObjectUploadsOptions;
+  readonly #pace: CatchUpPace;
+  readonly #waiting: { readonly bytes: number; readonly admit: () => void }[] = [];
+  #freeBytes = bucketLimits.uploadBytesMax;
+
+  constructor(options: ObjectUploadsOptions) {
+    this.#options = options;
+    this.#pace = new CatchUpPace(options.ports.clock);
+  }
+
+  /** Undefined if nothing was uploaded, because the log has changed. Rejects with ObjectStoreError, DiskError and CorruptLogError. */
+  async upload(order: UploadOrder): Promise<RemoteObject | undefined> {
+    const { objectBytesMax, uploadBytesMax } = bucketLimits;
+    // The chunk of a block may be half empty.
+    const bytes = Math.min(
+      objectBytesMax,
+      Math.max(uploadBytesMax / uploadsMax, 2 * (order.bytes + blockBytes)),
+    );
+    await new Promise<void>((admit) => {
+      this.#waiting.push({ bytes, admit });
+      this.#admit();
+    });
+    const { log, from } = order;
+    const leaderEpoch = log.epochs.epochFor(from as Offset);
+    const content = {
+      parts: [],
+      chunks: [],
+      blocks: [],
+      leaderEpoch,
+      endOffset: from,
+      dataEndOffset: from,
+      crc: 0,
+    };
+    try {
+      return (await this.#read(order, content, bytes)) ? await this.#put(order, content) : undefined;
+    } finally {
+      for (const chunk of content.chunks as Chunk[]) chunk.release();
+      this.#freeBytes += bytes;
+      this.#admit();
+    }
+  }
+
+  #admit(): void {
+    while ((this.#waiting[0]?.bytes ?? Infinity) <= this.#freeBytes) {
+      const { bytes, admit } = this.#waiting.shift()!;
+      this.#freeBytes -= bytes;
+      admit();
+    }
+  }
+
+  async #read(
+    { log, from, end, isWanted }: UploadOrder,
+    content: Content,
+    memoryMax: number,
+  ): Promise<boolean> {
+    const { ports, pool, store, rate } = this.#options;
+    const { crc32c, clock } = ports;
+    const epochEnd = log.epochs.starts.find(({ startOffset }) => startOffset > from)?.startOffset ?? Infinity;
+    const limitOffset = Math.min(end, epochEnd);
+    const hasHistory = content.leaderEpoch !== undefined;
+    // A read skips segments that retention has deleted meanwhile.
+    const isValid = (): boolean => isWanted() && !log.closed && log.localStartOffset <= from;
+    for (let memory = 0; content.endOffset < limitOffset && memory < memoryMax && isValid(); ) {
+      const [beganAt, producedBefore] = [clock.monotonic(), store.durableBytes];
+      const range = { offset: content.endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
+      const { parts, chunks } = await readCold(log, range, { pool, crc32c });
+      content.chunks.push(...chunks);
+      // Compaction has removed the last records of the epoch.
+      if (parts.length === 0 && limitOffset === epochEnd) content.endOffset = epochEnd;
+      if (parts.length === 0) break;
+      content.leaderEpoch ??= Math.max(0, batchLeaderEpoch(parts[0]!, 0));
+      const batches = hasHistory ? parts[0]! : ofEpoch(parts[0]!, content.leaderEpoch);
+      if (batches.length === 0) break;
+      const block = describeBlock(batches, crc32c);
+      content.parts.push(batches);
+      content.blocks.push(block);
+      content.endOffset = block.endOffset;
+      content.dataEndOffset = Math.max(content.dataEndOffset, block.dataEndOffset);
+      content.crc = joinCrc32c(content.crc, crc32c(batches, 0, batches.length), batches.length);
+      memory += chunks[0]!.bytes.length;
+      await this.#giveWay(batches.length, store.durableBytes - producedBefore, clock.monotonic() - beganAt);
+      await rate.take(batches.length);
+    }
+    return content.endOffset > from && isValid();
+  }
+
+  /** Pauses beside busy producers, but never so long that the uploads fall behind them. */
+  async #giveWay(bytes: number, producedBytes: number, tookMs: number): Promise<void> {
+    if (producedBytes === 0) return;
+    this.#pace.onProduced(producedBytes);
+    const spareMs = tookMs * (bytes / (2 * producedBytes) - 1);
+    const pauseMs = Math.min(this.#pace.pauseAfter(bytes, tookMs), spareMs);
+    if (pauseMs >= 1) await this.#options.calls.pause(pauseMs);
+  }
+
+  async #put(
+    { log, prefix, from, isWanted }: UploadOrder,
+    content: Content,
+  ): Promise<RemoteObject | undefined> {
+    const { ports, calls, check } = this.#options;
+    const { blocks, endOffset, dataEndOffset, leaderEpoch = 0 } = content;
+    const identity = { baseOffset: from, endOffset, leaderEpoch };
+    const epochs = log.epochs.starts.filter(({ startOffset }) => startOffset < endOffset);
+    const aborted = abortedBetween(log, from, endOffset);
+    const trailer = encodeTrailer(identity, { blocks, epochs, aborted }, ports.crc32c);
+    const facts = {
+      ...identity,
+      dataEndOffset,
+      maxTimestamp: Math.max(-1, ...blocks.map(({ maxTimestamp }) => maxTimestamp)),
+      uploadTime: Math.max(0, Math.floor(ports.clock.wall())),
+      dataBytes: blocks.reduce((sum, { bytes }) => sum + bytes, 0),
+      trailerBytes: trailer.length,
+      crc: joinCrc32c(content.crc, ports.crc32c(trailer, 0, trailer.length), trailer.length),
+    };
+    const object = { ...facts, key: objectKey(prefix, facts) };
+    return calls.retry(attempts, async () => {
+      if (!isWanted()) return undefined;
+      await calls.put(object.key, [...content.parts, trailer], object.crc);
+      if (check.checksChecksums === true || (await this.isIntact(object))) return object;
+      throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
+    });
+  }
+
+  /** Reads an object back. Rejects with ObjectStoreError. */
+  async isIntact({ key, dataBytes, trailerBytes, crc }: RemoteObject): Promise<boolean> {
+    const { ports, calls, pool } = this.#options;
+    const total = dataBytes + trailerBytes;
+    const chunk = pool.take(Math.min(total, readBackBytes));
+    try {
+      let found = 0;
+      for (let at = 0; at < total; at += readBackBytes) {
+        const length = Math.min(readBackBytes, total - at);
+        await calls.get(key, at, chunk.bytes.subarray(0, length));
+        found = joinCrc32c(found, ports.crc32c(chunk.bytes, 0, length), length);
+      }
+      return found === crc;
+    } finally {
+      chunk.release();
+    }
+  }
+}

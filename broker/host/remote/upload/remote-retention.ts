@@ -1,0 +1,37 @@
+// Shows the objects of a partition to retention, as its oldest segments. So holds and the reports of lost records cover the bucket.
+
+import { partOf } from '../../../core/remote/object-summary.ts';
+import type { RetainedSegment, RetentionFacts } from '../../../log/retention.ts';
+import type { RemoteRetention } from '../../replication/tiering.ts';
+import type { LedObjects } from './led-objects.ts';
+
+export function remoteRetention(led: LedObjects, local: RetentionFacts): RemoteRetention | undefined {
+  const { summary, gaps, place } = led;
+  if (summary === undefined) return undefined;
+  const { logStartOffset, localStartOffset } = place.leader.stored.log;
+  const stored = summary.spans
+    .filter(({ from, end }) => from < localStartOffset && end > logStartOffset)
+    .map((span) => partOf(span, span.from, Math.min(span.end, localStartOffset)))
+    .map(({ from, end, dataEnd, bytes, time }) => ({
+      baseOffset: from,
+      nextBaseOffset: end,
+      dataEndOffset: dataEnd,
+      bytes,
+      maxTimestamp: time,
+    }));
+  // Missing records expire with those after them.
+  const later: readonly RetainedSegment[] = [...stored, ...local.sealed];
+  const missing = gaps.map(({ from, end }) => ({
+    baseOffset: from,
+    nextBaseOffset: end,
+    dataEndOffset: end,
+    bytes: 0,
+    maxTimestamp: later.find(({ baseOffset }) => baseOffset >= end)?.maxTimestamp,
+  }));
+  const segments = [...stored, ...missing].sort((left, right) => left.baseOffset - right.baseOffset);
+  const { remoteStorageEnable, remoteLogDeleteOnDisable } = place.topic.config;
+  if (!remoteStorageEnable && remoteLogDeleteOnDisable) return { segments, abandonedBelow: localStartOffset };
+  // This replica may have missed a deletion at the start of the log.
+  const first = place.leader.isUnclean && gaps[0]?.from === logStartOffset ? gaps[0] : undefined;
+  return { segments, abandonedBelow: first?.end ?? 0 };
+}

@@ -1,0 +1,42 @@
+// What replication, retention and lookups ask about the objects of a partition. `broker/host/remote` answers, if there is a bucket.
+
+import type { BrokerId } from '../../../common/base/brand.ts';
+import type { Long } from '../../../common/base/long.ts';
+import type { FetchRequestPartition } from '../../../common/protocol/generated/fetch.ts';
+import type { UnknownTag } from '../../../common/protocol/reader.ts';
+import type { LookupTarget, TimestampedOffset } from '../../log/read/offset-lookup.ts';
+import type { RetainedSegment, RetentionFacts } from '../../log/retention.ts';
+import type { PartitionLeader } from './partition-leader.ts';
+
+export interface RemoteRetention {
+  /** Stand for the records below the local start, oldest first. */
+  readonly segments: readonly RetainedSegment[];
+  /** Records below this offset must go, whatever their age. */
+  readonly abandonedBelow: number;
+}
+
+export interface TieredLookup extends LookupTarget {
+  readonly wanted: Long | 'newest';
+  /** Searches the segments. */
+  readonly onDisk: () => Promise<TimestampedOffset | undefined>;
+  /** Limits the memory for decompressed batches. */
+  readonly inTurn: <T>(work: () => Promise<T>) => Promise<T>;
+}
+
+export interface Tiering {
+  /**
+   * Undefined if the follower copies from its fetch offset. Otherwise it gets OFFSET_MOVED_TO_TIERED_STORAGE with these fields. Without
+   * any, it must ask again.
+   */
+  resumptionFor(
+    leader: PartitionLeader,
+    id: BrokerId,
+    position: FetchRequestPartition,
+  ): UnknownTag[] | undefined;
+  /** The first offset that waits for its upload. Undefined until the objects are listed. */
+  uploadedOffset(leader: PartitionLeader): number | undefined;
+  /** Undefined until the objects are listed. `local` describes the segments. */
+  retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined;
+  /** Rejects like a lookup in the segments. */
+  lookUp(lookup: TieredLookup): Promise<TimestampedOffset | undefined>;
+}

@@ -1,0 +1,64 @@
+// What a read of a log asks for and returns, and the interface to the records of a log that are only in the bucket.
+
+import type { Chunk } from '../../../common/base/chunk.ts';
+import { DiskError } from '../../../common/port/disk.ts';
+import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
+import type { Segment } from '../segment/segment.ts';
+
+export interface ReadRange {
+  readonly offset: number;
+  /** Offsets at or above are not visible to this reader. */
+  readonly limitOffset: number;
+  readonly maxBytes: number;
+  /** Return the first batch even if it alone exceeds `maxBytes`. */
+  readonly minOneBatch: boolean;
+}
+
+/** Whole batches. The chunks own the memory of the parts; the reader releases each chunk once. */
+export interface ReadResult {
+  readonly parts: readonly Uint8Array[];
+  readonly bytes: number;
+  readonly chunks: readonly Chunk[];
+  /** The end of the last batch, if it was read from a file. */
+  readonly end?: FilePlace;
+  /** Only from the bucket: the aborted transactions with records in the batches. */
+  readonly aborted?: readonly AbortedTxn[];
+}
+
+/** A position between two batches of a segment file. */
+export interface FilePlace {
+  readonly segment: Segment;
+  readonly position: number;
+  /** `segment.truncations` at the time when the position was found. */
+  readonly truncations: number;
+}
+
+/** The bucket is not reachable, or an object is missing or damaged. Readers treat it like a failed read of the disk, which stays online. */
+export class RemoteReadError extends DiskError {
+  constructor(message: string) {
+    super('io', 'the bucket', message);
+  }
+}
+
+export interface RemoteLog {
+  /** The topic uploads its records, and may drop them from the disks. */
+  readonly isTiered: boolean;
+  /** Never waits. Undefined if the records must be downloaded first, which goes on by itself. Throws RemoteReadError. */
+  poll(range: ReadRange): ReadResult | undefined;
+  /** While it is true, `poll` has no result. Afterwards the waiting fetches of the partition are woken. */
+  isLoading(offset: number): boolean;
+  /** Rejects with RemoteReadError. */
+  read(range: ReadRange): Promise<ReadResult>;
+}
+
+const withoutUrl = (): RemoteReadError =>
+  new RemoteReadError('the records are in a bucket, but this broker has no caudal.remote.url');
+
+export const noBucket: RemoteLog = {
+  isTiered: false,
+  poll() {
+    throw withoutUrl();
+  },
+  isLoading: () => false,
+  read: () => Promise.reject(withoutUrl()),
+};

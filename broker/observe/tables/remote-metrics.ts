@@ -1,0 +1,54 @@
+// Metrics of the bucket. A broker without one has no values for them.
+
+import type { MetricDefinition } from '../../../common/base/metrics.ts';
+import { counter, gauge } from '../../../common/base/metric-kinds.ts';
+
+type Name =
+  | 'problem'
+  | 'pendingBytes'
+  | 'oldestPending'
+  | 'storedBytes'
+  | 'requests'
+  | 'errors'
+  | 'bytes'
+  | 'damaged'
+  | 'readBuffer';
+
+export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
+  problem: gauge(
+    'caudal_remote_problem',
+    '1 while the bucket has this problem. GET /v1/bucket describes it.',
+    ['reason'],
+  ),
+  pendingBytes: gauge(
+    'caudal_remote_pending_bytes',
+    'Bytes of tiered partitions that this broker leads which wait for their upload.',
+  ),
+  oldestPending: gauge(
+    'caudal_remote_oldest_pending_seconds',
+    'Longest time for which such a partition has had records to upload.',
+  ),
+  storedBytes: gauge(
+    'caudal_remote_stored_bytes',
+    'Bytes of records in the bucket, of the partitions that this broker leads.',
+  ),
+  requests: counter('caudal_remote_requests_total', 'Requests to the bucket: put, get, list and delete.', [
+    'operation',
+  ]),
+  errors: counter(
+    'caudal_remote_errors_total',
+    'Requests to the bucket that have failed. They are repeated.',
+    ['operation', 'code'],
+  ),
+  bytes: counter('caudal_remote_bytes_total', 'Bytes that were transferred: upload and download.', [
+    'direction',
+  ]),
+  damaged: gauge(
+    'caudal_remote_damaged_objects',
+    'Objects that are missing or have wrong bytes, and whose records this disk lacks.',
+  ),
+  readBuffer: gauge(
+    'caudal_remote_read_buffer_bytes',
+    'Memory for records that were downloaded from the bucket.',
+  ),
+};

@@ -1,0 +1,81 @@
+// Tiered topics, whose old records are in a bucket. Without a bucket, this part only answers for the status.
+
+import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
+import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
+import type { TieredStorage } from '../host/remote/tiered-storage.ts';
+import { remoteMetrics as metrics } from '../observe/tables/remote-metrics.ts';
+import type { BrokerContext } from './context.ts';
+import type { Part } from './part.ts';
+import type { PartitionsPart } from './partitions.ts';
+
+export interface RemotePart extends Part {
+  /** Undefined without a bucket. */
+  readonly tiered: TieredStorage | undefined;
+  readonly bucketStatus: () => BucketStatus;
+}
+
+export function remotePart(context: BrokerContext, { replicas }: PartitionsPart): RemotePart {
+  const { ports, storage, config, node, remoteCode } = context;
+  const { bucket } = ports;
+  const voterIds = (): readonly number[] => node?.voterIds() ?? [];
+  const tiered =
+    bucket && remoteCode && new remoteCode.TieredStorage({ ...context, bucket, replicas, voterIds });
+  const stranded = tiered
+    ? undefined
+    : Iterator.from(storage.store.partitions()).find(({ log }) => log.hasRemoteRecords)?.log;
+  const problem = stranded && {
+    reason: 'no-bucket' as const,
+    message: `old records of ${stranded.name} are in a bucket, but this broker has no caudal.remote.url`,
+    since: ports.clock.wall(),
+  };
+  return {
+    tiered,
+    bucketStatus() {
+      const totals = tiered?.totals();
+      return {
+        url: tiered ? config().caudalRemoteUrl : null,
+        isTested: tiered?.check.isTested ?? false,
+        problem: (totals && tiered?.problems(totals)[0]) ?? problem ?? null,
+        pendingBytes: totals?.pendingBytes ?? 0,
+        storedBytes: totals?.storedBytes ?? 0,
+        restorePoint: null,
+      };
+    },
+    onListening() {
+      tiered?.start();
+      if (problem)
+        ports.logger.error('the bucket cannot be used', { problem: problem.reason, reason: problem.message });
+      const idle = tiered ? undefined : Iterator.from(replicas.topics()).find(({ config }) => config.remoteStorageEnable);
+      if (idle)
+        ports.logger.info('remote.storage.enable has no effect without caudal.remote.url', {
+          topic: idle.name,
+        });
+    },
+    observe(registry) {
+      for (const definition of Object.values(metrics)) registry.declare(definition);
+      if (tiered) observeBucket(tiered, registry);
+      if (problem) registry.observe(metrics.problem, () => [[[problem.reason], 1]]);
+    },
+    stop: () => tiered?.stop(),
+    ...(tiered && { finish: () => tiered.finish() }),
+  };
+}
+
+function observeBucket(tiered: TieredStorage, registry: MetricRegistry): void {
+  const { calls, buffers } = tiered;
+  const single = (definition: MetricDefinition, value: () => number): unknown =>
+    registry.observe(definition, () => [[[], value()]]);
+  const labelled = (values: Iterable<readonly [string, number]>): MetricSample[] =>
+    Array.from(values, ([labels, value]) => [labels.split(' '), value]);
+  registry.observe(metrics.problem, () =>
+    tiered.problems(tiered.totals()).map(({ reason }) => [[reason], 1]),
+  );
+  single(metrics.pendingBytes, () => tiered.totals().pendingBytes);
+  single(metrics.oldestPending, () => tiered.totals().pendingMs / 1_000);
+  single(metrics.storedBytes, () => tiered.totals().storedBytes);
+  single(metrics.damaged, () => tiered.totals().damaged.length);
+  single(metrics.readBuffer, () => buffers.bytes);
+  registry.observe(metrics.requests, () => labelled(Object.entries(calls.requests)));
+  registry.observe(metrics.errors, () => labelled(calls.errors));
+  registry.observe(metrics.bytes, () => labelled(Object.entries(calls.bytes)));
+}
