@@ -163,6 +163,9 @@ export class Checkpointer {
     };
     const { truncations } = log;
     const snapshot = this.#snapshotProducers(stored, mark.offset);
+    // Other logs can rebuild a lost snapshot from their segments.
+    if (snapshot >= 0 && (log.hasRemoteRecords || log.remote?.isTiered === true))
+      await this.#syncFile(log, snapshotPath(log.directory, snapshot));
     await this.#syncMetadata(log);
     const segments = log.segments.slice();
     for (const segment of segments) {
@@ -195,9 +198,18 @@ export class Checkpointer {
     if (!log.closed) await this.#store.context.disk.syncDirectory(log.directory);
   }
 
+  async #syncFile({ context }: PartitionLog, path: string): Promise<void> {
+    const file = context.disk.open(path, 'create');
+    try {
+      await file.sync();
+    } finally {
+      file.close();
+    }
+  }
+
   /** Syncs partition.metadata, once for each folder. */
   async #syncMetadata(log: PartitionLog): Promise<void> {
-    if (log.metadataSynced || !log.hasFolder) return;
+    if (log.metadataSynced || !log.hasFolder || log.closed) return;
     const lease = log.context.files.lease(`${log.directory}/${partitionMetadataName}`);
     try {
       await lease.file.sync();

@@ -33,7 +33,7 @@ export class TieredStage implements Actors {
     this.bucket = this.cluster.world.addBucket();
     this.client = new RawClient(this.cluster);
     this.admin = new Administrator(this.cluster);
-    this.cluster.settings.push('log.retention.check.interval.ms=1000', 'log.wal.file.bytes=1048576');
+    this.cluster.settings.push('log.retention.check.interval.ms=1000', 'log.wal.file.bytes=2097152');
   }
 
   get leader(): number {

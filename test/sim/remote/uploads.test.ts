@@ -82,12 +82,12 @@ story('a topic with the default segment size holds ten times its disk, also afte
   const { cluster, bucket } = stage;
   await cluster.create(orders, [2], { 'remote.storage.enable': 'true' });
   const { disk } = cluster.machine(2);
-  const capacity = (disk.capacityBytes = 16 << 20);
+  const capacity = (disk.capacityBytes = 12 << 20);
   const write = async (): Promise<void> => {
     await stage.write(1, 200_000);
     await stage.sleep(400);
   };
-  while (stage.values.length < 100) await write();
+  while (stage.values.length < 70) await write();
   bucket.refusal = 'unavailable';
   for (const value = 'x'.repeat(200_000); ; await stage.sleep(400)) {
     const offset = await stage.client.write(2, value);
