@@ -45,7 +45,9 @@ export function remotePart(context: BrokerContext, { replicas }: PartitionsPart)
       tiered?.start();
       if (problem)
         ports.logger.error('the bucket cannot be used', { problem: problem.reason, reason: problem.message });
-      const idle = tiered ? undefined : Iterator.from(replicas.topics()).find(({ config }) => config.remoteStorageEnable);
+      const idle = tiered
+        ? undefined
+        : Iterator.from(replicas.topics()).find(({ config }) => config.remoteStorageEnable);
       if (idle)
         ports.logger.info('remote.storage.enable has no effect without caudal.remote.url', {
           topic: idle.name,

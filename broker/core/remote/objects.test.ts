@@ -29,16 +29,23 @@ test('a key has all facts of its object, and sorts by its end', () => {
   }
   const { key } = objectOf(3, 10);
   assert.deepEqual([key > keyBefore('p/', 9), key > keyBefore('p/', 10)], [true, false]);
-  for (const wrong of ['p/notes.txt', `${key}.copy`, objectOf(10, 10).key, objectOf(0, 1, { trailerBytes: 1e8 }).key])
+  for (const wrong of [
+    'p/notes.txt',
+    `${key}.copy`,
+    objectOf(10, 10).key,
+    objectOf(0, 1, { trailerBytes: 1e8 }).key,
+  ])
     assert.equal(parseObjectKey('p/', wrong), undefined, wrong);
 });
 
 test('an object is valid for the offsets of its leader epoch', () => {
   const epochs = history([1, 0], [3, 10], [4, 20]);
-  const valid = (leaderEpoch: number, start = 0): unknown => validOffsets(objectOf(5, 25, { leaderEpoch }), epochs, start);
-  assert.deepEqual([0, 1, 2, 3, 4, 5].map((epoch) => valid(epoch)), [
-    undefined, { from: 5, end: 10 }, undefined, { from: 10, end: 20 }, { from: 20, end: 25 }, undefined,
-  ]);
+  const valid = (leaderEpoch: number, start = 0): unknown =>
+    validOffsets(objectOf(5, 25, { leaderEpoch }), epochs, start);
+  assert.deepEqual(
+    [0, 1, 2, 3, 4, 5].map((epoch) => valid(epoch)),
+    [undefined, { from: 5, end: 10 }, undefined, { from: 10, end: 20 }, { from: 20, end: 25 }, undefined],
+  );
   assert.deepEqual([valid(1, 7), valid(1, 10)], [{ from: 7, end: 10 }, undefined]);
   assert.deepEqual(validOffsets(objectOf(0, 9), history([2, 6]), 0), { from: 0, end: 6 });
 });
@@ -54,7 +61,8 @@ test('each changed bit of a block or a trailer is detected, and so is a trailer 
   assert.ok(isIntactBlock(batch, block, crc32c));
   for (let bit = 0; bit < 8; bit++) {
     for (const at of batch.keys()) assert.ok(!isIntactBlock(withFlippedBit(batch, at, bit), block, crc32c));
-    for (const at of bytes.keys()) assert.equal(decodeTrailer(withFlippedBit(bytes, at, bit), object, crc32c), undefined);
+    for (const at of bytes.keys())
+      assert.equal(decodeTrailer(withFlippedBit(bytes, at, bit), object, crc32c), undefined);
   }
   for (const other of [{ leaderEpoch: 2 }, { endOffset: 3 }, { dataBytes: 1 }])
     assert.equal(decodeTrailer(bytes, { ...object, ...other }, crc32c), undefined);
@@ -63,7 +71,10 @@ test('each changed bit of a block or a trailer is detected, and so is a trailer 
 test('the checksum of an object follows from those of its parts', () => {
   const bytes = Uint8Array.from({ length: 5_000 }, (_, at) => at * 31);
   for (const at of [0, 1, 777, 5_000])
-    assert.equal(joinCrc32c(crc32c(bytes, 0, at), crc32c(bytes, at, 5_000), 5_000 - at), crc32c(bytes, 0, 5_000));
+    assert.equal(
+      joinCrc32c(crc32c(bytes, 0, at), crc32c(bytes, at, 5_000), 5_000 - at),
+      crc32c(bytes, 0, 5_000),
+    );
 });
 
 test('a summary stays small, counts overlaps once, and keeps its gaps', () => {
@@ -74,18 +85,28 @@ test('a summary stays small, counts overlaps once, and keeps its gaps', () => {
   assert.deepEqual([summary.spans.length, summary.bytes], [spansMax, 99_900]);
   assert.ok(summary.spans.every(({ objects }) => objects <= 32));
   assert.deepEqual(summary.gaps(0, 10_000), [{ from: 500, end: 510 }]);
-  assert.deepEqual([0, 505, 600].map((at) => summary.coveredAround(at)), [
-    { from: 0, end: 500 }, { from: 505, end: 505 }, { from: 510, end: 10_000 },
-  ]);
+  assert.deepEqual(
+    [0, 505, 600].map((at) => summary.coveredAround(at)),
+    [
+      { from: 0, end: 500 },
+      { from: 505, end: 505 },
+      { from: 510, end: 10_000 },
+    ],
+  );
   assert.equal(summary.skipOlder(0, 9_000), 500);
 });
 
-const configOf = (values: Record<string, string>) => effectiveTopicConfig(new Map(Object.entries(values)), noConfigLayers);
+const configOf = (values: Record<string, string>) =>
+  effectiveTopicConfig(new Map(Object.entries(values)), noConfigLayers);
 
 test('compacted and internal topics are not tiered, and small objects wait', () => {
   const on = { 'remote.storage.enable': 'true' };
   assert.deepEqual(
-    [isTiered('a', configOf(on)), isTiered('__transaction_state', configOf(on)), isTiered('a', configOf({ ...on, 'cleanup.policy': 'compact,delete' }))],
+    [
+      isTiered('a', configOf(on)),
+      isTiered('__transaction_state', configOf(on)),
+      isTiered('a', configOf({ ...on, 'cleanup.policy': 'compact,delete' })),
+    ],
     [true, false, false],
   );
   const pace = { objectBytesMax: 64e6, intervalMs: 900_000, retentionCheckMs: 300_000 };
@@ -95,11 +116,18 @@ test('compacted and internal topics are not tiered, and small objects wait', () 
   const short = { 'local.retention.ms': '0' };
   assert.deepEqual([isDue(1, 200_000, short), isDue(1, 300_000, short)], [false, true]);
   assert.equal(copyLag(configOf({})), undefined);
-  assert.deepEqual(copyLag(configOf({ 'remote.copy.lag.ms': '-1', 'local.retention.ms': '9' })), { retentionMs: 9, retentionBytes: -1 });
+  assert.deepEqual(copyLag(configOf({ 'remote.copy.lag.ms': '-1', 'local.retention.ms': '9' })), {
+    retentionMs: 9,
+    retentionBytes: -1,
+  });
 });
 
 test('a local retention above the retention is refused only with a bucket', () => {
-  const values = new Map([['remote.storage.enable', 'true'], ['retention.ms', '5'], ['local.retention.ms', '6']]);
+  const values = new Map([
+    ['remote.storage.enable', 'true'],
+    ['retention.ms', '5'],
+    ['local.retention.ms', '6'],
+  ]);
   const withBucket = { ...noConfigLayers, static: new Map([['caudal.remote.url', 's3://b']]) };
   assert.equal(topicConfigsProblem(values, noConfigLayers), undefined);
   assert.match(topicConfigsProblem(values, withBucket) ?? '', /must not exceed retention.ms/);

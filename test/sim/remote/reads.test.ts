@@ -1,7 +1,12 @@
 /** Consumers and lookups get the records in the bucket, or an error. Nothing else waits for them. */
 import assert from 'node:assert/strict';
 import { alterConfigs } from '../../../client/admin/configs.ts';
-import { fetchApi, fetchRequest, fetchRequestPartition, fetchRequestTopic } from '../../../common/protocol/generated/fetch.ts';
+import {
+  fetchApi,
+  fetchRequest,
+  fetchRequestPartition,
+  fetchRequestTopic,
+} from '../../../common/protocol/generated/fetch.ts';
 import { recordBytesLength } from '../../../common/protocol/writer.ts';
 import { SharingGroup } from '../readers/sharing-group.ts';
 import { readers } from '../scenario/raw-client.ts';
@@ -11,50 +16,77 @@ import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession } from '../world/sim-share-session.ts';
 import { story, tiered } from './tiered-stage.ts';
 
-story('consumers and share groups with read_committed get no aborted record from the bucket', async (stage) => {
-  const { cluster, admin } = stage;
-  await cluster.create(orders, [1, 2, 3], tiered);
-  const [early, late] = [new SimProducer(admin.client, 'early'), new SimProducer(admin.client, 'late')];
-  const [first, second] = [await early.init(60_000), await late.init(60_000)];
-  await early.write(first, { topic: orders, value: 'aborted' });
-  await late.write(second, { topic: orders, value: 'committed' });
-  await stage.sleep(4_000);
-  assert.deepEqual(stage.keys, [], 'an open transaction is not uploaded');
-  await early.end(first, false);
-  await cluster.until(() => stage.keys.length === 1);
-  await late.end(second, true);
-  await cluster.until(() => cluster.log(1).logEndOffset === 4);
-  await stage.untilRemote(1, 2);
-  for (const id of [1, 2]) assert.deepEqual(await stage.read(id), ['committed']);
+story(
+  'consumers and share groups with read_committed get no aborted record from the bucket',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, [1, 2, 3], tiered);
+    const [early, late] = [new SimProducer(admin.client, 'early'), new SimProducer(admin.client, 'late')];
+    const [first, second] = [await early.init(60_000), await late.init(60_000)];
+    await early.write(first, { topic: orders, value: 'aborted' });
+    await late.write(second, { topic: orders, value: 'committed' });
+    await stage.sleep(4_000);
+    assert.deepEqual(stage.keys, [], 'an open transaction is not uploaded');
+    await early.end(first, false);
+    await cluster.until(() => stage.keys.length === 1);
+    await late.end(second, true);
+    await cluster.until(() => cluster.log(1).logEndOffset === 4);
+    await stage.untilRemote(1, 2);
+    for (const id of [1, 2]) assert.deepEqual(await stage.read(id), ['committed']);
 
-  const set = new Map([['share.auto.offset.reset', 'earliest'], ['share.isolation.level', 'read_committed']]);
-  await alterConfigs(admin.client, { type: 'group', name: readers }, { set, remove: [] });
-  const group = await SharingGroup.start(stage);
-  await group.enter();
-  const membership = { groupId: readers, memberId: 'a', partitions: [{ topicId: group.topicId, partition: 0 }] };
-  const session = await SimShareSession.connect(cluster.machine(4).ports, cluster.machine(1).address, membership);
-  const values: (string | null)[] = [];
-  for (let round = 0; round < 4; round++) values.push(...(await session.fetch()).records.map(({ value }) => value));
-  assert.deepEqual(values, ['committed']);
-}, ({ cluster }) => void cluster.settings.push('share.coordinator.state.topic.num.partitions=1'));
+    const set = new Map([
+      ['share.auto.offset.reset', 'earliest'],
+      ['share.isolation.level', 'read_committed'],
+    ]);
+    await alterConfigs(admin.client, { type: 'group', name: readers }, { set, remove: [] });
+    const group = await SharingGroup.start(stage);
+    await group.enter();
+    const membership = {
+      groupId: readers,
+      memberId: 'a',
+      partitions: [{ topicId: group.topicId, partition: 0 }],
+    };
+    const session = await SimShareSession.connect(
+      cluster.machine(4).ports,
+      cluster.machine(1).address,
+      membership,
+    );
+    const values: (string | null)[] = [];
+    for (let round = 0; round < 4; round++)
+      values.push(...(await session.fetch()).records.map(({ value }) => value));
+    assert.deepEqual(values, ['committed']);
+  },
+  ({ cluster }) => void cluster.settings.push('share.coordinator.state.topic.num.partitions=1'),
+);
 
-story('the other partitions of a fetch do not wait for the bucket, and a long poll ends with the download', async (stage) => {
-  const { cluster, bucket, client } = stage;
-  await cluster.create(orders, [1], tiered);
-  await cluster.create('plain', [1]);
-  await cluster.client.produce('plain', ['a']);
-  await stage.writeObjects(1, 1);
-  bucket.latencyMs = 1_000;
-  const hasRecords = async (...names: string[]): Promise<boolean[]> => {
-    const partitions = [fetchRequestPartition({ partitionMaxBytes: 1_000_000 })];
-    const topics = names.map((topic) => fetchRequestTopic({ topic, partitions }));
-    const request = fetchRequest({ maxWaitMs: 30_000, minBytes: 1, topics });
-    const { responses } = await client.ask(1, { api: fetchApi, version: 12, request });
-    return responses.map((one) => recordBytesLength(one.partitions[0]!.records) > 0);
-  };
-  await assertWithin(cluster, 100, hasRecords(orders, 'plain').then((found) => assert.deepEqual(found, [false, true])));
-  await assertWithin(cluster, 5_000, hasRecords(orders).then((found) => assert.deepEqual(found, [true])));
-});
+story(
+  'the other partitions of a fetch do not wait for the bucket, and a long poll ends with the download',
+  async (stage) => {
+    const { cluster, bucket, client } = stage;
+    await cluster.create(orders, [1], tiered);
+    await cluster.create('plain', [1]);
+    await cluster.client.produce('plain', ['a']);
+    await stage.writeObjects(1, 1);
+    bucket.latencyMs = 1_000;
+    const hasRecords = async (...names: string[]): Promise<boolean[]> => {
+      const partitions = [fetchRequestPartition({ partitionMaxBytes: 1_000_000 })];
+      const topics = names.map((topic) => fetchRequestTopic({ topic, partitions }));
+      const request = fetchRequest({ maxWaitMs: 30_000, minBytes: 1, topics });
+      const { responses } = await client.ask(1, { api: fetchApi, version: 12, request });
+      return responses.map((one) => recordBytesLength(one.partitions[0]!.records) > 0);
+    };
+    await assertWithin(
+      cluster,
+      100,
+      hasRecords(orders, 'plain').then((found) => assert.deepEqual(found, [false, true])),
+    );
+    await assertWithin(
+      cluster,
+      5_000,
+      hasRecords(orders).then((found) => assert.deepEqual(found, [true])),
+    );
+  },
+);
 
 story('a replay reads in advance, with few requests, and obeys the fetch rate', async (stage) => {
   const { cluster, bucket, admin } = stage;
@@ -80,7 +112,8 @@ story('ListOffsets finds times in the bucket and on the disk, and tells the boun
     times.push(Math.floor(cluster.machine(1).clock.wall()));
     await stage.writeObjects(1, 1);
   }
-  const find = (...wanted: number[]): Promise<unknown[]> => Promise.all(wanted.map((one) => stage.offsetAt(one)));
+  const find = (...wanted: number[]): Promise<unknown[]> =>
+    Promise.all(wanted.map((one) => stage.offsetAt(one)));
   assert.deepEqual(await find(0, ...times, times[2]! + 60_000), [0, 0, 2, 4, -1]);
   assert.deepEqual(await find(-2, -3, -4, -5, -6), [0, 5, 6, 5, 6]);
   await stage.deleteBefore(3);

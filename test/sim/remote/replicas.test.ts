@@ -4,46 +4,63 @@ import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { story, tiered } from './tiered-stage.ts';
 
-story('a replaced replica gets epochs and producers without the bucket, and detects a retry as the leader', async (stage) => {
-  const { cluster, client, admin, bucket } = stage;
-  await cluster.create(orders, [1, 2, 3], tiered);
-  assert.equal(await client.write(1, 'once', { sequence: 0 }), 0);
-  stage.values.push('once');
-  await admin.move([2, 1, 3]);
-  await stage.writeObjects(1, 1, 2, 3);
-  bucket.refusal = 'unavailable';
-  cluster.erase(3);
-  await stage.write(1);
-  await cluster.start([3]);
-  await cluster.untilWhole();
-  assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).localStartOffset], [0, 3]);
-  cluster.cutPower(3);
-  await cluster.start([3]);
-  await cluster.untilWhole();
-  assert.deepEqual(cluster.log(3).epochs.starts.slice(0, 2), cluster.log(2).epochs.starts.slice(0, 2));
-  await admin.move([3, 1, 2]);
-  assert.equal(await client.write(3, 'once', { sequence: 0 }), 0);
-  bucket.heal();
-  await stage.assertWhole(3);
-});
+story(
+  'a replaced replica gets epochs and producers without the bucket, and detects a retry as the leader',
+  async (stage) => {
+    const { cluster, client, admin, bucket } = stage;
+    await cluster.create(orders, [1, 2, 3], tiered);
+    assert.equal(await client.write(1, 'once', { sequence: 0 }), 0);
+    stage.values.push('once');
+    await admin.move([2, 1, 3]);
+    await stage.writeObjects(1, 1, 2, 3);
+    bucket.refusal = 'unavailable';
+    cluster.erase(3);
+    await stage.write(1);
+    await cluster.start([3]);
+    await cluster.untilWhole();
+    assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).localStartOffset], [0, 3]);
+    cluster.cutPower(3);
+    await cluster.start([3]);
+    await cluster.untilWhole();
+    assert.deepEqual(cluster.log(3).epochs.starts.slice(0, 2), cluster.log(2).epochs.starts.slice(0, 2));
+    await admin.move([3, 1, 2]);
+    assert.equal(await client.write(3, 'once', { sequence: 0 }), 0);
+    bucket.heal();
+    await stage.assertWhole(3);
+  },
+);
 
-story('a replaced broker with 100 partitions copies none of their records, although the leaders keep all', async (stage) => {
-  const { cluster, client } = stage;
-  await cluster.create(orders, 100, { 'remote.storage.enable': 'true' });
-  await stage.write(6, 500_000);
-  for (const [partition, { leader }] of cluster.partitions().entries()) await client.write(leader, 'a', { partition });
-  await cluster.until(() => [1, 2, 3].every((id) => cluster.broker(id).bucketStatus().isTested));
-  const leaders = cluster.partitions().map((_, partition) => cluster.replica(cluster.partitions()[partition]!.leader, orders, partition).leader!);
-  const upload = (leader: (typeof leaders)[number]): Promise<boolean> =>
-    cluster.broker(cluster.partitions()[leader.partition]!.leader).tiered!.objectsOf(leader)!.untilUploaded(1);
-  await Promise.all(leaders.slice(1).map(upload));
-  cluster.erase(3);
-  await stage.sleep(3_000);
-  await cluster.start([3]);
-  await assertWithin(cluster, 5_000, cluster.untilWhole());
-  assert.deepEqual(new Set(leaders.map(({ partition }) => cluster.log(3, orders, partition).size)), new Set([0]));
-  assert.ok(cluster.log(1).size > 3_000_000);
-});
+story(
+  'a replaced broker with 100 partitions copies none of their records, although the leaders keep all',
+  async (stage) => {
+    const { cluster, client } = stage;
+    await cluster.create(orders, 100, { 'remote.storage.enable': 'true' });
+    await stage.write(6, 500_000);
+    for (const [partition, { leader }] of cluster.partitions().entries())
+      await client.write(leader, 'a', { partition });
+    await cluster.until(() => [1, 2, 3].every((id) => cluster.broker(id).bucketStatus().isTested));
+    const leaders = cluster
+      .partitions()
+      .map(
+        (_, partition) => cluster.replica(cluster.partitions()[partition]!.leader, orders, partition).leader!,
+      );
+    const upload = (leader: (typeof leaders)[number]): Promise<boolean> =>
+      cluster
+        .broker(cluster.partitions()[leader.partition]!.leader)
+        .tiered!.objectsOf(leader)!
+        .untilUploaded(1);
+    await Promise.all(leaders.slice(1).map(upload));
+    cluster.erase(3);
+    await stage.sleep(3_000);
+    await cluster.start([3]);
+    await assertWithin(cluster, 5_000, cluster.untilWhole());
+    assert.deepEqual(
+      new Set(leaders.map(({ partition }) => cluster.log(3, orders, partition).size)),
+      new Set([0]),
+    );
+    assert.ok(cluster.log(1).size > 3_000_000);
+  },
+);
 
 for (const why of ['its broker has no bucket', 'remote.log.copy.disable is set'] as const)
   story(`a new replica copies the whole log through the leader if ${why}`, async (stage) => {
@@ -109,25 +126,31 @@ story('a lost segment above the local start is damage, and the replica is replac
   await stage.assertWhole(3);
 });
 
-story('after an unclean election, the objects of the lost records are not served, and are deleted', async (stage) => {
-  const { cluster, admin } = stage;
-  await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
-  await stage.writeObjects(1, 2, 3);
-  await cluster.stop(3);
-  await stage.writeObjects(2, 2);
-  const lost = stage.keys.slice(1);
-  cluster.kill(2);
-  await cluster.start([3]);
-  await cluster.until(() => stage.leader === -1 && !cluster.isFenced(3));
-  await admin.elect('unclean');
-  await stage.untilLeads(3);
-  stage.values.length = 2;
-  await stage.writeObjects(3, 3);
-  await stage.sleep(15_000);
-  assert.ok(lost.every((key) => stage.keys.includes(key)), 'the former leader could still be elected');
-  await cluster.start([2]);
-  await cluster.untilWhole();
-  for (const id of [2, 3]) await stage.assertWhole(id);
-  await cluster.until(() => lost.every((key) => !stage.keys.includes(key)));
-  assert.equal(stage.keys.length, 4);
-});
+story(
+  'after an unclean election, the objects of the lost records are not served, and are deleted',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
+    await stage.writeObjects(1, 2, 3);
+    await cluster.stop(3);
+    await stage.writeObjects(2, 2);
+    const lost = stage.keys.slice(1);
+    cluster.kill(2);
+    await cluster.start([3]);
+    await cluster.until(() => stage.leader === -1 && !cluster.isFenced(3));
+    await admin.elect('unclean');
+    await stage.untilLeads(3);
+    stage.values.length = 2;
+    await stage.writeObjects(3, 3);
+    await stage.sleep(15_000);
+    assert.ok(
+      lost.every((key) => stage.keys.includes(key)),
+      'the former leader could still be elected',
+    );
+    await cluster.start([2]);
+    await cluster.untilWhole();
+    for (const id of [2, 3]) await stage.assertWhole(id);
+    await cluster.until(() => lost.every((key) => !stage.keys.includes(key)));
+    assert.equal(stage.keys.length, 4);
+  },
+);

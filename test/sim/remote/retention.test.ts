@@ -7,7 +7,11 @@ import { story, tiered } from './tiered-stage.ts';
 
 story('a hold keeps expired objects, and a group learns what it loses without one', async (stage) => {
   const { cluster, admin } = stage;
-  const group = await ReadingGroup.start(stage, { ...tiered, 'retention.ms': '15000', 'caudal.retention.keep.for': readers });
+  const group = await ReadingGroup.start(stage, {
+    ...tiered,
+    'retention.ms': '15000',
+    'caudal.retention.keep.for': readers,
+  });
   await stage.writeObjects(3, 1, 2);
   await group.commit(3);
   await stage.sleep(30_000);
@@ -16,7 +20,10 @@ story('a hold keeps expired objects, and a group learns what it loses without on
   await admin.set('topic', 'caudal.retention.keep.for', '');
   await cluster.until(() => stage.keys.length === 0);
   assert.deepEqual(await group.lost(), [3, [3, 6]]);
-  assert.deepEqual([1, 2].map((id) => cluster.log(id).logStartOffset), [6, 6]);
+  assert.deepEqual(
+    [1, 2].map((id) => cluster.log(id).logStartOffset),
+    [6, 6],
+  );
 });
 
 story('retention.bytes counts the bucket and the disk together', async (stage) => {
@@ -31,35 +38,44 @@ story('retention.bytes counts the bucket and the disk together', async (stage) =
   await stage.assertWhole(1, 2);
 });
 
-story('DeleteRecords deletes whole objects below the start, but not while the ISR is too small', async (stage) => {
-  const { cluster, client } = stage;
-  await cluster.create(orders, [1, 2], { ...tiered, 'min.insync.replicas': '2' });
-  await stage.writeObjects(3, 1, 2);
-  await cluster.stop(2);
-  await stage.deleteBefore(3);
-  await stage.sleep(15_000);
-  assert.equal(stage.keys.length, 3);
-  await cluster.start([2]);
-  await cluster.until(() => stage.keys.length === 2);
-  assert.deepEqual([cluster.log(2).logStartOffset, await client.read(1, { fetchOffset: 2 })], [3, 'OFFSET_OUT_OF_RANGE']);
-  await stage.sleep(15_000);
-  await stage.assertWhole(2, 3);
-});
+story(
+  'DeleteRecords deletes whole objects below the start, but not while the ISR is too small',
+  async (stage) => {
+    const { cluster, client } = stage;
+    await cluster.create(orders, [1, 2], { ...tiered, 'min.insync.replicas': '2' });
+    await stage.writeObjects(3, 1, 2);
+    await cluster.stop(2);
+    await stage.deleteBefore(3);
+    await stage.sleep(15_000);
+    assert.equal(stage.keys.length, 3);
+    await cluster.start([2]);
+    await cluster.until(() => stage.keys.length === 2);
+    assert.deepEqual(
+      [cluster.log(2).logStartOffset, await client.read(1, { fetchOffset: 2 })],
+      [3, 'OFFSET_OUT_OF_RANGE'],
+    );
+    await stage.sleep(15_000);
+    await stage.assertWhole(2, 3);
+  },
+);
 
-story('a replica that has missed a deletion and is elected uncleanly moves its start to the first object', async (stage) => {
-  const { cluster, admin } = stage;
-  await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
-  await stage.writeObjects(2, 2, 3);
-  await cluster.stop(3);
-  await stage.deleteBefore(2);
-  await cluster.until(() => stage.keys.length === 1);
-  cluster.kill(2);
-  await cluster.start([3]);
-  await cluster.until(() => stage.leader === -1 && !cluster.isFenced(3));
-  await admin.elect('unclean');
-  await cluster.until(() => cluster.log(3).logStartOffset === 2);
-  await stage.assertWhole(3, 2);
-});
+story(
+  'a replica that has missed a deletion and is elected uncleanly moves its start to the first object',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
+    await stage.writeObjects(2, 2, 3);
+    await cluster.stop(3);
+    await stage.deleteBefore(2);
+    await cluster.until(() => stage.keys.length === 1);
+    cluster.kill(2);
+    await cluster.start([3]);
+    await cluster.until(() => stage.leader === -1 && !cluster.isFenced(3));
+    await admin.elect('unclean');
+    await cluster.until(() => cluster.log(3).logStartOffset === 2);
+    await stage.assertWhole(3, 2);
+  },
+);
 
 story('remote.log.delete.on.disable deletes the records that are only in the bucket', async (stage) => {
   const { cluster, admin } = stage;

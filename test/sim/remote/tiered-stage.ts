@@ -4,7 +4,12 @@ import { test } from 'node:test';
 import { AbortedFilter } from '../../../client/aborted.ts';
 import { errorCode, errorName } from '../../../common/protocol/error-codes.ts';
 import { deleteRecordsApi, deleteRecordsRequest } from '../../../common/protocol/generated/delete-records.ts';
-import { fetchApi, fetchRequest, fetchRequestPartition, fetchRequestTopic } from '../../../common/protocol/generated/fetch.ts';
+import {
+  fetchApi,
+  fetchRequest,
+  fetchRequestPartition,
+  fetchRequestTopic,
+} from '../../../common/protocol/generated/fetch.ts';
 import { listOffsetsApi, listOffsetsRequest } from '../../../common/protocol/generated/list-offsets.ts';
 import { wholeRecordBytes } from '../../../common/protocol/writer.ts';
 import { nextOffsetOf } from '../../../broker/log/read/log-reader.ts';
@@ -17,7 +22,11 @@ import type { SimBucket } from '../world/sim-bucket.ts';
 import { valuesIn } from '../world/sim-transactions.ts';
 
 /** Records leave the disks within seconds. */
-export const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1000', 'file.delete.delay.ms': '1000' };
+export const tiered = {
+  'remote.storage.enable': 'true',
+  'local.retention.ms': '1000',
+  'file.delete.delay.ms': '1000',
+};
 
 export class TieredStage implements Actors {
   readonly cluster: ScriptedCluster;
@@ -80,7 +89,8 @@ export class TieredStage implements Actors {
       const partitions = [fetchRequestPartition({ fetchOffset, partitionMaxBytes: 1_000_000 })];
       const topics = [fetchRequestTopic({ topic: orders, partitions })];
       const request = fetchRequest({ isolationLevel: 1, maxWaitMs: 5_000, minBytes: 1, topics });
-      const answer = (await this.client.ask(id, { api: fetchApi, version: 12, request })).responses[0]!.partitions[0]!;
+      const answer = (await this.client.ask(id, { api: fetchApi, version: 12, request })).responses[0]!
+        .partitions[0]!;
       if (answer.errorCode === errorCode.KAFKA_STORAGE_ERROR) continue;
       assert.equal(errorName(answer.errorCode), 'NONE');
       const batches = wholeRecordBytes(answer.records);
@@ -118,12 +128,18 @@ export class TieredStage implements Actors {
 
   /** Resolves when this broker serves as the leader. */
   untilLeads(id: number): Promise<void> {
-    return this.cluster.until(() => this.leader === id && this.cluster.replica(id).leader?.knowsHighWatermark === true);
+    return this.cluster.until(
+      () => this.leader === id && this.cluster.replica(id).leader?.knowsHighWatermark === true,
+    );
   }
 }
 
 /** `prepare` runs before the brokers start. CAUDAL_SEED and CAUDAL_SEEDS select the seeds. */
-export function story(title: string, play: (stage: TieredStage) => Promise<void>, prepare?: (stage: TieredStage) => void): void {
+export function story(
+  title: string,
+  play: (stage: TieredStage) => Promise<void>,
+  prepare?: (stage: TieredStage) => void,
+): void {
   const first = seedOfRun(1);
   for (let seed = first; seed < first + countOfRun('CAUDAL_SEEDS', 1); seed++)
     test(`${title} (seed ${seed})`, () => {

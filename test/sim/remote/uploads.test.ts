@@ -4,28 +4,31 @@ import { remoteVersion } from '../../../broker/core/metadata/features.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { story, tiered } from './tiered-stage.ts';
 
-story('all replicas drop uploaded records and still serve them, and an idle partition makes no request', async (stage) => {
-  const { cluster, bucket } = stage;
-  await cluster.create('plain', 1);
-  await cluster.until(() => cluster.broker(1).bucketStatus().isTested);
-  assert.equal(cluster.image.features.has(remoteVersion), false);
-  await cluster.create(orders, [2, 1, 3], tiered);
-  await stage.writeObjects(2, 1, 2, 3);
-  assert.equal(cluster.image.features.get(remoteVersion), 1);
-  assert.ok(cluster.warnings.some((line) => line.includes('remote.storage.enable takes effect')));
-  for (const id of [1, 2, 3]) await stage.assertWhole(id);
-  const { problem, pendingBytes, storedBytes } = cluster.broker(2).bucketStatus();
-  assert.deepEqual([problem, pendingBytes, storedBytes > 0], [null, 0, true]);
-  const requests = { ...bucket.requests };
-  await stage.sleep(40_000);
-  assert.deepEqual(bucket.requests, requests);
-  assert.equal(cluster.broker(2).tiered!.buffers.bytes, 0);
-  for (const id of [1, 2, 3]) await cluster.stop(id);
-  await cluster.start([1, 2, 3]);
-  await cluster.until(() => stage.leader > 0);
-  await stage.untilLeads(stage.leader);
-  await stage.assertWhole();
-});
+story(
+  'all replicas drop uploaded records and still serve them, and an idle partition makes no request',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    await cluster.create('plain', 1);
+    await cluster.until(() => cluster.broker(1).bucketStatus().isTested);
+    assert.equal(cluster.image.features.has(remoteVersion), false);
+    await cluster.create(orders, [2, 1, 3], tiered);
+    await stage.writeObjects(2, 1, 2, 3);
+    assert.equal(cluster.image.features.get(remoteVersion), 1);
+    assert.ok(cluster.warnings.some((line) => line.includes('remote.storage.enable takes effect')));
+    for (const id of [1, 2, 3]) await stage.assertWhole(id);
+    const { problem, pendingBytes, storedBytes } = cluster.broker(2).bucketStatus();
+    assert.deepEqual([problem, pendingBytes, storedBytes > 0], [null, 0, true]);
+    const requests = { ...bucket.requests };
+    await stage.sleep(40_000);
+    assert.deepEqual(bucket.requests, requests);
+    assert.equal(cluster.broker(2).tiered!.buffers.bytes, 0);
+    for (const id of [1, 2, 3]) await cluster.stop(id);
+    await cluster.start([1, 2, 3]);
+    await cluster.until(() => stage.leader > 0);
+    await stage.untilLeads(stage.leader);
+    await stage.assertWhole();
+  },
+);
 
 story('an outage and expired credentials only fill the disks', async (stage) => {
   const { cluster, bucket } = stage;
@@ -36,7 +39,10 @@ story('an outage and expired credentials only fill the disks', async (stage) => 
     const { localStartOffset } = cluster.log(1);
     await stage.write(3);
     await cluster.until(() => stage.problem() === refusal);
-    assert.deepEqual([1, 2, 3].map((id) => cluster.log(id).localStartOffset), [localStartOffset, localStartOffset, localStartOffset]);
+    assert.deepEqual(
+      [1, 2, 3].map((id) => cluster.log(id).localStartOffset),
+      [localStartOffset, localStartOffset, localStartOffset],
+    );
     assert.ok(cluster.broker(1).bucketStatus().pendingBytes > 0);
     await stage.assertWhole(1, localStartOffset);
     bucket.heal();
@@ -78,30 +84,35 @@ story(
   ({ bucket }) => void (bucket.ignoresChecksums = true),
 );
 
-story('a topic with the default segment size holds ten times its disk, also after an outage has filled it', async (stage) => {
-  const { cluster, bucket } = stage;
-  await cluster.create(orders, [2], { 'remote.storage.enable': 'true' });
-  const { disk } = cluster.machine(2);
-  const capacity = (disk.capacityBytes = 12 << 20);
-  const write = async (): Promise<void> => {
-    await stage.write(1, 200_000);
-    await stage.sleep(400);
-  };
-  while (stage.values.length < 70) await write();
-  bucket.refusal = 'unavailable';
-  for (const value = 'x'.repeat(200_000); ; await stage.sleep(400)) {
-    const offset = await stage.client.write(2, value);
-    if (typeof offset !== 'number') break;
-    stage.values[offset] = value;
-  }
-  disk.capacityBytes = disk.usedBytes;
-  bucket.heal();
-  await cluster.until(() => cluster.broker(2).storage.store.state === 'online' && disk.usedBytes < 0.8 * capacity);
-  disk.capacityBytes = capacity;
-  await stage.untilLeads(2);
-  while (stage.values.length * 200_000 < 10 * capacity) await write();
-  await stage.assertWhole();
-});
+story(
+  'a topic with the default segment size holds ten times its disk, also after an outage has filled it',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    await cluster.create(orders, [2], { 'remote.storage.enable': 'true' });
+    const { disk } = cluster.machine(2);
+    const capacity = (disk.capacityBytes = 12 << 20);
+    const write = async (): Promise<void> => {
+      await stage.write(1, 200_000);
+      await stage.sleep(400);
+    };
+    while (stage.values.length < 70) await write();
+    bucket.refusal = 'unavailable';
+    for (const value = 'x'.repeat(200_000); ; await stage.sleep(400)) {
+      const offset = await stage.client.write(2, value);
+      if (typeof offset !== 'number') break;
+      stage.values[offset] = value;
+    }
+    disk.capacityBytes = disk.usedBytes;
+    bucket.heal();
+    await cluster.until(
+      () => cluster.broker(2).storage.store.state === 'online' && disk.usedBytes < 0.8 * capacity,
+    );
+    disk.capacityBytes = capacity;
+    await stage.untilLeads(2);
+    while (stage.values.length * 200_000 < 10 * capacity) await write();
+    await stage.assertWhole();
+  },
+);
 
 story('uploads obey the copy lag and the copy rate', async (stage) => {
   const { cluster, admin } = stage;
@@ -132,16 +143,19 @@ story(
   ({ cluster }) => void cluster.settings.push('caudal.remote.all.topics=true', 'log.local.retention.ms=1000'),
 );
 
-story('a topic that is not tiered is uploaded on request, unless another cluster owns the objects', async (stage) => {
-  const { cluster } = stage;
-  await cluster.create(orders, [1]);
-  await stage.write(3);
-  const storage = cluster.broker(1).tiered!;
-  storage.superseded = { reason: 'superseded', message: '', since: 0 };
-  const uploaded = storage.objectsOf(cluster.replica(1).leader!)!.untilUploaded(3);
-  await stage.sleep(5_000);
-  assert.deepEqual([stage.keys.length, stage.problem()], [0, 'superseded']);
-  storage.superseded = undefined;
-  assert.equal(await uploaded, true);
-  assert.deepEqual([stage.keys.length, cluster.log(1).localStartOffset], [1, 0]);
-});
+story(
+  'a topic that is not tiered is uploaded on request, unless another cluster owns the objects',
+  async (stage) => {
+    const { cluster } = stage;
+    await cluster.create(orders, [1]);
+    await stage.write(3);
+    const storage = cluster.broker(1).tiered!;
+    storage.superseded = { reason: 'superseded', message: '', since: 0 };
+    const uploaded = storage.objectsOf(cluster.replica(1).leader!)!.untilUploaded(3);
+    await stage.sleep(5_000);
+    assert.deepEqual([stage.keys.length, stage.problem()], [0, 'superseded']);
+    storage.superseded = undefined;
+    assert.equal(await uploaded, true);
+    assert.deepEqual([stage.keys.length, cluster.log(1).localStartOffset], [1, 0]);
+  },
+);
