@@ -81,6 +81,13 @@ const balanceConfigs = [
   'broker.gone.grace.ms',
   'quorum.voters.max',
   'auto.replica.rebalance.enable',
+  'caudal.remote.url',
+  'caudal.remote.endpoint',
+  'caudal.remote.region',
+  'caudal.remote.restore',
+  'caudal.remote.credentials',
+  'caudal.remote.all.topics',
+  'caudal.remote.interval.ms',
 ];
 /** In Kafka, these are system properties of Java. */
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];

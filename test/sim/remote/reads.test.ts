@@ -14,9 +14,9 @@ import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { SimShareSession } from '../world/sim-share-session.ts';
-import { story, tiered } from './tiered-stage.ts';
+import { scenario, tiered } from './tiered-stage.ts';
 
-story(
+scenario(
   'consumers and share groups with read_committed get no aborted record from the bucket',
   async (stage) => {
     const { cluster, admin } = stage;
@@ -59,7 +59,7 @@ story(
   ({ cluster }) => void cluster.settings.push('share.coordinator.state.topic.num.partitions=1'),
 );
 
-story(
+scenario(
   'the other partitions of a fetch do not wait for the bucket, and a long poll ends with the download',
   async (stage) => {
     const { cluster, bucket, client } = stage;
@@ -88,7 +88,7 @@ story(
   },
 );
 
-story('a replay reads in advance, with few requests, and obeys the fetch rate', async (stage) => {
+scenario('a replay reads in advance, with few requests, and obeys the fetch rate', async (stage) => {
   const { cluster, bucket, admin } = stage;
   await cluster.create(orders, [1], { ...tiered, 'local.retention.ms': '5000' });
   await stage.write(64, 500_000);
@@ -104,7 +104,7 @@ story('a replay reads in advance, with few requests, and obeys the fetch rate', 
   assert.ok(cluster.nowMs - beganMs > 2_000);
 });
 
-story('ListOffsets finds times in the bucket and on the disk, and tells the boundaries', async (stage) => {
+scenario('ListOffsets finds times in the bucket and on the disk, and tells the boundaries', async (stage) => {
   const { cluster, bucket } = stage;
   await cluster.create(orders, [1, 2], tiered);
   const times: number[] = [];
@@ -126,7 +126,7 @@ story('ListOffsets finds times in the bucket and on the disk, and tells the boun
 });
 
 for (const harm of ['removed', 'changed in its first offset', 'changed in its trailer'] as const)
-  story(`an object that is ${harm} causes an error and an alert, until it is back`, async (stage) => {
+  scenario(`an object that is ${harm} causes an error and an alert, until it is back`, async (stage) => {
     const { cluster, bucket, client } = stage;
     await cluster.create(orders, [1], tiered);
     await stage.writeObjects(3, 1);

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { story, tiered } from './tiered-stage.ts';
+import { scenario, tiered } from './tiered-stage.ts';
 
-story(
+scenario(
   'a replaced replica gets epochs and producers without the bucket, and detects a retry as the leader',
   async (stage) => {
     const { cluster, client, admin, bucket } = stage;
@@ -30,7 +30,7 @@ story(
   },
 );
 
-story(
+scenario(
   'a replaced broker with 100 partitions copies none of their records, although the leaders keep all',
   async (stage) => {
     const { cluster, client } = stage;
@@ -63,7 +63,7 @@ story(
 );
 
 for (const why of ['its broker has no bucket', 'remote.log.copy.disable is set'] as const)
-  story(`a new replica copies the whole log through the leader if ${why}`, async (stage) => {
+  scenario(`a new replica copies the whole log through the leader if ${why}`, async (stage) => {
     const { cluster, admin } = stage;
     await cluster.create(orders, [1, 2, 3], tiered);
     await stage.writeObjects(2, 1, 2, 3);
@@ -81,7 +81,7 @@ for (const why of ['its broker has no bucket', 'remote.log.copy.disable is set']
   });
 
 for (const step of ['drops segments', 'continues after the bucket'] as const)
-  story(`a replica loses nothing by a power cut at any write while it ${step}`, async (stage) => {
+  scenario(`a replica loses nothing by a power cut at any write while it ${step}`, async (stage) => {
     const { cluster } = stage;
     const machine = cluster.machine(3);
     await cluster.create(orders, [1, 2, 3], tiered);
@@ -111,7 +111,7 @@ for (const step of ['drops segments', 'continues after the bucket'] as const)
     await stage.assertWhole(3);
   });
 
-story('a lost segment above the local start is damage, and the replica is replaced', async (stage) => {
+scenario('a lost segment above the local start is damage, and the replica is replaced', async (stage) => {
   const { cluster, admin } = stage;
   await cluster.create(orders, [1, 2, 3], tiered);
   await stage.writeObjects(1, 1, 2, 3);
@@ -126,7 +126,7 @@ story('a lost segment above the local start is damage, and the replica is replac
   await stage.assertWhole(3);
 });
 
-story(
+scenario(
   'after an unclean election, the objects of the lost records are not served, and are deleted',
   async (stage) => {
     const { cluster, admin } = stage;

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { ReadingGroup } from '../readers/reading-group.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { story, tiered } from './tiered-stage.ts';
+import { scenario, tiered } from './tiered-stage.ts';
 
-story('a hold keeps expired objects, and a group learns what it loses without one', async (stage) => {
+scenario('a hold keeps expired objects, and a group learns what it loses without one', async (stage) => {
   const { cluster, admin } = stage;
   const group = await ReadingGroup.start(stage, {
     ...tiered,
@@ -26,7 +26,7 @@ story('a hold keeps expired objects, and a group learns what it loses without on
   );
 });
 
-story('retention.bytes counts the bucket and the disk together', async (stage) => {
+scenario('retention.bytes counts the bucket and the disk together', async (stage) => {
   const { cluster } = stage;
   await cluster.create(orders, [1], { ...tiered, 'retention.bytes': '25000' });
   for (let object = 0; object < 5; object++) {
@@ -38,7 +38,7 @@ story('retention.bytes counts the bucket and the disk together', async (stage) =
   await stage.assertWhole(1, 2);
 });
 
-story(
+scenario(
   'DeleteRecords deletes whole objects below the start, but not while the ISR is too small',
   async (stage) => {
     const { cluster, client } = stage;
@@ -59,7 +59,7 @@ story(
   },
 );
 
-story(
+scenario(
   'a replica that has missed a deletion and is elected uncleanly moves its start to the first object',
   async (stage) => {
     const { cluster, admin } = stage;
@@ -77,7 +77,7 @@ story(
   },
 );
 
-story('remote.log.delete.on.disable deletes the records that are only in the bucket', async (stage) => {
+scenario('remote.log.delete.on.disable deletes the records that are only in the bucket', async (stage) => {
   const { cluster, admin } = stage;
   await cluster.create(orders, [1, 2], tiered);
   await stage.writeObjects(2, 1, 2);

@@ -135,7 +135,7 @@ export class TieredStage implements Actors {
 }
 
 /** `prepare` runs before the brokers start. CAUDAL_SEED and CAUDAL_SEEDS select the seeds. */
-export function story(
+export function scenario(
   title: string,
   play: (stage: TieredStage) => Promise<void>,
   prepare?: (stage: TieredStage) => void,

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { remoteVersion } from '../../../broker/core/metadata/features.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { story, tiered } from './tiered-stage.ts';
+import { scenario, tiered } from './tiered-stage.ts';
 
-story(
+scenario(
   'all replicas drop uploaded records and still serve them, and an idle partition makes no request',
   async (stage) => {
     const { cluster, bucket } = stage;
@@ -30,7 +30,7 @@ story(
   },
 );
 
-story('an outage and expired credentials only fill the disks', async (stage) => {
+scenario('an outage and expired credentials only fill the disks', async (stage) => {
   const { cluster, bucket } = stage;
   await cluster.create(orders, [1, 2, 3], tiered);
   await stage.writeObjects(1, 1, 2, 3);
@@ -53,7 +53,7 @@ story('an outage and expired credentials only fill the disks', async (stage) => 
 });
 
 for (const ignoresChecksums of [false, true])
-  story(
+  scenario(
     `no fault of the bucket changes a record, if it ${ignoresChecksums ? 'ignores' : 'checks'} checksums`,
     async (stage) => {
       const { cluster, bucket } = stage;
@@ -68,7 +68,7 @@ for (const ignoresChecksums of [false, true])
     ({ bucket }) => void (bucket.ignoresChecksums = ignoresChecksums),
   );
 
-story(
+scenario(
   'the next leader reads back an object that nobody has verified',
   async (stage) => {
     const { cluster, bucket } = stage;
@@ -84,7 +84,7 @@ story(
   ({ bucket }) => void (bucket.ignoresChecksums = true),
 );
 
-story(
+scenario(
   'a topic with the default segment size holds ten times its disk, also after an outage has filled it',
   async (stage) => {
     const { cluster, bucket } = stage;
@@ -114,7 +114,7 @@ story(
   },
 );
 
-story('uploads obey the copy lag and the copy rate', async (stage) => {
+scenario('uploads obey the copy lag and the copy rate', async (stage) => {
   const { cluster, admin } = stage;
   const lag = { 'local.retention.ms': '30000', 'remote.copy.lag.ms': '20000', 'segment.bytes': '1048576' };
   await cluster.create(orders, [1], { ...tiered, ...lag });
@@ -128,7 +128,7 @@ story('uploads obey the copy lag and the copy rate', async (stage) => {
   await stage.assertWhole();
 });
 
-story(
+scenario(
   'caudal.remote.all.topics makes topics tiered, but compacted ones stay on the disks',
   async (stage) => {
     const { cluster, admin } = stage;
@@ -143,7 +143,7 @@ story(
   ({ cluster }) => void cluster.settings.push('caudal.remote.all.topics=true', 'log.local.retention.ms=1000'),
 );
 
-story(
+scenario(
   'a topic that is not tiered is uploaded on request, unless another cluster owns the objects',
   async (stage) => {
     const { cluster } = stage;
