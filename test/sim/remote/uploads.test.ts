@@ -90,7 +90,7 @@ scenario(
     const { cluster, bucket } = stage;
     await cluster.create(orders, [2], { 'remote.storage.enable': 'true' });
     const { disk } = cluster.machine(2);
-    const capacity = (disk.capacityBytes = 12 << 20);
+    const capacity = (disk.capacityBytes = 16 << 20);
     const write = async (): Promise<void> => {
       await stage.write(1, 200_000);
       await stage.sleep(400);
