@@ -56,14 +56,18 @@ export async function writeRecoveryCheckpoint(
   await replaceFile(disk, path, `${body}${crc32c(bytes, 0, bytes.length)}\n`);
 }
 
-/** Points by folder name; empty when the file is missing or damaged. */
-export function readRecoveryCheckpoint(disk: Disk, path: string, crc32c: Crc32c): Map<string, RecoveryPoint> {
+/** Points by folder name; undefined when the file is missing or damaged. */
+export function readRecoveryCheckpoint(
+  disk: Disk,
+  path: string,
+  crc32c: Crc32c,
+): Map<string, RecoveryPoint> | undefined {
   const bytes = readFileIfAny(disk, path);
-  const points = new Map<string, RecoveryPoint>();
-  if (bytes === undefined) return points;
+  if (bytes === undefined) return undefined;
   // The checksum covers everything up to the second-to-last line break.
   const end = bytes.lastIndexOf(lineBreak, bytes.length - 2) + 1;
-  if (decoder.decode(bytes.subarray(end)).trim() !== String(crc32c(bytes, 0, end))) return points;
+  if (decoder.decode(bytes.subarray(end)).trim() !== String(crc32c(bytes, 0, end))) return undefined;
+  const points = new Map<string, RecoveryPoint>();
   for (const line of decoder.decode(bytes.subarray(0, end)).split('\n')) {
     if (line === '') continue;
     const point = JSON.parse(line) as RecoveryPoint;

@@ -55,7 +55,7 @@ const open = (disk: SimDisk, known: RecoveryPoint | undefined): Promise<OpenedPa
     context: { disk, files: new FilePool(disk, 4), crc32c, directory },
     reads: new RecoveryReads(new SimClock({ nowMs: 0 })),
     clean: false,
-    foreign: false,
+    mayStartLater: false,
     point: known,
     recoveryOffset: undefined,
     truncatedTo: Infinity,

@@ -39,8 +39,11 @@ export interface OpenPartitionOptions {
   readonly context: SegmentContext;
   readonly reads: RecoveryReads;
   readonly clean: boolean;
-  /** Another program wrote the folder. It may delete segments before the new log start offset is durable. */
-  readonly foreign: boolean;
+  /**
+   * The first segment may begin after `logStartOffset`. The checkpoint with the real start is lost, or another program wrote the
+   * folder, which may delete segments before the new start is durable.
+   */
+  readonly mayStartLater: boolean;
   readonly point: RecoveryPoint | undefined;
   /** Recovery point if `point` is undefined, from Kafka's checkpoint. */
   readonly recoveryOffset: number | undefined;
@@ -324,12 +327,12 @@ function isExact(options: OpenPartitionOptions, active: Segment): boolean {
  * So any other missing segment is lost data.
  */
 function finishDeletions(options: OpenPartitionOptions, segments: Segment[]): boolean {
-  const { logStartOffset, foreign } = options;
+  const { logStartOffset, mayStartLater } = options;
   const needed = segments.findLastIndex((segment) => segment.baseOffset <= logStartOffset);
   const obsolete = segments.splice(0, Math.max(0, needed));
   for (const segment of obsolete) segment.markDeleted();
   const first = segments[0];
-  if (first === undefined || first.baseOffset <= logStartOffset || foreign) return obsolete.length > 0;
+  if (first === undefined || first.baseOffset <= logStartOffset || mayStartLater) return obsolete.length > 0;
   if (durableEnd(options) > logStartOffset)
     throw new DamagedLogError(
       `${first.logPath} is the first segment, but the log starts at ${logStartOffset}`,

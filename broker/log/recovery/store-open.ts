@@ -83,6 +83,8 @@ interface Opening {
   readonly checkpointer: Checkpointer;
   readonly wasClean: boolean;
   readonly points: ReadonlyMap<string, RecoveryPoint>;
+  /** The file of the points is missing or damaged. The first start has written one before it accepted any record. */
+  readonly lacksPoints: boolean;
   /** The names of misplaced folders, by the names that they should have. */
   readonly misplaced: ReadonlyMap<string, string>;
   readonly recoveryOffsets: ReadonlyMap<string, Offset>;
@@ -128,7 +130,7 @@ function optionsFor(
     context: { disk, files, crc32c, directory: `${directory}/${opening.misplaced.get(name) ?? name}` },
     reads: opening.reads,
     clean: opening.wasClean,
-    foreign,
+    mayStartLater: foreign || opening.lacksPoints,
     point,
     truncatedTo,
     isLogged: flushMode === 'durable',
@@ -359,12 +361,14 @@ function namesOf({
   context,
   known,
   mayHaveRenames,
-}: OpenStoreOptions): Pick<Opening, 'points' | 'misplaced'> {
+}: OpenStoreOptions): Pick<Opening, 'points' | 'lacksPoints' | 'misplaced'> {
   const { disk, directory, crc32c } = context;
-  const points = readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c);
+  const stored = readRecoveryCheckpoint(disk, `${directory}/${recoveryCheckpointName}`, crc32c);
+  const points = stored ?? new Map<string, RecoveryPoint>();
+  const lacksPoints = stored === undefined;
   return mayHaveRenames === true
-    ? { points: withPresentNames(points, known), misplaced: misplacedFolders(context, known) }
-    : { points, misplaced: new Map() };
+    ? { points: withPresentNames(points, known), lacksPoints, misplaced: misplacedFolders(context, known) }
+    : { points, lacksPoints, misplaced: new Map() };
 }
 
 /** Opens the store. Rejects with DiskError, DamagedLogError and WalDamagedError. */
