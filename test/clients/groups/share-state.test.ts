@@ -160,7 +160,8 @@ test("Kafka's formatter reads snapshots, updates and tombstones", { skip }, asyn
     leaderEpoch: 5,
     startOffset: 12,
     deliveryCompleteCount: 7,
-    stateBatches: [batch(13, 13, 0, 1), merged[3]],
+    // The write also had offset 13, which was already acknowledged.
+    stateBatches: [merged[3]],
   });
   assert.equal(records[5]!.value, null);
 });

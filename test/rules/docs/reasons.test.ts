@@ -10,7 +10,7 @@ import { blanked } from '../tidy/source-text.ts';
 
 /** Reasons that report no problem. */
 const harmless = new Set(
-  'AsAsked NotAsked Serving Taken Reconciled AtSize Scaling Waiting Rebalancing WithinMaxLag NoVolumes Growing Pending'.split(
+  'AsAsked NotAsked Serving Taken Reconciled AtSize Scaling Waiting Rebalancing WithinMaxLag NoVolumes Growing Pending Reachable'.split(
     ' ',
   ),
 );
