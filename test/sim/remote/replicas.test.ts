@@ -154,3 +154,32 @@ scenario(
     assert.equal(stage.keys.length, 4);
   },
 );
+
+scenario(
+  'objects of lost records do not count as uploaded when a full disk rejects the first record of an unclean leader',
+  async (stage) => {
+    const { cluster, admin, bucket } = stage;
+    await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
+    await stage.writeObjects(1, 2, 3);
+    await cluster.stop(3);
+    await stage.writeObjects(1, 2);
+    cluster.kill(2);
+    bucket.refusal = 'throttled';
+    await cluster.start([3]);
+    await cluster.until(() => stage.leader === -1 && !cluster.isFenced(3));
+    await admin.elect('unclean');
+    await stage.untilLeads(3);
+    const { disk } = cluster.machine(3);
+    disk.capacityBytes = disk.usedBytes;
+    assert.equal(await stage.client.write(3, 'x'.repeat(10_000)), 'KAFKA_STORAGE_ERROR');
+    disk.capacityBytes = Infinity;
+    bucket.heal();
+    const broker = cluster.broker(3);
+    await cluster.until(() => broker.tiered!.uploadedOffset(cluster.replica(3).leader!) !== undefined);
+    assert.equal(broker.tiered!.uploadedOffset(cluster.replica(3).leader!), 2);
+    await cluster.until(() => broker.storage.store.state === 'online');
+    stage.values.length = 2;
+    await stage.writeObjects(1, 3);
+    await stage.assertWhole(3);
+  },
+);

@@ -40,6 +40,9 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
   const { leader, prefix, confirmedStart } = order;
   const { log } = leader.stored;
   const [history, { logStartOffset }] = [[...log.epochs.starts], log];
+  // A failed write removes an epoch without records. The objects of the epoch before it must still end here.
+  if (history.at(-1)?.epoch !== leader.leaderEpoch)
+    history.push({ epoch: leader.leaderEpoch, startOffset: log.logEndOffset });
   const deletesInvalid = mayDeleteInvalid(leader, confirmedStart);
   const invalid: string[] = [];
   const survey: ObjectSurvey = {
