@@ -369,14 +369,19 @@ export class PartitionLeader {
   #addCaughtUp(): void {
     if (this.isr.proposed !== undefined || this.#hasEnded) return;
     const needed = Math.max(this.highWatermark, this.#epochStart) as Offset;
+    const { log } = this.stored;
+    // Objects below the start may be deleted already. A leader with a lower start could not serve its first records.
+    const neededStart = log.remote === undefined ? -1 : log.logStartOffset;
     const brokers = this.#context.brokers();
     this.#propose(
       isrWithCaughtUp(
         this.isr.committed,
         this.#followers,
         needed,
-        ({ id, brokerEpoch }) =>
-          brokerStateOf(brokers, id) === 'active' && brokers.get(id)?.epoch === brokerEpoch,
+        ({ id, brokerEpoch, logStartOffset }) =>
+          logStartOffset >= neededStart &&
+          brokerStateOf(brokers, id) === 'active' &&
+          brokers.get(id)?.epoch === brokerEpoch,
       ),
     );
   }

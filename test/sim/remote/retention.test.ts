@@ -1,5 +1,6 @@
 /** Retention, holds and DeleteRecords cover the bucket. Objects are deleted only below a start that the ISR has confirmed. */
 import assert from 'node:assert/strict';
+import type { BrokerId } from '../../../common/base/brand.ts';
 import { ReadingGroup } from '../readers/reading-group.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
@@ -88,4 +89,22 @@ scenario('remote.log.delete.on.disable deletes the records that are only in the 
   await cluster.until(() => stage.keys.length === 0);
   assert.equal(cluster.log(2).logStartOffset, 4);
   await stage.assertWhole(1, 4);
+});
+
+scenario('a replica that has missed a deletion knows the new start before it is in sync', async (stage) => {
+  const { cluster } = stage;
+  await cluster.create(orders, [1, 2, 3], tiered);
+  await stage.writeObjects(2, 1, 2, 3);
+  await cluster.stop(3);
+  await stage.deleteBefore(2);
+  await cluster.until(() => stage.keys.length === 1);
+  const started = cluster.start([3]);
+  await cluster.until(
+    () =>
+      cluster.brokers.has(3) &&
+      !cluster.isFenced(3) &&
+      cluster.replica(1).leader!.isr.mayContain(3 as BrokerId),
+  );
+  assert.equal(cluster.log(3).logStartOffset, 2);
+  await started;
 });
