@@ -159,3 +159,24 @@ scenario(
     assert.deepEqual([stage.keys.length, cluster.log(1).localStartOffset], [1, 0]);
   },
 );
+
+scenario(
+  'a late put with wrong bytes does not replace the verified object',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    await cluster.create(orders, [1], tiered);
+    await stage.writeObjects(1, 1);
+    bucket.lateMs = 10_000;
+    bucket.faults.lateEffect = 1;
+    await stage.write(2);
+    await cluster.until(() => cluster.broker(1).tiered!.calls.failedPuts > 0);
+    bucket.heal();
+    await stage.untilRemote(1);
+    bucket.faults.flippedUpload = 1;
+    await stage.sleep(bucket.lateMs);
+    bucket.heal();
+    assert.equal(stage.keys.length, 3);
+    await stage.assertWhole();
+  },
+  ({ bucket }) => void (bucket.ignoresChecksums = true),
+);

@@ -56,14 +56,16 @@ export class ObjectFinder {
         if (!(error instanceof ObjectStoreError)) throw error;
         const isDamage = error.code === 'not-found' || error.code === 'short' || error.code === 'checksum';
         if (isDamage) this.#objects = [];
-        if (isDamage && key !== undefined) suspects.add(key);
-        if ((failures + 1 >= attempts || calls.isClosed) && isNeeded()) {
+        // Failed uploads may have left any number of damaged objects beside the right one.
+        const isNewSuspect = isDamage && key !== undefined && !suspects.has(key);
+        if (isNewSuspect) suspects.add(key!);
+        if (((failures + 1 >= attempts && !isNewSuspect) || calls.isClosed) && isNeeded()) {
           const message = `offset ${offset} of ${log.name}, in ${key ?? 'the bucket'}: ${error.message}`;
           if (isDamage) this.#options.damages.onFailed(offset, key, message);
           throw new RemoteReadError(message);
         }
       }
-      await calls.pause(calls.backOffMs(failures));
+      await calls.pause(calls.backOffMs(Math.min(failures, attempts - 1)));
     }
     return undefined;
   }

@@ -172,14 +172,17 @@ export class ObjectUploads {
       ...identity,
       dataEndOffset,
       maxTimestamp: Math.max(-1, ...blocks.map(({ maxTimestamp }) => maxTimestamp)),
-      uploadTime: Math.max(0, Math.floor(ports.clock.wall())),
       dataBytes: blocks.reduce((sum, { bytes }) => sum + bytes, 0),
       trailerBytes: trailer.length,
       crc: joinCrc32c(content.crc, ports.crc32c(trailer, 0, trailer.length), trailer.length),
     };
-    const object = { ...facts, key: objectKey(prefix, facts) };
+    let uploadTime = -1;
     return calls.retry(attempts, async () => {
       if (!isWanted()) return undefined;
+      // A put with wrong bytes must not replace a verified object. So each one gets a new key, unless the server rejects such bytes.
+      if (uploadTime < 0 || check.checksChecksums !== true)
+        uploadTime = Math.max(uploadTime + 1, Math.floor(ports.clock.wall()));
+      const object = { ...facts, uploadTime, key: objectKey(prefix, { ...facts, uploadTime }) };
       await calls.put(object.key, [...content.parts, trailer], object.crc);
       if (check.checksChecksums === true || (await this.isIntact(object))) return object;
       throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
