@@ -142,3 +142,13 @@ for (const harm of ['removed', 'changed in its first offset', 'changed in its tr
     await stage.assertWhole();
     await cluster.until(() => stage.problem() === undefined);
   });
+
+scenario('a lookup of the newest timestamp does not skip a missing object', async (stage) => {
+  const { cluster, bucket, admin } = stage;
+  await cluster.create(orders, [1, 2], tiered);
+  await stage.writeObjects(2, 1, 2);
+  bucket.objects.delete(stage.keys[1]!);
+  await admin.move([2, 1]);
+  await cluster.until(() => stage.problem() === 'damaged');
+  assert.equal(await stage.offsetAt(-3), 'KAFKA_STORAGE_ERROR');
+});

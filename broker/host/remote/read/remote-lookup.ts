@@ -56,11 +56,11 @@ export class RemoteLookup {
     const offsets = { from: 0, end: log.localStartOffset };
     const atLeast = Number(local?.timestamp ?? 0);
     let bound = atLeast;
-    if (this.#summary === undefined)
-      for await (const { object } of this.#objects(offsets, bound))
-        bound = Math.max(bound, object.maxTimestamp);
     for (const span of this.#summary?.spans ?? [])
       if (span.from < offsets.end) bound = Math.max(bound, span.maxTimestamp);
+    // The summary may be unknown, or lack an object.
+    for await (const { object } of this.#objects(offsets, bound))
+      bound = Math.max(bound, object.maxTimestamp);
     let best: TimestampedOffset | undefined;
     // The record with the timestamp of the key may be deleted or not visible. Then all are read.
     for (const from of new Set([bound, atLeast])) {
