@@ -163,6 +163,8 @@ export interface BucketLimits {
   readonly readBytesMax: number;
   /** On a fuller disk, uploaded segments are dropped before the end of their local retention. */
   readonly diskPercentMax: number;
+  /** A put that seemed to fail, or one of a former leader, may still create an object. A listing after this time finds it. */
+  readonly lateRequestMs: number;
 }
 
 export const bucketLimits: BucketLimits = {
@@ -170,6 +172,7 @@ export const bucketLimits: BucketLimits = {
   uploadBytesMax: 192 * mib,
   readBytesMax: 128 * mib,
   diskPercentMax: 80,
+  lateRequestMs: 3_600_000,
 };
 
 /** Limits of the stored state of share groups. */

@@ -26,6 +26,9 @@ export class LogEndReader {
   /** Returns the end offset of the data in [from, limit), or `from` if there is none. Undefined while the range is being read. */
   dataEnd(log: PartitionLog, from: number, limit: number): number | undefined {
     if (limit - from > markersMax || log.tail.find(limit - 1) >= 0) return limit;
+    const estimates = log.isRemote(from) ? log.remote?.estimates : undefined;
+    if (estimates !== undefined && estimates.dataEnd(from, log.localStartOffset) === undefined)
+      return undefined;
     const known = this.#findings.get(log);
     if (known !== undefined && known.limit === limit && known.from <= from) {
       return known.end === undefined ? undefined : Math.max(from, known.end);

@@ -61,14 +61,26 @@ export function dataPart(
     inAdvance: { timers, limits: limits.sequentialReads },
   });
   const maxBytes = (): number => config().fetchMaxBytes;
+  const remoteWaitMs = (): number => config().remoteFetchMaxWaitMs;
+  const remoteTimeoutMs = (): number => config().remoteListOffsetsRequestTimeoutMs;
   const logDir = storage.store.context.directory;
   return {
     sessions,
     readPath,
     routes: [
       ...producerRoutes(context, partitions, folds),
-      fetchRoute({ replicas, sessions, readPath, deadlines, clock, logger, observer, maxBytes }),
-      listOffsetsRoute({ replicas, lookUps, catchUp: cluster.catchUp }),
+      fetchRoute({
+        replicas,
+        sessions,
+        readPath,
+        deadlines,
+        clock,
+        logger,
+        observer,
+        maxBytes,
+        remoteWaitMs,
+      }),
+      listOffsetsRoute({ replicas, lookUps, catchUp: cluster.catchUp, timers, remoteTimeoutMs }),
       offsetForLeaderEpochRoute(replicas),
       deleteRecordsRoute({
         replicas,

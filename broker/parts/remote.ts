@@ -19,7 +19,15 @@ export function remotePart(context: BrokerContext, { replicas }: PartitionsPart)
   const { bucket } = ports;
   const voterIds = (): readonly number[] => node?.voterIds() ?? [];
   const tiered =
-    bucket && remoteCode && new remoteCode.TieredStorage({ ...context, bucket, replicas, voterIds });
+    bucket &&
+    remoteCode &&
+    new remoteCode.TieredStorage({
+      ...context,
+      bucket,
+      replicas,
+      voterIds,
+      isActiveController: () => node?.quorum?.isHere ?? true,
+    });
   const stranded = tiered
     ? undefined
     : Iterator.from(storage.store.partitions()).find(({ log }) => log.hasRemoteRecords)?.log;
@@ -76,6 +84,7 @@ function observeBucket(tiered: TieredStorage, registry: MetricRegistry): void {
   single(metrics.oldestPending, () => tiered.totals().pendingMs / 1_000);
   single(metrics.storedBytes, () => tiered.totals().storedBytes);
   single(metrics.damaged, () => tiered.totals().damaged.length);
+  single(metrics.unknownPrefixes, () => tiered.removed.unknownPrefixes.length);
   single(metrics.readBuffer, () => buffers.bytes);
   registry.observe(metrics.requests, () => labelled(Object.entries(calls.requests)));
   registry.observe(metrics.errors, () => labelled(calls.errors));

@@ -39,6 +39,7 @@ import { ConfigCache, type ConfigOwner } from '../config/config-cache.ts';
 import { abortTransaction, MetadataDelta } from '../metadata/delta.ts';
 import { imageRecords, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
+import { decideRemovalEnd, type Removal } from '../remote/removals.ts';
 import { decideAclCreation, decideAclDeletion, type DeleteAclsResult } from './acl-change.ts';
 import type { ApiError } from './api-error.ts';
 import {
@@ -110,6 +111,7 @@ export type ControllerCommands = {
   createPartitions: { command: CreatePartitionsCommand; response: readonly CreatePartitionsResult[] };
   foldPartitions: { command: FoldCommand; response: ApiError };
   stepFold: { command: FoldStepCommand; response: void };
+  endRemovals: { command: readonly Removal[]; response: void };
   alterConfigs: { command: AlterConfigsCommand; response: readonly AlterConfigsResult[] };
   alterScramCredentials: { command: AlterScramCommand; response: readonly AlterScramResult[] };
   createAcls: { command: readonly AccessControlEntryRecord[]; response: readonly ApiError[] };
@@ -151,6 +153,7 @@ const handlers: CommandHandlers = {
   createPartitions: decidePartitionGrowth,
   foldPartitions: decideFold,
   stepFold: decideFoldStep,
+  endRemovals: decideRemovalEnd,
   alterConfigs: decideConfigChange,
   alterScramCredentials: decideScramChange,
   createAcls: decideAclCreation,

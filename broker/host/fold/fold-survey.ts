@@ -27,6 +27,7 @@ type LeaderReport = Omit<SurveyFoldResponsePartition, 'index'>;
 
 /**
  * Estimates the bytes of a target after its cut. If the index of the segment with the cut is not in memory, that segment is not counted.
+ * Objects count once they are listed.
  */
 function bytesSinceCut({ fold, leader }: FoldingLeader): number {
   const { log } = leader.stored;

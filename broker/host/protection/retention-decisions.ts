@@ -3,6 +3,8 @@
 // 1. Segments that a named group has not read stay, up to a limit (`retention-holds.ts`).
 // 2. The other expired segments are announced to the coordinators, which store what their groups lose.
 // 3. If a coordinator does not respond, the segments stay for an hour, unless a disk is nearly full.
+//
+// A full disk is no reason to delete records that are only in the bucket.
 
 import type { Offset } from '../../../common/base/brand.ts';
 import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
@@ -56,7 +58,9 @@ export class RetentionDecisions {
     const starts = new Map<StoredPartition, Offset>();
     const outcome = await this.#announcer.announce(due.flatMap(({ expiries }) => expiries));
     for (const { topic, replica, expiries } of due) {
-      if (outcome === 'failed' && !(await holds.lacksSpace(topic, replica.partition))) continue;
+      const freesDisk = !replica.stored.log.isRemote(expiries.at(-1)!.endOffset - 1);
+      if (outcome === 'failed' && !(freesDisk && (await holds.lacksSpace(topic, replica.partition))))
+        continue;
       if (replica.leader === undefined) continue;
       if (outcome !== 'stored') this.#announcer.announceLater(expiries);
       starts.set(replica.stored, expiries.at(-1)!.endOffset as Offset);
@@ -88,7 +92,7 @@ export class RetentionDecisions {
   ): Promise<Expiry[]> {
     const { clock, readPath } = this.#dependencies;
     const { stored, highWatermark, partition } = replica;
-    const heldFrom = await holds.heldFrom(topic, partition);
+    const heldOnDisk = stored.log.hasRemoteRecords ? undefined : await holds.heldFrom(topic, partition);
     const local = await housekeeping.retentionFacts(stored, highWatermark);
     const facts = local && this.#withObjects(replica, local);
     if (facts === undefined) return [];
@@ -97,7 +101,10 @@ export class RetentionDecisions {
       Math.max(facts.abandoned, expiredSegments({ ...facts, config }, now));
     const beyondLimit = expired({ ...facts.config, ...holdLimits(topic.config) });
     const expiries: Expiry[] = [];
-    for (const [index, segment] of facts.sealed.slice(0, expired(facts.config)).entries()) {
+    const due = facts.sealed.slice(0, expired(facts.config));
+    const freesDisk = (due.at(-1)?.nextBaseOffset ?? 0) > stored.log.localStartOffset;
+    const heldFrom = heldOnDisk ?? (await holds.heldFrom(topic, partition, freesDisk));
+    for (const [index, segment] of due.entries()) {
       const { nextBaseOffset: endOffset, firstTimestamp = -1, maxTimestamp = -1 } = segment;
       const startOffset = Math.max(segment.baseOffset, facts.logStartOffset);
       if (startOffset >= endOffset) continue;

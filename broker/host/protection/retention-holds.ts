@@ -60,12 +60,12 @@ export class RetentionHolds {
     this.#dependencies = dependencies;
   }
 
-  /** Returns the first offset that a named group still needs, or Infinity. */
-  async heldFrom(topic: HostedTopic, partition: number): Promise<number> {
+  /** Returns the first offset that a named group still needs, or Infinity. A full disk ends the hold only if the deletion `freesDisk`. */
+  async heldFrom(topic: HostedTopic, partition: number, freesDisk = true): Promise<number> {
     let from = Infinity;
     if (isRetired(topic.image, partition)) return from;
     for (const group of topic.config.caudalRetentionKeepFor) {
-      const held = await this.#holdOf(group, topic, partition);
+      const held = await this.#holdOf(group, topic, partition, freesDisk);
       if (typeof held === 'string')
         this.warnings.set(`${topic.name}/${group}`, { topic: topic.name, group, reason: held });
       if (held !== 'disk-full') from = Math.min(from, typeof held === 'number' ? held : 0);
@@ -77,8 +77,9 @@ export class RetentionHolds {
     group: string,
     topic: HostedTopic,
     partition: number,
+    freesDisk: boolean,
   ): Promise<number | HoldWarning['reason']> {
-    if (await this.lacksSpace(topic, partition)) return 'disk-full';
+    if (freesDisk && (await this.lacksSpace(topic, partition))) return 'disk-full';
     if (!this.#offsets.has(group)) this.#offsets.set(group, await this.#askOffsets(group));
     const offsets = this.#offsets.get(group);
     if (offsets === undefined) return 'coordinator-away';

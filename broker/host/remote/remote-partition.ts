@@ -3,17 +3,23 @@
 import { isTiered } from '../../core/remote/tiering-rules.ts';
 import type { ReadRange, ReadResult, RemoteLog } from '../../log/read/read-result.ts';
 import type { HostedTopic } from '../replication/replica-manager.ts';
+import { ObjectEstimates, type ObjectEstimatesOptions } from './read/object-estimates.ts';
 import { RemoteReader, type RemoteReaderOptions } from './read/remote-reader.ts';
+
+type Background = Pick<ObjectEstimatesOptions, 'lookups' | 'led'>;
 
 const idleMs = 30_000;
 
 export class RemotePartition implements RemoteLog {
   readonly options: RemoteReaderOptions;
   readonly #topic: () => HostedTopic | undefined;
+  readonly #background: Background;
   #reader: RemoteReader | undefined;
+  #estimates: ObjectEstimates | undefined;
 
-  constructor(options: RemoteReaderOptions, topic: () => HostedTopic | undefined) {
+  constructor(options: RemoteReaderOptions, topic: () => HostedTopic | undefined, background: Background) {
     this.options = options;
+    this.#background = background;
     this.#topic = topic;
   }
 
@@ -24,6 +30,14 @@ export class RemotePartition implements RemoteLog {
 
   get reader(): RemoteReader {
     return (this.#reader ??= new RemoteReader(this.options));
+  }
+
+  get estimates(): ObjectEstimates {
+    return (this.#estimates ??= new ObjectEstimates({
+      ...this.options,
+      ...this.#background,
+      reader: { read: (_, range) => this.read(range) },
+    }));
   }
 
   poll(range: ReadRange): ReadResult | undefined {

@@ -31,6 +31,7 @@ import { ObjectDamages } from './object-damages.ts';
 import { ReadBuffers } from './read/read-buffers.ts';
 import { RemoteLookup } from './read/remote-lookup.ts';
 import { RemotePartition } from './remote-partition.ts';
+import { RemovedObjects } from './removed-objects.ts';
 import { TransferRate } from './transfer-rate.ts';
 import { FollowerResumptions } from './upload/follower-resumptions.ts';
 import { LedObjects, type LedObjectsContext } from './upload/led-objects.ts';
@@ -43,6 +44,7 @@ export interface TieredStorageOptions extends BucketFeatureOptions {
   readonly storage: Storage;
   readonly replicas: ReplicaManager;
   readonly config: () => BrokerConfig;
+  readonly isActiveController: () => boolean;
 }
 
 /** Of the partitions that this broker leads. `damaged` includes the others. */
@@ -61,6 +63,7 @@ export class TieredStorage implements Tiering {
   readonly calls: BucketCalls;
   readonly check: BucketCheck;
   readonly buffers: ReadBuffers;
+  readonly removed: RemovedObjects;
   /** While it is set, this broker neither uploads nor deletes objects, and drops no segment. */
   superseded: BucketProblem | undefined;
   readonly #options: TieredStorageOptions;
@@ -70,6 +73,7 @@ export class TieredStorage implements Tiering {
   readonly #resumptions: FollowerResumptions;
   readonly #fetchRate: TransferRate;
   readonly #lookups = new ConcurrencyLimit(lookupsMax);
+  readonly #backgroundLookups = new ConcurrencyLimit(listingsMax);
   readonly #led = new Map<PartitionLeader, LedObjects>();
   readonly #gapsSince = new WeakMap<LedObjects, number>();
   readonly #running = new Set<Promise<void>>();
@@ -93,6 +97,12 @@ export class TieredStorage implements Tiering {
     this.buffers = new ReadBuffers(pool, ports.clock, bucketLimits.readBytesMax);
     this.#feature = new BucketFeature(options);
     this.#local = new LocalRetention(store);
+    this.removed = new RemovedObjects({
+      ...options,
+      calls,
+      clusterId: identity.clusterId,
+      isActive: () => options.isActiveController() && mayWrite() && !calls.isClosed,
+    });
     this.#fetchRate = new TransferRate(
       calls,
       ports.clock,
@@ -122,9 +132,14 @@ export class TieredStorage implements Tiering {
     const prefix = partitionPrefix(storage.identity.clusterId, log.topicId, log.partition);
     const shared = { clock, timers, crc32c, calls: this.calls, buffers: this.buffers, rate: this.#fetchRate };
     const onLoaded = (): void => topic()?.replicas[log.partition]?.fetches.wake();
+    const led = (): LedObjects | undefined => {
+      const leader = topic()?.replicas[log.partition]?.leader;
+      return leader && this.objectsOf(leader);
+    };
     log.remote = new RemotePartition(
       { ...shared, log, prefix, damages: new ObjectDamages(log, ports), onLoaded },
       topic,
+      { lookups: this.#backgroundLookups, led },
     );
   }
 
@@ -171,6 +186,8 @@ export class TieredStorage implements Tiering {
       if (leader.hasEnded) this.#led.delete(leader);
     }
     this.buffers.evictIdle();
+    const removal = this.removed.tick();
+    if (removal !== undefined) this.#context.track(removal);
     if (this.check.checksChecksums !== undefined) this.#feature.check(() => this.#uploadingTopics());
     if (this.#isDropping) return;
     this.#isDropping = true;

@@ -11,10 +11,16 @@ import type { PartitionLog } from '../partition-log.ts';
 
 /**
  * Bytes of the log, starting with the batch that holds the record at `offset`. Exact near the end of the log. Before that it comes
- * from the offset index, and may be too large by `index.interval.bytes` and one batch. Undefined while the index is not in memory.
+ * from the offset index, and may be too large by `index.interval.bytes` and one batch. The part of an object is estimated by its
+ * offsets. Undefined while the index is not in memory, or the objects are not listed.
  */
 export function bytesFrom(log: PartitionLog, offset: number): number | undefined {
-  return inTail(log, offset) ?? inSegments(log, offset);
+  return inTail(log, offset) ?? (log.isRemote(offset) ? withObjects(log, offset) : inSegments(log, offset));
+}
+
+function withObjects(log: PartitionLog, offset: number): number | undefined {
+  const bytes = log.remote?.estimates?.bytesFrom(offset);
+  return bytes === undefined ? undefined : bytes + bytesBetween(log, log.localStartOffset, Infinity);
 }
 
 /** Bytes of the segments in [from, end). Without an index in memory, the part of a segment is estimated by its offsets. */

@@ -1,4 +1,5 @@
 // Finds the first or the last record in a short range of a log. Transaction markers have offsets too, but no consumer ever gets them.
+// Nothing here waits for the bucket.
 
 import {
   batchBaseOffset,
@@ -31,8 +32,9 @@ export async function readDataEnd(
   from: number,
   limit: number,
 ): Promise<number> {
-  let end = from;
-  const isRead = await visitBatches(reader, log, { from, limit }, (bytes, at) => {
+  const local = log.isRemote(from) ? Math.min(limit, log.localStartOffset) : from;
+  let end = local === from ? from : (log.remote?.estimates?.dataEnd(from, local) ?? local);
+  const isRead = await visitBatches(reader, log, { from: local, limit }, (bytes, at) => {
     if (!isControlBatch(bytes, at) && batchBaseOffset(bytes, at) < limit)
       end = batchLastOffset(bytes, at) + 1;
     return true;
@@ -47,8 +49,19 @@ export async function readDataStart(
   from: number,
   limit: number,
 ): Promise<number> {
+  const first = log.isRemote(from) ? (log.remote?.estimates?.dataStart(from) ?? from) : from;
+  return log.isRemote(first) ? first : (await findDataStart(reader, log, first, limit)).start;
+}
+
+/** Like `readDataStart`, but it only asks `reader`. */
+export async function findDataStart(
+  reader: ColdReader,
+  log: PartitionLog,
+  from: number,
+  limit: number,
+): Promise<{ readonly start: number; readonly isRead: boolean }> {
   let [start, skippedBytes] = [from, 0];
-  await visitBatches(reader, log, { from, limit }, (bytes, at, read) => {
+  const isRead = await visitBatches(reader, log, { from, limit }, (bytes, at, read) => {
     const [first, next] = [batchBaseOffset(bytes, at), batchLastOffset(bytes, at) + 1];
     const producerId = batchProducerId(bytes, at);
     const isSkipped =
@@ -58,7 +71,7 @@ export async function readDataStart(
     skippedBytes += batchBytes(bytes, at);
     return isSkipped && skippedBytes < skippedBytesMax;
   });
-  return start;
+  return { start, isRead };
 }
 
 /** Calls `visit` for each batch while it returns true. Resolves to false if the range cannot be read. */

@@ -40,7 +40,20 @@ export class RemoteReadError extends DiskError {
   }
 }
 
+/** For offsets from the log start up to the local start. Nothing waits for the bucket. Undefined: its objects are not listed yet. */
+export interface RemoteEstimates {
+  /** Up to the local start. */
+  bytesFrom(offset: number): number | undefined;
+  /** Of the objects around the offset: their newest timestamp, or -1, and the time from which retention counts. */
+  timesAt(offset: number): { readonly maxTimestamp: number; readonly time: number } | undefined;
+  /** Like `readDataEnd`. */
+  dataEnd(from: number, limit: number): number | undefined;
+  /** Like `readDataStart`. Offsets count as data until they were read in the background. */
+  dataStart(from: number): number;
+}
+
 export interface RemoteLog {
+  readonly estimates?: RemoteEstimates;
   /** The topic uploads its records, and may drop them from the disks. */
   readonly isTiered: boolean;
   /** Never waits. Undefined if the records must be downloaded first, which goes on by itself. Throws RemoteReadError. */

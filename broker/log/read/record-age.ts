@@ -8,16 +8,20 @@ import type { PartitionLog } from '../partition-log.ts';
  * - near the end of the log: the first timestamp of its batch
  * - before that: the largest timestamp up to the next index entry, or up to the end of its segment. The record is not newer than
  *   that.
+ * - in the bucket: the largest timestamp of its object, or of a run of objects
  *
  * Returns undefined when none of this is in memory, or when the producer set no timestamp.
  */
 export function timestampNear(log: PartitionLog, offset: number): number | undefined {
-  const near = inTail(log, offset) ?? inIndex(log, offset);
+  const near =
+    inTail(log, offset) ??
+    (log.isRemote(offset) ? log.remote?.estimates?.timesAt(offset)?.maxTimestamp : inIndex(log, offset));
   return near === undefined || near < 0 ? undefined : near;
 }
 
 /** The time of a record. After a restart of the broker, it may be unknown until retention has looked at the segment. */
 export function writtenAt(log: PartitionLog, offset: number): number | undefined {
+  if (log.isRemote(offset)) return log.remote?.estimates?.timesAt(offset)?.time;
   const { newestTime, firstTimestamp } = log.segments[log.segmentIndexFor(offset)]!;
   const near = timestampNear(log, offset) ?? newestTime ?? firstTimestamp;
   return near < 0 ? undefined : Math.min(near, newestTime ?? near);

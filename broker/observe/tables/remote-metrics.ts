@@ -12,6 +12,7 @@ type Name =
   | 'errors'
   | 'bytes'
   | 'damaged'
+  | 'unknownPrefixes'
   | 'readBuffer';
 
 export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
@@ -46,6 +47,10 @@ export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
   damaged: gauge(
     'caudal_remote_damaged_objects',
     'Objects that are missing or have wrong bytes, and whose records this disk lacks.',
+  ),
+  unknownPrefixes: gauge(
+    'caudal_remote_unknown_prefixes',
+    'Topics with objects in the bucket that the metadata does not know. The active controller counts them each hour, and logs them.',
   ),
   readBuffer: gauge(
     'caudal_remote_read_buffer_bytes',

@@ -98,6 +98,25 @@ export const brokerBucketConfigDefinitions = [
     documentation: 'Default of remote.copy.lag.ms.',
   },
   {
+    name: 'remote.fetch.max.wait.ms',
+    type: 'int',
+    default: '500',
+    valid: { min: 1 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation:
+      'A fetch without any records waits so long for a download from the bucket, even if it asks for a shorter wait.',
+  },
+  {
+    name: 'remote.list.offsets.request.timeout.ms',
+    type: 'long',
+    default: '30000',
+    valid: { min: 1 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation: 'Longest wait for a lookup by timestamp in the bucket, if the request names none.',
+  },
+  {
     name: 'remote.log.manager.copy.max.bytes.per.second',
     type: 'long',
     default: '9223372036854775807',

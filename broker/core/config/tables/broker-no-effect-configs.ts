@@ -10,8 +10,6 @@ export const brokerIdleConfigDefinitions: readonly BrokerConfigDefinition[] = [
     },
     [
       ['follower.fetch.last.tiered.offset.enable', 'boolean', 'false', 'medium', 'cluster-wide'],
-      ['remote.fetch.max.wait.ms', 'int', '500', 'medium', 'cluster-wide', { min: 1 }],
-      ['remote.list.offsets.request.timeout.ms', 'long', '30000', 'medium', 'cluster-wide', { min: 1 }],
       [
         'remote.log.index.file.cache.total.size.bytes',
         'long',

@@ -14,6 +14,7 @@ import { isSource } from '../../metadata/fold.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
+import { removalRecords } from '../../remote/removals.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
@@ -31,10 +32,13 @@ export interface FoldStepCommand {
   readonly next: Fold;
 }
 
+const removes = (before: Fold | undefined, next: Fold): boolean =>
+  before?.phase === 'gone' && next.phase === 'done';
+
 /** Returns the metadata records that store a changed fold. The step from `gone` to `done` also removes the sources. */
 export function foldRecords(topic: TopicImage, changed: Fold, now: WallMs): MetadataRecord[] {
   const { partitions, fold: before } = topic;
-  const isRemoval = before?.phase === 'gone' && changed.phase === 'done';
+  const isRemoval = removes(before, changed);
   const fold: Fold = {
     ...changed,
     revision: (before?.revision ?? 0) + 1,
@@ -57,8 +61,11 @@ export function decideFoldStep(
   now: WallMs,
 ): Decision<MetadataRecord, void> {
   const topic = view.image.topics.byId.get(topicId);
-  const isCurrent = topic !== undefined && topic.fold?.revision === next.revision;
-  return { records: isCurrent ? foldRecords(topic, next, now) : [], response: undefined };
+  if (topic?.fold?.revision !== next.revision) return { records: [], response: undefined };
+  const note = removes(topic.fold, next)
+    ? removalRecords(view.image, { topicId, cause: `fold ${next.id}` })
+    : [];
+  return { records: [...foldRecords(topic, next, now), ...note], response: undefined };
 }
 
 export function decideFold(

@@ -12,6 +12,7 @@ import { levelRecord, undeleteVersion } from '../../metadata/features.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import type { TopicImage } from '../../metadata/topics.ts';
+import { purged, removalRecords } from '../../remote/removals.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { keepingError, keptDeletionRecords } from './topic-undeletion.ts';
@@ -48,6 +49,7 @@ export function decideTopicDeletion(
   const remove = (topic: TopicImage): ApiError => {
     if (keptMs === 0 || isInternalTopic(topic.name)) {
       records.push({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId: topic.id }) });
+      records.push(...removalRecords(image, { topicId: topic.id, cause: purged }));
       return noError;
     }
     if (refusal !== undefined) return refusal;

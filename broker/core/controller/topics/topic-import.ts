@@ -13,6 +13,7 @@ import { configResourceType, type ConfigValues } from '../../metadata/configs.ts
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { recordOfPartition, type PartitionImage } from '../../metadata/partition-image.ts';
 import { metadataTopicName, topicNameProblem } from '../../metadata/topic-name.ts';
+import { removalsIn } from '../../remote/removals.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { storedTopic } from '../../metadata/topics.ts';
@@ -64,6 +65,9 @@ function problemOf(view: ControllerView, topic: ImportedTopic): ApiError | undef
   if (problem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', problem);
   if (topics.byName.has(name) || storedTopic(topics, topicId) !== undefined)
     return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
+  // The new logs would meet the old objects.
+  if (removalsIn(view.image).has(topicId))
+    return apiError('TOPIC_ALREADY_EXISTS', 'the bucket still has objects of a deleted topic with this id');
   if (topic.leaderEpochs.length === 0) return apiError('INVALID_PARTITIONS', 'it has no partition');
   if (configs.size === 0) return undefined;
   const refused = topicConfigsProblem(configs, view.configs.layers(view.image));

@@ -26,6 +26,7 @@ import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { noLeader } from '../../metadata/partition-image.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
+import { purged, removalRecords } from '../../remote/removals.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
@@ -128,6 +129,7 @@ export function decidePurge(
   const response = Array.from(new Set(topicIds), (topicId) => {
     if (!image.topics.deleted.has(topicId)) return { topicId, errorCode: errorCode.UNKNOWN_TOPIC_ID };
     records.push({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId }) });
+    records.push(...removalRecords(image, { topicId, cause: purged }));
     return { topicId, errorCode: errorCode.NONE };
   });
   return { records, response };

@@ -48,8 +48,6 @@ export interface LedPlace {
 
 type Job = () => Promise<void>;
 
-/** A put that seemed to fail, or one of a former leader, may still create an object. A listing after this time finds it. */
-const lateRequestMs = 3_600_000;
 const listingRestMs = 10_000;
 const deletionRetryMs = 60_000;
 const deletionsInFlight = 4;
@@ -216,7 +214,7 @@ export class LedObjects {
     if (this.#failures === 3 && check.problem === undefined)
       ports.logger.error('a partition cannot use the bucket', { log: log.name, reason: error.message });
     this.#retryAt = this.#now + calls.backOffMs(this.#failures++);
-    this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + lateRequestMs);
+    this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + bucketLimits.lateRequestMs);
   }
 
   /** The end of the records that may be uploaded now. Undefined if there are none. */
@@ -296,7 +294,7 @@ export class LedObjects {
     const { summary, garbage, firstEnd, hasInvalid } = survey;
     const mayBeLate = this.summary === undefined && (this.isTiered || firstEnd < Infinity);
     if (this.#now >= this.#listAgainAt) this.#listAgainAt = Infinity;
-    if (mayBeLate) this.#listAgainAt = this.#now + lateRequestMs;
+    if (mayBeLate) this.#listAgainAt = this.#now + bucketLimits.lateRequestMs;
     const gapsBefore = this.gaps.length;
     [this.summary, this.#garbage] = [summary, garbage];
     this.#listed = { at: this.#now, damages: version, firstEnd, hasInvalid };
@@ -342,7 +340,7 @@ export class LedObjects {
     const isWanted = (): boolean => this.#mayUpload;
     const object = await uploads.upload({ log, prefix: this.place.prefix, from, end, bytes, isWanted });
     if (calls.failedPuts > errorsBefore)
-      this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + lateRequestMs);
+      this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + bucketLimits.lateRequestMs);
     if (object === undefined) {
       this.#retryAt = this.#now + 1_000;
       return;

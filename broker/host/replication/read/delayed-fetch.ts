@@ -77,6 +77,8 @@ export interface FetchOptions {
   readonly maxBytes: number;
   readonly maxWaitMs: number;
   readonly reader: FetchReader;
+  /** A fetch that has no records waits at least so long for a download from the bucket. */
+  readonly remoteWaitMs?: number;
 }
 
 /** `committed` and `uncommitted` are the isolation levels of consumers. Both read only below the high watermark. */
@@ -93,6 +95,11 @@ export interface FetchDependencies {
 const newsDelayMs = 5;
 
 const levelOf = ({ partition }: FetchTarget): number => partition.stored.log.config.caudalPerformance ?? 0;
+
+function isLoading({ partition, fetchOffset }: FetchTarget): boolean {
+  const { log } = partition.stored;
+  return log.isRemote(fetchOffset) && log.remote?.isLoading(fetchOffset) === true;
+}
 
 function failed(fault: FetchFault): FetchResult {
   return {
@@ -125,7 +132,7 @@ export const releaseAll = (results: readonly FetchResult[]): void => {
 
 export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements Waiter, FetchWaiter {
   readonly #targets: Target[];
-  readonly #options: FetchOptions;
+  #options: FetchOptions;
   readonly #dependencies: FetchDependencies;
   readonly #idle: IdleTargets<Target> | undefined;
   #resolve: ((results: FetchResult[]) => void) | undefined;
@@ -164,13 +171,14 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
 
   #decide(results: FetchResult[]): FetchResult[] | Promise<FetchResult[]> {
     let bytes = 0;
-    let urgent = (this.#targets.length === 0 && this.#idle === undefined) || this.#options.maxWaitMs <= 0;
+    let urgent = this.#targets.length === 0 && this.#idle === undefined;
     for (const result of results) {
       bytes += result.read.bytes;
       urgent ||= result.fault !== undefined || result.divergingEpoch !== undefined;
     }
+    if (bytes === 0) this.#allowDownload();
     const minBytes = Math.min(this.#options.minBytes, this.#options.maxBytes);
-    if (urgent) return results;
+    if (urgent || this.#options.maxWaitMs <= 0) return results;
     const isEnough = bytes >= minBytes || this.#readable(results) >= minBytes;
     if (isEnough && (this.#holdMs(bytes) === 0 || this.#holdMs(this.#readable(results)) === 0))
       return results;
@@ -180,6 +188,14 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
       this.#resolve = resolve;
       this.#park();
     });
+  }
+
+  /** A client that does not wait would ask again and again until the download has ended. */
+  #allowDownload(): void {
+    const { minBytes, maxWaitMs, remoteWaitMs = 0 } = this.#options;
+    const isShort = minBytes <= 0 || maxWaitMs < remoteWaitMs;
+    if (isShort && remoteWaitMs > 0 && this.#targets.some(isLoading))
+      this.#options = { ...this.#options, minBytes: 1, maxWaitMs: remoteWaitMs };
   }
 
   /**
@@ -317,11 +333,11 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     else resolve(results);
   }
 
-  #limit({ partition, fetchOffset, isHeld }: FetchTarget): number {
+  #limit(target: FetchTarget): number {
+    const { partition, fetchOffset, isHeld } = target;
     const { reader } = this.#options;
     const { log } = partition.stored;
-    if (isHeld || (log.isRemote(fetchOffset) && log.remote?.isLoading(fetchOffset) === true))
-      return fetchOffset;
+    if (isHeld || isLoading(target)) return fetchOffset;
     if (reader === 'follower') return log.writtenOffset;
     const end = reader === 'committed' ? partition.lastStableOffset : partition.highWatermark;
     return Math.min(end, partition.fetches.withheldFrom);

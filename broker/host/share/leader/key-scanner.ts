@@ -31,9 +31,11 @@ export class KeyScanner {
     this.#crc32c = crc32c;
   }
 
-  /** The current read. */
+  /** The current read, unless it waits for the bucket. */
   get reading(): Promise<void> | undefined {
-    return this.#reading;
+    return this.#log.leader.stored.log.isRemote(this.#partition.scanOffset ?? Infinity)
+      ? undefined
+      : this.#reading;
   }
 
   /** Gives the partition the keys that are known. If it needs more, reads them, and then calls `onRead`. */

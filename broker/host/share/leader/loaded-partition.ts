@@ -170,7 +170,8 @@ export class LoadedPartition {
       if (this.#reading !== undefined) return this.#reading;
       fetched.reads++;
       const wantedBytes = (Math.min(room, next.end - next.first) - 1) * this.#recordBytes + this.#batchBytes;
-      const read = log.read(next.first, Math.max(1, Math.min(Math.ceil(wantedBytes), budget.bytes)));
+      const read = log.poll(next.first, Math.max(1, Math.min(Math.ceil(wantedBytes), budget.bytes)));
+      if (read === undefined) break;
       if (!(read instanceof Promise)) this.#acquire(fetched, read);
       else {
         this.#reading = read.then((result) => {

@@ -19,7 +19,7 @@ import type { OffsetSpan } from '../../../core/share/partition/offset-ranges.ts'
 import { decompressedPayload, storedBytesMax } from '../../../log/batch/decompressed-payload.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import { abortedIn, nextOffsetOf } from '../../../log/read/log-reader.ts';
-import { type ReadResult, RemoteReadError } from '../../../log/read/read-result.ts';
+import { noBucket, type ReadRange, type ReadResult, RemoteReadError } from '../../../log/read/read-result.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
@@ -77,14 +77,29 @@ export class ShareLog {
   /** Reads at least one batch from `first` on. Returns a promise, which never rejects, if it is not in memory. */
   read(first: number, maxBytes: number, limit: number = this.limit): BatchRead | Promise<BatchRead> {
     const { log } = this.leader.stored;
-    // An empty batch that compaction has left may begin below the limit and end above it.
-    const range = { offset: first, limitOffset: log.writtenOffset, maxBytes, minOneBatch: true };
-    const read = this.#dependencies.readPath.read(log, range);
+    const read = this.#dependencies.readPath.read(log, this.#rangeFrom(first, maxBytes));
     if (!(read instanceof Promise)) return this.#batchesOf(read, first, limit);
     return read.then(
       (result) => this.#batchesOf(result, first, limit),
       (error: unknown) => this.#failed(first, error),
     );
+  }
+
+  /** Like `read`, but returns undefined instead of waiting for the bucket. The end of the download wakes the partition. */
+  poll(first: number, maxBytes: number): BatchRead | Promise<BatchRead> | undefined {
+    const { log } = this.leader.stored;
+    if (!log.isRemote(first)) return this.read(first, maxBytes);
+    try {
+      const read = (log.remote ?? noBucket).poll(this.#rangeFrom(first, maxBytes));
+      return read && this.#batchesOf(read, first, this.limit);
+    } catch (error) {
+      return this.#failed(first, error);
+    }
+  }
+
+  /** An empty batch that compaction has left may begin below the limit and end above it. */
+  #rangeFrom(offset: number, maxBytes: number): ReadRange {
+    return { offset, limitOffset: this.leader.stored.log.writtenOffset, maxBytes, minOneBatch: true };
   }
 
   #batchesOf(read: ReadResult, from: number, limit: number): BatchRead {

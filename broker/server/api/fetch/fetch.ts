@@ -59,6 +59,8 @@ export interface FetchHandlerDependencies extends FetchDependencies {
   readonly sessions: FetchSessionCache;
   /** Maximum of record bytes in one response, whatever the request allows (`fetch.max.bytes`). */
   readonly maxBytes: () => number;
+  /** `remote.fetch.max.wait.ms`. */
+  readonly remoteWaitMs: () => number;
   readonly observer: FetchObserver;
 }
 
@@ -146,6 +148,8 @@ class FetchHandler {
         minBytes: request.minBytes,
         maxBytes: Math.max(0, Math.min(request.maxBytes, this.#dependencies.maxBytes())),
         maxWaitMs: outcomes.size > targets.length ? 0 : Math.min(request.maxWaitMs, heldMs),
+        remoteWaitMs:
+          follower === undefined && outcomes.size <= targets.length ? this.#dependencies.remoteWaitMs() : 0,
         reader: follower !== undefined ? 'follower' : committedOnly(request) ? 'committed' : 'uncommitted',
       },
       this.#dependencies,

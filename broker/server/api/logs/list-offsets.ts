@@ -7,7 +7,8 @@
 //   -5 latest tiered             the last offset in the bucket, or -1 (v9)
 //   -6 earliest pending upload   the first offset after the bucket; -1 if it is unknown, or the topic is not tiered (v11)
 //
-// The offset is -1 if all records are older than the timestamp. The response has leader epochs from version 4 on.
+// The offset is -1 if all records are older than the timestamp. The response has leader epochs from version 4 on. A lookup in the
+// bucket ends with REQUEST_TIMED_OUT after `timeoutMs` (v10, KIP-1075).
 //
 // A new leader answers OFFSET_NOT_AVAILABLE until it knows which records of earlier leaders are committed. Otherwise the offset could
 // be lower than one that was returned before. Until version 4, the error is LEADER_NOT_AVAILABLE.
@@ -21,6 +22,7 @@ import type { ClusterLink } from '../../../host/cluster-link.ts';
 import { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
+import type { Timers } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   type ListOffsetsRequest,
@@ -36,6 +38,9 @@ export interface ListOffsetsDependencies {
   readonly replicas: ReplicaManager;
   readonly lookUps: TimestampLookups;
   readonly catchUp: ClusterLink['catchUp'];
+  readonly timers: Timers;
+  /** For a request without a timeout. */
+  readonly remoteTimeoutMs: () => number;
 }
 
 const leaderEpochVersion = 4;
@@ -84,6 +89,7 @@ class ListOffsetsHandler {
     const response = listOffsetsResponse();
     // Lookups in the bucket wait for the network, so they run together.
     const remote: Promise<void>[] = [];
+    let isAnswered = false;
     for (const topic of request.topics) {
       const hosted = replicas.topicByName(topic.name);
       const partitions: ListOffsetsResponsePartition[] = [];
@@ -99,17 +105,31 @@ class ListOffsetsHandler {
         });
         if (!partition.stored.log.hasRemoteRecords) partitions.push(await found);
         else {
-          const place = partitions.push(answer(asked.partitionIndex, {})) - 1;
-          remote.push(found.then((one) => void (partitions[place] = one)));
+          const place =
+            partitions.push(answer(asked.partitionIndex, { errorCode: errorCode.REQUEST_TIMED_OUT })) - 1;
+          remote.push(
+            found.then((one) => {
+              if (!isAnswered) partitions[place] = one;
+            }),
+          );
         }
       }
       response.topics.push({ name: topic.name, partitions });
     }
-    if (remote.length > 0) await Promise.all(remote);
+    if (remote.length > 0) await this.#untilFound(remote, request.timeoutMs);
+    isAnswered = true;
     // The field does not exist in these versions, and the encoder rejects a value in it.
     if (version < leaderEpochVersion)
       for (const { partitions } of response.topics) for (const one of partitions) one.leaderEpoch = -1;
     return response;
+  }
+
+  async #untilFound(lookups: readonly Promise<void>[], timeoutMs: number): Promise<void> {
+    const { timers, remoteTimeoutMs } = this.#dependencies;
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const timer = timers.after(timeoutMs > 0 ? timeoutMs : Math.min(remoteTimeoutMs(), 2 ** 31 - 1), resolve);
+    await Promise.race([Promise.all(lookups), timeout]);
+    timer.cancel();
   }
 
   #hasUnknownPartition({ topics }: ListOffsetsRequest): boolean {

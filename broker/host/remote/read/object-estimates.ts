@@ -1,0 +1,118 @@
+// Answers for background readers about the records of one log that are only in the bucket: lag, forecasts and order barriers. They ask again
+// and again, so nothing here waits for the bucket, and the same question causes no second request.
+//
+// A leader has a summary of its objects. A follower lists them at the first question, and newer ones only when a question needs them.
+
+import type { Clock } from '../../../../common/port/clock.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { ObjectSummary, partOf, spanOf } from '../../../core/remote/object-summary.ts';
+import { validOffsets } from '../../../core/remote/valid-offsets.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import { type ColdReader, findDataStart } from '../../../log/read/data-end.ts';
+import type { RemoteEstimates } from '../../../log/read/read-result.ts';
+import type { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+
+export interface ObjectEstimatesOptions {
+  readonly clock: Pick<Clock, 'monotonic'>;
+  readonly calls: BucketCalls;
+  readonly log: PartitionLog;
+  readonly prefix: string;
+  /** Limits the listings and reads of all logs. */
+  readonly lookups: ConcurrencyLimit;
+  readonly reader: ColdReader;
+  /** Undefined on a follower. */
+  readonly led: () => { readonly summary: ObjectSummary | undefined } | undefined;
+}
+
+const retryMs = 30_000;
+const startsMax = 64;
+
+export class ObjectEstimates implements RemoteEstimates {
+  readonly #options: ObjectEstimatesOptions;
+  /** The summary has all objects below `end`. */
+  #listed = { summary: new ObjectSummary(), end: 0, truncations: -1 };
+  #listAt = -Infinity;
+  readonly #starts = new Map<number, { start: number; askAt: number }>();
+
+  constructor(options: ObjectEstimatesOptions) {
+    this.#options = options;
+  }
+
+  bytesFrom(offset: number): number | undefined {
+    const { localStartOffset } = this.#options.log;
+    return this.#summary(localStartOffset)
+      ?.spans.filter(({ from, end }) => end > offset && from < localStartOffset)
+      .map((span) => partOf(span, Math.max(span.from, offset), Math.min(span.end, localStartOffset)))
+      .reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  timesAt(offset: number): { readonly maxTimestamp: number; readonly time: number } | undefined {
+    return this.#summary(offset + 1)?.spans.find(({ from, end }) => from <= offset && offset < end);
+  }
+
+  dataEnd(from: number, limit: number): number | undefined {
+    const summary = this.#summary(limit);
+    if (summary === undefined) return undefined;
+    const last = summary.spans.findLast((span) => span.from < limit && span.dataEnd > span.from);
+    const missingEnd = summary.gaps(from, limit).at(-1)?.end ?? from;
+    return Math.min(limit, Math.max(last?.dataEnd ?? from, missingEnd));
+  }
+
+  dataStart(from: number): number {
+    const { log, clock } = this.#options;
+    let start = from;
+    for (let before = -1; start > before && log.isRemote(start); start = this.#starts.get(start)!.start) {
+      if ((this.#starts.get(start)?.askAt ?? 0) <= clock.monotonic()) void this.#findStart(start);
+      before = start;
+    }
+    return start;
+  }
+
+  async #findStart(from: number): Promise<void> {
+    const { log, clock, lookups, reader } = this.#options;
+    const finding = { start: from, askAt: Infinity };
+    if (this.#starts.size >= startsMax) this.#starts.delete(this.#starts.keys().next().value!);
+    this.#starts.set(from, finding);
+    const { start, isRead } = await lookups.run(() => findDataStart(reader, log, from, log.localStartOffset));
+    finding.start = start;
+    if (!isRead) finding.askAt = clock.monotonic() + retryMs;
+  }
+
+  /** Undefined until it has the objects below `needed`. */
+  #summary(needed: number): ObjectSummary | undefined {
+    const { log, clock, led } = this.#options;
+    const objects = led();
+    if (objects !== undefined) return objects.summary;
+    // After a truncation, other objects may be valid.
+    if (this.#listed.truncations !== log.truncations)
+      this.#listed = { summary: new ObjectSummary(), end: 0, truncations: log.truncations };
+    const { summary, end } = this.#listed;
+    summary.forgetBelow(log.logStartOffset);
+    if (end >= needed) return summary;
+    if (clock.monotonic() >= this.#listAt) void this.#list();
+    return undefined;
+  }
+
+  async #list(): Promise<void> {
+    const { log, clock, calls, prefix, lookups } = this.#options;
+    const listed = this.#listed;
+    this.#listAt = Infinity;
+    try {
+      await lookups.run(async () => {
+        const [{ localStartOffset }, { summary }] = [log, listed];
+        for await (const page of calls.objects(prefix, Math.max(listed.end, log.logStartOffset), 1_000))
+          for (const object of page) {
+            const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);
+            if (valid !== undefined && object.isWhole)
+              summary.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));
+          }
+        listed.end = summary.coveredAround(localStartOffset).end;
+      });
+      this.#listAt = -Infinity;
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+      this.#listAt = clock.monotonic() + retryMs;
+    }
+  }
+}

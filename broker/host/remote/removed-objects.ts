@@ -1,0 +1,162 @@
+// Deletes the objects of purged topics, and of partitions that a fold has removed. It runs on the active controller, and deletes only what
+// a note in the metadata names (`core/remote/removals.ts`). A note stays until a listing finds nothing, an hour after the one before it. So
+// late puts go too. A new controller begins these times again.
+//
+// The prefix of a topic that the metadata does not know is only reported: the metadata may be older than the bucket.
+
+import type { TopicId } from '../../../common/base/brand.ts';
+import { ObjectStoreError } from '../../../common/port/object-store.ts';
+import type { BrokerConfig } from '../../core/config/config-tables.ts';
+import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
+import { storedTopic } from '../../core/metadata/topics.ts';
+import { clusterPrefix, parseObjectKey, partitionPrefix } from '../../core/remote/object-key.ts';
+import { purged, type Removal, removalsIn } from '../../core/remote/removals.ts';
+import { bucketLimits } from '../../limits.ts';
+import { processInParallel } from '../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
+import type { MetadataView } from '../metadata/metadata-view.ts';
+import type { BucketCalls } from './bucket-calls.ts';
+
+export interface RemovedObjectsOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly controller: ControllerGate;
+  readonly config: () => BrokerConfig;
+  readonly calls: BucketCalls;
+  readonly clusterId: string;
+  /** This node is the active controller, and may change objects. */
+  readonly isActive: () => boolean;
+}
+
+interface Sweep extends Removal {
+  dueAt: number;
+  /** The objects were deleted once. */
+  isRepeated: boolean;
+}
+
+const retryMs = 30_000;
+const deletionsInFlight = 16;
+const topicFolder = /^([\w-]{22})\/$/;
+
+export class RemovedObjects {
+  /** As of the last listing. Empty on other nodes than the active controller. */
+  unknownPrefixes: readonly string[] = [];
+  readonly #options: RemovedObjectsOptions;
+  readonly #sweeps = new Map<TopicId, Sweep>();
+  #surveyAt: number | undefined;
+  #isBusy = false;
+
+  constructor(options: RemovedObjectsOptions) {
+    this.#options = options;
+  }
+
+  get #now(): number {
+    return this.#options.ports.clock.monotonic();
+  }
+
+  /** Called once a second. Returns the work that it has begun, which never rejects for an operating error. */
+  tick(): Promise<void> | undefined {
+    const { metadata, config, isActive } = this.#options;
+    if (this.#isBusy) return undefined;
+    if (!isActive()) {
+      this.#sweeps.clear();
+      [this.unknownPrefixes, this.#surveyAt] = [[], undefined];
+      return undefined;
+    }
+    const [now, removals] = [this.#now, removalsIn(metadata.image())];
+    for (const { topicId, cause } of this.#sweeps.values())
+      if (removals.get(topicId) !== cause) this.#sweeps.delete(topicId);
+    // The delay lets the last uploads arrive.
+    const dueAt = now + config().logSegmentDeleteDelayMs;
+    for (const [topicId, cause] of removals)
+      if (!this.#sweeps.has(topicId)) this.#sweeps.set(topicId, { topicId, cause, dueAt, isRepeated: false });
+    this.#surveyAt ??= now + bucketLimits.lateRequestMs;
+    const due = [...this.#sweeps.values()].filter((sweep) => sweep.dueAt <= now);
+    return due.length > 0 || this.#surveyAt <= now ? this.#run(due) : undefined;
+  }
+
+  async #run(due: readonly Sweep[]): Promise<void> {
+    this.#isBusy = true;
+    for (const sweep of due)
+      if (!(await this.#succeeds(() => this.#sweep(sweep)))) sweep.dueAt = this.#now + retryMs;
+    if (this.#surveyAt! <= this.#now) {
+      const isDone = await this.#succeeds(() => this.#findUnknown());
+      this.#surveyAt = this.#now + (isDone ? bucketLimits.lateRequestMs : retryMs);
+    }
+    this.#isBusy = false;
+  }
+
+  /** The problems of the bucket have their own log lines. */
+  async #succeeds(work: () => Promise<void>): Promise<boolean> {
+    try {
+      this.#requireActive();
+      await work();
+      return true;
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError || error instanceof ProposalError)) throw error;
+      return false;
+    }
+  }
+
+  #requireActive(): void {
+    if (!this.#options.isActive())
+      throw new ProposalError('not-controller', 'this node may not delete objects');
+  }
+
+  async #sweep(sweep: Sweep): Promise<void> {
+    const { calls, controller, ports } = this.#options;
+    const { topicId, cause } = sweep;
+    let objects = 0;
+    const remove = (key: string): Promise<void> =>
+      calls.retry(3, async () => {
+        this.#requireActive();
+        await calls.delete(key);
+      });
+    for await (const keys of this.#removedKeys(sweep)) {
+      await processInParallel(keys, () => deletionsInFlight, remove);
+      objects += keys.length;
+    }
+    if (objects > 0) ports.logger.info('the objects of removed partitions are deleted', { topicId, objects });
+    else if (sweep.isRepeated) await controller.propose('endRemovals', [{ topicId, cause }]);
+    [sweep.isRepeated, sweep.dueAt] = [true, this.#now + bucketLimits.lateRequestMs];
+  }
+
+  /** A growth may have added the index of a folded partition again. Its new objects have later leader epochs. */
+  async *#removedKeys({ topicId, cause }: Removal): AsyncGenerator<string[]> {
+    const { calls, clusterId, metadata } = this.#options;
+    const topic = storedTopic(metadata.image().topics, topicId);
+    if (topic === undefined && cause === purged) {
+      for await (const { objects } of calls.pages({ prefix: `${clusterPrefix(clusterId)}${topicId}/` }))
+        yield objects.flatMap(({ key }) => {
+          const index = Number(key.split('/')[2]);
+          return parseObjectKey(partitionPrefix(clusterId, topicId, index), key)?.key ?? [];
+        });
+      return;
+    }
+    for (const index of topic?.fold?.history.keys() ?? []) {
+      const firstEpoch = firstLeaderEpochOf(topic!, index);
+      if (firstEpoch === 0) continue;
+      for await (const page of calls.objects(partitionPrefix(clusterId, topicId, index), 0, 1_000))
+        yield page.filter(({ leaderEpoch }) => leaderEpoch < firstEpoch).map(({ key }) => key);
+    }
+  }
+
+  async #findUnknown(): Promise<void> {
+    const { calls, clusterId, metadata, ports } = this.#options;
+    const prefix = clusterPrefix(clusterId);
+    const listed: string[] = [];
+    for await (const { folders } of calls.pages({ prefix, groupsFolders: true })) listed.push(...folders);
+    const image = metadata.image();
+    const unknown = listed.filter((folder) => {
+      const id = topicFolder.exec(folder.slice(prefix.length))?.[1] as TopicId | undefined;
+      return id !== undefined && storedTopic(image.topics, id) === undefined && !removalsIn(image).has(id);
+    });
+    if (unknown.join() !== this.unknownPrefixes.join() && unknown.length > 0)
+      ports.logger.warn('the bucket has objects of unknown topics; they are never deleted', {
+        prefixes: unknown.slice(0, 20).join(),
+        count: unknown.length,
+      });
+    this.unknownPrefixes = unknown;
+  }
+}

@@ -1,0 +1,185 @@
+/** The objects of purged topics and of folded partitions are deleted, and no others. */
+import assert from 'node:assert/strict';
+import { after, before } from 'node:test';
+import { removalsIn } from '../../../broker/core/remote/removals.ts';
+import { bucketLimits } from '../../../broker/limits.ts';
+import { purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
+import { FoldingTopic } from '../fold/folding-topic.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+
+const { lateRequestMs } = bucketLimits;
+before(() => void Object.assign(bucketLimits, { lateRequestMs: 15_000 }));
+after(() => void Object.assign(bucketLimits, { lateRequestMs }));
+
+const soon = ({ cluster }: TieredStage): void =>
+  void cluster.settings.push('log.segment.delete.delay.ms=2000');
+const idOf = ({ cluster }: TieredStage): string => cluster.image.topics.byName.get(orders)!.id;
+const notes = ({ cluster }: TieredStage): number => removalsIn(cluster.image).size;
+const keysOf = (stage: TieredStage, id: string, partition: number | '' = ''): string[] =>
+  stage.keys.filter((key) => key.split('/')[1] === id && key.split('/')[2]!.startsWith(String(partition)));
+
+/** Returns a function that puts the object again, as a late request does. */
+function latePut({ bucket }: TieredStage, key: string): () => void {
+  const bytes = bucket.objects.get(key)!;
+  return () => void bucket.objects.set(key, bytes);
+}
+
+async function untilRemote({ cluster }: TieredStage, id: number, partition: number): Promise<void> {
+  const log = cluster.log(id, orders, partition);
+  await cluster.until(() => log.localStartOffset === log.logEndOffset);
+}
+
+scenario(
+  'the objects of a deleted topic go after an outage and a power cut of all nodes, and so does a late put',
+  async (stage) => {
+    const { cluster, bucket, admin } = stage;
+    await cluster.create(orders, [1, 2], tiered);
+    await stage.writeObjects(2, 1);
+    const old = idOf(stage);
+    const putAgain = latePut(stage, keysOf(stage, old)[0]!);
+    bucket.refusal = 'unavailable';
+    await admin.deleteTopic();
+    await stage.sleep(8_000);
+    cluster.cutPower(1, 2, 3);
+    bucket.heal();
+    bucket.faults.shortPage = 0.5;
+    await cluster.startAll();
+    await cluster.until(() => keysOf(stage, old).length === 0);
+    await admin.client.retry(() => cluster.create(orders, [1, 2], tiered));
+    await stage.writeObjects(1, 1);
+    putAgain();
+    const { controller } = cluster;
+    cluster.kill(controller);
+    await cluster.until(() => cluster.controller > 0);
+    await cluster.start([controller]);
+    await cluster.until(() => keysOf(stage, old).length === 0);
+    await stage.sleep(5_000);
+    putAgain();
+    await cluster.until(() => notes(stage) === 0);
+    assert.deepEqual([keysOf(stage, old), keysOf(stage, idOf(stage)).length], [[], 1]);
+    assert.deepEqual(await stage.read(), stage.values.slice(0, 2));
+  },
+  soon,
+);
+
+scenario(
+  'an undeleted topic has all its records, and only a purge deletes its objects',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await admin.set('broker', 'caudal.topic.undelete.ms', 3_600_000);
+    await cluster.create(orders, [1, 2], tiered);
+    await stage.writeObjects(2, 1, 2);
+    await stage.write(1);
+    const id = idOf(stage);
+    await admin.deleteTopic();
+    await cluster.stop(1);
+    await cluster.start([1]);
+    await stage.sleep(20_000);
+    assert.ok(!cluster.warnings.some((line) => line.includes('unknown topics')));
+    await admin.client.retry(() => undeleteTopic(admin.client, id, orders));
+    await cluster.untilWhole();
+    await stage.writeObjects(1, 1, 2);
+    for (const broker of [1, 2]) await stage.assertWhole(broker);
+    await admin.deleteTopic();
+    await purgeTopic(admin.client, id);
+    await cluster.until(() => keysOf(stage, id).length === 0);
+  },
+  soon,
+);
+
+scenario(
+  'an unknown prefix is reported and stays, and so does a foreign key below a deleted topic',
+  async (stage) => {
+    const { cluster, bucket, admin } = stage;
+    await cluster.create(orders, [1], tiered);
+    await stage.writeObjects(1, 1);
+    const id = idOf(stage);
+    const [key] = keysOf(stage, id) as [string];
+    const [clusterId] = key.split('/');
+    const unknownId = 'A'.repeat(21) + 'Q';
+    const others = [key.replace(id, unknownId), `${clusterId}/${id}/0/notes.txt`, `${clusterId}/copies/x`];
+    for (const other of others) bucket.objects.set(other, new Uint8Array(1));
+    await admin.deleteTopic();
+    const { removed } = cluster.broker(cluster.controller).tiered!;
+    await cluster.until(() => removed.unknownPrefixes.length > 0);
+    assert.deepEqual(removed.unknownPrefixes, [`${clusterId}/${unknownId}/`]);
+    assert.ok(cluster.warnings.some((line) => line.includes('unknown topics')));
+    await cluster.until(() => notes(stage) === 0);
+    assert.deepEqual(
+      [key, ...others].map((one) => bucket.objects.has(one)),
+      [false, true, true, true],
+    );
+  },
+  soon,
+);
+
+scenario('a cluster that has never used its bucket notes no deletion', async (stage) => {
+  await stage.cluster.create(orders, [1]);
+  await stage.admin.deleteTopic();
+  assert.equal(notes(stage), 0);
+});
+
+scenario(
+  'a closed partition shares retention.bytes with the objects of its target, and returns without its old objects',
+  async (stage) => {
+    const { cluster } = stage;
+    // Leaders delete no object within this story.
+    const configs = { ...tiered, 'retention.bytes': 25_000, 'file.delete.delay.ms': 600_000 };
+    const replicas = [
+      [1, 2],
+      [2, 3],
+    ];
+    const topic = await FoldingTopic.create(stage, replicas, { ...configs, 'caudal.fold.grace.ms': 3_000 });
+    const [id, value] = [idOf(stage), 'x'.repeat(10_000)];
+    const send = async (partition: number): Promise<void> => {
+      assert.equal(typeof (await topic.send({ partition, value })), 'number');
+      await untilRemote(stage, partition + 1, partition);
+    };
+    for (const partition of [1, 1]) await send(partition);
+    await topic.change(1, 'drain');
+    await stage.sleep(10_000);
+    assert.deepEqual([topic.fold!.phase, await topic.values(1)], ['drain', [value, value]]);
+    for (const partition of [0, 0]) await send(partition);
+    await cluster.until(() => cluster.log(2, orders, 1).logStartOffset === 1);
+    await send(0);
+    await topic.until('done');
+    const old = keysOf(stage, id, 1);
+    assert.equal(old.length, 2);
+    const putAgain = latePut(stage, old[1]!);
+    await cluster.until(() => keysOf(stage, id, 1).length === 0);
+    putAgain();
+
+    assert.equal(await topic.askGrowth(2), 'NONE');
+    await cluster.untilWhole();
+    await stage.sleep(1_000);
+    assert.equal(await topic.send({ partition: 1, value: 'back' }), 2);
+    await untilRemote(stage, topic.leaderOf(1), 1);
+    await cluster.until(() => notes(stage) === 0);
+    assert.deepEqual([await topic.values(1), keysOf(stage, id, 1).length], [['back'], 1]);
+    assert.equal((await topic.values(0)).length, 3);
+  },
+  soon,
+);
+
+scenario('the fold of a topic that has become compacted copies its keys from the bucket', async (stage) => {
+  const { admin, bucket } = stage;
+  const replicas = [
+    [1, 2],
+    [2, 3],
+  ];
+  const topic = await FoldingTopic.create(stage, replicas, tiered);
+  for (const [key, value] of ['a1', 'b1', 'a2']) await topic.send({ partition: 1, key: key!, value: value! });
+  await untilRemote(stage, 2, 1);
+  await admin.set('topic', 'cleanup.policy', 'compact');
+  bucket.refusal = 'unavailable';
+  await topic.change(1, 'drain');
+  await stage.sleep(20_000);
+  assert.equal(topic.fold!.phase, 'drain');
+  bucket.heal();
+  await topic.until('gone');
+  assert.deepEqual(
+    (await topic.records(0)).map(({ key, value }) => key + value),
+    ['b1', 'a2'],
+  );
+});
