@@ -22,6 +22,7 @@ import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
 import { performanceLevels } from './rows/performance-level.ts';
 import { replicated } from './rows/replicated.ts';
+import { restore } from './rows/restore.ts';
 import { shareGroups } from './rows/share.ts';
 import { smallServers } from './rows/small-servers.ts';
 import { start } from './rows/start.ts';
@@ -51,6 +52,7 @@ export const experiments: readonly Experiment[] = [
   clusterFailures,
   clusterFootprint,
   manyPartitions,
+  restore,
   transactions,
   shareGroups,
   performanceLevels,

@@ -53,7 +53,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 88)],
+    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 88), 93],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });

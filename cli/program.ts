@@ -20,6 +20,7 @@ import type { RunTasks } from './commands/operator-tasks.ts';
 import { produceCommand } from './commands/produce.ts';
 import { profileCommand } from './commands/profile.ts';
 import { quorumCommand, type RunQuorumRecovery } from './commands/quorum.ts';
+import { restoreCommand } from './commands/restore.ts';
 import { topicCommand } from './commands/topic.ts';
 import { transactionCommand } from './commands/transaction.ts';
 import { kafkaToolNamed } from './kafka-tools/names.ts';
@@ -47,6 +48,7 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   consume: consumeCommand,
   cluster: clusterCommand,
   feature: featureCommand,
+  restore: restoreCommand,
   profile: profileCommand,
   quorum: (runs) => quorumCommand(runs.quorumRecovery),
   operator: (runs) => operatorCommand(runs.operator, runs.tasks),

@@ -10,6 +10,7 @@ import type { Plugin } from 'rolldown';
 const lateSchemas = [
   '*{share,txn,transactions,fold,acls,scram,quotas}*',
   '{describe-deleted,purge,undelete}-topics',
+  '{save-partitions,take-restore-point}',
   'record/share-group-*-value',
 ];
 

@@ -23,7 +23,7 @@ import { controllerOnly } from '../host/membership/broker-membership.ts';
 import { ControllerRegistrar } from '../host/controller/controller-registrar.ts';
 import { ClusterBalancer } from '../host/controller/cluster-balancer.ts';
 import { ClusterController } from '../host/controller/cluster-controller.ts';
-import { Formation } from '../host/formation/formation.ts';
+import { Formation, type RestoreFounder } from '../host/formation/formation.ts';
 import { HeldMetadata, type MetadataPublisher } from '../host/metadata/metadata-view.ts';
 import type { ClusterLink } from '../host/cluster-link.ts';
 import { QuorumMetadata } from '../host/metadata/quorum-metadata.ts';
@@ -70,6 +70,8 @@ export interface ClusterNodeOptions {
   readonly clusterId: string | undefined;
   /** The cluster `clusterId` existed already. An empty folder then joins it, and founds none. */
   readonly hasExisted?: boolean;
+  /** Founds the cluster from the bucket, in place of an empty one. */
+  readonly restore?: RestoreFounder | undefined;
   /** Resolves when the process must stop, even if it still waits for other nodes. */
   readonly ending: Promise<unknown>;
   readonly onFatal: (error: Error) => void;
@@ -164,6 +166,8 @@ export class ClusterNode {
       clusterId,
       mayFound: cluster.isController,
       hasExisted,
+      isControllerOnly: !cluster.isBroker,
+      restore: options.restore,
       requestTimeoutMs: loaded.config.controllerQuorumRequestTimeoutMs,
     });
     node = new ClusterNode(options, { formation, networks, security });

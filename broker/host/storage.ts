@@ -2,6 +2,7 @@
 
 import { brokerId, type Uuid } from '../../common/base/brand.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
+import type { MetadataImage } from '../core/metadata/image.ts';
 import { identityFileName, LogDirError, type LogDirIdentity, openLogDir } from '../log/files/log-dir.ts';
 import { closeLogStore } from '../log/recovery/store-open.ts';
 import { DiskError } from '../../common/port/disk.ts';
@@ -9,6 +10,7 @@ import type { BrokerPorts } from '../ports.ts';
 import { openPartitionLogs, type PartitionLogs } from './partition-logs.ts';
 import { metadataFolderName } from './metadata-log/metadata-folder.ts';
 import { removeReserve } from './metadata-log/metadata-reserve.ts';
+import { adoptRestoredMetadata } from './restored-folder.ts';
 import type { ClusterLink } from './cluster-link.ts';
 
 export interface StorageOptions {
@@ -20,6 +22,8 @@ export interface StorageOptions {
   readonly onRecoveryStep?: (progress: () => string) => void;
   /** `withoutReserve`: the disk is full, and the start itself needs the space of the reserve. */
   readonly openMetadata: (identity: LogDirIdentity, withoutReserve: boolean) => Promise<ClusterLink>;
+  /** Returns a promise if replicas must first be downloaded from the bucket. */
+  readonly restoreLogs?: (identity: LogDirIdentity, image: MetadataImage) => Promise<void> | undefined;
   /** The disk accepts no more writes. Reads continue. */
   readonly onDiskFailure: (error: Error) => void;
 }
@@ -67,7 +71,10 @@ async function open(options: StorageOptions, withoutReserve: boolean): Promise<O
   let cluster: ClusterLink | undefined;
   try {
     const ignoresCase = ports.disk.exists(`${directory}/${identityFileName.toUpperCase()}`);
+    adoptRestoredMetadata(ports.disk, directory, identity.directoryId);
     cluster = await options.openMetadata(identity, withoutReserve);
+    const restoring = options.restoreLogs?.(identity, cluster.metadata.image());
+    if (restoring !== undefined) await restoring;
     let fail: (error: Error) => void = options.onDiskFailure;
     const opened = await openPartitionLogs({
       ports,

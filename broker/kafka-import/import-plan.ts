@@ -32,11 +32,12 @@ export interface ImportPlan {
   readonly leftOut: readonly LeftOutTopic[];
 }
 
-/** Internal topics of Kafka. Their content is useless without the coordinators that wrote it. */
+/** Internal topics of Kafka. Their content is useless without the parts of Kafka that wrote it. */
 const internalTopics: ReadonlySet<string> = new Set([
   '__consumer_offsets',
   '__transaction_state',
   '__share_group_state',
+  '__remote_log_metadata',
 ]);
 
 export interface Source {
@@ -52,8 +53,8 @@ export function planImport(source: Source, image: MetadataImage): ImportPlan {
     const { name } = topic;
     const internal = internalTopics.has(name);
     const reason = internal
-      ? 'it is an internal topic of the group or transaction coordinator'
-      : problemOf(source, topic);
+      ? 'it is an internal topic of Apache Kafka'
+      : (tieringProblem(image, name) ?? problemOf(source, topic));
     if (reason === undefined) topics.push(planned(image, topic));
     else leftOut.push({ name, reason, internal });
   }
@@ -63,6 +64,14 @@ export function planImport(source: Source, image: MetadataImage): ImportPlan {
 function planned(image: MetadataImage, { name, id, partitions }: TopicImage): PlannedTopic {
   const configs = configValuesOf(image.configs, configResourceType.topic, name);
   return { name, topicId: id, leaderEpochs: partitions.map(({ leaderEpoch }) => leaderEpoch), configs };
+}
+
+/** Kafka's objects have another format. Without them, the log would begin at its first local segment. */
+function tieringProblem({ configs }: MetadataImage, name: string): string | undefined {
+  const value = configValuesOf(configs, configResourceType.topic, name).get('remote.storage.enable');
+  return value?.trim().toLowerCase() === 'true'
+    ? "it is a tiered topic, and Caudal cannot read the older records in Kafka's remote storage"
+    : undefined;
 }
 
 function problemOf(source: Source, { name, id, partitions }: TopicImage): string | undefined {

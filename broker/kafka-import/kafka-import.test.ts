@@ -20,6 +20,7 @@ import {
   accessControlEntryRecordSchema,
 } from '../../common/protocol/generated/record/access-control-entry-record.ts';
 import { beginTransactionRecordSchema } from '../../common/protocol/generated/record/begin-transaction-record.ts';
+import { configRecordSchema } from '../../common/protocol/generated/record/config-record.ts';
 import { endTransactionRecordSchema } from '../../common/protocol/generated/record/end-transaction-record.ts';
 import {
   partitionRecord,
@@ -88,7 +89,7 @@ function addPartition(disk: SimDisk, name: string, id: TopicId): void {
 
 const nothing = {};
 
-/** A folder with the topics `kept` and `ended`. The topics `aborted`, `elsewhere` and `open` cannot be imported. */
+/** A folder with the topics `kept` and `ended`. The topics `aborted`, `elsewhere`, `open` and `tiered` cannot be imported. */
 function kafkaFolder(): SimDisk {
   const disk = new SimDisk({ prng: new Prng(seed) });
   write(disk, `${source}/meta.properties`, '#\nnode.id=7\ncluster.id=the-cluster\nversion=1\n');
@@ -106,6 +107,8 @@ function kafkaFolder(): SimDisk {
     framed(accessControlEntryRecordSchema, accessControlEntryRecord()),
     ...topicRecords('elsewhere', idOf('D')),
     ...topicRecords('open', idOf('E')),
+    ...topicRecords('tiered', idOf('F')),
+    framed(configRecordSchema, { resourceType: 2, resourceName: 'tiered', name: 'remote.storage.enable', value: 'true' }),
     framed(producerIdsRecordSchema, producerIdsRecord({ nextProducerId: 3000 })),
   ];
   write(disk, `${source}/__cluster_metadata-0/00000000000000000000.log`, batchOf(records, 0));
@@ -113,6 +116,7 @@ function kafkaFolder(): SimDisk {
     ['kept', 'A'],
     ['ended', 'C'],
     ['open', 'E'],
+    ['tiered', 'F'],
   ] as const)
     addPartition(disk, name, idOf(letter));
   const snapshot = encodeProducerSnapshot(
@@ -157,6 +161,7 @@ test('imports a topic completely or leaves it out with a reason', async () => {
       internal: false,
     },
     { name: 'open', reason: 'open-0 has an open transaction', internal: false },
+    { name: 'tiered', reason: "it is a tiered topic, and Caudal cannot read the older records in Kafka's remote storage", internal: false },
   ]);
   assert.deepEqual([...report.passedOver], [['access control entries', 1]]);
   assert.deepEqual([report.clusterId, report.nodeId], ['the-cluster', 7]);

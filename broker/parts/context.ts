@@ -12,10 +12,13 @@ import { InternalTopics } from '../host/coordinator/internal-topics.ts';
 import type { MetadataView } from '../host/metadata/metadata-view.ts';
 import { RequestDeadlines } from '../host/replication/request-deadlines.ts';
 import { openStorage, type Storage } from '../host/storage.ts';
+import { isNewLogDir } from '../log/files/log-dir.ts';
 import type { BrokerPorts } from '../ports.ts';
 import type { Authorizer } from '../server/access/authorizer.ts';
 import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
+import { startRestore } from './start-restore.ts';
+import type { RestorePoints } from '../host/remote/points/restore-points.ts';
 import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 
 export interface BrokerOptions {
@@ -42,7 +45,9 @@ export interface OpenedBroker extends Pick<BrokerOptions, 'ports' | 'loaded' | '
   /** Undefined if the settings name none. */
   readonly authorizer: Authorizer | undefined;
   /** Only a broker with a bucket loads it. */
-  readonly remoteCode?: { readonly TieredStorage: typeof TieredStorage } | undefined;
+  readonly remoteCode?:
+    | { readonly TieredStorage: typeof TieredStorage; readonly RestorePoints: typeof RestorePoints }
+    | undefined;
 }
 
 export interface BrokerContext extends OpenedBroker {
@@ -76,6 +81,11 @@ export function contextOf(opened: OpenedBroker): BrokerContext {
 
 const never: Promise<never> = new Promise(() => undefined);
 
+const loadRemoteCode = async (): Promise<OpenedBroker['remoteCode']> => ({
+  ...(await import('../host/remote/tiered-storage.ts')),
+  ...(await import('../host/remote/points/restore-points.ts')),
+});
+
 /** Joins the cluster, and opens the storage. Rejects with the typed errors of both. Everything that was opened is closed first. */
 export async function openContext(options: BrokerOptions): Promise<BrokerContext> {
   const { loaded, ports, traffic, onFatal } = options;
@@ -87,14 +97,16 @@ export async function openContext(options: BrokerOptions): Promise<BrokerContext
   };
   const configs = new ConfigCache(owner);
   const directory = loaded.dataDirectories[0]!;
-  const reasons: Partial<Record<'recovery' | 'cluster', () => string | undefined>> = {};
+  const reasons: Partial<Record<'recovery' | 'cluster', (() => string | undefined) | undefined>> = {};
   options.onWait?.(() => (reasons.recovery ?? reasons.cluster)?.());
   const onWait: BrokerOptions['onWait'] = (reason) => (reasons.cluster = reason);
   const authorizer =
     loaded.config.authorizerClassName === ''
       ? undefined
       : new (await import('../server/access/authorizer.ts')).Authorizer(loaded.config, ports);
-  const remoteCode = ports.bucket && (await import('../host/remote/tiered-storage.ts'));
+  const remoteCode = ports.bucket && (await loadRemoteCode());
+  const onProgress = (reason: (() => string) | undefined): unknown => (reasons.recovery = reason);
+  const restore = startRestore({ ...options, nodeId: owner.brokerId, configs, onProgress });
   const joining = loaded.cluster && {
     ending: never,
     ...options,
@@ -102,7 +114,10 @@ export async function openContext(options: BrokerOptions): Promise<BrokerContext
     cluster: loaded.cluster,
     owner,
     authorizer,
+    restore: restore.found,
   };
+  if (joining === undefined && restore.found !== undefined && isNewLogDir(ports.disk, directory))
+    await restore.found(ports.random.uuid(), [owner.brokerId]);
   // The only broker of a cluster does not load this code.
   const node =
     joining &&
@@ -125,6 +140,7 @@ export async function openContext(options: BrokerOptions): Promise<BrokerContext
             onFatal,
           })
         : node.openMetadata(identity, withoutReserve),
+    restoreLogs: restore.restoreLogs,
     onRecoveryStep: (progress) => (reasons.recovery = progress),
     onDiskFailure: (error) => ports.logger.error('disk failed', { reason: error.message }),
   }).catch(async (error: unknown) => {

@@ -1,9 +1,12 @@
-// Tiered topics, whose old records are in a bucket. Without a bucket, this part only answers for the status.
+// Tiered topics, whose old records are in a bucket, and restore points. Without a bucket, this part only answers for the status.
 
-import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
+import type { BucketStatus, RestorePointStatus } from '../../common/admin-api/bucket-status.ts';
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
+import type { RestorePoints } from '../host/remote/points/restore-points.ts';
 import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 import { remoteMetrics as metrics } from '../observe/tables/remote-metrics.ts';
+import { restoreStateOf } from '../core/metadata/restore-state.ts';
+import { savePartitionsRoute } from '../server/api/remote/save-partitions.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -26,8 +29,9 @@ export function remotePart(context: BrokerContext, { replicas }: PartitionsPart)
       bucket,
       replicas,
       voterIds,
-      isActiveController: () => node?.quorum?.isHere ?? true,
+      isActiveController: () => isActiveController(context),
     });
+  const points = tiered && pointsOf(context, replicas, tiered);
   const stranded = tiered
     ? undefined
     : Iterator.from(storage.store.partitions()).find(({ log }) => log.hasRemoteRecords)?.log;
@@ -38,6 +42,7 @@ export function remotePart(context: BrokerContext, { replicas }: PartitionsPart)
   };
   return {
     tiered,
+    routes: [savePartitionsRoute(points?.jobs)],
     bucketStatus() {
       const totals = tiered?.totals();
       return {
@@ -46,11 +51,12 @@ export function remotePart(context: BrokerContext, { replicas }: PartitionsPart)
         problem: (totals && tiered?.problems(totals)[0]) ?? problem ?? null,
         pendingBytes: totals?.pendingBytes ?? 0,
         storedBytes: totals?.storedBytes ?? 0,
-        restorePoint: null,
+        restorePoint: newestPoint(context),
       };
     },
     onListening() {
       tiered?.start();
+      void points?.run();
       if (problem)
         ports.logger.error('the bucket cannot be used', { problem: problem.reason, reason: problem.message });
       const idle = tiered
@@ -64,11 +70,48 @@ export function remotePart(context: BrokerContext, { replicas }: PartitionsPart)
     observe(registry) {
       for (const definition of Object.values(metrics)) registry.declare(definition);
       if (tiered) observeBucket(tiered, registry);
+      if (tiered) observePoints(context, registry);
       if (problem) registry.observe(metrics.problem, () => [[[problem.reason], 1]]);
     },
     stop: () => tiered?.stop(),
     ...(tiered && { finish: () => tiered.finish() }),
   };
+}
+
+const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
+
+const pointsOf = (
+  context: BrokerContext,
+  replicas: PartitionsPart['replicas'],
+  tiered: TieredStorage,
+): RestorePoints =>
+  new context.remoteCode!.RestorePoints({
+    ...context,
+    replicas,
+    tiered,
+    peers: context.cluster.peers?.('restore-points'),
+    isActiveController: () => isActiveController(context),
+  });
+
+/** Only one node reports it, so that an alert fires once. */
+function newestPoint(context: BrokerContext): RestorePointStatus | null {
+  const { number, timeMs, failedPartitions } = restoreStateOf(context.image());
+  return number > 0 && isActiveController(context) ? { time: timeMs, failedPartitions } : null;
+}
+
+function observePoints(context: BrokerContext, registry: MetricRegistry): void {
+  const samples = (valueOf: (point: RestorePointStatus) => number) => (): MetricSample[] => {
+    const point = newestPoint(context);
+    return point === null ? [] : [[[], valueOf(point)]];
+  };
+  registry.observe(
+    metrics.pointTime,
+    samples(({ time }) => time / 1_000),
+  );
+  registry.observe(
+    metrics.pointFailures,
+    samples(({ failedPartitions }) => failedPartitions),
+  );
 }
 
 function observeBucket(tiered: TieredStorage, registry: MetricRegistry): void {

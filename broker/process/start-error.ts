@@ -10,7 +10,8 @@ import { WalDamagedError } from '../log/wal/wal-recovery.ts';
 import { DiskError } from '../../common/port/disk.ts';
 import { ListenError, TlsError } from '../../common/port/network.ts';
 
-function explain(error: unknown): string | undefined {
+/** Undefined for a bug. */
+export function explainStartError(error: unknown): string | undefined {
   if (error instanceof ConfigError) return error.problems.join('; ');
   const known =
     error instanceof LogDirError ||
@@ -21,7 +22,7 @@ function explain(error: unknown): string | undefined {
     error instanceof DamagedLogError ||
     error instanceof DiskError ||
     // Checked by name, because their modules are loaded only when they are needed.
-    (error instanceof Error && ['ConfigFileError', 'SaslSettingsError'].includes(error.name));
+    (error instanceof Error && ['ConfigFileError', 'SaslSettingsError', 'RestoreError'].includes(error.name));
   return known ? error.message : undefined;
 }
 
@@ -29,7 +30,7 @@ function explain(error: unknown): string | undefined {
 export function reportStartError(error: unknown): void {
   // Checked by name, because its module is loaded only in a cluster.
   if (error instanceof Error && error.name === 'StartAbandonedError') return;
-  const line = explain(error);
+  const line = explainStartError(error);
   if (line === undefined) throw error;
   process.stderr.write(`caudal: ${printable(line.replaceAll('\n', ' '))}\n`);
   process.exitCode = 1;

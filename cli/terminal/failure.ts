@@ -73,8 +73,9 @@ function explainApi(error: ApiError): string {
 export function explain(error: unknown): string | undefined {
   if (error instanceof UsageError || error instanceof CommandError || error instanceof SettingsError)
     return error.message;
-  // An import of this class would add a file to the start of every broker.
-  if (error instanceof Error && error.name === 'SchemaError') return oneLine(error.message);
+  // An import of these classes would add a file to the start of every broker.
+  if (error instanceof Error && ['SchemaError', 'RestoreError'].includes(error.name))
+    return oneLine(error.message);
   if (error instanceof ApiError) return oneLine(explainApi(error));
   if (error instanceof ConnectionError) {
     if (error.reason === 'insecure')

@@ -31,6 +31,10 @@ import type {
   PurgeTopicsResponseTopic,
 } from '../../../common/protocol/generated/purge-topics.ts';
 import type {
+  TakeRestorePointRequest,
+  TakeRestorePointResponse,
+} from '../../../common/protocol/generated/take-restore-point.ts';
+import type {
   UndeleteTopicsRequest,
   UndeleteTopicsResponseTopic,
 } from '../../../common/protocol/generated/undelete-topics.ts';
@@ -82,6 +86,7 @@ import {
   type AllocateProducerIdsResult,
 } from './producer-ids.ts';
 import { decideQuotaChange } from './quota-change.ts';
+import { decidePointNote, decidePointRequest, type PointNoteCommand } from './restore-notes.ts';
 import { decideReassignment } from './reassignment.ts';
 import { type AlterScramCommand, type AlterScramResult, decideScramChange } from './scram-change.ts';
 import {
@@ -112,6 +117,8 @@ export type ControllerCommands = {
   foldPartitions: { command: FoldCommand; response: ApiError };
   stepFold: { command: FoldStepCommand; response: void };
   endRemovals: { command: readonly Removal[]; response: void };
+  takeRestorePoint: { command: TakeRestorePointRequest; response: TakeRestorePointResponse };
+  noteRestorePoint: { command: PointNoteCommand; response: boolean };
   alterConfigs: { command: AlterConfigsCommand; response: readonly AlterConfigsResult[] };
   alterScramCredentials: { command: AlterScramCommand; response: readonly AlterScramResult[] };
   createAcls: { command: readonly AccessControlEntryRecord[]; response: readonly ApiError[] };
@@ -154,6 +161,8 @@ const handlers: CommandHandlers = {
   foldPartitions: decideFold,
   stepFold: decideFoldStep,
   endRemovals: decideRemovalEnd,
+  takeRestorePoint: decidePointRequest,
+  noteRestorePoint: decidePointNote,
   alterConfigs: decideConfigChange,
   alterScramCredentials: decideScramChange,
   createAcls: decideAclCreation,

@@ -14,6 +14,9 @@ export interface NodeStatus extends ReplicaKey {
   readonly hasMetAll: boolean;
   /** The nodes at these addresses, and the node itself. */
   readonly met: readonly ReplicaKey[];
+  readonly isControllerOnly?: boolean;
+  /** It has `caudal.remote.restore`. */
+  readonly wantsRestore?: boolean;
 }
 
 /** The result of the last request to each address. Undefined before the first one has ended, `silent` if it failed. */
@@ -26,6 +29,8 @@ export interface FormationRules {
   readonly mayFound: boolean;
   /** The cluster existed already, so it cannot be founded again: nodes without data have lost it. */
   readonly hasExisted: boolean;
+  /** This node founds its cluster from the bucket. */
+  readonly wantsRestore?: boolean;
 }
 
 export type FormationStep =
@@ -105,5 +110,11 @@ function withoutCluster(self: ReplicaKey, answers: Answers, rules: FormationRule
     return problem(`node ${node.id} at ${address} has another list of peers: ${lists}`);
   }
   const founder = Math.min(...met.map(({ id }) => id));
-  return founder === self.id ? { kind: 'found' } : ask(`node ${founder} founds the cluster`);
+  if (founder !== self.id) return ask(`node ${founder} founds the cluster`);
+  const restoring = known.find(({ node }) => node.wantsRestore === true);
+  return restoring === undefined || rules.wantsRestore === true
+    ? { kind: 'found' }
+    : problem(
+        `node ${restoring.node.id} has caudal.remote.restore, but this node would found an empty cluster`,
+      );
 }

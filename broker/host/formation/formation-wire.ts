@@ -34,12 +34,14 @@ export async function askStatus(
     return askKafka(pool, node, timeoutMs);
   }
   if (response.errorCode !== errorCode.NONE) return undefined;
-  const { nodeId: id, directoryId, clusterId, hasMetAll, met } = response;
+  const { nodeId: id, directoryId, clusterId, hasMetAll, met, isControllerOnly, wantsRestore } = response;
   return {
     id,
     directoryId,
     clusterId: clusterId ?? undefined,
     hasMetAll,
+    ...(isControllerOnly && { isControllerOnly }),
+    ...(wantsRestore && { wantsRestore }),
     met: met.map((node) => ({ id: node.nodeId, directoryId: node.directoryId })),
   };
 }
@@ -59,5 +61,14 @@ export function encodeStatus(status: NodeStatus | undefined): DescribeNodeRespon
   const nodes = met.map((node) =>
     describeNodeResponseNode({ nodeId: node.id, directoryId: node.directoryId }),
   );
-  return describeNodeResponse({ nodeId, directoryId, clusterId, hasMetAll, met: nodes });
+  const { isControllerOnly = false, wantsRestore = false } = status;
+  return describeNodeResponse({
+    nodeId,
+    directoryId,
+    clusterId,
+    hasMetAll,
+    met: nodes,
+    isControllerOnly,
+    wantsRestore,
+  });
 }

@@ -19,7 +19,10 @@ import {
 } from './formation-decision.ts';
 import { askStatus } from './formation-wire.ts';
 
-export interface FormationOptions extends FormationRules {
+/** Gives the folder its identity, with the metadata of a restore point. `brokers` are those of the list of peers. */
+export type RestoreFounder = (directoryId: Uuid, brokers: readonly number[]) => Promise<void>;
+
+export interface FormationOptions extends Omit<FormationRules, 'wantsRestore'> {
   readonly ports: Pick<BrokerPorts, 'disk' | 'network' | 'timers' | 'random' | 'logger'>;
   /** The data folder. */
   readonly directory: string;
@@ -27,6 +30,8 @@ export interface FormationOptions extends FormationRules {
   /** Addresses of the controllers. One of them may be this node. */
   readonly peers: readonly Endpoint[];
   readonly requestTimeoutMs: number;
+  readonly isControllerOnly?: boolean;
+  readonly restore?: RestoreFounder | undefined;
 }
 
 /** Pause between two requests to the same address. */
@@ -54,7 +59,9 @@ export class Formation {
   status(): NodeStatus | undefined {
     if (this.#directoryId === undefined) return undefined;
     const self = { id: this.#options.nodeId, directoryId: this.#directoryId };
-    return { ...statusWithoutData(self, this.#answers), clusterId: this.#clusterId };
+    const { isControllerOnly = false, restore } = this.#options;
+    const own = { clusterId: this.#clusterId, isControllerOnly, wantsRestore: restore !== undefined };
+    return { ...statusWithoutData(self, this.#answers), ...own };
   }
 
   /** Tells why there is no cluster yet. */
@@ -64,10 +71,10 @@ export class Formation {
 
   /**
    * Resolves when the folder has an identity: at once if it has data, else when there is a cluster. Resolves with undefined after
-   * `stop`. Rejects with LogDirError and DiskError.
+   * `stop`. Rejects with LogDirError, RestoreError and DiskError.
    */
   async form(): Promise<LogDirIdentity | undefined> {
-    const { ports, directory: path, nodeId, clusterId } = this.#options;
+    const { ports, directory: path, nodeId, clusterId, restore } = this.#options;
     const newUuid = (): Uuid => ports.random.uuid();
     let newIdentity: Omit<LogDirIdentity, 'nodeId'> | undefined;
     if (isNewLogDir(ports.disk, path)) {
@@ -76,14 +83,12 @@ export class Formation {
       await this.#agree();
       if (this.#isStopped || this.#step.kind === 'ask') return undefined;
       const isFounder = this.#step.kind === 'found';
-      newIdentity = {
-        clusterId: this.#step.kind === 'join' ? this.#step.clusterId : (clusterId ?? newUuid()),
-        directoryId,
-        isFounder,
-      };
-      ports.logger.info(isFounder ? 'founds a new cluster' : 'joins a cluster', {
-        clusterId: newIdentity.clusterId,
-      });
+      if (isFounder && restore !== undefined) await restore(directoryId, this.#brokersMet());
+      else {
+        const id = this.#step.kind === 'join' ? this.#step.clusterId : (clusterId ?? newUuid());
+        newIdentity = { clusterId: id, directoryId, isFounder };
+        ports.logger.info(isFounder ? 'founds a new cluster' : 'joins a cluster', { clusterId: id });
+      }
     }
     const request = { path, nodeId, clusterId, newUuid, ...(newIdentity && { newIdentity }) };
     const { identity, lock } = await openLogDir(ports.disk, request);
@@ -91,6 +96,12 @@ export class Formation {
     this.#directoryId = identity.directoryId;
     this.#clusterId = identity.clusterId;
     return identity;
+  }
+
+  #brokersMet(): number[] {
+    return [this.status(), ...this.#answers.values()].flatMap((node) =>
+      typeof node === 'object' && node.isControllerOnly !== true ? [node.id] : [],
+    );
   }
 
   /** Resolves when this node can found or join a cluster, or after `stop`. */
@@ -110,7 +121,10 @@ export class Formation {
 
   #decide(): void {
     const self = { id: this.#options.nodeId, directoryId: this.#directoryId! };
-    this.#step = nextStep(self, this.#answers, this.#options);
+    this.#step = nextStep(self, this.#answers, {
+      ...this.#options,
+      wantsRestore: this.#options.restore !== undefined,
+    });
     if (this.#isOver) this.#onEnd?.();
   }
 

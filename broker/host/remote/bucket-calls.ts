@@ -25,6 +25,8 @@ export class BucketCalls {
   readonly bytes: Record<'upload' | 'download', number> = { upload: 0, download: 0 };
   failedPuts = 0;
   onFailure: (error: ObjectStoreError) => void = () => {};
+  /** Each put and delete waits for it, and fails if it rejects. */
+  beforeChange: (key: string) => Promise<void> | undefined = () => undefined;
   isClosed = false;
   readonly #store: ObjectStore;
   readonly #ports: Pick<BrokerPorts, 'timers' | 'random'>;
@@ -37,6 +39,7 @@ export class BucketCalls {
 
   /** With `isProbe`, the checksum is wrong on purpose, and an error does not count. */
   async put(key: string, parts: readonly Uint8Array[], crc: number, isProbe = false): Promise<void> {
+    await this.beforeChange(key);
     await this.#call('put', () => this.#store.put(key, parts, crc), isProbe);
     for (const { length } of parts) this.bytes.upload += length;
   }
@@ -46,7 +49,8 @@ export class BucketCalls {
     this.bytes.download += into.length;
   }
 
-  delete(key: string): Promise<void> {
+  async delete(key: string): Promise<void> {
+    await this.beforeChange(key);
     return this.#call('delete', () => this.#store.delete(key));
   }
 

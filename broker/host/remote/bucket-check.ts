@@ -11,13 +11,13 @@ const restMs = 10_000;
 const attempts = 3;
 
 export class BucketCheck {
+  readonly key: string;
   isTested = false;
   problem: BucketProblem | undefined;
   /** False: the server accepts wrong bytes, so each upload is read back. Undefined until a test has found out. */
   checksChecksums: boolean | undefined;
   readonly #calls: BucketCalls;
   readonly #ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
-  readonly #key: string;
   #isRunning = false;
   #isAsked = false;
 
@@ -25,7 +25,7 @@ export class BucketCheck {
   constructor(calls: BucketCalls, ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>, key: string) {
     this.#calls = calls;
     this.#ports = ports;
-    this.#key = key;
+    this.key = key;
     calls.onFailure = ({ code }) => {
       if (!['not-found', 'short', 'checksum', 'throttled'].includes(code)) this.ask();
     };
@@ -64,7 +64,7 @@ export class BucketCheck {
   }
 
   async #test(): Promise<void> {
-    const [calls, key] = [this.#calls, this.#key];
+    const [calls, key] = [this.#calls, this.key];
     const content = new TextEncoder().encode('A broker of Caudal tests its bucket.\n');
     const crc = this.#ports.crc32c(content, 0, content.length);
     await calls.retry(attempts, async () => {
@@ -85,7 +85,7 @@ export class BucketCheck {
 
   async #probe(content: Uint8Array, wrongCrc: number): Promise<void> {
     try {
-      await this.#calls.put(this.#key, [content], wrongCrc, true);
+      await this.#calls.put(this.key, [content], wrongCrc, true);
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || (error.code !== 'checksum' && error.code !== 'other'))
         throw error;

@@ -41,7 +41,7 @@ export class BucketFeature {
   }
 
   async #raise(topics: readonly string[]): Promise<void> {
-    const { ports, controller, voterIds } = this.#options;
+    const { ports } = this.#options;
     if (this.#askAt === -Infinity) {
       const fields = { topics: topics.slice(0, 20).join(), count: topics.length };
       ports.logger.warn(
@@ -50,14 +50,9 @@ export class BucketFeature {
       );
     }
     this.#askAt = Infinity;
-    const featureUpdates = [
-      updateFeaturesRequestFeatureUpdate({ feature: remoteVersion, maxVersionLevel: 1 }),
-    ];
     try {
-      const command = { ...updateFeaturesRequest({ featureUpdates }), voterIds: voterIds() };
-      const { errorCode: code, errorMessage } = await controller.propose('updateFeatures', command);
-      if (code === errorCode.NONE) return;
-      const message = `Uploads need ${remoteVersion} on all nodes. ${errorMessage ?? `Error code ${code}.`}`;
+      const message = await this.raiseNow();
+      if (message === undefined) return;
       if (this.problem === undefined)
         ports.logger.warn('tiered topics cannot upload yet', { reason: message });
       this.problem = { reason: 'feature', message, since: this.problem?.since ?? ports.clock.wall() };
@@ -66,5 +61,19 @@ export class BucketFeature {
     } finally {
       this.#askAt = ports.clock.monotonic() + retryMs;
     }
+  }
+
+  /** Resolves to the reason if the controller refuses. Rejects with ProposalError. */
+  async raiseNow(): Promise<string | undefined> {
+    if (this.isRaised) return undefined;
+    const { controller, voterIds } = this.#options;
+    const featureUpdates = [
+      updateFeaturesRequestFeatureUpdate({ feature: remoteVersion, maxVersionLevel: 1 }),
+    ];
+    const command = { ...updateFeaturesRequest({ featureUpdates }), voterIds: voterIds() };
+    const { errorCode: code, errorMessage } = await controller.propose('updateFeatures', command);
+    return code === errorCode.NONE
+      ? undefined
+      : `Uploads need ${remoteVersion} on all nodes. ${errorMessage ?? `Error code ${code}.`}`;
   }
 }

@@ -62,12 +62,15 @@ const lookupsMax = 32;
 export class TieredStorage implements Tiering {
   readonly calls: BucketCalls;
   readonly check: BucketCheck;
+  readonly feature: BucketFeature;
   readonly buffers: ReadBuffers;
   readonly removed: RemovedObjects;
+  readonly copyRate: TransferRate;
   /** While it is set, this broker neither uploads nor deletes objects, and drops no segment. */
   superseded: BucketProblem | undefined;
+  /** False until the bucket has told whether the cluster is superseded. */
+  knowsOwner = false;
   readonly #options: TieredStorageOptions;
-  readonly #feature: BucketFeature;
   readonly #local: LocalRetention;
   readonly #context: LedObjectsContext;
   readonly #resumptions: FollowerResumptions;
@@ -90,12 +93,13 @@ export class TieredStorage implements Tiering {
       `${clusterPrefix(identity.clusterId)}tests/${identity.nodeId}.txt`,
     );
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
-    const mayWrite = (): boolean => this.#feature.isRaised && this.superseded === undefined;
+    const mayWrite = (): boolean => this.feature.isRaised && this.knowsOwner && this.superseded === undefined;
     this.#options = options;
     this.calls = calls;
     this.check = check;
+    this.copyRate = rate;
     this.buffers = new ReadBuffers(pool, ports.clock, bucketLimits.readBytesMax);
-    this.#feature = new BucketFeature(options);
+    this.feature = new BucketFeature(options);
     this.#local = new LocalRetention(store);
     this.removed = new RemovedObjects({
       ...options,
@@ -118,7 +122,7 @@ export class TieredStorage implements Tiering {
       listings: new ConcurrencyLimit(listingsMax),
       mayWrite,
       isDiskFilling: () => this.#local.isDiskFilling,
-      track: (work) => this.#track(work),
+      track: (work) => this.track(work),
     };
     replicas.tiering = this;
     store.onAdded = (log) => this.#attach(log);
@@ -163,7 +167,8 @@ export class TieredStorage implements Tiering {
     while (this.#running.size > 0) await Promise.all(this.#running);
   }
 
-  #track(work: Promise<void>): void {
+  /** A stop of the broker waits for the work. */
+  track(work: Promise<void>): void {
     const tracked: Promise<void> = work.then(() => void this.#running.delete(tracked));
     this.#running.add(tracked);
   }
@@ -188,10 +193,10 @@ export class TieredStorage implements Tiering {
     this.buffers.evictIdle();
     const removal = this.removed.tick();
     if (removal !== undefined) this.#context.track(removal);
-    if (this.check.checksChecksums !== undefined) this.#feature.check(() => this.#uploadingTopics());
+    if (this.check.checksChecksums !== undefined) this.feature.check(() => this.#uploadingTopics());
     if (this.#isDropping) return;
     this.#isDropping = true;
-    this.#track(this.#local.run(tiered).then(() => void (this.#isDropping = false)));
+    this.track(this.#local.run(tiered).then(() => void (this.#isDropping = false)));
   }
 
   #uploadingTopics(): string[] {
@@ -246,7 +251,7 @@ export class TieredStorage implements Tiering {
 
   /** At most one for each reason, the most urgent first. */
   problems({ damaged }: BucketTotals): BucketProblem[] {
-    return [this.superseded, this.check.problem, this.#feature.problem, damaged[0]].filter(
+    return [this.superseded, this.check.problem, this.feature.problem, damaged[0]].filter(
       (one) => one !== undefined,
     );
   }

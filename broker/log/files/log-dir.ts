@@ -12,8 +12,11 @@ const layoutVersion = 1;
 export const identityFileName = 'meta.properties';
 /** Kafka has no such key, and ignores it. */
 const joinedKey = 'caudal.joined';
-/** Files that an empty folder may contain: our lock, the rest of an interrupted format, and lost+found. */
-const notData = /^(\.lock.*|meta\.properties\.tmp|lost\+found)$/;
+/** Files that an empty folder may contain: our lock, the rest of an interrupted format or restore, and lost+found. */
+const notData = /^(\.lock.*|meta\.properties\.tmp|[\w-]{22}\.restore|lost\+found)$/;
+
+/** The folder with the metadata that a restore has prepared. It counts only if the identity has this directory id. */
+export const restoredMetadataName = (directoryId: string): string => `${directoryId}.restore`;
 
 export interface LogDirIdentity {
   readonly clusterId: string;

@@ -13,7 +13,9 @@ type Name =
   | 'bytes'
   | 'damaged'
   | 'unknownPrefixes'
-  | 'readBuffer';
+  | 'readBuffer'
+  | 'pointTime'
+  | 'pointFailures';
 
 export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
   problem: gauge(
@@ -55,5 +57,13 @@ export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
   readBuffer: gauge(
     'caudal_remote_read_buffer_bytes',
     'Memory for records that were downloaded from the bucket.',
+  ),
+  pointTime: gauge(
+    'caudal_remote_restore_point_timestamp_seconds',
+    'Time up to which the newest restore point reaches. Only the active controller has it, after the first point.',
+  ),
+  pointFailures: gauge(
+    'caudal_remote_restore_point_failed_partitions',
+    'Partitions that the newest restore point could not save. They keep their content of an earlier point.',
   ),
 };

@@ -84,11 +84,15 @@ export interface DescribeNodeResponse {
   hasMetAll: boolean;
   /** Includes the node itself. */
   met: DescribeNodeResponseNode[];
+  /** A restore gives it no replicas. */
+  isControllerOnly: boolean;
+  /** It has caudal.remote.restore, so no node may found an empty cluster. */
+  wantsRestore: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function describeNodeResponse(fields: Partial<DescribeNodeResponse> = {}): DescribeNodeResponse {
-  return { errorCode: 0, nodeId: 0, directoryId: zeroUuid, clusterId: null, hasMetAll: false, met: [], ...fields };
+  return { errorCode: 0, nodeId: 0, directoryId: zeroUuid, clusterId: null, hasMetAll: false, met: [], isControllerOnly: false, wantsRestore: false, ...fields };
 }
 
 export function readDescribeNodeResponse(reader: Reader, version: number): DescribeNodeResponse {
@@ -104,16 +108,30 @@ export function readDescribeNodeResponse(reader: Reader, version: number): Descr
     for (let index = 0; index < count; index++) items.push(readDescribeNodeResponseNode(reader, version));
     met = items;
   }
+  let isControllerOnly: boolean = false;
+  let wantsRestore: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        isControllerOnly = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        wantsRestore = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeNodeResponse = { errorCode, nodeId, directoryId, clusterId, hasMetAll, met };
+  const value: DescribeNodeResponse = { errorCode, nodeId, directoryId, clusterId, hasMetAll, met, isControllerOnly, wantsRestore };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -130,8 +148,22 @@ export function writeDescribeNodeResponse(writer: Writer, value: DescribeNodeRes
     for (const item of items) writeDescribeNodeResponseNode(writer, item, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.isControllerOnly !== false;
+    const has1 = value.wantsRestore !== false;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.isControllerOnly);
+      writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.wantsRestore);
+      writer.endTag(1, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 

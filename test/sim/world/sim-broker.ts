@@ -3,6 +3,8 @@
 import '../../../broker/host/share/state/share-coordinator.ts';
 import '../../../broker/host/share/state/state-router.ts';
 import '../../../broker/server/api/share/share-requests.ts';
+import '../../../broker/host/remote/points/restore-points.ts';
+import '../../../broker/host/remote/restore/node-restore.ts';
 import '../../../broker/host/remote/tiered-storage.ts';
 import { Broker } from '../../../broker/broker.ts';
 import type { BrokerOptions } from '../../../broker/parts/context.ts';

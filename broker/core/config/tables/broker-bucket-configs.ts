@@ -33,7 +33,16 @@ export const brokerBucketConfigDefinitions = [
     importance: 'medium',
     scope: 'read-only',
     documentation:
-      'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. Nodes with empty folders then found their cluster from its newest point. It has no effect on a cluster that exists.',
+      'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. Nodes with empty folders then found their cluster from its newest point, or from an older one with CLUSTER@NUMBER. It has no effect on a cluster that exists.',
+  },
+  {
+    name: 'caudal.remote.restore.brokers',
+    type: 'list',
+    default: '',
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Ids of the brokers that get the replicas of a restored cluster. Without it, these are the brokers in the list of peers.',
   },
   {
     name: 'caudal.remote.credentials',
@@ -59,7 +68,8 @@ export const brokerBucketConfigDefinitions = [
     valid: { min: 1000 },
     importance: 'medium',
     scope: 'cluster-wide',
-    documentation: 'Longest time for which committed records of a tiered topic wait for their upload.',
+    documentation:
+      'Time between two restore points. Also the longest time for which committed records of a tiered topic wait for their upload.',
   },
   {
     name: 'log.local.retention.bytes',

@@ -32,6 +32,7 @@ import {
 import { scramCredentialIn } from '../../metadata/keyed-records.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import type { PartitionImage } from '../../metadata/partition-image.ts';
+import { bucketDirectoryId } from '../../metadata/restore-state.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import type { WantedChange } from '../partition-change.ts';
@@ -102,6 +103,8 @@ function returnOf(
   before: BrokerImage | undefined,
 ): WantedChange {
   const directory = directories[replicas.indexOf(brokerId)] ?? zeroUuid;
+  // The broker has downloaded the replica, and has never appended to it.
+  if (directory === bucketDirectoryId) return { directory: { broker: brokerId, id: logDirs[0]! } };
   const isLost =
     joining !== undefined &&
     directory !== zeroUuid &&

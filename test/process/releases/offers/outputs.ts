@@ -18,6 +18,9 @@ export const notSampled: Readonly<Record<string, string>> = {
   'broker drain': 'it needs a second broker',
   console: 'it does not end; test/process/console/safety.test.ts checks the fields of its line',
   dev: 'it does not end; test/process/cli/dev.test.ts checks the fields of its line',
+  'restore list': 'it needs a bucket; test/clients/remote/restore.test.ts checks its fields',
+  'restore point': 'it needs a bucket; test/clients/remote/restore.test.ts checks its fields',
+  'restore run': 'it needs a bucket; test/clients/remote/restore.test.ts checks its fields',
   'topic elect-leader': 'it needs a partition that has lost its in-sync replicas',
 };
 

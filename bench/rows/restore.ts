@@ -1,0 +1,84 @@
+/** Row 93: a cluster that has lost all disks comes back from its bucket. Apache Kafka has no such restore. */
+import assert from 'node:assert/strict';
+import { takeRestorePoint } from '../../client/admin/restore-points.ts';
+import { foreignClient } from '../../test/clients/releases/foreign-client.ts';
+import { CaudalCluster } from '../../test/support/caudal-cluster.ts';
+import { ownClient } from '../../test/support/own-client.ts';
+import { BucketProxy } from '../../test/support/programs/s3/bucket-proxy.ts';
+import { S3Server } from '../../test/support/programs/s3/s3-server.ts';
+import { seaweedFs } from '../../test/support/programs/s3/seaweedfs.ts';
+import type { Experiment } from '../experiment.ts';
+
+const topics = { tiered: 'true', plain: 'false' };
+const value = 'x'.repeat(10_000);
+
+/** Writes one record with acks=all into each partition, and returns the offsets. */
+async function writeToAll(cluster: CaudalCluster, partitions: number): Promise<string[]> {
+  const producer = foreignClient(cluster.bootstrap).producer();
+  const messages = Array.from({ length: partitions }, (_, partition) => ({ partition, value }));
+  await producer.connect();
+  const topicMessages = Object.keys(topics).map((topic) => ({ topic, messages }));
+  const results = await producer.sendBatch({ topicMessages }).finally(() => producer.disconnect());
+  return results.map(({ baseOffset }) => baseOffset!);
+}
+
+async function saveCluster(cluster: CaudalCluster, numPartitions: number): Promise<void> {
+  const [admin, client] = [foreignClient(cluster.bootstrap).admin(), ownClient(cluster.bootstrap)];
+  const created = Object.entries(topics).map(([topic, isTiered]) => ({
+    topic,
+    numPartitions,
+    replicationFactor: 3,
+    configEntries: [
+      { name: 'remote.storage.enable', value: isTiered },
+      { name: 'min.insync.replicas', value: '2' },
+    ],
+  }));
+  await admin.createTopics({ topics: created, timeout: 60_000 }).finally(() => admin.disconnect());
+  await writeToAll(cluster, numPartitions);
+  assert.equal((await takeRestorePoint(client).finally(() => client.close())).failedPartitions, 0);
+}
+
+export const restore: Experiment = {
+  name: 'restore from a bucket',
+  how: 'three brokers with 1,000 partitions of three replicas, half of them tiered, each with 10 KB of records. SeaweedFS answers after 50 ms. The time is from the start of three empty brokers with `caudal.remote.restore` until all replicas are in sync, and each partition has acknowledged a record after its old one',
+  regime: 'durable',
+  usesSharedBrokers: false,
+  pairsMax: 3,
+  warmUp: false,
+  measures: [
+    {
+      key: 'restoreSeconds',
+      row: 93,
+      unit: 's',
+      metric: 'restore of 1,000 partitions after the loss of all disks',
+      oursOnly: true,
+      target: { ratio: 'at most', value: Infinity, absoluteAtMost: 60 },
+    },
+  ],
+  run: async (side, { share }) => {
+    if (!side.ours) return { figures: {} };
+    process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+    const partitions = Math.ceil(500 * share);
+    const server = await S3Server.start(seaweedFs);
+    const proxy = await BucketProxy.start(server.endpoint);
+    let cluster: CaudalCluster | undefined;
+    try {
+      const { settings } = await server.newBucket({ endpoint: proxy.endpoint });
+      proxy.delayMs = 50;
+      cluster = await CaudalCluster.start(3, settings);
+      await saveCluster(cluster, partitions);
+      await cluster.remove();
+      const started = performance.now();
+      cluster = await CaudalCluster.start(3, { ...settings, 'caudal.remote.restore': 'latest' });
+      await cluster.untilReplicated();
+      const offsets = await writeToAll(cluster, partitions);
+      const restoreSeconds = (performance.now() - started) / 1000;
+      assert.deepEqual(offsets, Array<string>(2 * partitions).fill('1'));
+      return { figures: { restoreSeconds } };
+    } finally {
+      await cluster?.remove();
+      await proxy.close();
+      await server.remove();
+    }
+  },
+};

@@ -1,0 +1,58 @@
+// What the metadata knows about restore points: which one has begun, which one is the newest, and from which one this cluster was restored.
+//
+// KRaft has no record for this. So the values are configurations of a resource type that no request can name.
+
+import type { BrokerId, Uuid } from '../../../common/base/brand.ts';
+import { configRecord } from '../../../common/protocol/generated/record/config-record.ts';
+import { configValuesOf } from './configs.ts';
+import type { MetadataImage } from './image.ts';
+import type { MetadataRecord } from './metadata-record.ts';
+import type { PartitionImage } from './partition-image.ts';
+
+export const restoreResourceType = 100;
+
+/**
+ * The log directory of a replica that is still in the bucket. Its broker downloads it before it registers, and the registration names the
+ * real directory. Kafka reserves this id, and does not use it.
+ */
+export const bucketDirectoryId: Uuid = 'AAAAAAAAAAAAAAAAAAAAQA' as Uuid;
+
+export interface RestoreState {
+  /** Changes with each restore. Empty in a cluster that was never restored. */
+  readonly owner: string;
+  /** The key of the point that a restore has written, until all brokers have downloaded their replicas. */
+  readonly plan: string;
+  /** The number of the last point that has begun. It is committed before the point is written. */
+  readonly begun: number;
+  /** An administrator waits for a point with at least this number. 0 after a failure, which `problem` describes. */
+  readonly asked: number;
+  readonly problem: string;
+  /** These three describe the newest point. */
+  readonly number: number;
+  readonly timeMs: number;
+  readonly failedPartitions: number;
+}
+
+export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): RestoreState {
+  const values = configValuesOf(configs, restoreResourceType, '');
+  const text = (name: keyof RestoreState): string => values.get(name) ?? '';
+  return {
+    owner: text('owner'),
+    plan: text('plan'),
+    begun: Number(text('begun')),
+    asked: Number(text('asked')),
+    problem: text('problem'),
+    number: Number(text('number')),
+    timeMs: Number(text('timeMs')),
+    failedPartitions: Number(text('failedPartitions')),
+  };
+}
+
+export const restoreStateRecords = (changes: Partial<RestoreState>): MetadataRecord[] =>
+  Object.entries(changes).map(([name, value]) => ({
+    type: 'ConfigRecord',
+    value: configRecord({ resourceType: restoreResourceType, resourceName: '', name, value: String(value) }),
+  }));
+
+export const awaitsDownload = ({ replicas, directories }: PartitionImage, id: BrokerId): boolean =>
+  directories[replicas.indexOf(id)] === bucketDirectoryId;

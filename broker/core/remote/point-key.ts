@@ -1,0 +1,80 @@
+// The keys of restore points, and of the copies of records that they name:
+//
+//   CLUSTER/points/owner-N-CLAIM-NUMBER-time-failedPartitions
+//   CLUSTER/copies/TOPIC-ID/PARTITION/owner-N-CLAIM-NUMBER-base-end-crc
+//
+// Each restore raises N, and draws a random CLAIM. `owner-N-CLAIM-NUMBER` is the id of a point. Ids sort by age, so the last key of the
+// listing is the newest point, and names the cluster that owns all objects.
+
+import type {
+  SavedPartition,
+  SavedPartitionCopy,
+} from '../../../common/protocol/generated/record/saved-partition.ts';
+import { clusterPrefix } from './object-key.ts';
+
+export interface PointFacts {
+  readonly id: string;
+  readonly timeMs: number;
+  readonly failedPartitions: number;
+}
+
+export interface ListedPoint extends PointFacts {
+  readonly key: string;
+  readonly bytes: number;
+  /** The number of restores before it. */
+  readonly generation: number;
+  readonly number: number;
+}
+
+const idForm = String.raw`owner-(\d{6})-[0-9a-f]{8}-(\d{10})`;
+const pointForm = new RegExp(String.raw`^(${idForm})-(\d{1,15})-(\d{1,9})$`);
+const copyForm = new RegExp(String.raw`/\d+/(${idForm})-\d+-\d+-[0-9a-f]{8}$`);
+
+const hex = (value: number): string => value.toString(16).padStart(8, '0');
+
+export const ownerName = (generation: number, claim: number): string =>
+  `owner-${String(generation).padStart(6, '0')}-${hex(claim)}`;
+
+/** `owner` is empty for a cluster that was never restored. */
+export const pointId = (owner: string, number: number): string =>
+  `${owner || ownerName(0, 0)}-${String(number).padStart(10, '0')}`;
+
+export const isPointId = (text: string): boolean => new RegExp(`^${idForm}$`).test(text);
+
+export const pointsPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}points/`;
+
+export const pointKey = (clusterId: string, { id, timeMs, failedPartitions }: PointFacts): string =>
+  `${pointsPrefix(clusterId)}${id}-${timeMs}-${failedPartitions}`;
+
+/** Undefined for a key of another form. */
+export function parsePointKey(clusterId: string, key: string, bytes: number): ListedPoint | undefined {
+  const fields = pointForm.exec(key.slice(pointsPrefix(clusterId).length));
+  if (fields === null) return undefined;
+  const at = (index: number): number => Number(fields[index]);
+  return {
+    key,
+    bytes,
+    id: fields[1]!,
+    generation: at(2),
+    number: at(3),
+    timeMs: at(4),
+    failedPartitions: at(5),
+  };
+}
+
+export const copiesPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}copies/`;
+
+export const copyKey = (
+  clusterId: string,
+  { topicId, index }: Pick<SavedPartition, 'topicId' | 'index'>,
+  { pointId: id, baseOffset, endOffset, crc }: SavedPartitionCopy,
+): string => `${copiesPrefix(clusterId)}${topicId}/${index}/${id}-${baseOffset}-${endOffset}-${hex(crc)}`;
+
+/** The id of the point that wrote a copy. Undefined for a key of another form. */
+export const writerOfCopy = (key: string): string | undefined => copyForm.exec(key)?.[1];
+
+/** The newest point, and the two newest ones without failed partitions. `points` are sorted, oldest first. */
+export function pointsToKeep(points: readonly ListedPoint[]): ListedPoint[] {
+  const complete = points.filter(({ failedPartitions }) => failedPartitions === 0).slice(-2);
+  return points.filter((point) => complete.includes(point) || point === points.at(-1));
+}

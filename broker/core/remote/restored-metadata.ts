@@ -1,0 +1,85 @@
+// Turns the metadata of a restore point into that of a new cluster. It has no brokers yet, and no partition has a leader. All replicas are
+// eligible, because each broker downloads the same records before it registers.
+
+import { offset } from '../../../common/base/brand.ts';
+import type { PartitionRecord } from '../../../common/protocol/generated/record/partition-record.ts';
+import { producerIdsRecord } from '../../../common/protocol/generated/record/producer-ids-record.ts';
+import { configResourceType } from '../metadata/configs.ts';
+import { MetadataDelta } from '../metadata/delta.ts';
+import { emptyImage, type MetadataImage } from '../metadata/image.ts';
+import type { MetadataRecord } from '../metadata/metadata-record.ts';
+import { noLeader } from '../metadata/partition-image.ts';
+import { bucketDirectoryId, restoreResourceType } from '../metadata/restore-state.ts';
+
+/** The old cluster may have gone on after its last point. Each restore skips more leader epochs and producer ids than it can have used. */
+export const leaderEpochJump = 100_000;
+export const producerIdJump = 100_000_000;
+
+/** False for registrations and settings of single nodes, and for the state of restore points. */
+export function isAboutCluster({ type, value }: MetadataRecord): boolean {
+  if (type !== 'ConfigRecord') return !/^(Register|BrokerRegistration)/.test(type);
+  const { resourceType, resourceName } = value;
+  return resourceType === configResourceType.broker
+    ? resourceName === ''
+    : resourceType !== restoreResourceType;
+}
+
+export function imageOf(records: readonly MetadataRecord[]): MetadataImage {
+  const delta = new MetadataDelta(emptyImage);
+  for (const record of records) delta.apply(record, offset(0));
+  return delta.toImage();
+}
+
+const withPartitions = (
+  records: readonly MetadataRecord[],
+  change: (partition: PartitionRecord) => Partial<PartitionRecord>,
+): MetadataRecord[] =>
+  records.map((record) =>
+    record.type === 'PartitionRecord'
+      ? { ...record, value: { ...record.value, ...change(record.value) } }
+      : record,
+  );
+
+export const withJumps = (
+  records: readonly MetadataRecord[],
+  nextProducerId: number,
+  leaderEpochOf: (partition: PartitionRecord) => number,
+): MetadataRecord[] => [
+  ...withPartitions(
+    records.filter(({ type }) => type !== 'ProducerIdsRecord'),
+    (partition) => ({ leaderEpoch: leaderEpochOf(partition) }),
+  ),
+  { type: 'ProducerIdsRecord', value: producerIdsRecord({ brokerId: -1, nextProducerId }) },
+];
+
+/**
+ * Partitions keep their brokers if the new cluster has exactly those of the old one. Otherwise they are spread round-robin, with at most
+ * one replica on each broker. A reassignment counts as finished.
+ */
+export function placedOn(records: readonly MetadataRecord[], brokers: readonly number[]): MetadataRecord[] {
+  const wanted = ({ replicas, removingReplicas }: PartitionRecord): number[] =>
+    replicas.filter((id) => !removingReplicas.includes(id));
+  const old = new Set(
+    records.flatMap(({ type, value }) => (type === 'PartitionRecord' ? wanted(value) : [])),
+  );
+  const isSame = old.size === brokers.length && brokers.every((id) => old.has(id));
+  let turn = 0;
+  const spread = (count: number): number[] => {
+    const first = turn++;
+    return brokers.slice(0, count).map((_, at) => brokers[(first + at) % brokers.length]!);
+  };
+  return withPartitions(records, (partition) => {
+    const replicas = isSame ? wanted(partition) : spread(wanted(partition).length);
+    return {
+      replicas,
+      directories: replicas.map(() => bucketDirectoryId),
+      isr: [],
+      addingReplicas: [],
+      removingReplicas: [],
+      eligibleLeaderReplicas: replicas,
+      lastKnownElr: null,
+      leader: noLeader,
+      leaderRecoveryState: 0,
+    };
+  });
+}

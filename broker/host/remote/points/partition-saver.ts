@@ -1,0 +1,169 @@
+// Saves one partition that this broker leads for a restore point. A tiered partition uploads its objects now. The committed records that no
+// object has are copied, as they are. Copies of the last point are used again, so an idle partition makes no request.
+
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { ChunkPool } from '../../../../common/base/chunk.ts';
+import type {
+  SavedPartition,
+  SavedPartitionCopy,
+} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { transactionTopicName } from '../../coordinator/internal-topics.ts';
+import { nextOffsetOf, readCold } from '../../../log/read/log-reader.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
+import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import type { HostedTopic } from '../../replication/replica-manager.ts';
+import type { TieredStorage } from '../tiered-storage.ts';
+import type { LedObjects } from '../upload/led-objects.ts';
+import type { PointStore } from './point-store.ts';
+
+export interface SaverContext {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;
+  readonly tiered: TieredStorage;
+  readonly store: PointStore;
+  readonly pool: ChunkPool;
+  /** Limits the memory for copies. */
+  readonly copying: ConcurrencyLimit;
+}
+
+export interface SaveOrder {
+  readonly topic: HostedTopic;
+  readonly leader: PartitionLeader;
+  readonly pointId: string;
+  readonly previous: SavedPartition | undefined;
+  readonly isWanted: () => boolean;
+}
+
+/** The partition cannot be saved now. */
+export class SaveError extends Error {
+  override readonly name = 'SaveError';
+}
+
+const pollMs = 100;
+/** A transaction whose offsets are in the point already may still send its markers. One that stays open for longer is aborted by a restore. */
+const markersMsMax = 10_000;
+const uploadMsMax = 300_000;
+const blockBytes = 1 << 20;
+const copyBytesMax = 8 << 20;
+/** A smaller last copy is replaced when records follow it, so that a slow log does not get one object for each point. */
+const smallCopyBytes = 1 << 20;
+
+export class PartitionSaver {
+  readonly #context: SaverContext;
+  readonly #order: SaveOrder;
+
+  constructor(context: SaverContext, order: SaveOrder) {
+    this.#context = context;
+    this.#order = order;
+  }
+
+  /** The controller sets `timeMs`. Rejects with SaveError, ObjectStoreError, DiskError and CorruptLogError. */
+  async save(): Promise<SavedPartition> {
+    const { topic, leader } = this.#order;
+    const { log } = leader.stored;
+    const { remoteLogCopyDisable, remoteStorageEnable } = topic.config;
+    const isLeftOut = remoteLogCopyDisable && !remoteStorageEnable && !log.hasRemoteRecords;
+    const wanted = log.logEndOffset;
+    // A restore ends all transactions itself. Their old coordinators would decide some of them otherwise.
+    const isEmptied = isLeftOut || topic.name === transactionTopicName;
+    if (!isEmptied) await this.#wait(markersMsMax, () => leader.lastStableOffset >= wanted);
+    if (!leader.knowsHighWatermark) throw new SaveError('too few replicas are in sync');
+    const led = this.#context.tiered.objectsOf(leader);
+    const isTiered = led?.isTiered === true;
+    const objectsEnd = isTiered ? await this.#upload(led, Math.min(wanted, leader.lastStableOffset)) : 0;
+    const { highWatermark } = leader;
+    const copiedOffset = isEmptied ? highWatermark : Math.max(objectsEnd, log.localStartOffset);
+    const startOffset = isEmptied ? highWatermark : log.logStartOffset;
+    const { topicId, partition: index, cleanedOffset } = log;
+    const copies = isEmptied || copiedOffset >= wanted ? [] : await this.#copyFrom(copiedOffset);
+    this.#requireLeader();
+    const endOffset = copies.at(-1)?.endOffset ?? copiedOffset;
+    const offsets = { startOffset, copiedOffset, endOffset, cleanedOffset };
+    const epochs = log.epochs.starts.filter((start) => start.startOffset <= endOffset);
+    return { topicId, index, timeMs: 0, isTiered, isLeftOut, ...offsets, epochs, copies };
+  }
+
+  #requireLeader(): void {
+    const { leader, isWanted } = this.#order;
+    if (leader.hasEnded || leader.stored.log.closed) throw new SaveError('its leader has changed');
+    if (!isWanted() || this.#context.tiered.calls.isClosed) throw new SaveError('the work was ended');
+  }
+
+  async #wait(limitMs: number, isDone: () => boolean): Promise<void> {
+    const { ports, tiered } = this.#context;
+    for (const end = ports.clock.monotonic() + limitMs; !isDone() && ports.clock.monotonic() < end; ) {
+      await tiered.calls.pause(pollMs);
+      this.#requireLeader();
+    }
+  }
+
+  /** Resolves to the end of the objects, which is at least `wanted` unless the topic has stopped its uploads. */
+  async #upload(led: LedObjects, wanted: number): Promise<number> {
+    const { tiered } = this.#context;
+    const end = (): number => led.uploaded?.end ?? this.#order.leader.stored.log.localStartOffset;
+    const problem = (): string | undefined => (tiered.superseded ?? tiered.check.problem)?.message;
+    if (end() < wanted) led.hurry(wanted);
+    while (end() < wanted && led.isTiered) {
+      const before = end();
+      await this.#wait(uploadMsMax, () => end() > before || !led.isTiered || problem() !== undefined);
+      if (end() <= before && led.isTiered) throw new SaveError(problem() ?? 'its uploads make no progress');
+    }
+    return end();
+  }
+
+  /** An offset never has two contents in one leader epoch. So a copy is valid if the log has its last offset in the same epoch. */
+  #validCopies(from: number): SavedPartitionCopy[] {
+    const { previous, leader } = this.#order;
+    const { log } = leader.stored;
+    if (previous === undefined || previous.cleanedOffset !== log.cleanedOffset) return [];
+    const copies = previous.copies.filter(({ endOffset }) => endOffset > from);
+    if ((copies[0]?.baseOffset ?? Infinity) > from) return [];
+    const valid = copies.findLastIndex(
+      ({ endOffset, leaderEpoch }) =>
+        endOffset <= leader.highWatermark && this.#epochBefore(endOffset) === leaderEpoch,
+    );
+    return copies.slice(0, valid + 1);
+  }
+
+  #epochBefore(offset: number): number {
+    return this.#order.leader.stored.log.epochs.epochFor((offset - 1) as Offset) ?? -1;
+  }
+
+  async #copyFrom(from: number): Promise<SavedPartitionCopy[]> {
+    const { leader } = this.#order;
+    const copies = this.#validCopies(from);
+    const next = (): number => copies.at(-1)?.endOffset ?? from;
+    let end: number = leader.highWatermark;
+    if (next() < end && (copies.at(-1)?.bytes ?? Infinity) < smallCopyBytes) copies.pop();
+    while (next() < end) {
+      copies.push(await this.#context.copying.run(() => this.#copy(next(), end)));
+      // Compaction may have removed a record because of a newer one. The copies need that one too.
+      if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
+    }
+    return copies;
+  }
+
+  async #copy(baseOffset: number, limitOffset: number): Promise<SavedPartitionCopy> {
+    const { ports, pool, store, tiered } = this.#context;
+    const { leader, pointId } = this.#order;
+    const { log } = leader.stored;
+    const parts: Uint8Array[] = [];
+    let endOffset = baseOffset;
+    for (let bytes = 0; bytes < copyBytesMax && endOffset < limitOffset; ) {
+      this.#requireLeader();
+      const range = { offset: endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
+      const read = await readCold(log, range, { pool, crc32c: ports.crc32c });
+      parts.push(...read.parts.map((part) => new Uint8Array(part)));
+      for (const chunk of read.chunks) chunk.release();
+      // A read skips segments that retention has deleted meanwhile.
+      if (read.bytes === 0 || log.localStartOffset > endOffset)
+        throw new SaveError('records were deleted during the copy');
+      endOffset = nextOffsetOf(parts);
+      bytes += read.bytes;
+      await tiered.copyRate.take(read.bytes);
+    }
+    this.#requireLeader();
+    const place = { pointId, baseOffset, endOffset, leaderEpoch: this.#epochBefore(endOffset) };
+    return store.writeCopy({ topicId: log.topicId, index: log.partition }, place, parts);
+  }
+}

@@ -1,0 +1,192 @@
+// Takes restore points while this node is the active controller: every `caudal.remote.interval.ms`, and when an administrator asks.
+//
+//   list the points -> note the new number in the metadata -> survey -> write the point -> note it -> delete what no kept point needs
+//
+// A point that is interrupted leaves only copies behind, which the next one deletes.
+
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import {
+  bucketDirectoryId,
+  type RestoreState,
+  restoreStateOf,
+} from '../../../core/metadata/restore-state.ts';
+import { storedTopics } from '../../../core/metadata/topics.ts';
+import type { RestorePoint } from '../../../core/remote/point-format.ts';
+import {
+  copyKey,
+  type ListedPoint,
+  pointId,
+  pointsToKeep,
+  writerOfCopy,
+} from '../../../core/remote/point-key.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import { type ControllerGate, ProposalError } from '../../controller/controller-gate.ts';
+import type { Ownership } from './ownership.ts';
+import type { PointStore } from './point-store.ts';
+import { PointSurvey, type SurveyContext } from './point-survey.ts';
+
+export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'> {
+  readonly controller: ControllerGate;
+  readonly config: () => BrokerConfig;
+  readonly store: PointStore;
+  readonly ownership: Ownership;
+  readonly isActive: () => boolean;
+  /** Resolves to the reason why the cluster cannot write objects, if there is one. */
+  readonly featureProblem: () => Promise<string | undefined>;
+}
+
+class PointError extends Error {
+  override readonly name = 'PointError';
+}
+
+/** A new controller gives the brokers this time to start. After a failure, it waits as long. */
+const restMs = 60_000;
+const deletionsInFlight = 8;
+
+export class PointDriver {
+  readonly #options: PointDriverOptions;
+  #activeSince: number | undefined;
+  #lastAttempt: { readonly at: number; readonly problem: string | undefined } | undefined;
+  #isRunning = false;
+
+  constructor(options: PointDriverOptions) {
+    this.#options = options;
+  }
+
+  get #state(): RestoreState {
+    return restoreStateOf(this.#options.metadata.image());
+  }
+
+  /** Begins a point if one is due, and then returns its promise, which never rejects for an operating error. */
+  tick(): Promise<void> | undefined {
+    const now = this.#options.ports.clock.monotonic();
+    this.#activeSince = this.#options.isActive() ? (this.#activeSince ?? now) : undefined;
+    if (this.#activeSince === undefined && !this.#isRunning) this.#lastAttempt = undefined;
+    return this.#activeSince !== undefined && !this.#isRunning && this.#isDue(now, this.#activeSince)
+      ? this.#run(now)
+      : undefined;
+  }
+
+  #isDue(now: number, activeSince: number): boolean {
+    const { asked, number, timeMs } = this.#state;
+    const intervalMs = this.#options.config().caudalRemoteIntervalMs;
+    const last = this.#lastAttempt;
+    if (asked > number) return true;
+    if (last !== undefined)
+      return now - last.at >= Math.min(intervalMs, last.problem === undefined ? Infinity : restMs);
+    const isOld = number > 0 && this.#options.ports.clock.wall() - timeMs >= intervalMs;
+    return now - activeSince >= Math.min(intervalMs, isOld ? restMs : Infinity);
+  }
+
+  async #run(at: number): Promise<void> {
+    this.#isRunning = true;
+    let problem: string | undefined;
+    try {
+      await this.#take();
+    } catch (error) {
+      if (![PointError, ObjectStoreError, ProposalError, ProtocolError].some((kind) => error instanceof kind))
+        throw error;
+      problem = (error as Error).message;
+      if (this.#options.isActive()) await this.#report(problem);
+    }
+    this.#lastAttempt = { at, problem };
+    this.#isRunning = false;
+  }
+
+  async #report(problem: string): Promise<void> {
+    const { begun, asked, number } = this.#state;
+    if (problem !== this.#lastAttempt?.problem)
+      this.#options.ports.logger.error('a restore point has failed', { reason: problem });
+    try {
+      if (asked > number) await this.#note(begun, { asked: 0, problem });
+    } catch (error) {
+      if (!(error instanceof ProposalError || error instanceof PointError)) throw error;
+    }
+  }
+
+  async #note(begun: number, changes: Partial<RestoreState>): Promise<void> {
+    if (!(await this.#options.controller.propose('noteRestorePoint', { begun, changes })))
+      throw new PointError('another controller has begun a restore point');
+  }
+
+  async #take(): Promise<void> {
+    const { ports, store, ownership, featureProblem } = this.#options;
+    const points = await store.list();
+    ownership.judge(points);
+    const problem = ownership.problem?.message ?? (await featureProblem());
+    if (problem !== undefined) throw new PointError(problem);
+    const { owner, begun, timeMs: lastTimeMs } = this.#state;
+    const number = begun + 1;
+    await this.#note(begun, { begun: number });
+    const requireActive = (): void => {
+      if (!this.#options.isActive() || this.#state.begun > number)
+        throw new PointError('the controller has changed');
+    };
+    // Partitions with an earlier time count as failed, so the time must rise even if the clock does not.
+    const timeMs = Math.max(Math.floor(ports.clock.wall()), lastTimeMs + 1, (points.at(-1)?.timeMs ?? 0) + 1);
+    const id = pointId(owner, number);
+    const copies = await store.listCopies();
+    const previous = await this.#previous(points, copies);
+    const point = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
+    requireActive();
+    const written = await store.write(id, point);
+    const { failedPartitions } = written;
+    await this.#note(number, {
+      number,
+      timeMs,
+      failedPartitions,
+      ...(!this.#awaitsDownloads() && { plan: '' }),
+    });
+    const fields = { number, partitions: point.partitions.length, failedPartitions };
+    ports.logger[failedPartitions === 0 ? 'info' : 'warn']('a restore point is written', fields);
+    // A restore that has begun meanwhile needs its copies.
+    ownership.judge(await store.list(id));
+    if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, copies);
+  }
+
+  /** The partitions of the newest intact point. One with a missing copy is left out, so that it is copied again. */
+  async #previous(
+    points: readonly ListedPoint[],
+    copies: ReadonlyMap<string, number>,
+  ): Promise<SavedPartition[]> {
+    const { store, ports } = this.#options;
+    for (const listed of points.toReversed()) {
+      const point = await store.read(listed);
+      const whole = point?.partitions.filter((saved) => store.missingCopies(saved, copies).length === 0);
+      if (whole === undefined || whole.length < point!.partitions.length)
+        ports.logger.error('a restore point is damaged; the next one replaces it', { key: listed.key });
+      if (whole !== undefined) return whole;
+    }
+    return [];
+  }
+
+  #awaitsDownloads(): boolean {
+    return storedTopics(this.#options.metadata.image().topics).some(({ partitions }) =>
+      partitions.some(({ directories }) => directories.includes(bucketDirectoryId)),
+    );
+  }
+
+  /** Points go before their copies. `copies` were listed before the newest point began. */
+  async #deleteOthers(
+    points: readonly ListedPoint[],
+    newest: RestorePoint,
+    copies: ReadonlyMap<string, number>,
+  ): Promise<void> {
+    const { store } = this.#options;
+    const last = points.at(-1)!;
+    const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
+    const needless = new Set(copies.keys().filter((key) => (writerOfCopy(key) ?? last.id) < last.id));
+    for (const listed of kept)
+      for (const saved of (listed === last ? newest : await store.read(listed))?.partitions ?? [])
+        for (const copy of saved.copies) needless.delete(copyKey(store.clusterId, saved, copy));
+    for (const keys of [points.filter((point) => !kept.has(point)).map(({ key }) => key), needless])
+      await processInParallel(
+        keys,
+        () => deletionsInFlight,
+        (key) => store.delete(key),
+      );
+  }
+}

@@ -1,0 +1,169 @@
+// Reads and writes the restore points of one cluster, and their copies. Everything that is read is checked, and everything that is written
+// is verified. All calls reject with ObjectStoreError.
+
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { joinCrc32c } from '../../../../common/base/hash/crc32c-join.ts';
+import type {
+  SavedPartition,
+  SavedPartitionCopy,
+} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import {
+  decodePoint,
+  encodePoint,
+  failedPartitionsOf,
+  type RestorePoint,
+} from '../../../core/remote/point-format.ts';
+import {
+  copiesPrefix,
+  copyKey,
+  type ListedPoint,
+  parsePointKey,
+  pointKey,
+  pointsPrefix,
+} from '../../../core/remote/point-key.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+
+export interface PointStoreOptions {
+  readonly calls: BucketCalls;
+  readonly crc32c: Crc32c;
+  readonly clusterId: string;
+  /** Repeats a call that has failed. */
+  readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
+  /** False: each upload is read back. */
+  readonly checksChecksums: () => boolean;
+}
+
+type PartitionName = Pick<SavedPartition, 'topicId' | 'index'>;
+
+/** Wrong bytes may come from the transfer. So an object counts as damaged only after this number of downloads. */
+const downloads = 4;
+/** Limits the memory that a foreign object can claim. */
+const objectBytesMax = 1 << 30;
+
+export class PointStore {
+  readonly clusterId: string;
+  readonly #options: PointStoreOptions;
+
+  constructor(options: PointStoreOptions) {
+    this.#options = options;
+    this.clusterId = options.clusterId;
+  }
+
+  /** Oldest first. With `fromId`, only that point and later ones. */
+  async list(fromId = ''): Promise<ListedPoint[]> {
+    const prefix = pointsPrefix(this.clusterId);
+    const sizes = await this.#sizes(prefix, prefix + fromId);
+    return [...sizes].flatMap(([key, bytes]) => parsePointKey(this.clusterId, key, bytes) ?? []);
+  }
+
+  /** The sizes of all copies, by key. */
+  listCopies(): Promise<Map<string, number>> {
+    return this.#sizes(copiesPrefix(this.clusterId));
+  }
+
+  #sizes(prefix: string, startAfter = prefix): Promise<Map<string, number>> {
+    return this.#options.retry(async () => {
+      const sizes = new Map<string, number>();
+      for await (const { objects } of this.#options.calls.pages({ prefix, startAfter }))
+        for (const { key, bytes } of objects) sizes.set(key, bytes);
+      return sizes;
+    });
+  }
+
+  /** The keys of the copies of a partition that `listed` lacks. */
+  missingCopies(saved: SavedPartition, listed: ReadonlyMap<string, number>): string[] {
+    const keyOf = (copy: SavedPartitionCopy): string => copyKey(this.clusterId, saved, copy);
+    return saved.copies.filter((copy) => listed.get(keyOf(copy)) !== copy.bytes).map(keyOf);
+  }
+
+  /** Undefined if the object is missing or damaged. */
+  async read({ key, bytes }: ListedPoint): Promise<RestorePoint | undefined> {
+    try {
+      return await this.download(key, [0, bytes], (content) => decodePoint(content, this.#options.crc32c));
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      throw new ObjectStoreError('other', `a newer release has written ${key}: ${error.message}`);
+    }
+  }
+
+  /** Undefined if the object is missing or damaged. */
+  readCopy(partition: PartitionName, copy: SavedPartitionCopy): Promise<Uint8Array | undefined> {
+    return this.download(copyKey(this.clusterId, partition, copy), [0, copy.bytes], (content) =>
+      this.#options.crc32c(content, 0, content.length) === copy.crc ? content : undefined,
+    );
+  }
+
+  /** Undefined if the range is missing, or `decode` does not accept it. */
+  async download<T>(
+    key: string,
+    [position, bytes]: readonly [number, number],
+    decode: (content: Uint8Array) => T | undefined,
+  ): Promise<T | undefined> {
+    if (bytes === 0 || bytes > objectBytesMax) return undefined;
+    const content = new Uint8Array(bytes);
+    const get = async (): Promise<boolean> => {
+      try {
+        await this.#options.calls.get(key, position, content);
+        return true;
+      } catch (error) {
+        if (error instanceof ObjectStoreError && (error.code === 'not-found' || error.code === 'short'))
+          return false;
+        throw error;
+      }
+    };
+    for (let attempt = 0; attempt < downloads && (await this.#options.retry(get)); attempt++) {
+      const decoded = decode(content);
+      if (decoded !== undefined) return decoded;
+    }
+    return undefined;
+  }
+
+  async write(id: string, point: RestorePoint): Promise<ListedPoint> {
+    const content = encodePoint(point, this.#options.crc32c);
+    const failedPartitions = failedPartitionsOf(point).length;
+    const key = pointKey(this.clusterId, { id, timeMs: point.timeMs, failedPartitions });
+    await this.#put(key, [content], this.#sum([content]));
+    return parsePointKey(this.clusterId, key, content.length)!;
+  }
+
+  async writeCopy(
+    partition: PartitionName,
+    place: Omit<SavedPartitionCopy, 'bytes' | 'crc'>,
+    parts: readonly Uint8Array[],
+  ): Promise<SavedPartitionCopy> {
+    const copy = { ...place, ...this.#sum(parts) };
+    await this.#put(copyKey(this.clusterId, partition, copy), parts, copy);
+    return copy;
+  }
+
+  #sum(parts: readonly Uint8Array[]): { bytes: number; crc: number } {
+    const sum = { bytes: 0, crc: 0 };
+    for (const part of parts) {
+      sum.crc = joinCrc32c(sum.crc, this.#options.crc32c(part, 0, part.length), part.length);
+      sum.bytes += part.length;
+    }
+    return sum;
+  }
+
+  #put(
+    key: string,
+    parts: readonly Uint8Array[],
+    { bytes, crc }: { bytes: number; crc: number },
+  ): Promise<void> {
+    const { calls, crc32c, retry, checksChecksums } = this.#options;
+    return retry(async () => {
+      await calls.put(key, parts, crc);
+      if (checksChecksums()) return;
+      const stored = new Uint8Array(bytes);
+      await calls.get(key, 0, stored);
+      if (crc32c(stored, 0, bytes) !== crc)
+        throw new ObjectStoreError('checksum', 'the bucket has stored other bytes than it has got');
+    });
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#options.retry(() => this.#options.calls.delete(key));
+  }
+}

@@ -1,0 +1,187 @@
+// Collects the content of one restore point from the leaders, in three steps. Each step begins when the one before has ended:
+//
+//   1. the offsets of groups and the state of share groups, so that no group is ahead of its records
+//   2. the sources of folds, which are emptied once their targets have their keys
+//   3. all other partitions
+//
+// A partition that cannot be saved keeps its content of the last point, and counts as failed.
+
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import {
+  type SavedPartition,
+  savedPartition,
+} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type {
+  SavePartitionsRequest,
+  SavePartitionsResponse,
+} from '../../../../common/protocol/generated/save-partitions.ts';
+import { isSource, startOffsetOf } from '../../../core/metadata/fold.ts';
+import { imageRecords, type MetadataImage } from '../../../core/metadata/image.ts';
+import { noLeader } from '../../../core/metadata/partition-image.ts';
+import { storedTopic, storedTopics, type TopicImage } from '../../../core/metadata/topics.ts';
+import {
+  decodeSaved,
+  encodeSaved,
+  partitionKey,
+  type RestorePoint,
+} from '../../../core/remote/point-format.ts';
+import { isAboutCluster } from '../../../core/remote/restored-metadata.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { offsetsTopicName, shareStateTopicName } from '../../coordinator/internal-topics.ts';
+import type { MetadataView } from '../../metadata/metadata-view.ts';
+
+export interface SurveyContext {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  /** Resolves to undefined if the broker does not answer. */
+  readonly ask: (
+    broker: BrokerId,
+    request: SavePartitionsRequest,
+  ) => Promise<SavePartitionsResponse | undefined>;
+  readonly pause: (ms: number) => Promise<void>;
+  /** Throws if this node must give up the point. */
+  readonly requireActive: () => void;
+}
+
+interface Wanted {
+  readonly topic: TopicImage;
+  readonly topicId: TopicImage['id'];
+  readonly index: number;
+  failsSince?: number;
+}
+
+/** Longer than an election, or the restart of a broker. */
+const patienceMs = 30_000;
+const retryMs = 500;
+const partitionsPerRequest = 2_000;
+const roundsMax = 3;
+/** Further failed partitions are only counted. */
+const loggedMax = 10;
+
+const isOfGroups = ({ topic: { name } }: Wanted): boolean =>
+  name === offsetsTopicName || name === shareStateTopicName;
+const isFoldSource = ({ topic: { fold }, index }: Wanted): boolean =>
+  fold !== undefined && fold.phase !== 'done' && isSource(fold, index);
+
+const partitionsOf = ({ topics }: MetadataImage): Wanted[] =>
+  [...storedTopics(topics)].flatMap((topic) =>
+    topic.partitions.map((_, index) => ({ topic, topicId: topic.id, index })),
+  );
+
+export class PointSurvey {
+  readonly #context: SurveyContext;
+  readonly #id: string;
+  readonly #timeMs: number;
+  /** By `partitionKey`: the content of the last point, until this one replaces it. */
+  readonly #saved: Map<string, SavedPartition>;
+  #round = 0;
+  #failures = 0;
+
+  constructor(context: SurveyContext, id: string, timeMs: number, previous: readonly SavedPartition[]) {
+    this.#context = context;
+    this.#id = id;
+    this.#timeMs = timeMs;
+    this.#saved = new Map(previous.map((saved) => [partitionKey(saved), saved]));
+  }
+
+  async run(): Promise<RestorePoint> {
+    const { metadata } = this.#context;
+    const ofGroups = partitionsOf(metadata.image()).filter(isOfGroups);
+    await this.#save(ofGroups);
+    for (;;) {
+      // It has every topic that the offsets name, and the logs have every offset that its folds name.
+      const image = metadata.image();
+      const all = partitionsOf(image);
+      const others = all.filter((one) => !isOfGroups(one));
+      await this.#save(others.filter(isFoldSource));
+      await this.#save(others.filter((one) => !isFoldSource(one)));
+      if (all.some((one) => this.#isOutdated(one)) && ++this.#round < roundsMax) continue;
+      const surveyed = new Set(ofGroups.map(partitionKey));
+      // Groups that have begun since the first step have no offsets yet.
+      const contentOf = (one: Wanted): SavedPartition =>
+        isOfGroups(one) && !surveyed.has(partitionKey(one))
+          ? { ...nothingSaved(one), isTiered: false, timeMs: this.#timeMs }
+          : (this.#saved.get(partitionKey(one)) ?? nothingSaved(one));
+      const records = [...imageRecords(image)].filter(isAboutCluster);
+      return { timeMs: this.#timeMs, metadata: records, partitions: all.map(contentOf) };
+    }
+  }
+
+  /** True if the partition was removed, or another fold of its topic has begun. */
+  #isOutdated({ topic, index }: Wanted): boolean {
+    const now = storedTopic(this.#context.metadata.image().topics, topic.id);
+    return now?.partitions[index] === undefined || now.fold?.id !== topic.fold?.id;
+  }
+
+  #leaderOf({ topicId, index }: Wanted): BrokerId | undefined {
+    return storedTopic(this.#context.metadata.image().topics, topicId)?.partitions[index]?.leader;
+  }
+
+  async #save(partitions: readonly Wanted[]): Promise<void> {
+    const pending = new Map(partitions.map((one) => [partitionKey(one), one]));
+    while (pending.size > 0) {
+      this.#context.requireActive();
+      const byLeader = Map.groupBy(pending.values(), (one) => this.#leaderOf(one));
+      await Promise.all(
+        Array.from(byLeader, ([leader, own]) =>
+          this.#ask(leader, own.slice(0, partitionsPerRequest), pending),
+        ),
+      );
+      if (pending.values().some(({ failsSince }) => failsSince !== undefined))
+        await this.#context.pause(retryMs);
+    }
+  }
+
+  async #ask(
+    leader: BrokerId | undefined,
+    asked: readonly Wanted[],
+    pending: Map<string, Wanted>,
+  ): Promise<void> {
+    if (leader === undefined) return asked.forEach((one) => pending.delete(partitionKey(one)));
+    const partitions = asked.map(({ topicId, index }) => {
+      const previous = this.#saved.get(partitionKey({ topicId, index }));
+      return { topicId, index, previous: previous?.copies.length ? encodeSaved(previous) : null };
+    });
+    const request = { pointId: this.#id, round: this.#round, partitions };
+    const response = leader === noLeader ? undefined : await this.#context.ask(leader, request);
+    if (response === undefined || response.errorCode !== 0) {
+      const problem =
+        leader === noLeader ? 'it has no leader' : `broker ${leader} does not answer, or has no bucket`;
+      return asked.forEach((one) => this.#onFailure(one, problem, pending));
+    }
+    for (const { saved, problem, ...name } of response.partitions) {
+      const one = pending.get(partitionKey(name));
+      if (one === undefined) continue;
+      if (saved === null) this.#onFailure(one, problem, pending);
+      else {
+        this.#saved.set(partitionKey(one), { ...decodeSaved(saved), timeMs: this.#timeMs });
+        pending.delete(partitionKey(one));
+      }
+    }
+  }
+
+  #onFailure(one: Wanted, reason: string, pending: Map<string, Wanted>): void {
+    const { clock, logger } = this.#context.ports;
+    one.failsSince ??= clock.monotonic();
+    if (clock.monotonic() - one.failsSince < patienceMs) return;
+    pending.delete(partitionKey(one));
+    if (this.#failures++ < loggedMax)
+      logger.warn('a partition is not saved in the restore point', {
+        partition: `${one.topic.name}-${one.index}`,
+        reason,
+      });
+  }
+}
+
+/** Objects may continue it, if the topic is tiered. */
+function nothingSaved({ topic, topicId, index }: Wanted): SavedPartition {
+  const start = startOffsetOf(topic, index);
+  return savedPartition({
+    topicId,
+    index,
+    isTiered: true,
+    startOffset: start,
+    copiedOffset: start,
+    endOffset: start,
+  });
+}

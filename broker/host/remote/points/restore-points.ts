@@ -1,0 +1,101 @@
+// Restore points on one broker. It saves the partitions that it leads, watches who owns the objects, and drives the points while it is the
+// active controller.
+
+import type { BrokerId } from '../../../../common/base/brand.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
+import type { BrokerPeers } from '../../broker-peers.ts';
+import { BrokerCalls } from '../../protection/broker-calls.ts';
+import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
+import type { TieredStorage, TieredStorageOptions } from '../tiered-storage.ts';
+import { Ownership } from './ownership.ts';
+import { PointDriver } from './point-driver.ts';
+import { PointStore } from './point-store.ts';
+import { SaveJobs } from './save-jobs.ts';
+
+export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket' | 'voterIds'> {
+  readonly brokerId: BrokerId;
+  readonly tiered: TieredStorage;
+  readonly peers: BrokerPeers | undefined;
+  readonly isActiveController: () => boolean;
+}
+
+const tickMs = 1_000;
+/** Uploads wait for the first answer about the owner. */
+const firstTicksMs = 100;
+const attempts = 6;
+const copiesInFlight = 8;
+
+export class RestorePoints {
+  readonly jobs: SaveJobs;
+  readonly #tiered: TieredStorage;
+  readonly #brokers: BrokerCalls;
+  readonly #ownership: Ownership;
+  readonly #driver: PointDriver;
+
+  constructor(options: RestorePointsOptions) {
+    const { ports, storage, replicas, tiered } = options;
+    const { calls, check } = tiered;
+    const storeWith = (tries: number): PointStore =>
+      new PointStore({
+        calls,
+        crc32c: ports.crc32c,
+        clusterId: storage.identity.clusterId,
+        retry: (work) => calls.retry(tries, work),
+        checksChecksums: () => check.checksChecksums === true,
+      });
+    const store = storeWith(attempts);
+    const copying = new ConcurrencyLimit(copiesInFlight);
+    // The put or delete that waits for the answer is repeated itself.
+    const ownership = new Ownership({
+      ...options,
+      store: storeWith(1),
+      onAnswer: (problem) => {
+        tiered.superseded = problem;
+        tiered.knowsOwner = true;
+      },
+    });
+    calls.beforeChange = async (key) => {
+      if (key === check.key) return;
+      await ownership.refresh();
+      if (ownership.problem !== undefined) throw new ObjectStoreError('denied', ownership.problem.message);
+    };
+    this.#tiered = tiered;
+    this.#ownership = ownership;
+    this.#brokers = new BrokerCalls(options);
+    this.jobs = new SaveJobs({ ports, tiered, store, pool: storage.pool, copying }, replicas);
+    this.#driver = new PointDriver({
+      ...options,
+      store,
+      ownership,
+      isActive: () => options.isActiveController() && !calls.isClosed,
+      ask: (broker, request) =>
+        this.#brokers.ask(broker, savePartitionsApi, request, (own) => this.jobs.answer(own)),
+      pause: (ms) => calls.pause(ms),
+      featureProblem: () => tiered.feature.raiseNow(),
+    });
+  }
+
+  /** Resolves when the calls to the bucket are closed. */
+  async run(): Promise<void> {
+    const { calls, check } = this.#tiered;
+    while (!calls.isClosed) {
+      await calls.pause(check.isTested ? tickMs : firstTicksMs);
+      if (!check.isTested || calls.isClosed) continue;
+      const point = this.#driver.tick();
+      if (point !== undefined) this.#tiered.track(point);
+      // A superseded broker changes nothing, so nothing else would ask again.
+      if (check.problem === undefined && (!this.#tiered.knowsOwner || this.#ownership.problem !== undefined))
+        await this.#refreshOwnership();
+    }
+    this.#brokers.close();
+  }
+
+  async #refreshOwnership(): Promise<void> {
+    try {
+      await this.#ownership.refresh();
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+    }
+  }
+}

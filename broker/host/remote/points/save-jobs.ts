@@ -1,0 +1,88 @@
+// Answers SavePartitions. A partition may need hours, so its job outlives the request, and the controller asks again.
+
+import { DiskError } from '../../../../common/port/disk.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import type {
+  SavePartitionsRequest,
+  SavePartitionsRequestPartition,
+  SavePartitionsResponse,
+  SavePartitionsResponsePartition,
+} from '../../../../common/protocol/generated/save-partitions.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
+import { decodeSaved, encodeSaved, partitionKey } from '../../../core/remote/point-format.ts';
+import { isPointId } from '../../../core/remote/point-key.ts';
+import { CorruptLogError } from '../../../log/corrupt-log.ts';
+import type { ReplicaManager } from '../../replication/replica-manager.ts';
+import { PartitionSaver, SaveError, type SaverContext } from './partition-saver.ts';
+
+interface SaveJob {
+  readonly ended: Promise<void>;
+  result?: SavePartitionsResponsePartition;
+}
+
+/** Less than the timeout of the request. */
+const answerMsMax = 1_000;
+const operatingErrors = [SaveError, ObjectStoreError, DiskError, CorruptLogError, ProtocolError];
+
+export class SaveJobs {
+  readonly #context: SaverContext;
+  readonly #replicas: ReplicaManager;
+  #round = '';
+  #jobs = new Map<string, SaveJob>();
+
+  constructor(context: SaverContext, replicas: ReplicaManager) {
+    this.#context = context;
+    this.#replicas = replicas;
+  }
+
+  async answer({ pointId, round, partitions }: SavePartitionsRequest): Promise<SavePartitionsResponse> {
+    if (!isPointId(pointId)) return { errorCode: errorCode.INVALID_REQUEST, partitions: [] };
+    if (this.#round !== `${pointId} ${round}`) [this.#round, this.#jobs] = [`${pointId} ${round}`, new Map()];
+    const jobs = this.#jobs;
+    const asked = partitions.map((one) => jobs.get(partitionKey(one)) ?? this.#start(pointId, one));
+    await Promise.race([
+      Promise.all(asked.map(({ ended }) => ended)),
+      this.#context.tiered.calls.pause(answerMsMax),
+    ]);
+    const results = asked.flatMap(({ result }) => result ?? []);
+    // The next request repeats a job that has failed, or whose result was lost.
+    for (const result of results) jobs.delete(partitionKey(result));
+    return { errorCode: errorCode.NONE, partitions: results };
+  }
+
+  #start(pointId: string, partition: SavePartitionsRequestPartition): SaveJob {
+    const { topicId, index } = partition;
+    const job: SaveJob = {
+      ended: this.#save(pointId, partition).then(
+        (saved) => void (job.result = { topicId, index, saved, problem: '' }),
+        (error: unknown) => {
+          if (!operatingErrors.some((kind) => error instanceof kind)) throw error;
+          job.result = { topicId, index, saved: null, problem: (error as Error).message };
+        },
+      ),
+    };
+    this.#jobs.set(partitionKey(partition), job);
+    this.#context.tiered.track(job.ended);
+    return job;
+  }
+
+  async #save(
+    pointId: string,
+    { topicId, index, previous }: SavePartitionsRequestPartition,
+  ): Promise<Uint8Array> {
+    const topic = this.#replicas.storedTopic(topicId);
+    const leader = topic?.replicas[index]?.leader;
+    if (topic === undefined || leader === undefined) throw new SaveError('its leader does not serve it');
+    const jobs = this.#jobs;
+    const isWanted = (): boolean => this.#jobs === jobs;
+    const order = {
+      topic,
+      leader,
+      pointId,
+      isWanted,
+      previous: previous === null ? undefined : decodeSaved(previous),
+    };
+    return encodeSaved(await new PartitionSaver(this.#context, order).save());
+  }
+}

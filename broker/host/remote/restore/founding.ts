@@ -1,0 +1,92 @@
+// Founds a cluster from a restore point, in an empty data folder:
+//
+//   choose the point -> write the plan to the bucket -> write the metadata into `<directory id>.restore` -> write `meta.properties`
+//
+// Until the last step, the folder counts as empty. After it, the start moves the metadata to its place (`host/restored-folder.ts`). So a
+// crash never leaves a founder without the restored metadata.
+
+import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../common/base/brand.ts';
+import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
+import { remoteVersion, levelRecord } from '../../../core/metadata/features.ts';
+import { restoreStateRecords } from '../../../core/metadata/restore-state.ts';
+import { imageOf, placedOn } from '../../../core/remote/restored-metadata.ts';
+import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
+import { type SnapshotId, writeSnapshot } from '../../metadata-log/metadata-snapshot.ts';
+import { choosePoint } from './point-choice.ts';
+import { type RestorePlan, writePlan } from './restore-plan.ts';
+import { logReport, reportOf, type RestoreReport } from './restore-report.ts';
+import { RestoreError, type RestoreRun } from './restore-run.ts';
+
+export interface FoundingOrder {
+  /** A value of `caudal.remote.restore`. */
+  readonly source: string;
+  readonly directory: string;
+  readonly directoryId: Uuid;
+  readonly nodeId: BrokerId;
+  /** They get the replicas. */
+  readonly brokers: readonly number[];
+  /** The only cluster that this node may belong to. Undefined allows any. */
+  readonly clusterId: string | undefined;
+  /** The users of `--add-scram`. They replace restored ones, because the new nodes may log in with them. */
+  readonly credentials: readonly UserScramCredentialRecord[];
+  readonly emptyTopics: readonly string[];
+}
+
+export const firstSnapshot: SnapshotId = { endOffset: offset(1), epoch: leaderEpoch(0) };
+
+async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: RestorePlan): Promise<void> {
+  const { disk, crc32c, clock } = ports;
+  const { key, number, timeMs, failedPartitions } = plan.listed;
+  const image = imageOf([
+    ...placedOn(
+      plan.point.metadata,
+      [...new Set(order.brokers)].sort((left, right) => left - right),
+    ),
+    ...order.credentials.map((value) => ({ type: 'UserScramCredentialRecord' as const, value })),
+    // A release that cannot download its replicas must not register.
+    levelRecord(remoteVersion, 1),
+    ...restoreStateRecords({ owner: plan.owner, plan: key, begun: number, number, timeMs, failedPartitions }),
+  ]);
+  for (const { name } of disk.list(order.directory))
+    if (name.endsWith(restoredMetadataName(''))) disk.removeDirectory(`${order.directory}/${name}`);
+  const folder = `${order.directory}/${restoredMetadataName(order.directoryId)}`;
+  disk.makeDirectory(folder);
+  await writeSnapshot({ disk, crc32c, folder }, image, { ...firstSnapshot, timestamp: clock.wall() });
+  await disk.syncDirectory(order.directory);
+}
+
+/** Rejects with RestoreError, ObjectStoreError, LogDirError and DiskError. */
+export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Promise<RestoreReport> {
+  const { disk, logger } = run.ports;
+  const { directory: path, directoryId, nodeId } = order;
+  if (!order.brokers.every((id) => Number.isInteger(id) && id >= 0 && id < 2 ** 31))
+    throw new RestoreError('caudal.remote.restore.brokers must be a list of ids of brokers');
+  if (order.brokers.length === 0)
+    throw new RestoreError(
+      'no node of the list of peers is a broker; name the brokers in caudal.remote.restore.brokers',
+    );
+  disk.makeDirectory(path);
+  const lock = disk.lockDirectory(path);
+  if (lock === undefined)
+    throw new LogDirError('locked', `log directory ${path} is in use by another broker`);
+  let report: RestoreReport;
+  try {
+    const chosen = await choosePoint(run, order.source);
+    if (order.clusterId !== undefined && order.clusterId !== chosen.clusterId)
+      throw new RestoreError(
+        `the restore point is of cluster ${chosen.clusterId}, but this node is for cluster ${order.clusterId}`,
+      );
+    const plan = await writePlan(run, chosen, order.emptyTopics);
+    await writeMetadata(run, order, plan);
+    report = reportOf(chosen.clusterId, plan.point, plan.missing);
+  } finally {
+    lock.release();
+  }
+  logReport(logger, report);
+  const { clusterId } = report;
+  const newIdentity = { clusterId, directoryId, isFounder: true };
+  (
+    await openLogDir(disk, { path, nodeId, clusterId, newUuid: () => directoryId, newIdentity })
+  ).lock.release();
+  return report;
+}

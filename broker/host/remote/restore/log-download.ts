@@ -1,0 +1,232 @@
+// Builds the replicas of a restored broker from the plan, before the broker opens its logs. Records in objects stay in the bucket. Copies are
+// appended like the batches of a leader, and open transactions get an abort marker. Every replica of a partition gets the same bytes.
+//
+// The file `caudal-restore` says whether the logs are complete. If they are not, they are removed and downloaded again.
+
+import { isoTime } from './iso-time.ts';
+import type { BrokerId, LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { DiskError } from '../../../../common/port/disk.ts';
+import { afterNextTurn } from '../../../../common/port/timers.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchLastOffset,
+  placeBatch,
+} from '../../../../common/protocol/record-batch.ts';
+import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
+import type { ConfigCache } from '../../../core/config/config-cache.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { awaitsDownload, restoreStateOf } from '../../../core/metadata/restore-state.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import type { RestorePoint } from '../../../core/remote/point-format.ts';
+import { copyKey } from '../../../core/remote/point-key.ts';
+import { readTextIfAny, replaceFile } from '../../../log/files/atomic-file.ts';
+import { identityFileName, restoredMetadataName } from '../../../log/files/log-dir.ts';
+import type { LogStore } from '../../../log/log-store.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import { closeLogStore } from '../../../log/recovery/store-open.ts';
+import type { StoredPartition } from '../../../log/stored-partition.ts';
+import { metadataFolderName } from '../../metadata-log/metadata-folder.ts';
+import { openPartitionLogs } from '../../partition-logs.ts';
+import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
+import type { PointStore } from '../points/point-store.ts';
+import { damagedCopy } from './restore-plan.ts';
+import { RestoreError, type RestoreRun } from './restore-run.ts';
+
+export interface DownloadOrder {
+  /** It is locked. */
+  readonly directory: string;
+  readonly clusterId: string;
+  readonly nodeId: BrokerId;
+  readonly image: MetadataImage;
+  readonly configs: ConfigCache;
+}
+
+const markerName = 'caudal-restore';
+const logsInFlight = 64;
+/** A run downloads some copies of one log at once. */
+const runsInFlight = 8;
+const copiesPerRun = 2;
+
+/** Resolves to false if the logs are complete. Otherwise, it removes those of an interrupted download. */
+async function prepareFolder(
+  { ports: { disk } }: RestoreRun,
+  directory: string,
+  plan: string,
+): Promise<boolean> {
+  const marker = readTextIfAny(disk, `${directory}/${markerName}`);
+  if (marker === `complete ${plan}\n`) return false;
+  const kept = [identityFileName, metadataFolderName, markerName, `${markerName}.tmp`, 'lost+found'];
+  const others = disk
+    .list(directory)
+    .filter(
+      ({ name }) =>
+        !kept.includes(name) && !name.startsWith('.lock') && !name.endsWith(restoredMetadataName('')),
+    );
+  if (others.some((entry) => entry.directory) && marker !== `begun ${plan}\n`)
+    throw new RestoreError(
+      `${directory} has logs from before the restore; this node needs an empty data folder`,
+    );
+  await replaceFile(disk, `${directory}/${markerName}`, `begun ${plan}\n`);
+  for (const entry of others)
+    disk[entry.directory ? 'removeDirectory' : 'remove'](`${directory}/${entry.name}`);
+  await disk.syncDirectory(directory);
+  return true;
+}
+
+/** The batches from the one that has `offset` on. */
+function batchesFrom(bytes: Uint8Array, offset: number): Uint8Array {
+  let at = 0;
+  while (at < bytes.length && batchLastOffset(bytes, at) < offset) at += batchBytes(bytes, at);
+  return bytes.subarray(at);
+}
+
+class LogDownload {
+  bytes = 0;
+  readonly #run: RestoreRun;
+  readonly #points: PointStore;
+  readonly #store: LogStore;
+  readonly #timeMs: number;
+  /** Limits the memory. */
+  readonly #copying = new ConcurrencyLimit(runsInFlight);
+
+  constructor(run: RestoreRun, points: PointStore, store: LogStore, timeMs: number) {
+    this.#run = run;
+    this.#points = points;
+    this.#store = store;
+    this.#timeMs = timeMs;
+  }
+
+  async fill(stored: StoredPartition, saved: SavedPartition): Promise<void> {
+    const { copies, startOffset, copiedOffset } = saved;
+    this.#store.beginCopy(stored);
+    if (copies.length === 0) await this.#begin(stored, saved, copiedOffset);
+    for (let at = 0; at < copies.length; at += copiesPerRun)
+      await this.#copying.run(() => this.#appendCopies(stored, saved, copies.slice(at, at + copiesPerRun)));
+    this.#abortTransactions(stored, saved);
+    await this.#store.deleteRecordsBefore(stored, startOffset as Offset);
+    stored.highWatermark = stored.log.logEndOffset;
+  }
+
+  async #appendCopies(
+    stored: StoredPartition,
+    saved: SavedPartition,
+    copies: SavedPartition['copies'],
+  ): Promise<void> {
+    const { copiedOffset } = saved;
+    const contents = await Promise.all(copies.map((copy) => this.#points.readCopy(saved, copy)));
+    for (const [at, copy] of copies.entries()) {
+      const content = contents[at];
+      if (content === undefined)
+        throw damagedCopy(copyKey(this.#points.clusterId, saved, copy), stored.log.name);
+      const batches = batchesFrom(content, copiedOffset);
+      if (copy === saved.copies[0])
+        await this.#begin(stored, saved, Math.min(copiedOffset, batchBaseOffset(batches, 0)));
+      this.#append(stored, batches);
+      this.bytes += content.length;
+      await afterNextTurn(this.#run.ports.timers);
+    }
+  }
+
+  /** The first batch on the disk begins at `offset`. That is before the start of the log if records of the batch were deleted. */
+  async #begin(
+    stored: StoredPartition,
+    { startOffset, epochs }: SavedPartition,
+    offset: number,
+  ): Promise<void> {
+    const { truncator } = this.#store;
+    if (offset > startOffset) {
+      const older = (epochs as EpochStart[]).filter((start) => start.startOffset < offset);
+      await truncator.restartAt(stored, startOffset as Offset, {
+        offset: offset as Offset,
+        epochs: older,
+        producers: [],
+      });
+    } else if (offset > 0) await truncator.restartAt(stored, offset as Offset);
+  }
+
+  #append(stored: StoredPartition, batches: Uint8Array): void {
+    const store = this.#store;
+    store.adopt(stored, batches, undefined);
+    const end = stored.log.logEndOffset;
+    store.endOfTurn();
+    if (stored.log.writtenOffset < end)
+      throw new DiskError(
+        'io',
+        stored.log.directory,
+        `the restore cannot write ${stored.log.name}: ${store.stateReason}`,
+      );
+  }
+
+  #abortTransactions(stored: StoredPartition, { epochs }: SavedPartition): void {
+    const { log } = stored;
+    const open = [...log.producers.entries()].filter(
+      ({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0,
+    );
+    for (const { producerId, producerEpoch, coordinatorEpoch } of open) {
+      const marker = { kind: 'abort', producerId, producerEpoch, coordinatorEpoch } as const;
+      const batch = encodeMarker(marker, this.#timeMs, this.#run.ports.crc32c);
+      placeBatch(batch, 0, log.logEndOffset, epochs.at(-1)!.epoch as LeaderEpoch);
+      this.#append(stored, batch);
+    }
+  }
+}
+
+export async function readPlan(points: PointStore, key: string): Promise<RestorePoint> {
+  const listed = (await points.list()).find((one) => one.key === key);
+  const plan = listed && (await points.read(listed));
+  if (plan === undefined)
+    throw new RestoreError(`${key} is missing or damaged, and has the plan of this restore`);
+  return plan;
+}
+
+/** Rejects with RestoreError, ObjectStoreError and DiskError. */
+export async function downloadLogs(run: RestoreRun, order: DownloadOrder): Promise<void> {
+  const { directory, nodeId, image, configs } = order;
+  const { ports } = run;
+  const key = restoreStateOf(image).plan;
+  if (!(await prepareFolder(run, directory, key))) return;
+  const points = run.pointsOf(order.clusterId);
+  const plan = await readPlan(points, key);
+  const own = plan.partitions.filter(({ topicId, index }) => {
+    const partition = storedTopic(image.topics, topicId)?.partitions[index];
+    return partition !== undefined && awaitsDownload(partition, nodeId);
+  });
+  const { store, checkpointer } = await openPartitionLogs({
+    ports,
+    directory,
+    image,
+    configs,
+    removed: new Set(),
+    onWalFailure: (error) => store.goOffline(error),
+  });
+  const download = new LogDownload(run, points, store, plan.timeMs);
+  const total = own.flatMap(({ copies }) => copies).reduce((sum, { bytes }) => sum + bytes, 0);
+  const mebibytes = (bytes: number): string => (bytes / 2 ** 20).toFixed(1);
+  let done = 0;
+  run.step = () =>
+    `restoring the logs: ${done} of ${own.length} partitions, ${mebibytes(download.bytes)} of ${mebibytes(total)} MiB`;
+  const fill = async (saved: SavedPartition): Promise<void> => {
+    const { name: topic, id: topicId } = storedTopic(image.topics, saved.topicId)!;
+    const identity = { topic, topicId, partition: saved.index };
+    if (saved.endOffset > 0)
+      await download.fill(store.add(identity, configs.topicConfig(image, topic)), saved);
+    done++;
+  };
+  try {
+    await processInParallel(own, () => logsInFlight, fill);
+  } catch (error) {
+    await store.close();
+    store.context.files.closeAll();
+    throw error;
+  }
+  await closeLogStore(store, checkpointer, -1);
+  await replaceFile(ports.disk, `${directory}/${markerName}`, `complete ${key}\n`);
+  ports.logger.info('the logs are restored', {
+    partitions: own.length,
+    bytes: total,
+    reachesUpTo: isoTime(plan.timeMs),
+  });
+}

@@ -1,0 +1,130 @@
+// Decides once where each log of a restored cluster ends, and writes that as the first restore point of a new owner. All brokers download
+// from this plan, so their replicas are equal. The plan also tells the old cluster that it is superseded, so it is written only when
+// everything was found. A restore that is repeated starts from the plan of the interrupted one.
+
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
+import { type ListedPoint, ownerName, pointId } from '../../../core/remote/point-key.ts';
+import {
+  imageOf,
+  leaderEpochJump,
+  producerIdJump,
+  withJumps,
+} from '../../../core/remote/restored-metadata.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { PointStore } from '../points/point-store.ts';
+import { type FoundPartition, withNewestObjects } from './newest-objects.ts';
+import type { ChosenPoint } from './point-choice.ts';
+import { RestoreError, type RestoreRun } from './restore-run.ts';
+
+export interface RestorePlan {
+  readonly owner: string;
+  readonly listed: ListedPoint;
+  readonly point: RestorePoint;
+  readonly missing: readonly MissingRecords[];
+}
+
+export interface MissingRecords {
+  readonly partition: string;
+  readonly from: number;
+  readonly end: number;
+}
+
+const listingsInFlight = 32;
+
+export const nameIn = ({ topics }: MetadataImage, { topicId, index }: SavedPartition): string =>
+  `${storedTopic(topics, topicId)!.name}-${index}`;
+
+export const damagedCopy = (key: string, partition: string): RestoreError =>
+  new RestoreError(
+    `${key} is missing or damaged, and has records of ${partition}; restore an older point, or run \`caudal restore run --empty-topic\``,
+  );
+
+const emptied = (saved: SavedPartition): SavedPartition => ({
+  ...saved,
+  isLeftOut: true,
+  startOffset:
+    saved.startOffset < saved.copiedOffset && saved.copies.length === 0 ? saved.startOffset : saved.endOffset,
+  copiedOffset: saved.endOffset,
+  copies: [],
+});
+
+async function readPoint(store: PointStore, { point, points }: ChosenPoint): Promise<RestorePoint> {
+  const content = await store.read(point);
+  if (content !== undefined) return content;
+  const older = points[points.indexOf(point) - 1];
+  const hint = older === undefined ? '' : `; ${store.clusterId}@${older.number} names the one before it`;
+  throw new RestoreError(`the restore point ${point.key} is damaged${hint}`);
+}
+
+async function findRecords(
+  run: RestoreRun,
+  store: PointStore,
+  partitions: readonly SavedPartition[],
+  image: MetadataImage,
+): Promise<Map<string, FoundPartition>> {
+  const copies = await store.listCopies();
+  const found = new Map<string, FoundPartition>();
+  run.step = () => `checking the objects: ${found.size} of ${partitions.length} partitions`;
+  await processInParallel(
+    partitions,
+    () => listingsInFlight,
+    async (saved) => {
+      const hasObjects = saved.isTiered || saved.startOffset < saved.copiedOffset;
+      const one = hasObjects
+        ? await withNewestObjects(run, store, saved)
+        : { saved, highestEpoch: -1, missing: [] };
+      const [key] = store.missingCopies(one.saved, copies);
+      if (key !== undefined) throw damagedCopy(key, nameIn(image, saved));
+      found.set(partitionKey(saved), one);
+    },
+  );
+  return found;
+}
+
+/** `emptyTopics` come back without their copies. Rejects with RestoreError and ObjectStoreError. */
+export async function writePlan(
+  run: RestoreRun,
+  chosen: ChosenPoint,
+  emptyTopics: readonly string[],
+): Promise<RestorePlan> {
+  const store = run.pointsOf(chosen.clusterId);
+  const source = await readPoint(store, chosen);
+  const image = imageOf(source.metadata);
+  const emptyIds = emptyTopics.map((name) => {
+    const topic = image.topics.byName.get(name);
+    if (topic === undefined) throw new RestoreError(`the restore point has no topic ${name}`);
+    return topic.id;
+  });
+  const wanted = source.partitions.map((saved) =>
+    emptyIds.includes(saved.topicId) ? emptied(saved) : saved,
+  );
+  const found = await findRecords(run, store, wanted, image);
+  const generation = chosen.points.at(-1)!.generation + 1;
+  // Restores in between have used the next epochs and ids.
+  const jumps = generation - chosen.point.generation;
+  const epochs = new Map<string, number>();
+  const partitions = wanted.map((one) => {
+    const { saved, highestEpoch } = found.get(partitionKey(one))!;
+    const { leaderEpoch } = storedTopic(image.topics, one.topicId)!.partitions[one.index]!;
+    const epoch = Math.max(leaderEpoch + jumps * leaderEpochJump, highestEpoch + leaderEpochJump);
+    epochs.set(partitionKey(one), epoch);
+    const older = saved.epochs.filter(({ startOffset }) => startOffset < saved.endOffset);
+    return { ...saved, epochs: [...older, { epoch, startOffset: saved.endOffset }] };
+  });
+  const metadata = withJumps(
+    source.metadata,
+    image.nextProducerId + jumps * producerIdJump,
+    ({ topicId, partitionId }) => epochs.get(partitionKey({ topicId, index: partitionId }))!,
+  );
+  const owner = ownerName(generation, run.ports.random.uint32());
+  const point = { timeMs: source.timeMs, metadata, partitions };
+  const number = Math.max(...chosen.points.map((one) => one.number)) + 1;
+  const missing = [...found.values()].flatMap((one) =>
+    one.missing.map((range) => ({ partition: nameIn(image, one.saved), ...range })),
+  );
+  run.step = () => 'writing the plan';
+  return { owner, point, missing, listed: await store.write(pointId(owner, number), point) };
+}

@@ -1,0 +1,66 @@
+// Tells the administrator what a restore has brought back, and what it has not.
+
+import { isoTime } from './iso-time.ts';
+import type { Logger } from '../../../../common/port/logger.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import { failedPartitionsOf, type RestorePoint } from '../../../core/remote/point-format.ts';
+import { imageOf } from '../../../core/remote/restored-metadata.ts';
+import { type MissingRecords, nameIn } from './restore-plan.ts';
+
+export interface RestoreReport {
+  readonly clusterId: string;
+  /** The data has all records that were committed before this time, with the exceptions below. */
+  readonly reachesUpTo: string;
+  readonly topics: number;
+  readonly partitions: number;
+  /** Partitions that the point could not save. Null: they were never saved. */
+  readonly olderPartitions: readonly { readonly partition: string; readonly reachesUpTo: string | null }[];
+  /** They continue at their old end offsets. */
+  readonly emptyTopics: readonly string[];
+  /** Offsets of tiered partitions whose objects are gone, usually by retention. */
+  readonly missingRecords: readonly MissingRecords[];
+}
+
+/** The log names this many of each kind. */
+const loggedMax = 20;
+
+export function reportOf(
+  clusterId: string,
+  point: RestorePoint,
+  missingRecords: readonly MissingRecords[],
+): RestoreReport {
+  const image = imageOf(point.metadata);
+  const leftOut = point.partitions.filter(({ isLeftOut }) => isLeftOut);
+  return {
+    clusterId,
+    reachesUpTo: isoTime(point.timeMs),
+    topics: [...image.topics.byName.values()].length,
+    partitions: point.partitions.length,
+    olderPartitions: failedPartitionsOf(point).map((saved) => ({
+      partition: nameIn(image, saved),
+      reachesUpTo: saved.timeMs === 0 ? null : isoTime(saved.timeMs),
+    })),
+    emptyTopics: [...new Set(leftOut.map(({ topicId }) => storedTopic(image.topics, topicId)!.name))],
+    missingRecords,
+  };
+}
+
+export function logReport(
+  logger: Logger,
+  { olderPartitions, emptyTopics, missingRecords, ...totals }: RestoreReport,
+): void {
+  logger.info('the cluster is restored from the bucket', totals);
+  for (const { partition, reachesUpTo } of olderPartitions.slice(0, loggedMax))
+    logger.warn('a partition is older than the restore point, so groups may be ahead of it', {
+      partition,
+      reachesUpTo: reachesUpTo ?? 'nothing',
+      count: olderPartitions.length,
+    });
+  for (const topic of emptyTopics.slice(0, loggedMax))
+    logger.warn('a topic comes back without its records', { topic, count: emptyTopics.length });
+  for (const missing of missingRecords.slice(0, loggedMax))
+    logger.warn('records of the restore point are no longer in the bucket', {
+      ...missing,
+      count: missingRecords.length,
+    });
+}

@@ -1,0 +1,95 @@
+// What all steps of a restore share: the calls to the bucket, their retries, and the report of progress.
+
+import { type ObjectStore, ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { BucketCalls } from '../bucket-calls.ts';
+import { PointStore } from '../points/point-store.ts';
+
+/** The restore cannot go on. The message is one line for the administrator. */
+export class RestoreError extends Error {
+  override readonly name = 'RestoreError';
+}
+
+export interface RestoreOptions {
+  readonly ports: Pick<BrokerPorts, 'disk' | 'clock' | 'timers' | 'random' | 'crc32c' | 'logger'>;
+  /** Undefined if the settings name none. */
+  readonly bucket: ObjectStore | undefined;
+  /** For this time, a call is repeated while the bucket does not answer. */
+  readonly patienceMs: number;
+  /** Resolves when the process must stop. */
+  readonly ending?: Promise<unknown> | undefined;
+  /** `progress` tells at any time how far the restore is. Undefined at its end. */
+  readonly onProgress?: (progress: (() => string) | undefined) => void;
+}
+
+const reportMs = 5_000;
+/** Other errors need an administrator, so they get only a few attempts. */
+const temporaryCodes: ReadonlySet<string> = new Set(['unavailable', 'throttled', 'checksum']);
+const otherAttempts = 3;
+
+export class RestoreRun {
+  readonly ports: RestoreOptions['ports'];
+  readonly calls: BucketCalls;
+  /** The current step. */
+  step: () => string = () => 'looking for restore points';
+  readonly #patienceMs: number;
+  #problem: string | undefined;
+
+  private constructor({ ports, patienceMs }: RestoreOptions, bucket: ObjectStore) {
+    this.ports = ports;
+    this.calls = new BucketCalls(bucket, ports);
+    this.#patienceMs = patienceMs;
+  }
+
+  /** Errors of the bucket become RestoreError. */
+  static async with<T>(options: RestoreOptions, work: (run: RestoreRun) => Promise<T>): Promise<T> {
+    const { ports, bucket, ending, onProgress } = options;
+    if (bucket === undefined) throw new RestoreError('a restore needs the bucket: set caudal.remote.url');
+    const run = new RestoreRun(options, bucket);
+    const progress = (): string =>
+      `${run.step()}${run.#problem === undefined ? '' : `; the bucket fails: ${run.#problem}`}`;
+    const report = (): void => {
+      ports.logger.info('the restore goes on', { progress: progress() });
+      timer = ports.timers.after(reportMs, report);
+    };
+    let timer = ports.timers.after(reportMs, report);
+    let isRunning = true;
+    void ending?.then(() => (isRunning ? run.calls.close() : undefined));
+    onProgress?.(progress);
+    try {
+      return await work(run);
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error;
+      if (run.calls.isClosed) throw new RestoreError('the restore was stopped; the next start repeats it');
+      throw new RestoreError(`the restore cannot use the bucket (${error.code}): ${error.message}`);
+    } finally {
+      isRunning = false;
+      timer.cancel();
+      onProgress?.(undefined);
+    }
+  }
+
+  async retry<T>(work: () => Promise<T>): Promise<T> {
+    const { clock } = this.ports;
+    const end = clock.monotonic() + this.#patienceMs;
+    for (let failures = 0; ; failures++) {
+      try {
+        const result = await work();
+        this.#problem = undefined;
+        return result;
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError) || this.calls.isClosed) throw error;
+        if (temporaryCodes.has(error.code) ? clock.monotonic() >= end : failures + 1 >= otherAttempts)
+          throw error;
+        this.#problem = error.message;
+      }
+      await this.calls.pause(this.calls.backOffMs(failures));
+    }
+  }
+
+  pointsOf(clusterId: string): PointStore {
+    const { calls, ports } = this;
+    const retry = <T>(work: () => Promise<T>): Promise<T> => this.retry(work);
+    return new PointStore({ calls, crc32c: ports.crc32c, clusterId, retry, checksChecksums: () => false });
+  }
+}

@@ -1,0 +1,159 @@
+// `caudal restore list` and `caudal restore run` on the adaptors of common/os. Both reject with RestoreError for all operating errors.
+
+import { isoTime } from '../host/remote/restore/iso-time.ts';
+import { brokerId } from '../../common/base/brand.ts';
+import { createLogger } from '../../common/telemetry/logs.ts';
+import type { LoadedConfig } from '../config.ts';
+import { ConfigCache } from '../core/config/config-cache.ts';
+import { restoreStateOf } from '../core/metadata/restore-state.ts';
+import { imageOf } from '../core/remote/restored-metadata.ts';
+import { readSnapshot, snapshotName } from '../host/metadata-log/metadata-snapshot.ts';
+import { firstSnapshot, foundFromBucket } from '../host/remote/restore/founding.ts';
+import { downloadLogs, readPlan } from '../host/remote/restore/log-download.ts';
+import { savedClusters } from '../host/remote/restore/point-choice.ts';
+import { reportOf, type RestoreReport } from '../host/remote/restore/restore-report.ts';
+import { RestoreError, type RestoreOptions, RestoreRun } from '../host/remote/restore/restore-run.ts';
+import { isNewLogDir, openLogDir, restoredMetadataName } from '../log/files/log-dir.ts';
+import { portsFor } from '../process/adaptors.ts';
+import { bucketSettingsOf, openBucket } from '../process/bucket.ts';
+import { loadSettings } from '../process/settings.ts';
+import { explainStartError } from '../process/start-error.ts';
+
+export interface BucketArguments {
+  readonly configFile: string | undefined;
+  /** By their names, such as `caudal.remote.url`. */
+  readonly settings: ReadonlyMap<string, string>;
+  readonly patienceMs: number;
+  readonly onProgress?: RestoreOptions['onProgress'];
+}
+
+export interface RestoreArguments extends BucketArguments {
+  readonly source: string;
+  readonly emptyTopics: readonly string[];
+}
+
+export interface PointRow {
+  readonly clusterId: string;
+  readonly number: number;
+  readonly time: string;
+  readonly failedPartitions: number;
+}
+
+export interface RestoreResult extends RestoreReport {
+  readonly dataDir: string;
+  readonly nodeId: number;
+  /** All brokers with replicas, also this one. */
+  readonly brokers: readonly number[];
+}
+
+async function withBucket<T>(
+  given: BucketArguments,
+  work: (run: RestoreRun, loaded: LoadedConfig) => Promise<T>,
+): Promise<T> {
+  const { configFile, settings, patienceMs, onProgress } = given;
+  const logger = createLogger({ level: 'error' });
+  try {
+    const unset = {
+      dataDir: undefined,
+      controller: undefined,
+      admin: undefined,
+      clusterId: undefined,
+      nodeId: undefined,
+    };
+    const loaded = await loadSettings({
+      ...unset,
+      listeners: [],
+      peers: [],
+      scramUsers: [],
+      configFile,
+      settings,
+    });
+    if (loaded.config.caudalRemoteUrl === '')
+      throw new RestoreError('name the bucket with --bucket s3://BUCKET/PREFIX, or --config');
+    const bucket = openBucket(bucketSettingsOf(loaded.config));
+    const options = { ports: portsFor(logger), bucket, patienceMs, ...(onProgress && { onProgress }) };
+    return await RestoreRun.with(options, (run) => work(run, loaded)).finally(() => bucket.close());
+  } catch (error) {
+    const line = explainStartError(error);
+    throw line === undefined ? error : new RestoreError(line);
+  } finally {
+    logger.flush();
+  }
+}
+
+export const listPoints = (given: BucketArguments): Promise<PointRow[]> =>
+  withBucket(given, async (run) =>
+    (await savedClusters(run)).flatMap(({ clusterId, points }) =>
+      points.map(({ number, timeMs, failedPartitions }) => ({
+        clusterId,
+        number,
+        time: isoTime(timeMs),
+        failedPartitions,
+      })),
+    ),
+  );
+
+function brokersOf({ config, cluster }: LoadedConfig): number[] {
+  const named = config.caudalRemoteRestoreBrokers;
+  if (named.length === 0 && (cluster?.peers.length ?? 0) > 1)
+    throw new RestoreError('the settings name several nodes, so give the ids of all brokers with --brokers');
+  if (cluster?.isController === false)
+    throw new RestoreError('the first node of a restored cluster must be a controller');
+  const ids = named.length === 0 ? [config.nodeId] : [...new Set(named.map(Number))];
+  if (cluster?.isBroker !== false && !ids.includes(config.nodeId))
+    throw new RestoreError(
+      `--brokers lacks ${config.nodeId}, the id of this broker; set that with --node-id`,
+    );
+  return ids;
+}
+
+/** Makes the data folder of the first node of the new cluster. If an earlier run was interrupted, this one completes it. */
+export const restoreFolder = (given: RestoreArguments): Promise<RestoreResult> =>
+  withBucket(given, async (run, loaded) => {
+    const { disk, crc32c, random } = run.ports;
+    const [directory, nodeId] = [loaded.dataDirectories[0]!, brokerId(loaded.config.nodeId)];
+    const { source, emptyTopics } = given;
+    const order = {
+      source,
+      emptyTopics,
+      directory,
+      nodeId,
+      clusterId: undefined,
+      brokers: brokersOf(loaded),
+    };
+    const founded = isNewLogDir(disk, directory)
+      ? await foundFromBucket(run, {
+          ...order,
+          directoryId: random.uuid(),
+          credentials: loaded.firstCredentials ?? [],
+        })
+      : undefined;
+    const { identity, lock } = await openLogDir(disk, {
+      ...order,
+      path: directory,
+      newUuid: () => random.uuid(),
+    });
+    try {
+      const { clusterId, directoryId } = identity;
+      const folder = `${directory}/${restoredMetadataName(directoryId)}`;
+      if (!disk.exists(folder))
+        throw new RestoreError(
+          `${directory} has data of cluster ${clusterId}; a restore needs an empty folder`,
+        );
+      const image = imageOf([...readSnapshot({ disk, crc32c, folder }, snapshotName(firstSnapshot))]);
+      const configs = new ConfigCache({ brokerId: nodeId, staticConfigs: loaded.static });
+      await downloadLogs(run, { directory, clusterId, nodeId, image, configs });
+      const report =
+        founded ??
+        reportOf(clusterId, await readPlan(run.pointsOf(clusterId), restoreStateOf(image).plan), []);
+      const placed = [...image.topics.byName.values()].flatMap(({ partitions }) =>
+        partitions.flatMap(({ replicas }) => replicas),
+      );
+      const brokers = [...new Set(founded === undefined ? placed : order.brokers)].sort(
+        (left, right) => left - right,
+      );
+      return { ...report, dataDir: directory, nodeId, brokers };
+    } finally {
+      lock.release();
+    }
+  });

@@ -1,0 +1,24 @@
+/** `caudal restore point`. It fails if the point lacks a partition, so that a script does not go on to remove the disks. */
+import { takeRestorePoint } from '../../client/admin/restore-points.ts';
+import type { Cluster } from '../../client/cluster.ts';
+import { CommandError } from '../terminal/failure.ts';
+import { type OutputForm, render } from '../terminal/render.ts';
+
+export async function pointCommand(
+  cluster: Cluster,
+  { output }: { readonly output: OutputForm },
+): Promise<void> {
+  const { number, timeMs, failedPartitions } = await takeRestorePoint(cluster);
+  const time = new Date(timeMs).toISOString();
+  process.stdout.write(
+    await render(output, {
+      value: { number, time, failedPartitions },
+      names: () => [String(number)],
+      text: () => `Wrote restore point ${number}. It reaches up to ${time}.\n`,
+    }),
+  );
+  if (failedPartitions > 0)
+    throw new CommandError(
+      `partitions that are not saved: ${failedPartitions}; the log of the active controller names them`,
+    );
+}

@@ -1,0 +1,80 @@
+/** `caudal restore run` */
+import { restoreFolder, type RestoreResult } from '../../broker/offline/restore.ts';
+import { printable } from '../../common/base/printable.ts';
+import { printMessage } from '../terminal/failure.ts';
+import { startProgress } from '../terminal/progress.ts';
+import { render } from '../terminal/render.ts';
+import { bucketArguments, type BucketOptions } from './bucket-options.ts';
+
+export interface RunOptions extends BucketOptions {
+  readonly dataDir?: string;
+  readonly nodeId?: number;
+  readonly brokers?: readonly number[];
+  readonly emptyTopic?: readonly string[];
+}
+
+/** The JSON output has all. */
+const listedMax = 20;
+
+const listed = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0
+    ? []
+    : [
+        title,
+        ...lines.slice(0, listedMax).map((line) => `  ${line}`),
+        ...(lines.length > listedMax ? [`  and ${lines.length - listedMax} more`] : []),
+      ];
+
+function textOf(result: RestoreResult): string {
+  const { clusterId, topics, partitions, reachesUpTo, dataDir, nodeId } = result;
+  const others = result.brokers.filter((id) => id !== nodeId);
+  const lines = [
+    `Restored cluster ${clusterId}. Topics: ${topics}, partitions: ${partitions}.`,
+    `The data reaches up to ${reachesUpTo}. Tiered topics may have newer records too.`,
+    ...listed(
+      'These partitions are older, so groups may be ahead of them:',
+      result.olderPartitions.map((one) => `${one.partition}: ${one.reachesUpTo ?? 'was never saved'}`),
+    ),
+    ...listed('These topics come back without their records, at their old end offsets:', result.emptyTopics),
+    ...listed(
+      'These offsets are no longer in the bucket:',
+      result.missingRecords.map(({ partition, from, end }) => `${partition}: ${from} to ${end - 1}`),
+    ),
+    `Start broker ${nodeId} on ${dataDir}, with the settings of this bucket.`,
+    ...(others.length === 0
+      ? []
+      : [`Start the other brokers (${others.join(', ')}) with empty folders. Each downloads its replicas.`]),
+    'Then restart all producers.',
+  ];
+  return lines.map((line) => `${printable(line)}\n`).join('');
+}
+
+export async function runCommand(source: string, options: RunOptions): Promise<void> {
+  const given = bucketArguments(options, {
+    'log.dirs': options.dataDir,
+    'node.id': options.nodeId?.toString(),
+    'caudal.remote.restore.brokers': options.brokers?.join(),
+  });
+  const line = startProgress({ sharesTerminal: false });
+  let progress: (() => string) | undefined;
+  const show = (text: () => string): void =>
+    process.stderr.isTTY ? line.update(() => printable(text())) : printMessage(text());
+  const timer = setInterval(() => progress && show(progress), process.stderr.isTTY ? 200 : 5_000);
+  const emptyTopics = options.emptyTopic ?? [];
+  const result = await restoreFolder({
+    ...given,
+    source,
+    emptyTopics,
+    onProgress: (next) => (progress = next),
+  }).finally(() => {
+    clearInterval(timer);
+    line.end();
+  });
+  process.stdout.write(
+    await render(options.output, {
+      value: result,
+      names: () => [result.clusterId],
+      text: () => textOf(result),
+    }),
+  );
+}

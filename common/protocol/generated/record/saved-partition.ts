@@ -1,0 +1,191 @@
+// Generated from common/protocol/schema/own-record/saved-partition.schema. Do not edit: change the schema, then `make generate`.
+// One partition in a restore point. Kafka does not have this record.
+
+import type { Uuid } from '../../../base/brand.ts';
+import { zeroUuid } from '../../../base/uuid.ts';
+import type { RecordSchema } from '../../schema.ts';
+import type { Reader, UnknownTag } from '../../reader.ts';
+import type { Writer } from '../../writer.ts';
+
+export interface SavedPartitionEpoch {
+  epoch: number;
+  startOffset: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function savedPartitionEpoch(fields: Partial<SavedPartitionEpoch> = {}): SavedPartitionEpoch {
+  return { epoch: 0, startOffset: 0, ...fields };
+}
+
+export function readSavedPartitionEpoch(reader: Reader, _version: number): SavedPartitionEpoch {
+  const epoch: number = reader.int32();
+  const startOffset: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: SavedPartitionEpoch = { epoch, startOffset };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeSavedPartitionEpoch(writer: Writer, value: SavedPartitionEpoch, _version: number): void {
+  writer.int32(value.epoch);
+  writer.int64(value.startOffset);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface SavedPartitionCopy {
+  /** The point that wrote it. */
+  pointId: string;
+  baseOffset: number;
+  endOffset: number;
+  /** Of its last offset. */
+  leaderEpoch: number;
+  bytes: number;
+  crc: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function savedPartitionCopy(fields: Partial<SavedPartitionCopy> = {}): SavedPartitionCopy {
+  return { pointId: '', baseOffset: 0, endOffset: 0, leaderEpoch: 0, bytes: 0, crc: 0, ...fields };
+}
+
+export function readSavedPartitionCopy(reader: Reader, _version: number): SavedPartitionCopy {
+  const pointId: string = reader.compactString();
+  const baseOffset: number = reader.int64();
+  const endOffset: number = reader.int64();
+  const leaderEpoch: number = reader.int32();
+  const bytes: number = reader.int32();
+  const crc: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: SavedPartitionCopy = { pointId, baseOffset, endOffset, leaderEpoch, bytes, crc };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeSavedPartitionCopy(writer: Writer, value: SavedPartitionCopy, _version: number): void {
+  writer.compactString(value.pointId);
+  writer.int64(value.baseOffset);
+  writer.int64(value.endOffset);
+  writer.int32(value.leaderEpoch);
+  writer.int32(value.bytes);
+  writer.int64(value.crc);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface SavedPartition {
+  topicId: Uuid;
+  index: number;
+  /** It has the records that were committed before; older than the point if it has failed; 0: it was never saved. */
+  timeMs: number;
+  /** Objects may continue it. */
+  isTiered: boolean;
+  /** Its records are not saved, because of remote.log.copy.disable. */
+  isLeftOut: boolean;
+  startOffset: number;
+  /** Objects have the records from the start to here, and copies the rest. */
+  copiedOffset: number;
+  endOffset: number;
+  /** When it changes, compaction has outdated the copies. */
+  cleanedOffset: number;
+  epochs: SavedPartitionEpoch[];
+  /** Each continues the one before. */
+  copies: SavedPartitionCopy[];
+  unknownTags?: UnknownTag[];
+}
+
+export function savedPartition(fields: Partial<SavedPartition> = {}): SavedPartition {
+  return { topicId: zeroUuid, index: 0, timeMs: 0, isTiered: false, isLeftOut: false, startOffset: 0, copiedOffset: 0, endOffset: 0, cleanedOffset: 0, epochs: [], copies: [], ...fields };
+}
+
+export function readSavedPartition(reader: Reader, version: number): SavedPartition {
+  const topicId: Uuid = reader.uuid();
+  const indexField: number = reader.int32();
+  const timeMs: number = reader.int64();
+  const isTiered: boolean = reader.bool();
+  const isLeftOut: boolean = reader.bool();
+  const startOffset: number = reader.int64();
+  const copiedOffset: number = reader.int64();
+  const endOffset: number = reader.int64();
+  const cleanedOffset: number = reader.int64();
+  let epochs: SavedPartitionEpoch[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: SavedPartitionEpoch[] = [];
+    for (let index = 0; index < count; index++) items.push(readSavedPartitionEpoch(reader, version));
+    epochs = items;
+  }
+  let copies: SavedPartitionCopy[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: SavedPartitionCopy[] = [];
+    for (let index = 0; index < count; index++) items.push(readSavedPartitionCopy(reader, version));
+    copies = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: SavedPartition = { topicId, index: indexField, timeMs, isTiered, isLeftOut, startOffset, copiedOffset, endOffset, cleanedOffset, epochs, copies };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeSavedPartition(writer: Writer, value: SavedPartition, version: number): void {
+  writer.uuid(value.topicId);
+  writer.int32(value.index);
+  writer.int64(value.timeMs);
+  writer.bool(value.isTiered);
+  writer.bool(value.isLeftOut);
+  writer.int64(value.startOffset);
+  writer.int64(value.copiedOffset);
+  writer.int64(value.endOffset);
+  writer.int64(value.cleanedOffset);
+  {
+    const items = value.epochs;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeSavedPartitionEpoch(writer, item, version);
+  }
+  {
+    const items = value.copies;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeSavedPartitionCopy(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export const savedPartitionSchema: RecordSchema<SavedPartition> = {
+  name: 'SavedPartition',
+  minVersion: 0,
+  maxVersion: 0,
+  read: readSavedPartition,
+  write: writeSavedPartition,
+};

@@ -1,0 +1,381 @@
+// Clusters that lose all disks, and come back from the bucket.
+
+// A simulation does not wait for files, so this module must be loaded before the first fold.
+import '../../../broker/host/fold/fold-work.ts';
+import assert from 'node:assert/strict';
+import { deleteTopics } from '../../../client/admin/admin.ts';
+import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
+import { foldPartitions } from '../../../client/admin/folds.ts';
+import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
+import { readers } from '../scenario/raw-client.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { SimProducer } from '../transactions/sim-producer.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
+import {
+  clientOf,
+  commit,
+  committed,
+  keysIn,
+  loseAll,
+  peersOf,
+  restore,
+  restoring,
+  served,
+  takePoint,
+} from './restore-stage.ts';
+import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+
+/** `orders` is tiered and `plain` is not. The group has read one record of each. */
+async function fill(stage: TieredStage): Promise<void> {
+  const { cluster } = stage;
+  await cluster.create(orders, 1, tiered);
+  await cluster.create('plain', 3, { 'retention.ms': '123456789' });
+  await stage.writeObjects(2, 1, 2, 3);
+  await stage.write(1);
+  await cluster.client.produce('plain', ['a', 'b']);
+  await commit(stage, 1);
+  await commit(stage, 1, 'plain');
+  await takePoint(stage);
+}
+
+async function assertRestored(stage: TieredStage): Promise<void> {
+  await stage.untilLeads(stage.leader);
+  await stage.assertWhole();
+  assert.deepEqual(await served(stage, 'plain'), ['a', 'b']);
+  assert.deepEqual([await committed(stage), await committed(stage, 'plain')], [1, 1]);
+}
+
+scenario(
+  'three brokers come back with their ids, settings, records and offsets, and go on',
+  async (stage) => {
+    const { cluster } = stage;
+    await fill(stage);
+    const [before, { clusterId }] = [cluster.image, cluster.broker(1).storage.identity];
+    await stage.writeObjects(1, 1);
+    await cluster.client.produce('plain', ['after the point']);
+    loseAll(stage);
+    await restore(stage);
+    await assertRestored(stage);
+    const { topics, nextProducerId } = cluster.image;
+    assert.equal(cluster.broker(3).storage.identity.clusterId, clusterId);
+    assert.equal(topics.byName.get('plain')!.id, before.topics.byName.get('plain')!.id);
+    assert.equal(cluster.broker(2).replicas.topicByName('plain')!.config.retentionMs, 123_456_789);
+    assert.ok(
+      cluster.partition().leaderEpoch > 100_000 && nextProducerId > before.nextProducerId + 1_000_000,
+    );
+    await stage.writeObjects(1, 1, 2, 3);
+    // The setting stays, and has no effect on a replaced disk or a restart.
+    cluster.erase(2);
+    await cluster.startWith(2, [restoring]);
+    await cluster.until(() => cluster.replica(2).highWatermark === stage.values.length);
+    await stage.assertWhole(2);
+  },
+);
+
+scenario(
+  'a restored cluster is restored again: to two other brokers, and then to one without a quorum',
+  async (stage) => {
+    const { cluster } = stage;
+    await fill(stage);
+    loseAll(stage);
+    await restore(stage, [4, 5]);
+    await assertRestored(stage);
+    assert.deepEqual(
+      cluster.partitions('plain').map(({ replicas }) => replicas.length),
+      [2, 2, 2],
+    );
+    await stage.writeObjects(1, 4, 5);
+    await clientOf(stage).produce('plain', ['c']);
+    await takeRestorePoint(clientOf(stage).cluster);
+    loseAll(stage);
+    const machine = cluster.machine(1);
+    const broker = await startBroker(machine, { settings: [restoring, 'node.id=7'] });
+    const client = new SimClient(cluster.machine(2), machine);
+    await client.produce('plain', ['d']);
+    assert.deepEqual(
+      [await client.read('plain'), await client.read(orders)],
+      [['a', 'b', 'c', 'd'], stage.values],
+    );
+    assert.deepEqual(broker.metadata.image().topics.byName.get('plain')!.partitions[0]!.isr, [7]);
+  },
+);
+
+for (const [kind, configs] of Object.entries({ tiered, compacted: { 'cleanup.policy': 'compact' } }))
+  scenario(
+    `transactions in a ${kind} topic are whole, and an open one is aborted with its offsets`,
+    async (stage) => {
+      const { cluster, admin } = stage;
+      await cluster.create(orders, 1, configs);
+      await cluster.create('plain', 1);
+      const producer = new SimProducer(admin.client, 'payments');
+      let identity = await producer.init(600_000);
+      for (const [offset, value] of ['committed', 'aborted', 'open'].entries()) {
+        for (const topic of [orders, 'plain']) await producer.write(identity, { topic, key: value, value });
+        await producer.commitOffset(identity, { groupId: readers, topic: orders, offset: offset + 1 });
+        if (value !== 'open') identity = await producer.end(identity, value === 'committed');
+      }
+      await stage.client.write(stage.leader, 'behind', { key: 'behind' });
+      assert.equal((await takePoint(stage)).failedPartitions, 0);
+      loseAll(stage);
+      await restore(stage);
+      const again = new SimProducer(clientOf(stage).cluster, 'payments');
+      await assert.rejects(again.end(identity, true), {
+        name: 'ApiError',
+        message: /INVALID_PRODUCER_ID_MAPPING/,
+      });
+      const next = await again.init();
+      await again.write(next, { topic: orders, key: 'new', value: 'new' });
+      await again.end(next, true);
+      await stage.sleep(1_000);
+      assert.deepEqual(
+        [await stage.read(), await served(stage, 'plain')],
+        [['committed', 'behind', 'new'], ['committed']],
+      );
+      assert.equal(await committed(stage), 1);
+    },
+  );
+
+scenario(
+  'a compacted log is copied again after its cleaning, so a deleted key does not return',
+  async (stage) => {
+    const { cluster, client } = stage;
+    const eager = { 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0', 'delete.retention.ms': '0' };
+    await cluster.create(orders, 1, { 'cleanup.policy': 'compact', ...eager });
+    for (const key of ['a', 'b']) await client.write(stage.leader, 'gone'.padEnd(600_000), { key });
+    await takePoint(stage);
+    for (const key of ['a', 'b']) await client.write(stage.leader, null, { key });
+    while ((await served(stage)).some((value) => value !== 'kept')) {
+      await client.write(stage.leader, 'kept');
+      await stage.sleep(10_000);
+    }
+    await takePoint(stage);
+    const before = await served(stage);
+    loseAll(stage);
+    await restore(stage);
+    assert.deepEqual(new Set(await served(stage)), new Set(before));
+  },
+);
+
+scenario(
+  'deleted records stay deleted, and a topic with remote.log.copy.disable continues empty',
+  async (stage) => {
+    const { cluster } = stage;
+    await cluster.create(orders, 1);
+    await cluster.create('bulk', 1, { 'remote.log.copy.disable': 'true' });
+    for (const topic of [orders, 'bulk']) await cluster.client.produce(topic, ['a', 'b', 'c']);
+    await stage.deleteBefore(2);
+    await takePoint(stage);
+    assert.equal(keysIn(stage, 'copies').length, 1);
+    loseAll(stage);
+    await restore(stage);
+    const ends = (topic: string): number[] => [
+      cluster.log(2, topic).logStartOffset,
+      cluster.log(2, topic).logEndOffset,
+    ];
+    assert.deepEqual(
+      [ends(orders), ends('bulk')],
+      [
+        [2, 3],
+        [3, 3],
+      ],
+    );
+    assert.ok(cluster.warnings.includes('1: a topic comes back without its records'));
+  },
+);
+
+scenario(
+  'a deleted topic can still be undeleted, and a fold goes on',
+  async (stage) => {
+    const { cluster, admin, client } = stage;
+    await cluster.create('removed', 1);
+    await cluster.create(orders, 2);
+    await cluster.client.produce('removed', ['kept']);
+    const { id } = cluster.image.topics.byName.get('removed')!;
+    await deleteTopics(admin.client, ['removed']);
+    const write = (value: string): Promise<unknown> =>
+      client.write(cluster.partitions()[1]!.leader, value, { partition: 1 });
+    await write('source');
+    await foldPartitions(admin.client, { name: orders, count: 1 });
+    await cluster.until(() => cluster.image.topics.byName.get(orders)!.fold?.phase === 'drain');
+    await write('folded');
+    await takePoint(stage);
+    loseAll(stage);
+    await restore(stage);
+    await write('later');
+    assert.deepEqual(
+      [await served(stage, orders, 1), await served(stage)],
+      [['source'], ['folded', 'later']],
+    );
+    await undeleteTopic(clientOf(stage).cluster, id, 'removed');
+    assert.deepEqual(await clientOf(stage).read('removed'), ['kept']);
+  },
+  ({ cluster }) => cluster.settings.push('caudal.topic.undelete.ms=3600000'),
+);
+
+scenario('power cuts at any time of a restore are safe, also with a faulty bucket', async (stage) => {
+  const { cluster, bucket } = stage;
+  const { prng } = cluster.world;
+  await fill(stage);
+  bucket.faults = {
+    ...bucket.faults,
+    throttled: 0.05,
+    shortPage: 0.2,
+    flippedDownload: 0.02,
+    lostResponse: 0.01,
+  };
+  const start = (id: number): void => cluster.world.watch(cluster.startWith(id, [restoring]));
+  for (let round = 0; round < 8; round++) {
+    loseAll(stage);
+    for (const id of [1, 2, 3]) start(id);
+    const hasFile = (name: string) => (id: number) => cluster.machine(id).disk.exists(`/data/${name}`);
+    const moment = ['meta.properties', 'caudal-restore', 'plain-0', '.kafka_cleanshutdown'][round % 4]!;
+    if (round < 4) await stage.sleep(prng.below(1_000));
+    else await cluster.until(() => [1, 2, 3].some(hasFile(moment)));
+    for (let cuts = 0; cuts < 3; cuts++) {
+      for (const id of prng.shuffle([1, 2, 3]).slice(prng.below(3))) {
+        cluster.machine(id).cutPower();
+        cluster.machine(id).powerOn();
+        cluster.brokers.delete(id);
+        start(id);
+      }
+      await stage.sleep(prng.below(1_500));
+    }
+    await cluster.until(() => cluster.brokers.size === 3);
+    await stage.sleep(1_000);
+    await cluster.untilWhole();
+    await assertRestored(stage);
+  }
+});
+
+scenario(
+  'the old cluster is superseded, changes no object, and its late uploads are never read',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    await fill(stage);
+    const old = new Map(cluster.brokers);
+    const leader = stage.leader;
+    cluster.brokers.clear();
+    await restore(stage, [4, 5]);
+    const isSuperseded = (): boolean => old.get(leader)!.bucketStatus().problem?.reason === 'superseded';
+    const objects = stage.keys.length;
+    while (!isSuperseded()) {
+      await stage.client.write(leader, 'of the old cluster');
+      await stage.sleep(2_000);
+    }
+    assert.ok(stage.keys.length > objects, 'the old cluster has uploaded after the restore');
+    await stage.sleep(2_000);
+    const changes: string[] = [];
+    bucket.onRequest = (operation, key) => void (operation === 'put' && changes.push(key));
+    assert.equal(typeof (await stage.client.write(leader, 'still served')), 'number');
+    await assert.rejects(takePoint(stage), { name: 'ApiError', message: /Another cluster was restored/ });
+    await stage.sleep(5_000);
+    assert.deepEqual(changes, []);
+    await stage.writeObjects(1, 4, 5);
+    await assertRestored(stage);
+  },
+);
+
+scenario('a cluster from volume snapshots that are older than a point changes no object', async (stage) => {
+  const { cluster, bucket } = stage;
+  await fill(stage);
+  const snapshots = [1, 2, 3].map((id) => cluster.machine(id).disk.survivor(cluster.world.prng));
+  await stage.writeObjects(1, 1, 2, 3);
+  await takePoint(stage);
+  await stage.sleep(1_000);
+  const keys = bucket.keys();
+  for (const [at, disk] of snapshots.entries()) {
+    cluster.machine(at + 1).cutPower();
+    cluster.machine(at + 1).powerOn('nothing', disk);
+  }
+  cluster.brokers.clear();
+  await cluster.start([1, 2, 3]);
+  await cluster.untilWhole();
+  await stage.client.write(stage.leader, 'of the snapshot');
+  await stage.deleteBefore(4);
+  await assert.rejects(takePoint(stage), { name: 'ApiError', message: /disks are older than the bucket/ });
+  await stage.sleep(40_000);
+  assert.deepEqual(
+    [bucket.keys(), [1, 2, 3].map((id) => stage.problem(id))],
+    [keys, Array(3).fill('superseded')],
+  );
+});
+
+scenario(
+  'a start that cannot restore ends with the reason, and leaves folder and bucket as they were',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    const refused = async (source: string, message: RegExp): Promise<void> => {
+      const keys = bucket.keys();
+      await assert.rejects(cluster.startWith(4, [`caudal.remote.restore=${source}`, peersOf(4)]), {
+        name: 'RestoreError',
+        message,
+      });
+      assert.deepEqual(
+        [cluster.machine(4).disk.exists('/data/meta.properties'), bucket.keys()],
+        [false, keys],
+      );
+      cluster.kill(4);
+    };
+    await stage.sleep(3_000);
+    await refused('latest', /has no restore point/);
+    await fill(stage);
+    await cluster.client.produce('plain', ['c']);
+    await takePoint(stage);
+    const { clusterId } = cluster.broker(1).storage.identity;
+    await stage.sleep(1_000);
+    loseAll(stage);
+    await refused('other', new RegExp(`of cluster other, only of ${clusterId}`));
+    await refused('latest@9', /no restore point 9, only 1, 2/);
+    bucket.refusal = 'credentials';
+    await refused('latest', /cannot use the bucket \(credentials\)/);
+    bucket.heal();
+    const newest = keysIn(stage, 'points').at(-1)!;
+    bucket.objects.set(newest.replace(clusterId, 'second'), bucket.objects.get(newest)!);
+    await refused('latest', /several clusters/);
+    bucket.objects.delete(keysIn(stage, 'copies').find((key) => /0002-0-3-/.test(key))!);
+    await refused(clusterId, /is missing or damaged, and has records of plain-0/);
+    bucket.flipBit(newest, 20);
+    await refused(clusterId, /is damaged; .*@1 names the one before it/);
+    await restore(stage, [4], `caudal.remote.restore=${clusterId}@1`);
+    await assertRestored(stage);
+  },
+);
+
+scenario(
+  'a start waits while the bucket is away or the founder lacks the setting, and tells why',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    await fill(stage);
+    loseAll(stage);
+    const untilReason = (pattern: RegExp): Promise<void> =>
+      cluster.until(() => pattern.test(cluster.startProblems.get(1)?.() ?? ''));
+    cluster.world.watch(cluster.startWith(1, []));
+    const others = [2, 3].map((id) => cluster.startWith(id, [restoring]));
+    await untilReason(/node 2 has caudal.remote.restore, but this node would found an empty cluster/);
+    cluster.kill(1);
+    bucket.refuseFor(60_000);
+    const started = Promise.all([cluster.startWith(1, [restoring]), ...others]);
+    await untilReason(/looking for restore points; the bucket fails/);
+    await untilReason(/restoring the logs: \d+ of 5 partitions/);
+    await started;
+    await cluster.untilWhole();
+    await assertRestored(stage);
+  },
+);
+
+scenario('a copy with wrong bytes ends the start, and a missing object is reported', async (stage) => {
+  const { cluster, bucket } = stage;
+  await fill(stage);
+  loseAll(stage);
+  bucket.objects.delete(stage.keys[0]!);
+  const [key] = keysIn(stage, 'copies');
+  bucket.flipBit(key!, 70);
+  await assert.rejects(restore(stage, [4]), { name: 'RestoreError', message: /is missing or damaged/ });
+  cluster.kill(4);
+  bucket.flipBit(key!, 70);
+  await restore(stage, [4]);
+  await stage.assertWhole(4, 2);
+  assert.equal(cluster.log(4).logStartOffset, 2);
+  assert.ok(cluster.warnings.includes('4: records of the restore point are no longer in the bucket'));
+});
