@@ -108,7 +108,12 @@ function kafkaFolder(): SimDisk {
     ...topicRecords('elsewhere', idOf('D')),
     ...topicRecords('open', idOf('E')),
     ...topicRecords('tiered', idOf('F')),
-    framed(configRecordSchema, { resourceType: 2, resourceName: 'tiered', name: 'remote.storage.enable', value: 'true' }),
+    framed(configRecordSchema, {
+      resourceType: 2,
+      resourceName: 'tiered',
+      name: 'remote.storage.enable',
+      value: 'true',
+    }),
     framed(producerIdsRecordSchema, producerIdsRecord({ nextProducerId: 3000 })),
   ];
   write(disk, `${source}/__cluster_metadata-0/00000000000000000000.log`, batchOf(records, 0));
@@ -161,7 +166,11 @@ test('imports a topic completely or leaves it out with a reason', async () => {
       internal: false,
     },
     { name: 'open', reason: 'open-0 has an open transaction', internal: false },
-    { name: 'tiered', reason: "it is a tiered topic, and Caudal cannot read the older records in Kafka's remote storage", internal: false },
+    {
+      name: 'tiered',
+      reason: "it is a tiered topic, and Caudal cannot read the older records in Kafka's remote storage",
+      internal: false,
+    },
   ]);
   assert.deepEqual([...report.passedOver], [['access control entries', 1]]);
   assert.deepEqual([report.clusterId, report.nodeId], ['the-cluster', 7]);

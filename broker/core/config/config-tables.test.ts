@@ -85,7 +85,7 @@ const balanceConfigs = [
   'caudal.remote.endpoint',
   'caudal.remote.region',
   'caudal.remote.restore',
-      'caudal.remote.restore.brokers',
+  'caudal.remote.restore.brokers',
   'caudal.remote.credentials',
   'caudal.remote.all.topics',
   'caudal.remote.interval.ms',

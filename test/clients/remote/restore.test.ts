@@ -50,7 +50,9 @@ async function newNodes(bucket: TestBucket, more: readonly string[] = []): Promi
 const bootstrapOf = (nodes: readonly CaudalPeer[]): string => nodes.map(({ bootstrap }) => bootstrap).join();
 
 const clientOf = (nodes: readonly CaudalPeer[], username: string): Kafka =>
-  foreignClient(bootstrapOf(nodes), { sasl: { mechanism: 'scram-sha-256', username, password: `${username}-secret` } });
+  foreignClient(bootstrapOf(nodes), {
+    sasl: { mechanism: 'scram-sha-256', username, password: `${username}-secret` },
+  });
 
 async function fill(admin: Admin, writer: Kafka): Promise<void> {
   const topic = (name: string, configs: Record<string, string>): kafkajs.ITopicConfig => ({
@@ -82,15 +84,31 @@ async function fill(admin: Admin, writer: Kafka): Promise<void> {
   const producer = writer.producer();
   await producer.connect();
   for (const name of ['shop-orders', 'shop-prices', 'secrets'])
-    await producer.send({ topic: name, messages: ['a', 'b', 'c'].map((key) => ({ key, value: `${name} ${key}` })) });
+    await producer.send({
+      topic: name,
+      messages: ['a', 'b', 'c'].map((key) => ({ key, value: `${name} ${key}` })),
+    });
   await producer.disconnect();
-  await admin.setOffsets({ groupId: 'billing', topic: 'shop-orders', partitions: [{ partition: 0, offset: '2' }] });
+  await admin.setOffsets({
+    groupId: 'billing',
+    topic: 'shop-orders',
+    partitions: [{ partition: 0, offset: '2' }],
+  });
 }
 
 const asAlice = (nodes: readonly CaudalPeer[], topic: string): Promise<Output> =>
   kcat([
-    ...['-b', bootstrapOf(nodes), '-C', '-t', topic, '-e', '-q'],
-    ...['security.protocol=SASL_PLAINTEXT', `sasl.mechanisms=${mechanism}`, 'sasl.username=alice', 'sasl.password=alice-secret'].flatMap((one) => ['-X', one]),
+    '-Ceq',
+    '-b',
+    bootstrapOf(nodes),
+    '-t',
+    topic,
+    ...[
+      'security.protocol=SASL_PLAINTEXT',
+      `sasl.mechanisms=${mechanism}`,
+      'sasl.username=alice',
+      'sasl.password=alice-secret',
+    ].flatMap((one) => ['-X', one]),
   ]);
 
 const caudal = (args: readonly string[], env: Record<string, string> = {}): Promise<Output> =>
@@ -104,8 +122,24 @@ function jsonOf<T>({ code, stdout, stderr }: Output): T {
 async function takePoint(nodes: readonly CaudalPeer[]): Promise<{ readonly time: string }> {
   const file = join(nodes[0]!.dataFolder, '../client.properties');
   const login = { 'security.protocol': 'SASL_PLAINTEXT', ...passwordLogin(mechanism, 'node', 'node-secret') };
-  await writeFile(file, Object.entries(login).map(([key, value]) => `${key}=${value}\n`).join(''));
-  return jsonOf(await caudal(['restore', 'point', '--bootstrap-server', bootstrapOf(nodes), '--command-config', file, '-o', 'json']));
+  await writeFile(
+    file,
+    Object.entries(login)
+      .map(([key, value]) => `${key}=${value}\n`)
+      .join(''),
+  );
+  return jsonOf(
+    await caudal([
+      'restore',
+      'point',
+      '--bootstrap-server',
+      bootstrapOf(nodes),
+      '--command-config',
+      file,
+      '-o',
+      'json',
+    ]),
+  );
 }
 
 test('a cluster comes back with its records, users, access rules and offsets', { skip }, async (context) => {
@@ -122,11 +156,19 @@ test('a cluster comes back with its records, users, access rules and offsets', {
   await admin.disconnect();
   const point = await takePoint(old);
   assert.deepEqual(point, { number: 1, time: point.time, failedPartitions: 0 });
-  const metrics = await Promise.all(old.map(async (node) => (await fetch(`http://${node.admin}/metrics`)).text()));
-  assert.deepEqual(metrics.join('').match(/^caudal_remote_restore_point.*/gm)?.sort(), [
-    'caudal_remote_restore_point_failed_partitions 0',
-    `caudal_remote_restore_point_timestamp_seconds ${Date.parse(point.time) / 1000}`,
-  ]);
+  const metrics = await Promise.all(
+    old.map(async (node) => (await fetch(`http://${node.admin}/metrics`)).text()),
+  );
+  assert.deepEqual(
+    metrics
+      .join('')
+      .match(/^caudal_remote_restore_point.*/gm)
+      ?.sort(),
+    [
+      'caudal_remote_restore_point_failed_partitions 0',
+      `caudal_remote_restore_point_timestamp_seconds ${Date.parse(point.time) / 1000}`,
+    ],
+  );
   await Promise.all(old.map((node) => node.kill()));
   await Promise.all(old.map((node) => removeFolder(node.dataFolder)));
 
@@ -137,17 +179,42 @@ test('a cluster comes back with its records, users, access rules and offsets', {
   assert.equal(refused.code, 1);
   assert.match(refused.stderr, /^caudal: the restore cannot use the bucket \(credentials\): .*\n$/);
   const access = [...place, '--credentials', credentials];
-  assert.deepEqual(jsonOf(await caudal(['restore', 'list', ...access, '-o', 'json'])), [{ clusterId, ...point }]);
-  const command = ['restore', 'run', ...access, '-d', nodes[0]!.dataFolder, '--node-id', '1', '--brokers', '1,2,3'];
+  assert.deepEqual(jsonOf(await caudal(['restore', 'list', ...access, '-o', 'json'])), [
+    { clusterId, ...point },
+  ]);
+  const command = [
+    'restore',
+    'run',
+    ...access,
+    '-d',
+    nodes[0]!.dataFolder,
+    '--node-id',
+    '1',
+    '--brokers',
+    '1,2,3',
+  ];
   assert.deepEqual(jsonOf(await caudal([...command, '-o', 'json'])), {
-    ...{ clusterId, reachesUpTo: point.time, topics: 4, partitions: 5 },
-    ...{ olderPartitions: [], emptyTopics: [], missingRecords: [] },
-    ...{ dataDir: nodes[0]!.dataFolder, nodeId: 1, brokers: [1, 2, 3] },
+    clusterId,
+    reachesUpTo: point.time,
+    topics: 4,
+    partitions: 5,
+    olderPartitions: [],
+    emptyTopics: [],
+    missingRecords: [],
+    dataDir: nodes[0]!.dataFolder,
+    nodeId: 1,
+    brokers: [1, 2, 3],
   });
-  assert.ok((await caudal(command)).stdout.includes(`The data reaches up to ${point.time}.`), 'the command can be repeated');
+  assert.ok(
+    (await caudal(command)).stdout.includes(`The data reaches up to ${point.time}.`),
+    'the command can be repeated',
+  );
   await Promise.all(nodes.map((node) => node.start()));
   await untilReplicated(nodes);
-  assert.match(await readFile(nodes[2]!.logFile, 'utf8'), new RegExp(`the logs are restored.*${point.time}|${point.time}.*the logs are restored`));
+  assert.match(
+    await readFile(nodes[2]!.logFile, 'utf8'),
+    new RegExp(`the logs are restored.*${point.time}|${point.time}.*the logs are restored`),
+  );
 
   for (const topic of ['shop-orders', 'shop-prices'])
     assert.equal((await asAlice(nodes, topic)).stdout.toString(), `${topic} a\n${topic} b\n${topic} c\n`);
@@ -155,7 +222,10 @@ test('a cluster comes back with its records, users, access rules and offsets', {
   const again = clientOf(nodes, 'node').admin();
   context.after(() => again.disconnect());
   const [offsets] = await again.fetchOffsets({ groupId: 'billing', topics: ['shop-orders'] });
-  assert.deepEqual([offsets!.partitions[0]!.offset, (await again.describeCluster()).clusterId], ['2', clusterId]);
+  assert.deepEqual(
+    [offsets!.partitions[0]!.offset, (await again.describeCluster()).clusterId],
+    ['2', clusterId],
+  );
   await nodes[0]!.stop();
   assert.match((await caudal(command)).stderr, /has data of cluster .*; a restore needs an empty folder/);
 });

@@ -4,9 +4,11 @@
 import '../../../broker/host/fold/fold-work.ts';
 import assert from 'node:assert/strict';
 import { deleteTopics } from '../../../client/admin/admin.ts';
+import { alterConfigs } from '../../../client/admin/configs.ts';
 import { undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { foldPartitions } from '../../../client/admin/folds.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
+import { alterClientQuotasApi } from '../../../common/protocol/generated/alter-client-quotas.ts';
 import { readers } from '../scenario/raw-client.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
@@ -379,3 +381,68 @@ scenario('a copy with wrong bytes ends the start, and a missing object is report
   assert.equal(cluster.log(4).logStartOffset, 2);
   assert.ok(cluster.warnings.includes('4: records of the restore point are no longer in the bucket'));
 });
+
+scenario(
+  'quotas, settings of the cluster and the state of share groups come back, but no setting of a single broker',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, 1);
+    await stage.write(3);
+    const key = { groupId: 'workers', topicId: cluster.image.topics.byName.get(orders)!.id, partition: 0 };
+    await cluster.broker(1).shareStates.initialize({ ...key, stateEpoch: 1, startOffset: 2 });
+    const entity = [{ entityType: 'user', entityName: 'alice' }];
+    const entries = [{ entity, ops: [{ key: 'producer_byte_rate', value: 1_000, remove: false }] }];
+    await admin.client.askAdmin(alterClientQuotasApi, { entries, validateOnly: false });
+    await admin.set('broker', 'log.retention.ms', 777_000_000);
+    await alterConfigs(
+      admin.client,
+      { type: 'broker', name: '2' },
+      { set: new Map([['log.retention.ms', '888000000']]), remove: [] },
+    );
+    await takePoint(stage);
+    loseAll(stage);
+    await restore(stage);
+    assert.equal((await cluster.broker(2).shareStates.read({ ...key, leaderEpoch: 0 })).startOffset, 2);
+    assert.equal(cluster.broker(2).config.logRetentionMs, 777_000_000);
+    const quotas = [...cluster.image.keyed.values()].filter((record) => record.type === 'ClientQuotaRecord');
+    assert.deepEqual(
+      quotas.map(({ value }) => [value.entity[0]!.entityName, value.value]),
+      [['alice', 1_000]],
+    );
+  },
+  ({ cluster }) => cluster.settings.push('share.coordinator.state.topic.num.partitions=1'),
+);
+
+scenario(
+  'a controller that is no broker restores to the brokers that a setting names, and takes points',
+  async (stage) => {
+    const { cluster } = stage;
+    await fill(stage);
+    loseAll(stage);
+    const controller = [
+      restoring,
+      peersOf(3),
+      'process.roles=controller',
+      'listeners=CONTROLLER://10.0.0.3:9093',
+    ];
+    await assert.rejects(cluster.startWith(3, controller), {
+      name: 'RestoreError',
+      message: /name the brokers in/,
+    });
+    cluster.kill(3);
+    await Promise.all([
+      cluster.startWith(3, [...controller, 'caudal.remote.restore.brokers=4,5']),
+      ...[4, 5].map((id) =>
+        cluster.startWith(id, [
+          peersOf(3),
+          'process.roles=broker',
+          `listeners=PLAINTEXT://10.0.0.${id}:9092`,
+        ]),
+      ),
+    ]);
+    cluster.brokers.delete(3);
+    await cluster.untilWhole();
+    await assertRestored(stage);
+    assert.equal((await takeRestorePoint(clientOf(stage).cluster)).failedPartitions, 0);
+  },
+);

@@ -60,14 +60,13 @@ export class PointDriver {
     return restoreStateOf(this.#options.metadata.image());
   }
 
-  /** Begins a point if one is due, and then returns its promise, which never rejects for an operating error. */
-  tick(): Promise<void> | undefined {
+  /** Begins a point if one is due. */
+  tick(): void {
     const now = this.#options.ports.clock.monotonic();
     this.#activeSince = this.#options.isActive() ? (this.#activeSince ?? now) : undefined;
     if (this.#activeSince === undefined && !this.#isRunning) this.#lastAttempt = undefined;
-    return this.#activeSince !== undefined && !this.#isRunning && this.#isDue(now, this.#activeSince)
-      ? this.#run(now)
-      : undefined;
+    if (this.#activeSince !== undefined && !this.#isRunning && this.#isDue(now, this.#activeSince))
+      void this.#run(now);
   }
 
   #isDue(now: number, activeSince: number): boolean {

@@ -82,8 +82,7 @@ export class RestorePoints {
     while (!calls.isClosed) {
       await calls.pause(check.isTested ? tickMs : firstTicksMs);
       if (!check.isTested || calls.isClosed) continue;
-      const point = this.#driver.tick();
-      if (point !== undefined) this.#tiered.track(point);
+      this.#driver.tick();
       // A superseded broker changes nothing, so nothing else would ask again.
       if (check.problem === undefined && (!this.#tiered.knowsOwner || this.#ownership.problem !== undefined))
         await this.#refreshOwnership();

@@ -42,11 +42,11 @@ export const damagedCopy = (key: string, partition: string): RestoreError =>
     `${key} is missing or damaged, and has records of ${partition}; restore an older point, or run \`caudal restore run --empty-topic\``,
   );
 
+/** Records in objects stay. The offsets of the copies after them then count as missing. */
 const emptied = (saved: SavedPartition): SavedPartition => ({
   ...saved,
   isLeftOut: true,
-  startOffset:
-    saved.startOffset < saved.copiedOffset && saved.copies.length === 0 ? saved.startOffset : saved.endOffset,
+  startOffset: saved.startOffset < saved.copiedOffset ? saved.startOffset : saved.endOffset,
   copiedOffset: saved.endOffset,
   copies: [],
 });
