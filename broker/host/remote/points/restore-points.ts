@@ -17,7 +17,6 @@ export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket
   readonly brokerId: BrokerId;
   readonly tiered: TieredStorage;
   readonly peers: BrokerPeers | undefined;
-  readonly isActiveController: () => boolean;
 }
 
 const tickMs = 1_000;
