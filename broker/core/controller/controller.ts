@@ -43,7 +43,7 @@ import { ConfigCache, type ConfigOwner } from '../config/config-cache.ts';
 import { abortTransaction, MetadataDelta } from '../metadata/delta.ts';
 import { imageRecords, type MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
-import { decideRemovalEnd, type Removal } from '../remote/removals.ts';
+import { decideRemovalEnd, type Removal } from '../metadata/removals.ts';
 import { decideAclCreation, decideAclDeletion, type DeleteAclsResult } from './acl-change.ts';
 import type { ApiError } from './api-error.ts';
 import {

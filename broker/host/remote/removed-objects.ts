@@ -1,5 +1,5 @@
 // Deletes the objects of purged topics, and of partitions that a fold has removed. It runs on the active controller, and deletes only what
-// a note in the metadata names (`core/remote/removals.ts`). A note stays until a listing finds nothing, an hour after the one before it. So
+// a note in the metadata names (`core/metadata/removals.ts`). A note stays until a listing finds nothing, an hour after the one before it. So
 // late puts go too. A new controller begins these times again.
 //
 // The prefix of a topic that the metadata does not know is only reported: the metadata may be older than the bucket.
@@ -10,7 +10,7 @@ import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
 import { clusterPrefix, parseObjectKey, partitionPrefix } from '../../core/remote/object-key.ts';
-import { purged, type Removal, removalsIn } from '../../core/remote/removals.ts';
+import { purged, type Removal, removalsIn } from '../../core/metadata/removals.ts';
 import { bucketLimits } from '../../limits.ts';
 import { processInParallel } from '../../log/parallel-work.ts';
 import type { BrokerPorts } from '../../ports.ts';

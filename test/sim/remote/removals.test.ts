@@ -1,7 +1,7 @@
 /** The objects of purged topics and of folded partitions are deleted, and no others. */
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { removalsIn } from '../../../broker/core/remote/removals.ts';
+import { removalsIn } from '../../../broker/core/metadata/removals.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';

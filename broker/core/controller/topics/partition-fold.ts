@@ -14,7 +14,7 @@ import { isSource } from '../../metadata/fold.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
-import { removalRecords } from '../../remote/removals.ts';
+import { removalRecords } from '../../metadata/removals.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';

@@ -12,7 +12,7 @@ import { levelRecord, undeleteVersion } from '../../metadata/features.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import type { TopicImage } from '../../metadata/topics.ts';
-import { purged, removalRecords } from '../../remote/removals.ts';
+import { purged, removalRecords } from '../../metadata/removals.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { keepingError, keptDeletionRecords } from './topic-undeletion.ts';

@@ -26,7 +26,7 @@ import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { noLeader } from '../../metadata/partition-image.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
-import { purged, removalRecords } from '../../remote/removals.ts';
+import { purged, removalRecords } from '../../metadata/removals.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
