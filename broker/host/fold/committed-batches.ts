@@ -27,6 +27,15 @@ export interface BatchRun {
 
 const readBytes = 262_144;
 
+/** True while `readBatches` would wait for the bucket. It starts the download. Throws RemoteReadError. */
+export function awaitsDownload(log: PartitionLog, { from, limit }: BatchRange): boolean {
+  const offset = Math.max(from, log.logStartOffset);
+  if (offset >= limit || !log.isRemote(offset) || log.remote === undefined) return false;
+  const read = log.remote.poll({ offset, limitOffset: log.writtenOffset, maxBytes: 1, minOneBatch: true });
+  for (const chunk of read?.chunks ?? []) chunk.release();
+  return read === undefined;
+}
+
 /** Reads about `readBytes` from the start of the range. Rejects with DiskError and CorruptLogError. */
 export async function readBatches(
   readPath: ReadPath,

@@ -5,6 +5,7 @@ import { endOf, isSource, sourcesOf } from '../../core/metadata/fold.ts';
 import { CorruptLogError } from '../../log/corrupt-log.ts';
 import { DecompressionError } from '../../../common/port/compression.ts';
 import { DiskError } from '../../../common/port/disk.ts';
+import { sleep } from '../../../common/port/timers.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   fetchFoldedApi,
@@ -14,7 +15,7 @@ import {
 } from '../../../common/protocol/generated/fetch-folded.ts';
 import { ProtocolError } from '../../../common/protocol/protocol-error.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
-import { type BatchRun, readBatches } from './committed-batches.ts';
+import { awaitsDownload, type BatchRun, readBatches } from './committed-batches.ts';
 import { type FoldContext, type FoldingLeader, foldingLeader } from './fold-context.ts';
 import { CopyInterrupted, KeyCopy } from './key-copy.ts';
 
@@ -28,6 +29,7 @@ interface CopyProgress {
 
 /** Time between attempts after a damaged batch or a disk error. */
 const failureRetryMs = 60_000;
+const downloadCheckMs = 50;
 
 const isUnreadable = (error: unknown): error is Error =>
   [CorruptLogError, DiskError, DecompressionError, ProtocolError].some((kind) => error instanceof kind);
@@ -101,16 +103,24 @@ export class KeyCopies {
     const { leader, leaderEpoch } = partition;
     return async (offset) => {
       const request = { topicId: topic.id, foldId: fold.id, source, leaderEpoch, offset };
-      const response = await this.#context.calls.ask(leader, fetchFoldedApi, request, () =>
-        this.readSource(request),
-      );
+      const { calls, ports, isStopped } = this.#context;
+      const ask = (): Promise<FetchFoldedResponse | undefined> =>
+        calls.ask(leader, fetchFoldedApi, request, () => this.readSource(request));
+      let response = await ask();
+      while (response?.errorCode === errorCode.OFFSET_NOT_AVAILABLE && !isStopped()) {
+        await sleep(ports.timers, downloadCheckMs);
+        response = await ask();
+      }
       if (response?.errorCode !== errorCode.NONE)
         throw new CopyInterrupted(`partition ${source} is not available, or has an open transaction`);
       return { batches: response.batches.map(({ bytes }) => bytes), nextOffset: response.nextOffset };
     };
   }
 
-  /** Answers FetchFolded. It refuses while the source has an open transaction. */
+  /**
+   * Answers FetchFolded. It refuses while the source has an open transaction. It answers OFFSET_NOT_AVAILABLE during a download from the
+   * bucket, because other requests of folds share the connection.
+   */
   async readSource(request: FetchFoldedRequest): Promise<FetchFoldedResponse> {
     const { source, leaderEpoch, offset } = request;
     const found = foldingLeader(this.#context, request, source);
@@ -120,8 +130,11 @@ export class KeyCopies {
     const limit = endOf(found.fold, source);
     if (leader.leaderEpoch !== leaderEpoch || leader.lastStableOffset < limit) return refusal;
     const { log } = leader.stored;
+    const range = { from: offset, limit, isCommitted: true };
     try {
-      const read = await readBatches(this.#context.readPath, log, { from: offset, limit, isCommitted: true });
+      if (awaitsDownload(log, range))
+        return fetchFoldedResponse({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
+      const read = await readBatches(this.#context.readPath, log, range);
       return fetchFoldedResponse({
         nextOffset: read.nextOffset,
         batches: read.batches.map((bytes) => ({ bytes })),

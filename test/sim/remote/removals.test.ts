@@ -4,7 +4,9 @@ import { after, before } from 'node:test';
 import { removalsIn } from '../../../broker/core/metadata/removals.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { purgeTopic, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
+import { fetchFoldedApi } from '../../../common/protocol/generated/fetch-folded.ts';
 import { FoldingTopic } from '../fold/folding-topic.ts';
+import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 
@@ -163,7 +165,7 @@ scenario(
 );
 
 scenario('the fold of a topic that has become compacted copies its keys from the bucket', async (stage) => {
-  const { admin, bucket } = stage;
+  const { admin, bucket, client, cluster } = stage;
   const replicas = [
     [1, 2],
     [2, 3],
@@ -175,7 +177,22 @@ scenario('the fold of a topic that has become compacted copies its keys from the
   bucket.refusal = 'unavailable';
   await topic.change(1, 'drain');
   await stage.sleep(20_000);
-  assert.equal(topic.fold!.phase, 'drain');
+  const { id: foldId, phase } = topic.fold!;
+  assert.equal(phase, 'drain');
+  const { leaderEpoch } = cluster.partitions()[1]!;
+  const request = {
+    topicId: cluster.image.topics.byName.get(orders)!.id,
+    foldId,
+    source: 1,
+    leaderEpoch,
+    offset: 0,
+  };
+  const asked = client.ask(2, { api: fetchFoldedApi, version: 0, request });
+  await assertWithin(
+    cluster,
+    100,
+    asked.then(({ errorCode }) => assert.notEqual(errorCode, 0)),
+  );
   bucket.heal();
   await topic.until('gone');
   assert.deepEqual(
