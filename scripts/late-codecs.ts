@@ -8,6 +8,7 @@ import { basename, resolve } from 'node:path';
 import type { Plugin } from 'rolldown';
 
 const lateSchemas = [
+  'describe-tiers',
   '*{share,txn,transactions,fold,acls,scram,quotas}*',
   '{describe-deleted,purge,undelete}-topics',
   '{save-partitions,take-restore-point}',

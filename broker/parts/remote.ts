@@ -7,6 +7,7 @@ import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 import { remoteMetrics as metrics } from '../observe/tables/remote-metrics.ts';
 import { restoreStateOf } from '../core/metadata/restore-state.ts';
 import { savePartitionsRoute } from '../server/api/remote/save-partitions.ts';
+import { describeTiersRoute } from '../server/api/remote/describe-tiers.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -17,7 +18,7 @@ export interface RemotePart extends Part {
   readonly bucketStatus: () => BucketStatus;
 }
 
-export function remotePart(context: BrokerContext, { replicas }: PartitionsPart): RemotePart {
+export function remotePart(context: BrokerContext, { replicas, lookUps }: PartitionsPart): RemotePart {
   const { ports, storage, config, node, remoteCode } = context;
   const { bucket } = ports;
   const voterIds = (): readonly number[] => node?.voterIds() ?? [];
@@ -42,7 +43,7 @@ export function remotePart(context: BrokerContext, { replicas }: PartitionsPart)
   };
   return {
     tiered,
-    routes: [savePartitionsRoute(points?.jobs)],
+    routes: [savePartitionsRoute(points?.jobs), describeTiersRoute({ replicas, lookUps, tiered })],
     bucketStatus() {
       const totals = tiered?.totals();
       return {

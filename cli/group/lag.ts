@@ -2,9 +2,10 @@
  * Lag of a group in one partition. An unknown value is undefined, never 0.
  *
  *   records   log end offset minus committed offset, as in other tools; negative if the committed offset is after the end
- *   bytes     size of these records on the disk; the protocol only returns the size of the whole log, so a part is estimated
- *   seconds   age of the next record that the group will read, by its timestamp
+ *   bytes     size of these records; the protocol only returns the size of the whole log, so a part is estimated
+ *   seconds   age of the next record that the group will read, by its timestamp; in the bucket, an estimate
  */
+import { BucketTimes } from '../../client/admin/bucket-times.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { CorruptBatchError } from '../../client/errors.ts';
 import { type Codecs, type RecordPlace, recordTime } from '../../client/record-time.ts';
@@ -46,7 +47,11 @@ export async function lagIn(
   const next = Math.max(offset, log.start);
   const { bytes, bytesAreEstimated } = bytesBehind(log, next);
   const writtenMs =
-    next < log.end ? await timeOf(cluster, { route, partition, offset: next }, codecs) : undefined;
+    log.tiers && next < log.tiers.localStart
+      ? new BucketTimes(log.tiers).timeAt(next)
+      : next < log.end
+        ? await timeOf(cluster, { route, partition, offset: next }, codecs)
+        : undefined;
   const seconds =
     writtenMs === undefined || writtenMs < 0 ? undefined : Math.max(0, (nowMs - writtenMs) / 1000);
   return { records, bytes, bytesAreEstimated, seconds };
@@ -63,11 +68,21 @@ async function timeOf(cluster: Cluster, place: RecordPlace, codecs: Codecs): Pro
 }
 
 export function bytesBehind(
-  { start, end, sizeBytes }: TopicLog,
+  { start: logStart, end, sizeBytes, tiers }: TopicLog,
   next: number,
 ): Pick<Lag, 'bytes' | 'bytesAreEstimated'> {
   if (next >= end) return { bytes: 0, bytesAreEstimated: false };
-  if (sizeBytes === undefined) return { bytes: undefined, bytesAreEstimated: false };
+  const start = tiers?.localStart ?? logStart;
+  if (sizeBytes === undefined || (next < start && tiers?.bucketBytes === undefined))
+    return { bytes: undefined, bytesAreEstimated: false };
+  if (next < start) {
+    let bytes = sizeBytes;
+    for (const { startOffset, endOffset, bytes: whole } of tiers!.spans)
+      bytes +=
+        (whole * Math.max(0, Math.min(start, endOffset) - Math.max(next, startOffset))) /
+        (endOffset - startOffset);
+    return { bytes: Math.round(bytes), bytesAreEstimated: true };
+  }
   if (next === start) return { bytes: sizeBytes, bytesAreEstimated: false };
   return { bytes: Math.round((sizeBytes * (end - next)) / (end - start)), bytesAreEstimated: true };
 }

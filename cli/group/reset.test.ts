@@ -89,6 +89,12 @@ test('the lag in bytes is exact for the whole log, and estimated for a part', ()
   assert.deepEqual(bytesBehind(log, 10), { bytes: 1000, bytesAreEstimated: false });
   assert.deepEqual(bytesBehind(log, 15), { bytes: 500, bytesAreEstimated: true });
   assert.deepEqual(bytesBehind(log, 20), { bytes: 0, bytesAreEstimated: false });
+  const spans = [{ startOffset: 10, endOffset: 18, maxTimestamp: 0, bytes: 8000 }];
+  const tiered = {
+    ...log,
+    tiers: { localStart: 16, uploaded: 18, bucketBytes: 8000, spans, found: undefined },
+  };
+  assert.deepEqual([bytesBehind(tiered, 12).bytes, bytesBehind(tiered, 18).bytes], [5000, 500]);
   assert.deepEqual(bytesBehind({ ...log, sizeBytes: undefined }, 15), {
     bytes: undefined,
     bytesAreEstimated: false,

@@ -3,6 +3,8 @@ import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { LogEnds } from '../consume/ranges.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
+import { bucketTimesQuery } from '../../client/admin/bucket-times.ts';
+import { describeTiers, type PartitionTiers } from '../../client/admin/tiers.ts';
 import { logSizes } from '../../client/admin/log-sizes.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
 import type { TopicRoute } from '../../client/route.ts';
@@ -10,6 +12,7 @@ import type { TopicRoute } from '../../client/route.ts';
 export interface TopicLog extends LogEnds {
   /** Undefined if the leader does not return it. */
   readonly sizeBytes: number | undefined;
+  readonly tiers?: PartitionTiers | undefined;
 }
 
 export interface TopicView {
@@ -43,9 +46,16 @@ export class TopicLogs {
     const starts = await listOffsets(cluster, { topic, partitions, timestamp: earliestTimestamp });
     const ends = await listOffsets(cluster, { topic, partitions, timestamp: latestTimestamp });
     const sizes = await logSizes(cluster, route, partitions);
+    const leaders = route.partitions.map(({ partition, leaderId }) => ({ partition, leader: leaderId }));
+    const tiers = await describeTiers(cluster, topic, leaders, bucketTimesQuery);
     const logs = new Map<number, TopicLog>();
     for (const [partition, end] of ends) {
-      logs.set(partition, { start: starts.get(partition) ?? 0, end, sizeBytes: sizes.get(partition) });
+      logs.set(partition, {
+        start: starts.get(partition) ?? 0,
+        end,
+        sizeBytes: sizes.get(partition),
+        tiers: tiers.get(partition),
+      });
     }
     return { route, logs };
   }

@@ -2,6 +2,7 @@
  * `caudal topic describe`. The text output equals that of kafka-topics, byte for byte, because scripts parse it. The `wide` output
  * is a table that also has leader epochs, offline replicas, and the start and end of each log. For a topic with
  * `caudal.performance`, both add the client settings that go with it. They also show a running fold, and the last order barrier.
+ * For a tiered topic, `wide` and JSON say what is in the bucket.
  */
 import { printable } from '../../common/base/printable.ts';
 import {
@@ -15,7 +16,9 @@ import type { Cluster } from '../../client/cluster.ts';
 import { type ConfigEntry, describeTopicConfigs } from '../../client/admin/configs.ts';
 import { type DrainForecast, forecastDrain } from '../../client/admin/fold-plan.ts';
 import { describeFolds, isDraining } from '../../client/admin/folds.ts';
+import { KafkaClientError } from '../../client/errors.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets.ts';
+import { describeTiers, type PartitionTiers } from '../../client/admin/tiers.ts';
 import { describeTopics, listTopics, type TopicDescription } from '../../client/admin/topics.ts';
 import { CommandError, explain } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
@@ -31,6 +34,7 @@ interface Described {
   readonly fold: Fold | undefined;
   readonly forecast: DrainForecast | undefined;
   readonly barrier: BarrierState | undefined;
+  readonly tiers?: ReadonlyMap<number, PartitionTiers>;
 }
 
 export async function describeCommand(
@@ -42,7 +46,10 @@ export async function describeCommand(
   if (wanted.length === 0) return;
   const results = await describeTopics(cluster, wanted);
   const found = results.flatMap(({ topic }) => topic ?? []);
-  const described = await withConfigs(cluster, found);
+  const configured = await withConfigs(cluster, found);
+  const described = ['text', 'name'].includes(options.output)
+    ? configured
+    : await withTiers(cluster, configured);
   const wide = options.output === 'wide' ? await wideText(cluster, described) : '';
   if (found.length > 0) {
     const text = await render(options.output, {
@@ -81,6 +88,32 @@ async function withConfigs(cluster: Cluster, topics: readonly TopicDescription[]
   return described;
 }
 
+/** A leader that cannot be reached only hides its own figures, because people describe topics to find such brokers. */
+async function withTiers(cluster: Cluster, described: readonly Described[]): Promise<Described[]> {
+  const all: Described[] = [];
+  for (const one of described) {
+    const tiers = new Map<number, PartitionTiers>();
+    const isTiered = one.configs.some(({ name }) => name === 'remote.storage.enable');
+    for (const led of Map.groupBy(isTiered ? one.topic.partitions : [], ({ leader }) => leader).values())
+      try {
+        for (const entry of await describeTiers(cluster, one.topic.name, led)) tiers.set(...entry);
+      } catch (error) {
+        if (!(error instanceof KafkaClientError)) throw error;
+      }
+    all.push({ ...one, tiers });
+  }
+  return all;
+}
+
+const tiersValue = ({ localStart, uploaded, bucketBytes }: PartitionTiers): object => ({
+  localStartOffset: localStart,
+  uploadedOffset: uploaded ?? null,
+  bucketBytes: bucketBytes ?? null,
+});
+
+const tiersCells = (tiers: PartitionTiers | undefined): (number | string)[] =>
+  [tiers?.localStart, tiers?.uploaded, tiers?.bucketBytes].map((value) => value ?? '-');
+
 const valueIn = (configs: readonly ConfigEntry[], key: string): string | undefined =>
   configs.find(({ name }) => name === key)?.value ?? undefined;
 
@@ -96,13 +129,16 @@ function notesOf({ configs, fold, forecast, barrier }: Described): string {
   return [fold && foldText(fold, forecast), barrier && barrierStateText(barrier), advice].join('');
 }
 
-function valueOf({ topic, configs, fold, forecast, barrier }: Described): unknown {
+function valueOf({ topic, configs, fold, forecast, barrier, tiers }: Described): unknown {
   return {
     name: topic.name,
     topicId: topic.topicId,
     isInternal: topic.isInternal,
     configs: Object.fromEntries(configs.map(({ name, value }) => [name, value])),
-    partitions: topic.partitions,
+    partitions: topic.partitions.map((one) => {
+      const own = tiers?.get(one.partition);
+      return { ...one, ...(own && tiersValue(own)) };
+    }),
     ...(fold && {
       fold: { phase: fold.phase, from: fold.from, to: fold.to, ...(forecast && forecastValue(forecast)) },
     }),
@@ -124,7 +160,8 @@ async function wideText(cluster: Cluster, described: readonly Described[]): Prom
   ];
   const blocks: string[] = [];
   for (const one of described) {
-    const { topic, configs } = one;
+    const { topic, configs, tiers } = one;
+    const titles = tiers?.size ? [...header, 'LOCAL-START', 'UPLOADED', 'BUCKET-BYTES'] : header;
     const led = topic.partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => partition);
     const query = { topic: topic.name, partitions: led };
     const starts = await listOffsets(cluster, { ...query, timestamp: earliestTimestamp });
@@ -139,9 +176,10 @@ async function wideText(cluster: Cluster, described: readonly Described[]): Prom
       partition.offline.join(',') || '-',
       starts.get(partition.partition) ?? '-',
       ends.get(partition.partition) ?? '-',
+      ...(tiers?.size ? tiersCells(tiers.get(partition.partition)) : []),
     ]);
     const settings = configs.map(({ name, value }) => `  ${name}=${printable(value ?? '')}\n`).join('');
-    blocks.push(`${topic.name}  ${topic.topicId}\n${settings}${table(header, rows)}${notesOf(one)}`);
+    blocks.push(`${topic.name}  ${topic.topicId}\n${settings}${table(titles, rows)}${notesOf(one)}`);
   }
   return blocks.join('\n');
 }

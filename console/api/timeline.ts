@@ -41,6 +41,8 @@ export interface TimelineBand {
   readonly offsets: string[];
   readonly startOffset?: string;
   readonly endOffset?: string;
+  readonly localStartOffset?: string;
+  readonly uploadedOffset?: string;
   readonly oldestMs?: number;
   readonly newestMs?: number;
 }
@@ -53,6 +55,12 @@ const band = Type.Object({
   }),
   startOffset: Type.Optional(int64('The first offset that is kept.')),
   endOffset: Type.Optional(int64('The offset after the last readable one.')),
+  localStartOffset: Type.Optional(
+    int64('In a tiered topic, the records below it are only in the bucket. Their times are estimates.'),
+  ),
+  uploadedOffset: Type.Optional(
+    int64('The records from here on are only on the disks. Missing until the leader has listed its objects.'),
+  ),
   oldestMs: Type.Optional(epochMs('The timestamp of the first record.')),
   newestMs: Type.Optional(epochMs('The highest timestamp.')),
 });

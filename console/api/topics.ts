@@ -36,11 +36,15 @@ export interface TopicSummary {
   readonly groupCount: number;
   readonly offsetCount?: string;
   readonly sizeBytes?: string;
+  readonly bucketBytes?: string;
   readonly offsetsPerSecond?: number;
 }
 
 const rate = Type.Optional(
   Type.Number({ description: 'Growth of the end offsets, over the last 15 to 30 seconds.' }),
+);
+const bucketBytes = Type.Optional(
+  int64('The size of the records in the bucket. The newest of them are also on the disks.'),
 );
 const summaryFields = {
   name: Type.String(),
@@ -54,7 +58,8 @@ const summaryFields = {
   offsetCount: Type.Optional(
     int64('End minus start offsets. There are fewer records if the topic has transactions or is compacted.'),
   ),
-  sizeBytes: Type.Optional(int64('The size of one replica of each partition.')),
+  sizeBytes: Type.Optional(int64('The size of one replica of each partition, on the disks.')),
+  bucketBytes,
   offsetsPerSecond: rate,
 };
 
@@ -80,6 +85,8 @@ export interface TopicPartition {
   readonly startOffset?: string;
   readonly endOffset?: string;
   readonly sizeBytes?: string;
+  readonly localStartOffset?: string;
+  readonly bucketBytes?: string;
   readonly offsetsPerSecond?: number;
 }
 
@@ -91,6 +98,8 @@ const partition = Type.Object({
   startOffset: Type.Optional(int64('The first offset that is kept.')),
   endOffset: Type.Optional(int64('The high watermark: the offset after the last readable one.')),
   sizeBytes: Type.Optional(int64('The size of its largest replica.')),
+  localStartOffset: Type.Optional(int64('In a tiered topic, the records below it are only in the bucket.')),
+  bucketBytes,
   offsetsPerSecond: rate,
 });
 

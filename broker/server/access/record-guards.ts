@@ -11,6 +11,10 @@ import type {
   DescribeProducersRequest,
   DescribeProducersResponse,
 } from '../../../common/protocol/generated/describe-producers.ts';
+import type {
+  DescribeTiersRequest,
+  DescribeTiersResponse,
+} from '../../../common/protocol/generated/describe-tiers.ts';
 import type { FetchRequest, FetchResponse } from '../../../common/protocol/generated/fetch.ts';
 import type {
   ListOffsetsRequest,
@@ -44,6 +48,11 @@ export const fetch =
       : failedPartitions(request, errorCode.TOPIC_AUTHORIZATION_FAILED);
 
 export const listOffsets: Guard<ListOffsetsRequest, ListOffsetsResponse> = each(
+  ['topics', 'topics'],
+  ({ name }, call) => denial(call, 'Describe', 'Topic', name),
+);
+
+export const describeTiers: Guard<DescribeTiersRequest, DescribeTiersResponse> = each(
   ['topics', 'topics'],
   ({ name }, call) => denial(call, 'Describe', 'Topic', name),
 );

@@ -1,4 +1,6 @@
 /** The age of the record at which a group stands. Each needs a Fetch, so a round looks up only some, the longest waiting first. */
+import { BucketTimes, bucketTimesQuery } from '../../../client/admin/bucket-times.ts';
+import { describeTiers } from '../../../client/admin/tiers.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { KafkaClientError } from '../../../client/errors.ts';
 import { recordTime } from '../../../client/record-time.ts';
@@ -11,20 +13,27 @@ const lookupsPerRound = 100;
 /** A lookup may fail for want of a right, and each refusal is in the audit log. */
 const retryMs = 30_000;
 
-/** The timestamp of the first record from `offset` on. Undefined if there is none, or it cannot be read. */
+/** The timestamp of the first record from `offset` on. Undefined if there is none, or it cannot be read. In the bucket, it is an estimate. */
 export async function timeAtOffset(
   cluster: Cluster,
   { name, topicId, partitions }: SampledTopic,
   partition: number,
   offset: number,
 ): Promise<number | undefined> {
-  const { leader = -1, leaderEpoch = -1 } = partitions[partition] ?? {};
+  const { leader = -1, leaderEpoch = -1, tiers } = partitions[partition] ?? {};
   const route = {
     topic: name,
     topicId: topicId as TopicId,
     partitions: [{ partition, leaderId: leader, leaderEpoch }],
   };
   try {
+    // A Fetch would download a part of an object.
+    if (offset < (tiers?.localStart ?? 0)) {
+      const listed = (await describeTiers(cluster, name, [{ partition, leader }], bucketTimesQuery)).get(
+        partition,
+      );
+      return listed && new BucketTimes(listed).timeAt(offset);
+    }
     const timeMs = await recordTime(
       cluster,
       { route, partition, offset },

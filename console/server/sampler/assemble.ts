@@ -106,6 +106,7 @@ function topicsOf({ metadata, rates }: SnapshotSources, answered: Answered): Map
           start: answer?.starts.get(name)?.get(partition)?.offset,
           end,
           sizeBytes: sizes.get(topicId)?.[partition],
+          tiers: answer?.tiers.get(name)?.get(partition),
           rate: end === undefined ? undefined : rates.update(topicId, partition, { atMs: answer!.atMs, end }),
         };
       })
@@ -117,10 +118,10 @@ function topicsOf({ metadata, rates }: SnapshotSources, answered: Answered): Map
       partitions,
       sizeBytes: sumOf(partitions, (one) => one.sizeBytes),
       rate: sumOf(partitions, (one) => one.rate),
-      byteRate: sumOf(partitions, ({ rate, sizeBytes, start = 0, end = 0 }) =>
+      byteRate: sumOf(partitions, ({ rate, sizeBytes, tiers, start = 0, end = 0 }) =>
         rate === undefined || sizeBytes === undefined
           ? undefined
-          : (rate * sizeBytes) / Math.max(1, end - start),
+          : (rate * sizeBytes) / Math.max(1, end - (tiers?.localStart ?? start)),
       ),
     });
   }

@@ -1,4 +1,5 @@
 /** What one identity knows about the cluster at one moment. An unknown value is undefined, never 0. */
+import type { PartitionTiers } from '../../../client/admin/tiers.ts';
 import type { ShareBacklog } from '../../../client/share/share-backlog.ts';
 import type { Long } from '../../../common/base/long.ts';
 
@@ -31,6 +32,8 @@ export interface SampledPartition {
   readonly end: number | undefined;
   /** Of the largest replica. */
   readonly sizeBytes: number | undefined;
+  /** Only if it is tiered or has objects. */
+  readonly tiers?: PartitionTiers | undefined;
   /** Offsets per second, over the last 15 to 30 seconds. */
   readonly rate: number | undefined;
 }

@@ -7,6 +7,7 @@ import {
   logDirsOn,
   offsetsOn,
 } from '../../../client/admin/bulk.ts';
+import { type PartitionTiers, tiersOn } from '../../../client/admin/tiers.ts';
 import type { Cluster } from '../../../client/cluster.ts';
 import { earliestTimestamp, latestTimestamp } from '../../../client/offsets.ts';
 import type { Long } from '../../../common/base/long.ts';
@@ -25,6 +26,7 @@ export interface BrokerAnswer {
   readonly topicIds: ReadonlyMap<string, string>;
   readonly starts: ByPartition<FoundOffset>;
   readonly ends: ByPartition<FoundOffset>;
+  readonly tiers: ByPartition<PartitionTiers>;
   readonly logDirs: readonly DescribeLogDirsResponseResult[];
   readonly groups: ListGroupsResponse['groups'];
   readonly committed: ReadonlyMap<string, ByPartition<Long>>;
@@ -91,11 +93,12 @@ export class Surveys {
     const committed = await committedOn(connection, groupIds);
     const atMs = Date.now();
     // The end comes last, so that it is not below the start or a committed offset.
-    const [starts, ends, logDirs] = await Promise.all([
+    const [starts, tiers, ends, logDirs] = await Promise.all([
       offsetsOn(connection, led, earliestTimestamp),
+      tiersOn(connection, led),
       offsetsOn(connection, led, latestTimestamp),
       logDirsOn(connection),
     ]);
-    return { atMs, starts, ends, logDirs, groups, committed };
+    return { atMs, starts, ends, tiers, logDirs, groups, committed };
   }
 }

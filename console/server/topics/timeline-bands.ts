@@ -1,13 +1,18 @@
 /**
  * Reads offsets by time. Each leader gets one request for each step at most, whatever the number of partitions. The requests follow each
  * other, so that they leave the broker time for others, and so that an answer can settle the steps without records.
+ *
+ * A tiered partition is searched only on its disk. Its records in the bucket are placed by the leader's spans.
  */
-import { type FoundOffset, offsetsOn } from '../../../client/admin/bulk.ts';
+import { BucketTimes, bucketTimesQuery, isDate } from '../../../client/admin/bucket-times.ts';
+import { type ByPartition, type FoundOffset, offsetsOn } from '../../../client/admin/bulk.ts';
+import { type PartitionTiers, tiersOn } from '../../../client/admin/tiers.ts';
 import type { Cluster } from '../../../client/cluster.ts';
+import type { Connection } from '../../../client/connection.ts';
 import { KafkaClientError, RequestTimeoutError } from '../../../client/errors.ts';
 import { earliestTimestamp, latestTimestamp, maxTimestamp } from '../../../client/offsets.ts';
 import type { Gap } from '../../api/sampled.ts';
-import type { SampledPartition } from '../sampler/snapshot.ts';
+import { maxOf, type SampledPartition } from '../sampler/snapshot.ts';
 import { within } from '../sampler/waits.ts';
 
 /** A leader that needs longer for one request, or for all of them, is a gap. */
@@ -19,17 +24,19 @@ export interface BandExtent {
   readonly end: number;
   readonly oldestMs: number | undefined;
   readonly newestMs: number | undefined;
+  readonly tiers?: PartitionTiers | undefined;
 }
 
-/** Producers choose timestamps. One that is no date is unknown. */
 const dateOf = (found: FoundOffset | undefined): number | undefined =>
-  found !== undefined && found.timestamp >= 0 && found.timestamp <= 8.64e15 ? found.timestamp : undefined;
+  found !== undefined && isDate(found.timestamp) ? found.timestamp : undefined;
 
 export class BandReader {
   readonly gaps: Gap[];
   readonly extents: Map<number, BandExtent> = new Map();
   /** For each partition, the offset at each time. */
   readonly offsets: Map<number, number[]> = new Map();
+  /** Has all tiered partitions. */
+  readonly #inBucket = new Map<number, BucketTimes>();
   readonly #cluster: Cluster;
   readonly #topic: string;
   readonly #led: ReadonlyMap<number, readonly SampledPartition[]>;
@@ -52,16 +59,23 @@ export class BandReader {
   readExtents(): Promise<void> {
     return this.#atEachLeader(async (leader, partitions) => {
       const starts = await this.#ask(leader, partitions, earliestTimestamp);
-      const firsts = await this.#ask(leader, partitions, 0);
-      const newest = await this.#ask(leader, partitions, maxTimestamp);
+      const tiered = await this.#call(leader, partitions, (connection, wanted) =>
+        tiersOn(connection, wanted, bucketTimesQuery),
+      );
+      for (const [partition, tiers] of tiered) this.#inBucket.set(partition, new BucketTimes(tiers));
+      const firsts = await this.#search(leader, partitions, 0);
+      const newest = await this.#search(leader, partitions, maxTimestamp);
       for (const [partition, { offset: end }] of await this.#ask(leader, partitions, latestTimestamp)) {
         const start = starts.get(partition)?.offset;
         if (start === undefined) continue;
+        const tiers = tiered.get(partition);
+        const inBucket = start < (tiers?.localStart ?? 0) ? this.#inBucket.get(partition) : undefined;
         this.extents.set(partition, {
           start,
           end,
-          oldestMs: dateOf(firsts.get(partition)),
-          newestMs: dateOf(newest.get(partition)),
+          oldestMs: inBucket?.timeAt(start) ?? dateOf(firsts.get(partition)),
+          newestMs: maxOf([inBucket?.newestMs, dateOf(newest.get(partition))], (ms) => ms),
+          tiers,
         });
       }
     });
@@ -77,7 +91,7 @@ export class BandReader {
         const due = [...open].filter(
           ([, { last }]) => last === undefined || (last.offset >= 0 && last.timestamp < timeMs),
         );
-        const found = await this.#ask(
+        const found = await this.#search(
           leader,
           due.map(([partition]) => partition),
           timeMs,
@@ -87,8 +101,10 @@ export class BandReader {
           if (band.last === undefined) open.delete(partition);
         }
         for (const [partition, { last, offsets }] of open) {
-          const { end } = this.extents.get(partition)!;
-          offsets.push(Math.max(offsets.at(-1) ?? 0, last!.offset < 0 ? end : Math.min(end, last!.offset)));
+          const { start, end } = this.extents.get(partition)!;
+          const offset =
+            this.#inBucket.get(partition)?.offsetAt(timeMs) ?? (last!.offset < 0 ? end : last!.offset);
+          offsets.push(Math.max(offsets.at(-1) ?? start, Math.min(end, offset)));
         }
       }
       for (const [partition, { offsets }] of open) this.offsets.set(partition, offsets);
@@ -111,16 +127,37 @@ export class BandReader {
     await Promise.all(Array.from(this.#led, ask));
   }
 
-  async #ask(
+  /** Finds records on the disks. */
+  async #search(
     leader: number,
     partitions: number[],
     timestamp: number,
   ): Promise<ReadonlyMap<number, FoundOffset>> {
+    const { tiered = [], plain = [] } = Object.groupBy(partitions, (one) =>
+      this.#inBucket.has(one) ? 'tiered' : 'plain',
+    );
+    const all = new Map(await this.#ask(leader, plain, timestamp));
+    const answers = await this.#call(leader, tiered, (connection, wanted) =>
+      tiersOn(connection, wanted, { timestamp }),
+    );
+    for (const [partition, { found }] of answers) if (found !== undefined) all.set(partition, found);
+    return all;
+  }
+
+  #ask(leader: number, partitions: number[], timestamp: number): Promise<ReadonlyMap<number, FoundOffset>> {
+    return this.#call(leader, partitions, (connection, wanted) => offsetsOn(connection, wanted, timestamp));
+  }
+
+  async #call<T>(
+    leader: number,
+    partitions: number[],
+    send: (connection: Connection, wanted: Map<string, number[]>) => Promise<ByPartition<T>>,
+  ): Promise<ReadonlyMap<number, T>> {
     if (partitions.length === 0 || this.#signal.aborted) return new Map();
     const wanted = new Map([[this.#topic, partitions]]);
     const found = await within(
       Math.min(requestMsMax, Math.max(0, this.#untilMs - performance.now())),
-      this.#cluster.node(leader).then((connection) => offsetsOn(connection, wanted, timestamp)),
+      this.#cluster.node(leader).then((connection) => send(connection, wanted)),
     );
     if (found === undefined || performance.now() > this.#untilMs)
       throw new RequestTimeoutError(`broker ${leader}`, 'It does not answer in time.');

@@ -52,7 +52,7 @@ test('a leader gets one request for each step with records, for all its partitio
     });
     return Promise.resolve({ topics: [{ name: 't', partitions }] });
   };
-  const cluster = { node: () => Promise.resolve({ request }) } as unknown as Cluster;
+  const cluster = { node: () => Promise.resolve({ request, serves: () => false }) } as unknown as Cluster;
   const partitions = Array.from(
     { length: 100 },
     (_, partition) => ({ partition, leader: partition % 2 }) as SampledPartition,

@@ -45,11 +45,12 @@ const expiredOffsetsOf = ({ positions }: SampledGroup, { partitions }: SampledTo
   ) ?? 0;
 
 function bandOf(reader: BandReader, partition: number): TimelineBand {
-  const { start, end, oldestMs, newestMs } = reader.extents.get(partition) ?? {};
+  const { start, end, oldestMs, newestMs, tiers } = reader.extents.get(partition) ?? {};
   return {
     partition,
     offsets: reader.offsets.get(partition)?.map(String) ?? [],
     ...known({ startOffset: start?.toString(), endOffset: end?.toString(), oldestMs, newestMs }),
+    ...known({ localStartOffset: tiers?.localStart.toString(), uploadedOffset: tiers?.uploaded?.toString() }),
   };
 }
 
@@ -77,7 +78,7 @@ export function timelineRoutes(routes: Routes): void {
     operationId: 'getTopicTimeline',
     summary: 'Get the offsets of a topic by time, and where its groups read',
     description:
-      'The offsets come from the time indexes of the brokers, so they cover all records that the topic has.',
+      'The offsets come from the time indexes of the brokers, so they cover all records that the topic has. For records in a bucket, they are estimated without a request to it.',
     writes: false,
     params: topicParamsSchema,
     query: timelineQuerySchema,

@@ -34,6 +34,7 @@ function summaryOf(topic: SampledTopic, groupCount: number): TopicSummary {
     ...known({
       offsetCount: offsets?.toString(),
       sizeBytes: topic.sizeBytes?.toString(),
+      bucketBytes: sumOf(partitions, ({ tiers }) => tiers?.bucketBytes)?.toString(),
       offsetsPerSecond: rounded(topic.rate),
     }),
   };
@@ -48,6 +49,8 @@ const partitionOf = (one: SampledPartition): TopicPartition => ({
     startOffset: one.start?.toString(),
     endOffset: one.end?.toString(),
     sizeBytes: one.sizeBytes?.toString(),
+    localStartOffset: one.tiers?.localStart.toString(),
+    bucketBytes: one.tiers?.bucketBytes?.toString(),
     offsetsPerSecond: rounded(one.rate),
   }),
 });

@@ -36,19 +36,21 @@ export class TimestampLookups {
 
   /**
    * Finds the first record at or after the timestamp, or the newest record, below `limitOffset`. Returns undefined when there is
-   * none, and an error code when the log cannot be read.
+   * none, and an error code when the log cannot be read. `isDiskOnly` leaves out the records that are only in the bucket.
    */
   async find(
     partition: Pick<PartitionLeader, 'stored'>,
     wanted: Long | 'newest',
     limitOffset: number,
+    { isDiskOnly = false }: { readonly isDiskOnly?: boolean } = {},
   ): Promise<TimestampedOffset | ErrorCode | undefined> {
     const target = { log: partition.stored.log, limitOffset, compression: this.#options.compression };
     const inTurn = <T>(work: () => Promise<T>): Promise<T> => this.#limit.run(work);
     const onDisk = (): Promise<TimestampedOffset | undefined> =>
       inTurn(() => (wanted === 'newest' ? offsetOfMaxTimestamp(target) : offsetForTimestamp(target, wanted)));
-    const tiering = this.#options.tiering?.();
-    if (tiering === undefined && target.log.hasRemoteRecords) return errorCode.KAFKA_STORAGE_ERROR;
+    const tiering = isDiskOnly ? undefined : this.#options.tiering?.();
+    if (!isDiskOnly && tiering === undefined && target.log.hasRemoteRecords)
+      return errorCode.KAFKA_STORAGE_ERROR;
     try {
       return await (tiering?.lookUp({ ...target, wanted, onDisk, inTurn }) ?? onDisk());
     } catch (error) {

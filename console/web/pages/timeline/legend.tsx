@@ -8,6 +8,7 @@ import { Time } from '../../ui/layout.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { GroupLink, GroupState, lagColumns } from '../groups/marks.tsx';
 import { between, colourOfGroup, type Geometry } from './geometry.ts';
+import { TierKeys, unlistedRemark } from './tiers.tsx';
 
 /** Clocks of producers may be a little ahead. */
 const skewMs = 60_000;
@@ -23,7 +24,8 @@ function edgeText(
     : `Older than ${formatDuration(retentionMs)}: may be deleted`;
 }
 
-function remarksOf({ partitions, nowMs, toMs }: Timeline, topic: TopicDetail): string[] {
+function remarksOf(timeline: Timeline, topic: TopicDetail): string[] {
+  const { partitions, nowMs, toMs } = timeline;
   const early = partitions.filter(({ newestMs = 0 }) => newestMs > Math.max(toMs, nowMs + skewMs));
   const later = early.reduce((sum, { offsets, endOffset }) => sum + between(offsets.at(-1), endOffset), 0);
   return [
@@ -31,6 +33,7 @@ function remarksOf({ partitions, nowMs, toMs }: Timeline, topic: TopicDetail): s
       'The topic is compacted. Shades count all offsets that were written, also those whose records are gone.',
     later > 0 &&
       `Timestamps are in the future in partition ${early.map(({ partition }) => partition).join(', ')}. From there on, ${plural(later, 'offset')} cannot be shown before that time.`,
+    unlistedRemark(timeline),
   ].filter((one) => typeof one === 'string');
 }
 
@@ -54,6 +57,7 @@ export function Legend({ at, topic }: { at: Geometry; topic: TopicDetail }): JSX
           {isEdgeShown && <i class="timeline-expired" />} {edgeText(timeline, topic)}
         </span>
       </div>
+      <TierKeys timeline={timeline} />
       {remarksOf(timeline, topic).map((remark) => (
         <p key={remark}>{remark}</p>
       ))}

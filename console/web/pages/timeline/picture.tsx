@@ -15,6 +15,7 @@ import {
   totalHeight,
   xOf,
 } from './geometry.ts';
+import { TierLines } from './tiers.tsx';
 
 interface LayerProps {
   readonly at: Geometry;
@@ -182,6 +183,7 @@ export function Picture({ at, topic }: LayerProps & { topic: TopicDetail }): JSX
       <Total at={at} />
       <g class="timeline-tracks">{tracks()}</g>
       <Shades at={at} />
+      <TierLines at={at} />
       <Edge at={at} />
       <Labels at={at} topic={topic} />
     </>

@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { formatCount, formatDuration, formatTime, formatRate, plural } from '../../ui/format.ts';
 import { between, clamp, type Geometry, stepTime, timeOf, xOf } from './geometry.ts';
 import type { Gesture } from './gestures.ts';
+import { placesInStep } from './tiers.tsx';
 
 const tooltipWidth = 250;
 
@@ -28,6 +29,7 @@ function pointTip(at: Geometry, { band, step }: Gesture & { kind: 'point' }): Ti
   const lines = [
     `${plural(count, 'offset')} in ${formatDuration(timeline.stepMs)} · ${formatRate(rate)}`,
     ...(one && count > 0 ? [`From offset ${formatCount(one.offsets[step])}`] : []),
+    ...placesInStep(one ? [one] : timeline.partitions, step),
     ...(count > 0 && timeMs < (timeline.retentionEdgeMs ?? 0)
       ? ['Past the edge: may be deleted at any moment']
       : []),

@@ -8,10 +8,11 @@ import { path, request, withQuery } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { navigate } from '../../shell/router.tsx';
 import { ConfirmByName } from '../../ui/dialog.tsx';
-import { formatBytes, formatDuration, plural } from '../../ui/format.ts';
+import { formatDuration, plural } from '../../ui/format.ts';
 import { Notice } from '../../ui/states.tsx';
 import { toast } from '../../ui/toasts.tsx';
 import { OwnedChange } from './owned.tsx';
+import { sizeText } from './sizes.ts';
 
 function Finality(): JSX.Element {
   const { data, error } = usePoll<KeptTopics>('/deleted-topics', 0);
@@ -22,7 +23,8 @@ function Finality(): JSX.Element {
 }
 
 export function DeleteDialog({ topic, onClose }: { topic: TopicDetail; onClose: () => void }): JSX.Element {
-  const { name, owner, groupCount, sizeBytes } = topic;
+  const { name, owner, groupCount } = topic;
+  const size = sizeText(topic);
   const [force, setForce] = useState(false);
   const run = async (): Promise<void> => {
     await request(withQuery(path`/topics/${name}`, { force }), { method: 'DELETE' });
@@ -32,7 +34,7 @@ export function DeleteDialog({ topic, onClose }: { topic: TopicDetail; onClose: 
   return (
     <ConfirmByName title="Delete the topic" name={name} label="Delete topic" run={run} onClose={onClose}>
       <p>
-        Clients lose all its records{sizeBytes !== undefined && ` (${formatBytes(sizeBytes)})`} at once.
+        Clients lose all its records{size && ` (${size})`} at once.
         {groupCount > 0 && ` It is read by ${plural(groupCount, 'group')}.`}
       </p>
       <Finality />

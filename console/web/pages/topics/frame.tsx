@@ -11,6 +11,7 @@ import { GapNotice } from '../../ui/gaps.tsx';
 import { Badge, PageHeader, Tabs } from '../../ui/layout.tsx';
 import { Loaded, Notice, OwnedNotice } from '../../ui/states.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
+import { sizeText } from './sizes.ts';
 
 const tabs = {
   Timeline: '',
@@ -33,7 +34,7 @@ const factsOf = (topic: TopicDetail): string =>
     plural(topic.partitionCount, 'partition'),
     plural(topic.replicationFactor, 'replica'),
     topic.offsetCount !== undefined && plural(topic.offsetCount, 'offset'),
-    topic.sizeBytes !== undefined && formatBytes(topic.sizeBytes),
+    sizeText(topic),
     topic.offsetsPerSecond !== undefined && formatRate(topic.offsetsPerSecond),
     topic.retentionMs !== undefined && `kept for ${formatDuration(topic.retentionMs)}`,
     topic.retentionBytes !== undefined && `at most ${formatBytes(topic.retentionBytes)} a partition`,

@@ -40,6 +40,11 @@ const columns: readonly Column<TopicSummary>[] = [
   numberColumn('Size', (topic) => topic.sizeBytes, formatBytes),
 ];
 
+const columnsWithBucket: readonly Column<TopicSummary>[] = [
+  ...columns,
+  { ...numberColumn('In the bucket', (topic) => topic.bucketBytes, formatBytes), optional: true },
+];
+
 const filters: readonly { value: string; label: string; fits: (topic: TopicSummary) => boolean }[] = [
   { value: '', label: 'Without internal topics', fits: ({ isInternal }) => !isInternal },
   { value: 'all', label: 'With internal topics', fits: () => true },
@@ -94,7 +99,9 @@ export default function Topics(): JSX.Element {
               <Table
                 label="Topics"
                 rows={rows}
-                columns={columns}
+                columns={
+                  rows.some(({ bucketBytes }) => bucketBytes !== undefined) ? columnsWithBucket : columns
+                }
                 rowKey={({ name }) => name}
                 search={({ name }) => name}
                 toolbar={

@@ -35,6 +35,11 @@ const Replicas = ({ of: { leader, replicas, inSyncReplicas } }: { of: TopicParti
   </span>
 );
 
+const bucketColumns: Column<TopicPartition>[] = [
+  { ...numberColumn('Local start', (one) => one.localStartOffset, formatCount), optional: true },
+  { ...numberColumn('In the bucket', (one) => one.bucketBytes, formatBytes), optional: true },
+];
+
 const columnsOf = (topic: TopicDetail): Column<TopicPartition>[] => [
   {
     id: 'partition',
@@ -58,6 +63,7 @@ const columnsOf = (topic: TopicDetail): Column<TopicPartition>[] => [
   numberColumn('Offsets', spanOf, formatCount),
   { ...numberColumn('Rate', (one: TopicPartition) => one.offsetsPerSecond, formatRate), optional: true },
   { ...numberColumn('Size', (one) => one.sizeBytes, formatBytes), optional: true },
+  ...(topic.partitions.some((one) => one.localStartOffset !== undefined) ? bucketColumns : []),
 ];
 
 export default function Partitions({ params }: PageProps): JSX.Element {

@@ -1,0 +1,92 @@
+// DescribeTiers (key 1060), version 0. Caudal's own API. Says which records of a partition are on the disk, and which in the bucket.
+// It answers from the leader's listing and its segments, and never asks the bucket. So pages can poll it, also during an outage.
+// A partition that is named twice is answered once.
+
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  describeTiersApi,
+  type DescribeTiersRequest,
+  describeTiersResponse,
+  type DescribeTiersResponse,
+  describeTiersResponsePartition,
+  type DescribeTiersResponsePartition,
+} from '../../../../common/protocol/generated/describe-tiers.ts';
+import type { TieredStorage } from '../../../host/remote/tiered-storage.ts';
+import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
+import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+export interface DescribeTiersDependencies {
+  readonly replicas: ReplicaManager;
+  readonly lookUps: TimestampLookups;
+  readonly tiered: TieredStorage | undefined;
+}
+
+const newestTimestamp = -3;
+
+async function tiersOf(
+  { lookUps, tiered }: DescribeTiersDependencies,
+  leader: PartitionLeader,
+  { includeSpans, timestamp }: DescribeTiersRequest,
+): Promise<DescribeTiersResponsePartition | undefined> {
+  const { log } = leader.stored;
+  const led = tiered?.objectsOf(leader);
+  if (!log.hasRemoteRecords && !led?.isTiered && !led?.summary?.spans.length) return undefined;
+  const wanted = timestamp === newestTimestamp ? 'newest' : timestamp;
+  const found =
+    wanted === 'newest' || timestamp >= 0
+      ? await lookUps.find(leader, wanted, leader.highWatermark, { isDiskOnly: true })
+      : undefined;
+  const spans = (includeSpans && led?.summary?.spans) || [];
+  return describeTiersResponsePartition({
+    partitionIndex: log.partition,
+    localStartOffset: log.localStartOffset,
+    // An empty log is not listed.
+    uploadedOffset: led?.uploaded?.end ?? (log.logEndOffset === 0 ? 0 : -1),
+    bucketBytes: led?.summary?.bytes ?? (log.logEndOffset === 0 ? 0 : -1),
+    spans: spans.map(({ from, end, maxTimestamp, bytes }) => ({
+      startOffset: from,
+      endOffset: end,
+      maxTimestamp,
+      bytes,
+    })),
+    ...(typeof found === 'number'
+      ? { errorCode: found }
+      : found && { foundOffset: found.offset, foundTimestamp: found.timestamp }),
+  });
+}
+
+async function describeTiers(
+  dependencies: DescribeTiersDependencies,
+  request: DescribeTiersRequest,
+): Promise<DescribeTiersResponse> {
+  const { replicas } = dependencies;
+  const response = describeTiersResponse();
+  const answered = new Set<PartitionLeader>();
+  for (const { name, partitions: numbers } of request.topics) {
+    const topic = replicas.topicByName(name);
+    const partitions: DescribeTiersResponsePartition[] = [];
+    for (const number of numbers) {
+      const leader = replicas.leaderOf(topic, number);
+      if ('errorCode' in leader || answered.has(leader)) continue;
+      answered.add(leader);
+      const tiers = await tiersOf(dependencies, leader, request);
+      if (tiers !== undefined) partitions.push(tiers);
+    }
+    response.topics.push({ name, errorCode: errorCode.NONE, partitions });
+  }
+  return response;
+}
+
+export const describeTiersRoute = (dependencies: DescribeTiersDependencies): AnyRoute =>
+  route(describeTiersApi, {
+    guard: (guards) => guards.describeTiers,
+    quota: { kind: 'request' },
+    isWrite: false,
+    handle: (request) => describeTiers(dependencies, request),
+    failure: ({ topics }, code) =>
+      describeTiersResponse({
+        topics: topics.map(({ name }) => ({ name, errorCode: code, partitions: [] })),
+      }),
+  });

@@ -1,0 +1,321 @@
+// Generated from common/protocol/schema/own/describe-tiers.schema. Do not edit: change the schema, then `make generate`.
+// Asks the leader of partitions which records are on its disk, and which in the bucket. Kafka does not have this API.
+
+import type { Long } from '../../base/long.ts';
+import type { Api } from '../schema.ts';
+import type { Reader, UnknownTag } from '../reader.ts';
+import type { Writer } from '../writer.ts';
+
+export interface DescribeTiersRequestTopic {
+  name: string;
+  partitions: number[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeTiersRequestTopic(fields: Partial<DescribeTiersRequestTopic> = {}): DescribeTiersRequestTopic {
+  return { name: '', partitions: [], ...fields };
+}
+
+export function readDescribeTiersRequestTopic(reader: Reader, _version: number): DescribeTiersRequestTopic {
+  const name: string = reader.compactString();
+  let partitions: number[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: number[] = [];
+    for (let index = 0; index < count; index++) items.push(reader.int32());
+    partitions = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeTiersRequestTopic = { name, partitions };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeTiersRequestTopic(writer: Writer, value: DescribeTiersRequestTopic, _version: number): void {
+  writer.compactString(value.name);
+  {
+    const items = value.partitions;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writer.int32(item);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeTiersRequest {
+  includeSpans: boolean;
+  /** To look up on the disk alone; -3 for the highest one, -1 for none. */
+  timestamp: Long;
+  topics: DescribeTiersRequestTopic[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeTiersRequest(fields: Partial<DescribeTiersRequest> = {}): DescribeTiersRequest {
+  return { includeSpans: false, timestamp: -1, topics: [], ...fields };
+}
+
+export function readDescribeTiersRequest(reader: Reader, version: number): DescribeTiersRequest {
+  const includeSpans: boolean = reader.bool();
+  const timestamp: Long = reader.long();
+  let topics: DescribeTiersRequestTopic[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: DescribeTiersRequestTopic[] = [];
+    for (let index = 0; index < count; index++) items.push(readDescribeTiersRequestTopic(reader, version));
+    topics = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeTiersRequest = { includeSpans, timestamp, topics };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeTiersRequest(writer: Writer, value: DescribeTiersRequest, version: number): void {
+  writer.bool(value.includeSpans);
+  writer.long(value.timestamp);
+  {
+    const items = value.topics;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeDescribeTiersRequestTopic(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeTiersResponseSpan {
+  startOffset: number;
+  endOffset: number;
+  maxTimestamp: number;
+  bytes: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeTiersResponseSpan(fields: Partial<DescribeTiersResponseSpan> = {}): DescribeTiersResponseSpan {
+  return { startOffset: 0, endOffset: 0, maxTimestamp: 0, bytes: 0, ...fields };
+}
+
+export function readDescribeTiersResponseSpan(reader: Reader, _version: number): DescribeTiersResponseSpan {
+  const startOffset: number = reader.int64();
+  const endOffset: number = reader.int64();
+  const maxTimestamp: number = reader.int64();
+  const bytes: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeTiersResponseSpan = { startOffset, endOffset, maxTimestamp, bytes };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeTiersResponseSpan(writer: Writer, value: DescribeTiersResponseSpan, _version: number): void {
+  writer.int64(value.startOffset);
+  writer.int64(value.endOffset);
+  writer.int64(value.maxTimestamp);
+  writer.int64(value.bytes);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeTiersResponsePartition {
+  partitionIndex: number;
+  /** Of the lookup. */
+  errorCode: number;
+  localStartOffset: number;
+  /** The first offset after the bucket; -1 until the objects are listed. */
+  uploadedOffset: number;
+  bucketBytes: number;
+  foundOffset: number;
+  foundTimestamp: Long;
+  /** Sorted; each stands for one or more objects. */
+  spans: DescribeTiersResponseSpan[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeTiersResponsePartition(fields: Partial<DescribeTiersResponsePartition> = {}): DescribeTiersResponsePartition {
+  return { partitionIndex: 0, errorCode: 0, localStartOffset: 0, uploadedOffset: -1, bucketBytes: -1, foundOffset: -1, foundTimestamp: -1, spans: [], ...fields };
+}
+
+export function readDescribeTiersResponsePartition(reader: Reader, version: number): DescribeTiersResponsePartition {
+  const partitionIndex: number = reader.int32();
+  const errorCode: number = reader.int16();
+  const localStartOffset: number = reader.int64();
+  const uploadedOffset: number = reader.int64();
+  const bucketBytes: number = reader.int64();
+  const foundOffset: number = reader.int64();
+  const foundTimestamp: Long = reader.long();
+  let spans: DescribeTiersResponseSpan[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: DescribeTiersResponseSpan[] = [];
+    for (let index = 0; index < count; index++) items.push(readDescribeTiersResponseSpan(reader, version));
+    spans = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeTiersResponsePartition = { partitionIndex, errorCode, localStartOffset, uploadedOffset, bucketBytes, foundOffset, foundTimestamp, spans };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeTiersResponsePartition(writer: Writer, value: DescribeTiersResponsePartition, version: number): void {
+  writer.int32(value.partitionIndex);
+  writer.int16(value.errorCode);
+  writer.int64(value.localStartOffset);
+  writer.int64(value.uploadedOffset);
+  writer.int64(value.bucketBytes);
+  writer.int64(value.foundOffset);
+  writer.long(value.foundTimestamp);
+  {
+    const items = value.spans;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeDescribeTiersResponseSpan(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeTiersResponseTopic {
+  name: string;
+  errorCode: number;
+  /** Only those that the broker leads, and that are tiered or have objects. */
+  partitions: DescribeTiersResponsePartition[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeTiersResponseTopic(fields: Partial<DescribeTiersResponseTopic> = {}): DescribeTiersResponseTopic {
+  return { name: '', errorCode: 0, partitions: [], ...fields };
+}
+
+export function readDescribeTiersResponseTopic(reader: Reader, version: number): DescribeTiersResponseTopic {
+  const name: string = reader.compactString();
+  const errorCode: number = reader.int16();
+  let partitions: DescribeTiersResponsePartition[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: DescribeTiersResponsePartition[] = [];
+    for (let index = 0; index < count; index++) items.push(readDescribeTiersResponsePartition(reader, version));
+    partitions = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeTiersResponseTopic = { name, errorCode, partitions };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeTiersResponseTopic(writer: Writer, value: DescribeTiersResponseTopic, version: number): void {
+  writer.compactString(value.name);
+  writer.int16(value.errorCode);
+  {
+    const items = value.partitions;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeDescribeTiersResponsePartition(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeTiersResponse {
+  throttleTimeMs: number;
+  topics: DescribeTiersResponseTopic[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeTiersResponse(fields: Partial<DescribeTiersResponse> = {}): DescribeTiersResponse {
+  return { throttleTimeMs: 0, topics: [], ...fields };
+}
+
+export function readDescribeTiersResponse(reader: Reader, version: number): DescribeTiersResponse {
+  const throttleTimeMs: number = reader.int32();
+  let topics: DescribeTiersResponseTopic[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: DescribeTiersResponseTopic[] = [];
+    for (let index = 0; index < count; index++) items.push(readDescribeTiersResponseTopic(reader, version));
+    topics = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeTiersResponse = { throttleTimeMs, topics };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeTiersResponse(writer: Writer, value: DescribeTiersResponse, version: number): void {
+  writer.int32(value.throttleTimeMs);
+  {
+    const items = value.topics;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeDescribeTiersResponseTopic(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export const describeTiersApi: Api<DescribeTiersRequest, DescribeTiersResponse> = {
+  key: 1060,
+  name: 'DescribeTiers',
+  minVersion: 0,
+  maxVersion: 0,
+  stableVersion: 0,
+  flexibleVersion: 0,
+  readRequest: readDescribeTiersRequest,
+  writeRequest: writeDescribeTiersRequest,
+  readResponse: readDescribeTiersResponse,
+  writeResponse: writeDescribeTiersResponse,
+};
