@@ -12,14 +12,24 @@ import type { Experiment } from '../experiment.ts';
 const topics = { tiered: 'true', plain: 'false' };
 const value = 'x'.repeat(10_000);
 
-/** Writes one record with acks=all into each partition, and returns the offsets. */
-async function writeToAll(cluster: CaudalCluster, partitions: number): Promise<string[]> {
+/** Writes one record with acks=all into each partition. */
+async function writeToAll(cluster: CaudalCluster, partitions: number): Promise<void> {
   const producer = foreignClient(cluster.bootstrap).producer();
   const messages = Array.from({ length: partitions }, (_, partition) => ({ partition, value }));
   await producer.connect();
   const topicMessages = Object.keys(topics).map((topic) => ({ topic, messages }));
-  const results = await producer.sendBatch({ topicMessages }).finally(() => producer.disconnect());
-  return results.map(({ baseOffset }) => baseOffset!);
+  await producer.sendBatch({ topicMessages }).finally(() => producer.disconnect());
+}
+
+/** A producer may have repeated a record, so a partition can have more than one. */
+async function recordCounts(cluster: CaudalCluster): Promise<number[]> {
+  const admin = foreignClient(cluster.bootstrap).admin();
+  const all = Promise.all(Object.keys(topics).map((topic) => admin.fetchTopicOffsets(topic)));
+  return (await all.finally(() => admin.disconnect())).flatMap((ofTopic) =>
+    ofTopic
+      .toSorted((left, right) => left.partition - right.partition)
+      .map(({ low, high }) => Number(high) - Number(low)),
+  );
 }
 
 async function saveCluster(cluster: CaudalCluster, numPartitions: number): Promise<void> {
@@ -40,7 +50,7 @@ async function saveCluster(cluster: CaudalCluster, numPartitions: number): Promi
 
 export const restore: Experiment = {
   name: 'restore from a bucket',
-  how: 'three brokers with 1,000 partitions of three replicas, half of them tiered, each with 10 KB of records. SeaweedFS answers after 50 ms. The time is from the start of three empty brokers with `caudal.remote.restore` until all replicas are in sync, and each partition has acknowledged a record after its old one',
+  how: 'three brokers with 1,000 partitions of three replicas, half of them tiered, each with 10 KB of records. SeaweedFS answers after 50 ms. The time is from the start of three empty brokers with `caudal.remote.restore` until all replicas are in sync, and each partition has its old offsets and has acknowledged a new record',
   regime: 'durable',
   usesSharedBrokers: false,
   pairsMax: 3,
@@ -67,13 +77,15 @@ export const restore: Experiment = {
       proxy.delayMs = 50;
       cluster = await CaudalCluster.start(3, settings);
       await saveCluster(cluster, partitions);
+      const saved = await recordCounts(cluster);
+      assert.equal(saved.filter((count) => count > 0).length, 2 * partitions);
       await cluster.remove();
       const started = performance.now();
       cluster = await CaudalCluster.start(3, { ...settings, 'caudal.remote.restore': 'latest' });
       await cluster.untilReplicated();
-      const offsets = await writeToAll(cluster, partitions);
+      assert.equal((await recordCounts(cluster)).join(), saved.join());
+      await writeToAll(cluster, partitions);
       const restoreSeconds = (performance.now() - started) / 1000;
-      assert.deepEqual(offsets, Array<string>(2 * partitions).fill('1'));
       return { figures: { restoreSeconds } };
     } finally {
       await cluster?.remove();

@@ -98,7 +98,9 @@ async function fill(admin: Admin, writer: Kafka): Promise<void> {
 
 const asAlice = (nodes: readonly CaudalPeer[], topic: string): Promise<Output> =>
   kcat([
-    '-Ceq',
+    '-C',
+    '-e',
+    '-q',
     '-b',
     bootstrapOf(nodes),
     '-t',
