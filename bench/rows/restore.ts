@@ -89,7 +89,7 @@ export const restore: Experiment = {
       return { figures: { restoreSeconds } };
     } finally {
       await cluster?.remove();
-      await proxy.close();
+      proxy.close();
       await server.remove();
     }
   },
