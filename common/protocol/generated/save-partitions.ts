@@ -188,7 +188,7 @@ export function writeSavePartitionsResponse(writer: Writer, value: SavePartition
 }
 
 export const savePartitionsApi: Api<SavePartitionsRequest, SavePartitionsResponse> = {
-  key: 1060,
+  key: 1070,
   name: 'SavePartitions',
   minVersion: 0,
   maxVersion: 0,

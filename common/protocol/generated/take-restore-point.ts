@@ -94,7 +94,7 @@ export function writeTakeRestorePointResponse(writer: Writer, value: TakeRestore
 }
 
 export const takeRestorePointApi: Api<TakeRestorePointRequest, TakeRestorePointResponse> = {
-  key: 1061,
+  key: 1071,
   name: 'TakeRestorePoint',
   minVersion: 0,
   maxVersion: 0,

@@ -41,7 +41,7 @@ scenario(
     await cluster.create('old', 1, tiered);
     await cluster.client.produce('old', ['a']);
     await stage.write(3, 500_000);
-    await takePoint(stage);
+    assert.equal((await takePoint(stage)).failedPartitions, 0);
     await stage.sleep(2_000);
     const keys: string[] = [];
     bucket.onRequest = (operation, key) =>

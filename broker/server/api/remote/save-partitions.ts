@@ -1,4 +1,4 @@
-// SavePartitions (key 1060), version 0. The active controller asks a leader to save partitions for a restore point.
+// SavePartitions (key 1070), version 0. The active controller asks a leader to save partitions for a restore point.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';

@@ -1,4 +1,4 @@
-// TakeRestorePoint (key 1061), version 0. An administrator asks for a restore point, and then asks until it is written.
+// TakeRestorePoint (key 1071), version 0. An administrator asks for a restore point, and then asks until it is written.
 
 import {
   takeRestorePointApi,
