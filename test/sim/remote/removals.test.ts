@@ -8,6 +8,7 @@ import { fetchFoldedApi } from '../../../common/protocol/generated/fetch-folded.
 import { FoldingTopic } from '../fold/folding-topic.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { loseAll, peersOf, restore, restoring, served, takePoint } from './restore-stage.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 
 const { lateRequestMs } = bucketLimits;
@@ -112,6 +113,48 @@ scenario(
       [key, ...others].map((one) => bucket.objects.has(one)),
       [false, true, true, true],
     );
+  },
+  soon,
+);
+
+scenario(
+  'a point from before a deletion restores that topic empty, and the others whole',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, [1, 2], tiered);
+    await cluster.create('plain', [1, 2]);
+    await cluster.client.produce('plain', ['a']);
+    await stage.writeObjects(1, 1);
+    await takePoint(stage);
+    const id = idOf(stage);
+    await admin.deleteTopic();
+    await cluster.until(() => keysOf(stage, id).length === 0);
+    loseAll(stage);
+    await restore(stage);
+    assert.deepEqual([await served(stage), await served(stage, 'plain')], [[], ['a']]);
+    await stage.writeObjects(1, stage.leader);
+    await stage.sleep(18_000);
+    await stage.assertWhole(stage.leader, 2);
+    assert.ok(!cluster.warnings.some((line) => line.includes('unknown topics')));
+  },
+  soon,
+);
+
+scenario(
+  'a cluster from which another one was restored deletes no object of its deleted topic',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, [1, 2], tiered);
+    await stage.writeObjects(1, 1);
+    await takePoint(stage);
+    const id = idOf(stage);
+    await cluster.startWith(4, [restoring, peersOf(4)]);
+    // The old cluster trusts its last answer about the owner for 30 s.
+    await stage.sleep(30_000);
+    await admin.deleteTopic();
+    await cluster.until(() => [1, 2, 3].some((one) => stage.problem(one) === 'superseded'));
+    await stage.sleep(5_000);
+    assert.equal(keysOf(stage, id).length, 1);
   },
   soon,
 );
