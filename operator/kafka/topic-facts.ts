@@ -1,6 +1,6 @@
 /**
- * Reads the state of many topics with few requests: Metadata, DescribeConfigs, DescribeFolds, and for each leader ListOffsets (start and end) and
- * DescribeLogDirs. Unknown numbers are -1, never 0: the leader is unavailable, or does not support the API.
+ * Reads the state of many topics with few requests: Metadata, DescribeConfigs, DescribeFolds, and for each leader ListOffsets (start and end),
+ * DescribeLogDirs and DescribeTiers. Unknown numbers are -1, never 0: the leader is unavailable, or does not support the API.
  */
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Fold } from '../../common/protocol/fold.ts';
@@ -21,6 +21,7 @@ import { type ConfigEntry, describeTopicConfigs } from '../../client/admin/confi
 import type { Connection } from '../../client/connection.ts';
 import { KafkaClientError } from '../../client/errors.ts';
 import { describeFolds } from '../../client/admin/folds.ts';
+import { tiersOn } from '../../client/admin/tiers.ts';
 import { earliestTimestamp, latestTimestamp } from '../../client/offsets.ts';
 import type { Observation, ObservedFold, ObservedPartition, ObservedTopic } from '../topic/admin.ts';
 import { ownerConfig } from '../topic/admin.ts';
@@ -117,14 +118,11 @@ interface Numbers {
   startOffset: number;
   endOffset: number;
   sizeBytes: number;
+  bucketOnlyBytes?: number;
   hasStorageError?: true;
 }
 
-const withoutFlag = ({ startOffset, endOffset, sizeBytes }: Numbers): Numbers => ({
-  startOffset,
-  endOffset,
-  sizeBytes,
-});
+const withoutFlag = ({ hasStorageError: _flag, ...numbers }: Numbers): Numbers => numbers;
 
 const unknown: Numbers = { startOffset: -1, endOffset: -1, sizeBytes: -1 };
 
@@ -172,6 +170,7 @@ async function askLeader(
       askOffsets(connection, part, 'startOffset', numbers),
       askOffsets(connection, part, 'endOffset', numbers),
       askSizes(connection, part, numbers),
+      askTiers(connection, part, numbers),
     ]);
   }
 }
@@ -204,6 +203,26 @@ async function askOffsets(
       else if (code === errorCode.KAFKA_STORAGE_ERROR) known.hasStorageError = true;
     }
   }
+}
+
+async function askTiers(
+  connection: Connection,
+  places: readonly TopicPartition[],
+  numbers: ReadonlyMap<string, Numbers>,
+): Promise<void> {
+  const wanted = new Map(
+    Array.from(byTopic(places), ([topic, led]) => [topic, led.map(({ partition }) => partition)]),
+  );
+  for (const [topic, partitions] of await tiersOn(connection, wanted, { includeSpans: true }))
+    for (const [partition, { localStart, bucketBytes, spans }] of partitions) {
+      const known = numbers.get(partitionKey(topic, partition));
+      if (known === undefined || localStart === 0) continue;
+      const bytes = spans.reduce((sum, { startOffset, endOffset, bytes: all }) => {
+        const share = (Math.min(localStart, endOffset) - startOffset) / (endOffset - startOffset);
+        return sum + (share > 0 ? Math.round(share * all) : 0);
+      }, 0);
+      known.bucketOnlyBytes = bucketBytes === undefined ? -1 : bytes;
+    }
 }
 
 async function askSizes(

@@ -20,6 +20,8 @@ export interface ObservedPartition {
   readonly startOffset: number;
   readonly endOffset: number;
   readonly sizeBytes: number;
+  /** Bytes that only the bucket has, about; -1 if unknown. Missing if the leader's disk has all records. */
+  readonly bucketOnlyBytes?: number;
 }
 
 export interface ObservedFold {

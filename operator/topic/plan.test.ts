@@ -153,6 +153,8 @@ test('a lower retention.bytes reports the number of bytes that will be deleted',
   const observed = observedOf({ partitions: [partition(0, 100), partition(1, 500), partition(2, 300)] });
   const lowered = plan(exampleTopic({ spec: { config: { 'retention.bytes': 250 } } }), observed);
   assert.equal(lowered.bytes, 300);
+  const tiered = observedOf({ partitions: [{ ...partition(0, 100), bucketOnlyBytes: 900 }] });
+  assert.equal(plan(exampleTopic({ spec: { config: { 'retention.bytes': 250 } } }), tiered).bytes, 750);
   const unknown = observedOf({ partitions: [partition(0, 100), partition(1, -1), partition(2, 300)] });
   assert.equal(
     plan(exampleTopic({ spec: { config: { 'retention.bytes': 250 } } }), unknown).bytes,

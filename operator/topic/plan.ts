@@ -244,8 +244,12 @@ function bytesOf(actions: readonly Action[], observed: ObservedTopic | undefined
   const configure = actions.find((action) => action.kind === 'configure');
   const limit = Number(configure?.set.get('retention.bytes') ?? -1);
   if (observed === undefined || limit < 0) return actions.length === 0 ? undefined : 0;
-  if (observed.partitions.some(({ sizeBytes }) => sizeBytes < 0)) return undefined;
-  return observed.partitions.reduce((sum, { sizeBytes }) => sum + Math.max(0, sizeBytes - limit), 0);
+  let sum = 0;
+  for (const { sizeBytes, bucketOnlyBytes = 0 } of observed.partitions) {
+    if (sizeBytes < 0 || bucketOnlyBytes < 0) return undefined;
+    sum += Math.max(0, sizeBytes + bucketOnlyBytes - limit);
+  }
+  return sum;
 }
 
 function effectOf({ spec }: Topic, actions: readonly Action[], forecast?: FoldForecast): string | undefined {

@@ -88,7 +88,9 @@ function facts(observed: ObservedTopic): Partial<TopicStatus> {
     offlinePartitions: partitions.filter(({ leader }) => leader < 0).length,
     underReplicatedPartitions: partitions.filter(isUnderReplicated).length,
     ...(sizes.some((size) => size < 0) ? {} : { sizeBytes: sizes.reduce((sum, size) => sum + size, 0) }),
-    partitionStates: partitions.slice(0, partitionStatesMax),
+    partitionStates: partitions
+      .slice(0, partitionStatesMax)
+      .map(({ bucketOnlyBytes: _bytes, ...shown }) => shown),
   };
 }
 

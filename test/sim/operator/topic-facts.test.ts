@@ -1,4 +1,4 @@
-// The operator reads from simulated brokers whether the partitions of a topic take writes.
+// The operator reads from simulated brokers whether the partitions of a topic take writes, and how large they are.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,6 +10,8 @@ import {
 import { topicFacts } from '../../../operator/kafka/topic-facts.ts';
 import { outageOf } from '../../../operator/topic/availability.ts';
 import { seedOfRun } from '../../support/seed.ts';
+import { scenario, tiered } from '../remote/tiered-stage.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 
 test('a replica that a reassignment adds is not needed for writes, so its absence is no outage', async () => {
@@ -33,4 +35,13 @@ test('a replica that a reassignment adds is not needed for writes, so its absenc
     assert.equal(outageOf(facts.get('moved')?.topic, []), undefined);
     assert.equal(outageOf(facts.get('pair')?.topic, [])?.reason, 'NotEnoughReplicas');
   });
+});
+
+scenario('the facts of a tiered topic have the bytes that only the bucket has', async (stage) => {
+  await stage.cluster.create(orders, [1, 2], tiered);
+  await stage.write(5, 10_000);
+  await stage.untilRemote(1);
+  const [partition] = (await topicFacts(stage.admin.client, [orders])).get(orders)!.topic!.partitions;
+  assert.equal(partition!.sizeBytes, 0);
+  assert.equal(Math.round(partition!.bucketOnlyBytes! / 10_000), 5);
 });
