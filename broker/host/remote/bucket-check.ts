@@ -68,7 +68,12 @@ export class BucketCheck {
     const content = new TextEncoder().encode('A broker of Caudal tests its bucket.\n');
     const crc = this.#ports.crc32c(content, 0, content.length);
     await calls.retry(attempts, async () => {
-      await calls.put(key, [content], crc);
+      await calls.put(key, [content], crc).catch(async (error: unknown) => {
+        // Some servers deny a put if the bucket is missing. A list then fails with the real cause.
+        if (error instanceof ObjectStoreError && error.code === 'denied')
+          await calls.pages({ prefix: key }).next();
+        throw error;
+      });
       const read = new Uint8Array(content.length);
       await calls.get(key, 0, read);
       if (read.some((byte, at) => byte !== content[at]))
