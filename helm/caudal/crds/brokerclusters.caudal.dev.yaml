@@ -217,9 +217,9 @@ spec:
                   type: string
                   maxLength: 253
                   description: The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. A new
-                    cluster with empty volumes starts from its newest point. It has no effect on a cluster that has
-                    started.
-                  pattern: ^[-_A-Za-z0-9]{1,63}$
+                    cluster with empty volumes starts from its newest point, or from an older one with CLUSTER@NUMBER.
+                    It has no effect on a cluster that has started.
+                  pattern: ^[-_A-Za-z0-9]{1,63}(@[0-9]{1,15})?$
                 zones:
                   type: array
                   items:

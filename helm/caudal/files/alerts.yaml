@@ -182,6 +182,33 @@ groups:
         annotations:
           summary: 'Share group {{ $labels.group }} cannot write the dead letters of {{ $labels.topic }}'
           description: Their records wait, and stop the queue when they hold all its locks. `caudal group describe` has the reason.
+      - alert: CaudalBucketFails
+        expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!="damaged"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.pod }} cannot use its bucket ({{ $labels.reason }})'
+          description: Old records cannot be read, and the volumes fill. The condition BucketReady has the answer of the server.
+      - alert: CaudalBucketObjectDamaged
+        expr: max by (namespace, pod) (caudal_remote_damaged_objects) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.pod }} has found missing or damaged objects in the bucket'
+          description: Consumers stop before these records. The log of the broker names the objects, and the runbook has the next steps.
+      - alert: CaudalBucketUploadsBehind
+        expr: max by (namespace, pod) (caudal_remote_oldest_pending_seconds) > 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Records on {{ $labels.pod }} have waited for their upload for {{ $value | humanizeDuration }}'
+          description: The bucket is slower than the producers, or an open transaction holds them back. They stay on the volume meanwhile.
+      - alert: CaudalRestorePointOld
+        expr: time() - max by (namespace) (caudal_remote_restore_point_timestamp_seconds) > 3600 or max by (namespace) (caudal_remote_restore_point_failed_partitions) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The newest restore point is older than an hour, or lacks partitions
+          description: A restore from the bucket would lose more records than planned. The log of the active controller has the reason.
       - alert: CaudalConsumerGroupRestless
         expr: sum by (namespace, consumergroup) (increase(caudal_group_rebalances_total[1h])) > 20
         labels: {severity: warning}

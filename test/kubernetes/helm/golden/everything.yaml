@@ -1246,6 +1246,52 @@ spec:
             severity: critical
             team: data
         -
+          alert: CaudalBucketFails
+          annotations:
+            description: Old records cannot be read, and the volumes fill. The condition BucketReady
+              has the answer of the server.
+            summary: '{{ $labels.pod }} cannot use its bucket ({{ $labels.reason }})'
+          expr: max by (namespace, pod, reason) (caudal_remote_problem{reason!="damaged"}) >
+            0
+          for: 10m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalBucketObjectDamaged
+          annotations:
+            description: Consumers stop before these records. The log of the broker names the
+              objects, and the runbook has the next steps.
+            summary: '{{ $labels.pod }} has found missing or damaged objects in the bucket'
+          expr: max by (namespace, pod) (caudal_remote_damaged_objects) > 0
+          labels:
+            severity: critical
+            team: data
+        -
+          alert: CaudalBucketUploadsBehind
+          annotations:
+            description: The bucket is slower than the producers, or an open transaction holds
+              them back. They stay on the volume meanwhile.
+            summary: Records on {{ $labels.pod }} have waited for their upload for {{ $value
+              | humanizeDuration }}
+          expr: max by (namespace, pod) (caudal_remote_oldest_pending_seconds) > 3600
+          for: 10m
+          labels:
+            severity: warning
+            team: data
+        -
+          alert: CaudalRestorePointOld
+          annotations:
+            description: A restore from the bucket would lose more records than planned. The
+              log of the active controller has the reason.
+            summary: The newest restore point is older than an hour, or lacks partitions
+          expr: time() - max by (namespace) (caudal_remote_restore_point_timestamp_seconds)
+            > 3600 or max by (namespace) (caudal_remote_restore_point_failed_partitions) > 0
+          for: 30m
+          labels:
+            severity: warning
+            team: data
+        -
           alert: CaudalConsumerGroupRestless
           annotations:
             description: Members join and leave often, or exceed their session timeout. The
