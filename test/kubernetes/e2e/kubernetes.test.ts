@@ -16,6 +16,7 @@ import { skipOnOtherClusters, skipWithoutExampleImage, skipWithoutPlatform } fro
 import { bootstrapOf } from './resources.ts';
 import { operatorNamespace, StoryPlatform } from './story-platform.ts';
 import { blockOf, commandOf, UserShell } from './shell.ts';
+import { describeBucket } from './stories/bucket.ts';
 import { describeExamples, page, readme, shopNamespace } from './stories/examples.ts';
 import { describeFirstSteps, testWithoutOperator } from './stories/first-steps.ts';
 import { describeMistakes } from './stories/mistakes.ts';
@@ -63,6 +64,7 @@ describe('from installation to removal', { skip }, () => {
     describeFirstSteps(shared);
     describeMistakes(shared);
     describeSecurity(shared);
+    describeBucket(shared);
   });
 
   test('every file of the examples has a test', { skip: skipWithoutClients }, () => {

@@ -66,6 +66,11 @@ export class Cluster {
     return this.#nodes;
   }
 
+  get network(): ClusterNetwork {
+    if (this.#site === undefined) throw new Error('the cluster has not started');
+    return this.#site;
+  }
+
   get controlPlane(): ControlPlane {
     if (this.#controlPlane === undefined) {
       throw new Error('the cluster was not started');
