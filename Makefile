@@ -202,7 +202,7 @@ cuts: $(INSTALLED)
 worlds: $(INSTALLED)
 	CAUDAL_SEEDS=1000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{brokers/brokers,cluster/cluster,cluster/compaction,quorum/quorum,raft/raft,broker-life/broker-life,formation/formation}.test.ts
 	GROUP_RUNS=20000 node --test test/sim/groups/groups.test.ts
-	CAUDAL_SEEDS=500 CAUDAL_SEED=$${SEED:-1} node --test test/sim/share/share.test.ts
+	CAUDAL_SEEDS=500 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{share/share,remote/remote}.test.ts
 	CAUDAL_SEEDS=100 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{replication/replication,undelete/undelete}.test.ts
 
 .PHONY: hunts

@@ -11,7 +11,8 @@ const retryMs = 1_000;
 export class SimServer {
   readonly machine: SimMachine;
   readonly #world: SimWorld;
-  readonly #settings: readonly string[];
+  /** For the next start. */
+  settings: readonly string[];
   /** The running broker, also during its start; undefined while no process runs. */
   #broker: Promise<Broker> | undefined;
   /** Defined while no process runs. */
@@ -22,7 +23,7 @@ export class SimServer {
   constructor(world: SimWorld, address: string, settings: readonly string[]) {
     this.#world = world;
     this.machine = world.machine(address);
-    this.#settings = settings;
+    this.settings = settings;
     this.#start();
   }
 
@@ -86,7 +87,7 @@ export class SimServer {
    */
   #start(): void {
     const onFatal = (error: Error): void => this.#world.fail(error);
-    const started = startBroker(this.machine, { settings: this.#settings, onFatal });
+    const started = startBroker(this.machine, { settings: this.settings, onFatal });
     this.#broker = started;
     const serving = started.then(
       (broker) => {

@@ -17,7 +17,7 @@ const faultMsMax = 10_000;
 const shortFaultMsMax = 1_000;
 const slownessMsMax = 300;
 const slowDiskMax = 100;
-const clockJumpMsMax = 3_600_000;
+export const clockJumpMsMax = 3_600_000;
 const freeBytesMax = 20_000;
 const briefMsMax = 20;
 const diskCheckMs = 100;
@@ -27,7 +27,7 @@ const bitRot = 'bit rot';
 const wrongChecksum = 'read with a wrong checksum';
 const reassignment = 'reassignment';
 
-type Fault = (cluster: FaultyCluster, durationMs: number) => void | Promise<void>;
+export type Fault<Cluster = FaultyCluster> = (cluster: Cluster, durationMs: number) => void | Promise<void>;
 
 type Link = readonly [from: string, to: string];
 
@@ -47,7 +47,7 @@ async function untilCanLoseDisk(cluster: FaultyCluster): Promise<boolean> {
   return !cluster.isSettling;
 }
 
-const faults: Readonly<Record<string, Fault>> = {
+export const clusterFaults: Readonly<Record<string, Fault>> = {
   kill: (cluster, durationMs) => anyServer(cluster).kill(durationMs),
   'kill and start at once': (cluster) => anyServer(cluster).kill(0),
   'kill all': ({ prng, servers }, durationMs) => {
@@ -144,7 +144,7 @@ const faults: Readonly<Record<string, Fault>> = {
 
 /** Selects the kinds of faults for a run. */
 export const someFaults = ({ prng }: Pick<FaultyCluster, 'prng'>, kinds: number): readonly string[] =>
-  prng.shuffle(Object.keys(faults)).slice(0, kinds);
+  prng.shuffle(Object.keys(clusterFaults)).slice(0, kinds);
 
 /** False if partitions or the quorum may need a certain broker, because the others have too few copies. */
 export function canLoseBroker(cluster: FaultyCluster, names: readonly string[]): boolean {
@@ -153,16 +153,25 @@ export function canLoseBroker(cluster: FaultyCluster, names: readonly string[]):
   return !names.includes(wrongChecksum) || cluster.hasAllCopies;
 }
 
-/** Injects one of the faults. Returns its name. */
-export function disturb(cluster: FaultyCluster, names: readonly string[]): string {
+/** Injects a fault for a random time. A failure ends the run. */
+export function disturbWith<Cluster extends FaultyCluster>(
+  cluster: Cluster,
+  fault: Fault<Cluster>,
+): Promise<void> {
   const { prng, world } = cluster;
-  const name = prng.pick(names);
   const durationMs = prng.below(prng.chance(0.5) ? shortFaultMsMax : faultMsMax);
-  const work = async (): Promise<void> => faults[name]!(cluster, durationMs);
+  const work = async (): Promise<void> => fault(cluster, durationMs);
   const watched = work().catch((error: unknown) => {
     // An operation may fail while the cluster is disturbed.
     if (!(error instanceof KafkaClientError && error.retriable)) throw error;
   });
   world.watch(watched);
+  return watched;
+}
+
+/** Injects one of the faults. Returns its name. */
+export function disturb(cluster: FaultyCluster, names: readonly string[]): string {
+  const name = cluster.prng.pick(names);
+  void disturbWith(cluster, clusterFaults[name]!);
   return name;
 }

@@ -12,12 +12,12 @@ export class LogFollower {
   readonly positions: number[];
   readonly records: readonly ReadRecord[][];
 
-  constructor(cluster: ScriptedCluster, topic: FoldingTopic, partitions: number) {
+  constructor(cluster: ScriptedCluster, topic: FoldingTopic, partitions: number, pauseMs = 500) {
     this.#cluster = cluster;
     this.#topic = topic;
     this.positions = Array.from({ length: partitions }, () => 0);
     this.records = this.positions.map(() => []);
-    for (const partition of this.positions.keys()) cluster.world.watch(this.#follow(partition));
+    for (const partition of this.positions.keys()) cluster.world.watch(this.#follow(partition, pauseMs));
   }
 
   /** Resolves when no partition has unread records. An open transaction would prevent that. */
@@ -32,13 +32,13 @@ export class LogFollower {
     return broker?.replicas.topicByName(orders)?.replicas[partition]?.leader?.stored.log;
   }
 
-  async #follow(partition: number): Promise<never> {
+  async #follow(partition: number, pauseMs: number): Promise<never> {
     for (;;) {
       if (this.#topic.leaderOf(partition) > 0)
         await this.#read(partition).catch((error: unknown) => {
           if (!isPeerFailure(error)) throw error;
         });
-      await this.#cluster.world.sleep(500);
+      await this.#cluster.world.sleep(pauseMs);
     }
   }
 

@@ -21,6 +21,14 @@ export interface FoldRun {
 
 const partitions = 6;
 const compaction = { 'cleanup.policy': 'compact', 'delete.retention.ms': 0, 'max.compaction.lag.ms': 2_000 };
+const tiering = { 'remote.storage.enable': 'true', 'local.retention.ms': 500, 'file.delete.delay.ms': 500 };
+const bucketFaults = {
+  throttled: 0.05,
+  cutBody: 0.05,
+  lostResponse: 0.02,
+  flippedDownload: 0.05,
+  shortPage: 0.3,
+};
 
 class FoldUnderFaults {
   readonly #actors: Actors;
@@ -167,8 +175,12 @@ async function assertLastValues(producers: readonly QueueingProducer[], topic: F
   assert.deepEqual(tableOf(logs.flat()), tableOf(committed));
 }
 
-export async function run(seed: number): Promise<FoldRun> {
-  const isCompacted = seed % 3 === 0;
+/** The reader is so slow that it gets most records from the bucket. */
+export const runTiered = (seed: number): Promise<FoldRun> => run(seed, true);
+
+export async function run(seed: number, isTiered = false): Promise<FoldRun> {
+  const isCompacted = !isTiered && seed % 3 === 0;
+  const configs = isTiered ? tiering : isCompacted ? compaction : {};
   const timeline: string[] = [];
   const faultPhases: string[] = [];
   let records = 0;
@@ -177,9 +189,11 @@ export async function run(seed: number): Promise<FoldRun> {
     const replicas = Array.from({ length: partitions }, (_, at) =>
       [0, 1, 2].map((next) => ((at + (at >> 2) + next) % 3) + 1),
     );
-    const topic = await FoldingTopic.create(actors, replicas, isCompacted ? compaction : {});
+    const topic = await FoldingTopic.create(actors, replicas, configs);
+    const { bucket } = cluster.world;
+    if (bucket) Object.assign(bucket.faults, bucketFaults);
     const fold = new FoldUnderFaults(actors, topic, isCompacted);
-    const follower = new LogFollower(cluster, topic, partitions);
+    const follower = new LogFollower(cluster, topic, partitions, isTiered ? 4_000 : undefined);
     let goesOn = true;
     fold.startProducers();
     const faults = causeFaults(
@@ -198,12 +212,13 @@ export async function run(seed: number): Promise<FoldRun> {
     await cluster.world.sleep(3_000);
     await follower.untilAtEnd();
     records = fold.producers.reduce((sum, { written }) => sum + written.length, 0);
-    if (!isCompacted) return assertExactlyOnce(fold.producers, follower);
-    await assertLastValues(fold.producers, topic);
-    await topic.delete();
+    if (isCompacted) await assertLastValues(fold.producers, topic);
+    else assertExactlyOnce(fold.producers, follower);
+    if (isTiered) assert.ok(cluster.log(topic.leaderOf(0)).hasRemoteRecords, 'records have left the disks');
+    if (isCompacted || isTiered) await topic.delete();
   };
-  await play(seed, story, quickCleanup).catch((error: unknown) => {
-    const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test test/sim/fold/fold.test.ts`;
+  await play(seed, story, quickCleanup, isTiered).catch((error: unknown) => {
+    const command = `CAUDAL_SEED=${seed} CAUDAL_SEEDS=1 node --test test/sim/${isTiered ? 'remote/folds' : 'fold/fold'}.test.ts`;
     throw new Violation(`${String(error)}\n  ${timeline.join('\n  ')}\nRepeat the run: ${command}`, {
       cause: error,
     });

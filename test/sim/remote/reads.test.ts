@@ -91,16 +91,16 @@ scenario(
 scenario('a replay reads in advance, with few requests, and obeys the fetch rate', async (stage) => {
   const { cluster, bucket, admin } = stage;
   await cluster.create(orders, [1], { ...tiered, 'local.retention.ms': '5000' });
-  await stage.write(64, 500_000);
+  await stage.write(32, 500_000);
   await stage.untilRemote(1);
   bucket.latencyMs = 50;
   const before = bucket.requests.get;
-  await assertWithin(cluster, 1_500, stage.assertWhole());
-  assert.ok(bucket.requests.get - before <= 10, `${bucket.requests.get - before} requests`);
+  await assertWithin(cluster, 1_000, stage.assertWhole());
+  assert.ok(bucket.requests.get - before <= 8, `${bucket.requests.get - before} requests`);
   await admin.set('broker', 'remote.log.manager.fetch.max.bytes.per.second', 1_000_000);
   await cluster.until(() => cluster.broker(1).tiered!.buffers.bytes === 0);
   const beganMs = cluster.nowMs;
-  await stage.assertWhole(1, 48);
+  await stage.assertWhole(1, 16);
   assert.ok(cluster.nowMs - beganMs > 2_000);
 });
 

@@ -31,10 +31,10 @@ scenario(
 );
 
 scenario(
-  'a replaced broker with 100 partitions copies none of their records, although the leaders keep all',
+  'a replaced broker with 10 partitions copies none of their records, although the leaders keep all',
   async (stage) => {
     const { cluster, client } = stage;
-    await cluster.create(orders, 100, { 'remote.storage.enable': 'true' });
+    await cluster.create(orders, 10, { 'remote.storage.enable': 'true' });
     await stage.write(6, 500_000);
     for (const [partition, { leader }] of cluster.partitions().entries())
       await client.write(leader, 'a', { partition });

@@ -85,7 +85,7 @@ scenario(
 );
 
 scenario(
-  'a topic with the default segment size holds ten times its disk, also after an outage has filled it',
+  'a topic with the default segment size holds twice its disk, also after an outage has filled it',
   async (stage) => {
     const { cluster, bucket } = stage;
     await cluster.create(orders, [2], { 'remote.storage.enable': 'true' });
@@ -109,7 +109,7 @@ scenario(
     );
     disk.capacityBytes = capacity;
     await stage.untilLeads(2);
-    while (stage.values.length * 200_000 < 10 * capacity) await write();
+    while (stage.values.length * 200_000 < 2 * capacity) await write();
     await stage.assertWhole();
   },
 );

@@ -43,8 +43,14 @@ export const scenarioWith =
   };
 
 /** Runs a story outside of a test, as a hunt does. */
-export function play(seed: number, story: Story, settings: readonly string[] = []): Promise<void> {
+export function play(
+  seed: number,
+  story: Story,
+  settings: readonly string[] = [],
+  hasBucket = false,
+): Promise<void> {
   const cluster = new ScriptedCluster(seed);
+  if (hasBucket) cluster.world.addBucket();
   cluster.settings.push(...settings);
   return cluster.world.run(async () => {
     await cluster.startAll();

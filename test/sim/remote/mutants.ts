@@ -1,0 +1,98 @@
+/** Bugs that are planted in tiered topics. The first six break the invariants of docs/internals/object-storage.md, in their order. */
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+
+/** Bugs with the same words and seed share their control run. */
+const words = ['flipped bits', 'outage', 'kill', 'harmed object', 'deleted records'];
+const seed = 3;
+
+export const mutants: readonly PlantedBug[] = [
+  {
+    name: 'a replica drops segments that are not uploaded yet',
+    file: 'broker/host/remote/local-retention.ts',
+    find: 'Math.min(covered, replica.lastStableOffset)',
+    replace: 'replica.lastStableOffset',
+    expects: /is neither on a disk that serves it nor in an intact object/,
+    words,
+    seed,
+  },
+  {
+    name: 'a download is not verified',
+    file: 'broker/host/remote/read/range-download.ts',
+    find: 'throw wrongBytes();',
+    replace: ';',
+    expects: /a reader gets other bytes/,
+    words,
+    seed,
+  },
+  {
+    name: 'a follower that is behind waits until the leader has listed the objects',
+    file: 'broker/host/remote/upload/follower-resumptions.ts',
+    find: 'const { fetchOffset } = position;',
+    replace: 'const { fetchOffset } = position; if (led.uploaded === undefined) return [];',
+    expects: /during an outage, all brokers serve with all replicas in sync/,
+    words,
+    seed,
+  },
+  {
+    name: 'a reader skips the records of a missing or damaged object',
+    file: 'broker/host/remote/read/remote-reader.ts',
+    find: 'throw failure.error;',
+    replace: 'return this.poll({ ...wanted, offset: offset + 3 });',
+    expects: /a reader gets other bytes/,
+    words,
+    seed,
+  },
+  {
+    name: 'a leader deletes an object that begins below the start and ends above it',
+    file: 'broker/host/remote/upload/object-survey.ts',
+    find: 'endOffset <= confirmedStart &&',
+    replace: 'object.baseOffset < confirmedStart &&',
+    expects: /a valid object that ends above the start is deleted/,
+    words,
+    seed,
+  },
+  {
+    name: 'a leader does not list its objects again when the start has passed one',
+    file: 'broker/host/remote/upload/led-objects.ts',
+    find: 'firstEnd <= below ||',
+    replace: '',
+    expects: /at rest, each object is within retention/,
+    words,
+    seed,
+  },
+  {
+    name: 'a leader moves the start over a missing object after a clean election',
+    file: 'broker/host/remote/upload/remote-retention.ts',
+    find: 'place.leader.isUnclean &&',
+    replace: '',
+    expects: /has passed offset \d+, which is within retention/,
+    words,
+    seed,
+  },
+  {
+    name: 'an upload is not read back from a server that ignores checksums',
+    file: 'broker/host/remote/upload/object-uploads.ts',
+    find: '(await this.isIntact(object))',
+    replace: 'true',
+    expects: /is neither on a disk that serves it nor in an intact object/,
+    words: ['flipped bits'],
+  },
+  {
+    name: 'an object has no aborted transactions',
+    file: 'broker/host/remote/upload/object-uploads.ts',
+    find: 'abortedBetween(log, from, endOffset)',
+    replace: '[]',
+    expects: /read_committed shows offset/,
+    words,
+    seed,
+  },
+  {
+    name: 'a new replica continues after the bucket without the state of producers',
+    file: 'broker/log/truncation.ts',
+    find: 'log.producers.restore(producers);',
+    replace: '',
+    expects: /has forgotten the last batch of producer/,
+    words,
+    seed,
+  },
+];
