@@ -224,9 +224,9 @@ export class TieredStorage implements Tiering {
     if (!hasBucketTag(position.unknownTags) || positionProblem(leader, position) !== undefined)
       return undefined;
     const led = this.objectsOf(leader);
-    return led?.isTiered === true && this.#context.mayWrite()
-      ? this.#resumptions.answer(led, id, position)
-      : undefined;
+    // After a start during an outage, the owner of the objects is unknown. Followers must not wait for that.
+    const maySkip = led?.isTiered === true && this.feature.isRaised && this.superseded === undefined;
+    return maySkip ? this.#resumptions.answer(led, id, position) : undefined;
   }
 
   uploadedOffset(leader: PartitionLeader): number | undefined {

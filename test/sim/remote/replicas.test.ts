@@ -183,3 +183,18 @@ scenario(
     await stage.assertWhole(3);
   },
 );
+
+scenario('a leader that has started during an outage lets a new replica skip the bucket', async (stage) => {
+  const { cluster, bucket } = stage;
+  await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
+  await stage.writeObjects(1, 2, 3);
+  bucket.refusal = 'unavailable';
+  await cluster.stop(2);
+  await cluster.start([2]);
+  await cluster.untilWhole();
+  cluster.erase(3);
+  await stage.untilLeads(2);
+  await cluster.start([3]);
+  await assertWithin(cluster, 10_000, cluster.untilWhole());
+  assert.equal(cluster.log(3).localStartOffset, 2);
+});
