@@ -204,6 +204,7 @@ worlds: $(INSTALLED)
 	GROUP_RUNS=20000 node --test test/sim/groups/groups.test.ts
 	CAUDAL_SEEDS=500 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{share/share,remote/remote}.test.ts
 	CAUDAL_SEEDS=100 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{replication/replication,undelete/undelete}.test.ts
+	CAUDAL_TIERED=1 CAUDAL_SEEDS=30 CAUDAL_SEED=$${SEED:-1} node --test test/sim/fold/fold.test.ts
 
 .PHONY: hunts
 ## hunts: plants all bugs in all simulations

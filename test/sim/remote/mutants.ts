@@ -21,8 +21,7 @@ export const mutants: readonly PlantedBug[] = [
     find: 'throw wrongBytes();',
     replace: ';',
     expects: /a reader gets other bytes/,
-    words,
-    seed,
+    words: ['flipped bits'],
   },
   {
     name: 'a follower that is behind waits until the leader has listed the objects',
