@@ -66,7 +66,6 @@ export const mutants: readonly PlantedBug[] = [
     replace: '',
     expects: /has passed offset \d+, which is within retention/,
     words,
-    seed,
   },
   {
     name: 'an upload is not read back from a server that ignores checksums',
@@ -75,6 +74,7 @@ export const mutants: readonly PlantedBug[] = [
     replace: 'true',
     expects: /is neither on a disk that serves it nor in an intact object/,
     words: ['flipped bits'],
+    seed,
   },
   {
     name: 'an object has no aborted transactions',
