@@ -36,7 +36,7 @@ export const suites: readonly Suite[] = [
       'test/process/contract/!(object-store-*).test.ts',
       'test/support/hunt/planted-bug.test.ts',
       'test/sim/{world,stories,share-stories,readers,interleavings}/*.test.ts',
-      'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering}.test.ts',
+      'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,remote/remote}.test.ts',
       'test/sim/{balance/random-clusters,fold/stories,undelete/stories}.test.ts',
       'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
     ],
