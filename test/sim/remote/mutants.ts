@@ -91,7 +91,6 @@ export const mutants: readonly PlantedBug[] = [
     find: 'log.producers.restore(producers);',
     replace: '',
     expects: /has forgotten the last batch of producer/,
-    words,
-    seed,
+    words: ['erased disk'],
   },
 ];

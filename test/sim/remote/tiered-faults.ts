@@ -1,12 +1,18 @@
 /** The faults of a bucket, and the operations that move the starts of a tiered topic. They add to those of `../cluster/faults.ts`. */
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import type { Fault } from '../cluster/faults.ts';
-import { orders } from '../cluster/faulty-cluster.ts';
-import type { BucketFaults } from '../world/sim-bucket.ts';
-import { replicaOn } from './object-invariants.ts';
-import type { TieredCluster } from './tiered-cluster.ts';
+import { type FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
+import type { BucketFaults, SimBucket } from '../world/sim-bucket.ts';
+import { type ObjectInvariants, replicaOn } from './object-invariants.ts';
 
-type TieredFault = Fault<TieredCluster>;
+interface ClusterWithBucket extends FaultyCluster {
+  readonly bucket: SimBucket;
+  readonly invariants: ObjectInvariants;
+  harm(key: string): () => void;
+  deleteBefore(partition: number, offset: number): Promise<void>;
+}
+
+type TieredFault = Fault<ClusterWithBucket>;
 type Settings = Readonly<Record<string, string>>;
 
 export const uncleanElection = 'unclean election';
@@ -25,14 +31,14 @@ const changes: readonly Settings[] = [
   { 'local.retention.ms': '4000', 'remote.copy.lag.ms': '2000' },
 ];
 
-export async function change({ admin: { cluster } }: TieredCluster, settings: Settings): Promise<void> {
+export async function change({ admin: { cluster } }: ClusterWithBucket, settings: Settings): Promise<void> {
   const set = new Map(Object.entries({ ...usualSettings, ...settings }));
   await cluster.retry(() =>
     alterConfigs(cluster, { type: 'topic', name: orders.topic }, { set, remove: [] }),
   );
 }
 
-async function changeFor(cluster: TieredCluster, settings: Settings, durationMs: number): Promise<void> {
+async function changeFor(cluster: ClusterWithBucket, settings: Settings, durationMs: number): Promise<void> {
   await change(cluster, settings);
   await cluster.world.sleep(durationMs);
   await change(cluster, {});

@@ -4,26 +4,30 @@ import { KafkaClientError } from '../../../client/errors.ts';
 import type { Producer } from '../../../client/producer.ts';
 import type { Prng } from '../../../common/base/prng.ts';
 import type { WireIdentity } from '../../process/transactions/requests.ts';
-import { orders } from '../cluster/faulty-cluster.ts';
+import { type FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import type { SimClient } from '../world/sim-client.ts';
 import { simEpochMs } from '../world/sim-clock.ts';
-import { replicaOn } from './object-invariants.ts';
-import { newestTime } from './old-records-reader.ts';
-import type { TieredCluster } from './tiered-cluster.ts';
+import { type ObjectInvariants, replicaOn } from './object-invariants.ts';
+import { newestTime, type OldRecordsReader } from './old-records-reader.ts';
+
+interface ClusterWithReader extends FaultyCluster {
+  readonly invariants: ObjectInvariants;
+  readonly reader: OldRecordsReader;
+}
 
 /** Timestamps are not in order. */
 const backdatedMsMax = 2_000;
 
 export class TieredTraffic {
-  readonly #cluster: TieredCluster;
+  readonly #cluster: ClusterWithReader;
   readonly #client: (at: number) => SimClient;
   readonly #acknowledged: { readonly partition: number; readonly value: string }[] = [];
   #tasks: readonly Promise<void>[] = [];
   #isFinishing = false;
   #count = 0;
 
-  constructor(cluster: TieredCluster, client: (at: number) => SimClient) {
+  constructor(cluster: ClusterWithReader, client: (at: number) => SimClient) {
     this.#cluster = cluster;
     this.#client = client;
   }
@@ -94,7 +98,8 @@ export class TieredTraffic {
         });
       await producer.flush();
       this.#acknowledged.push(...values.map((value) => ({ partition, value })));
-      idle = producer;
+      // Replicas must also remember a producer whose batches are all in the bucket.
+      if (prng.chance(0.9)) idle = producer;
     };
   }
 
