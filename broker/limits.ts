@@ -63,7 +63,7 @@ export interface StorageLimits {
   readonly tailSmallBytesMax: number;
   /** Smaller batches are copied next to each other. Larger ones stay in the memory that they were received in. */
   readonly tailCopyBytesMax: number;
-  /** Free memory that the pool keeps for reuse. */
+  /** Free memory that the pool keeps for reuse. With a bucket, it also keeps that of one object. */
   readonly poolFreeBytesMax: number;
   readonly poolChunkBytesMin: number;
   /** The tail cache and the pools give up memory that is older than this, or was not used for so long. */
