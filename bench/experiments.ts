@@ -4,6 +4,7 @@
 import type { Experiment } from './experiment.ts';
 import { accessRules } from './rows/access-rules.ts';
 import { batched } from './rows/batched.ts';
+import { bucketReaders } from './rows/bucket-readers.ts';
 import { catchUp } from './rows/catch-up.ts';
 import { clusterFailures } from './rows/cluster-failures.ts';
 import { clusterFootprint } from './rows/cluster-footprint.ts';
@@ -21,9 +22,11 @@ import { operator } from './rows/operator.ts';
 import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
 import { performanceLevels } from './rows/performance-level.ts';
+import { replacedBroker } from './rows/replaced-broker.ts';
 import { replicated } from './rows/replicated.ts';
 import { restore } from './rows/restore.ts';
 import { shareGroups } from './rows/share.ts';
+import { smallDisk } from './rows/small-disk.ts';
 import { smallServers } from './rows/small-servers.ts';
 import { start } from './rows/start.ts';
 import { sustained } from './rows/sustained.ts';
@@ -52,6 +55,9 @@ export const experiments: readonly Experiment[] = [
   clusterFailures,
   clusterFootprint,
   manyPartitions,
+  replacedBroker,
+  bucketReaders,
+  smallDisk,
   restore,
   transactions,
   shareGroups,

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { skipWithoutApiServer } from '../test/support/kubernetes/packages.ts';
 import { run } from '../test/support/process.ts';
+import { skipWithoutGarage } from '../test/support/programs/s3/garage.ts';
 import { skipWithout } from '../test/support/toolchain.ts';
 import { experiments } from './experiments.ts';
 import {
@@ -53,7 +54,7 @@ test('every row of the table has an experiment, and every measure has a unique k
   const rows = new Set(measures.map((measure) => measure.row));
   assert.deepEqual(
     [...rows].toSorted((a, b) => a - b),
-    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 88), 93],
+    [...numbers(1, 11), ...numbers(14, 44), ...numbers(49, 53), ...numbers(70, 78), ...numbers(80, 93)],
   );
   assert.equal(new Set(measures.map((measure) => measure.key)).size, measures.length);
 });
@@ -184,6 +185,14 @@ if (runsAllVariants)
     timeout: 600_000,
   }, async () => {
     await shortPair(numbers(85, 88), { theirs: 'caudal', ours: 'caudal' });
+  });
+
+if (runsAllVariants)
+  test('the rows of the bucket give a report with every figure', {
+    skip: skipTools || (await skipWithoutGarage()) || (process.getuid?.() !== 0 && 'a tmpfs needs root'),
+    timeout: 600_000,
+  }, async () => {
+    await shortPair(numbers(89, 92), { theirs: 'caudal', ours: 'caudal' });
   });
 
 if (runsAllVariants)

@@ -1,0 +1,173 @@
+/** Rows 90 and 92: one fast reader and many readers of records that are only in a bucket, whose requests take 50 ms. */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { logBytesIn } from '../../test/support/log-bytes.ts';
+import { type BenchBucket, metricOf, rawDownload, until, withBucket } from '../bench-bucket.ts';
+import type { Broker } from '../broker.ts';
+import type { Experiment, Reading, Size } from '../experiment.ts';
+import { fetchLoad, produceLoad } from '../load-tools.ts';
+import { cpuSecondsOf, residentBytesOf } from '../process-facts.ts';
+import { batchOf16Kilobytes } from '../produce-experiment.ts';
+
+type Figures = Reading['figures'];
+interface FilledTopic {
+  readonly topic: string;
+  readonly partitions: number;
+}
+
+const requestMs = 50;
+const readers = 50;
+const mib = 1 << 20;
+const settings = { 'log.retention.check.interval.ms': '1000' };
+
+async function filled(broker: Broker, partitions: number, maxBytes: number): Promise<FilledTopic> {
+  const topic = await broker.createTopic({ partitions, regime: 'durable' });
+  const load = {
+    ...batchOf16Kilobytes,
+    depth: 8,
+    connections: 4,
+    seconds: 600,
+    maxBytes,
+  };
+  await produceLoad(broker.port, { ...load, topic, partitions });
+  return { topic, partitions };
+}
+
+async function moveToBucket(broker: Broker, { topic, partitions }: FilledTopic): Promise<void> {
+  const config = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
+  await broker.withClient((client) => client.setTopicConfig(topic, config));
+  for (let partition = 0; partition < partitions; partition++) {
+    const folder = join(broker.peer.dataFolder, `${topic}-${partition}`);
+    await until(`${folder} has no records`, async () => (await logBytesIn(folder)) === 0);
+  }
+}
+
+async function replay(broker: Broker, bucket: BenchBucket, { seconds, share }: Size): Promise<Figures> {
+  const { port, pid } = broker;
+  const old = await filled(broker, 4, 1e9 * share);
+  const topic = await broker.createTopic({ partitions: 1, regime: 'durable' });
+  const p99 = async (): Promise<number> =>
+    (await produceLoad(port, { topic, rate: 1000, depth: 256, seconds })).p99Us / 1000;
+  const p99InReplay = async (): Promise<number> =>
+    (await Promise.all([p99(), fetchLoad(port, { ...old, seconds, loop: true })]))[0];
+  const p99InLocalReplay = await p99InReplay();
+  const local = await fetchLoad(port, { ...old, seconds: 600 });
+  const p99Alone = await p99();
+
+  const cpuBeforeUpload = await cpuSecondsOf(pid);
+  await moveToBucket(broker, old);
+  const cpuBeforeReplay = await cpuSecondsOf(pid);
+  bucket.proxy.delayMs = requestMs;
+  const remote = await fetchLoad(port, { ...old, seconds: 600 });
+  if (remote.records !== local.records) throw new Error(`read ${remote.records} of ${local.records} records`);
+  const replayCpu = ((await cpuSecondsOf(pid)) - cpuBeforeReplay) / (remote.bytes / 1e9);
+  const rawSpeed = await rawDownload(bucket, 16);
+  const p99InBucketReplay = await p99InReplay();
+  return {
+    bucketReplay: remote.MBPerSecond,
+    bucketReplayShare: remote.MBPerSecond / Math.min(local.MBPerSecond, rawSpeed),
+    bucketReplayP99: p99InBucketReplay / p99Alone,
+    localReplay: local.MBPerSecond,
+    rawSpeed,
+    p99Alone,
+    p99InLocalReplay,
+    p99InBucketReplay,
+    replayCpu,
+    uploadCpu: (cpuBeforeReplay - cpuBeforeUpload) / (local.bytes / 1e9),
+  };
+}
+
+async function manyReaders(
+  broker: Broker,
+  { proxy }: BenchBucket,
+  { seconds, share }: Size,
+): Promise<Figures> {
+  proxy.delayMs = 0;
+  const old = await filled(broker, 100, 0.5e9 * share);
+  await moveToBucket(broker, old);
+  proxy.delayMs = requestMs;
+  // The memory of the uploads must not serve the readers.
+  await broker.peer.stop();
+  await broker.peer.start();
+  await until('the bucket is tested', async () => (await metricOf(broker, 'caudal_remote_stored_bytes')) > 0);
+  const before = await residentBytesOf(broker.pid);
+  const reading = Promise.all(
+    Array.from({ length: readers }, async (_, index) => {
+      await sleep((1000 * seconds * index) / readers);
+      return fetchLoad(broker.port, { ...old, seconds: Math.max(5, 2 * seconds), loop: true });
+    }),
+  );
+  const started = performance.now();
+  let [buffers, resident] = [0, 0];
+  while ((await Promise.race([reading, sleep(200)])) === undefined) {
+    buffers = Math.max(buffers, await metricOf(broker, 'caudal_remote_read_buffer_bytes'));
+    resident = Math.max(resident, await residentBytesOf(broker.pid));
+  }
+  const bytes = (await reading).reduce((sum, one) => sum + one.bytes, 0);
+  return {
+    readersResident: (resident - before) / mib,
+    readersBuffers: buffers / mib,
+    readersSpeed: bytes / 1000 / (performance.now() - started),
+  };
+}
+
+const measures: Experiment['measures'] = [
+  { key: 'bucketReplay', row: 90, unit: 'MB/s', metric: 'replay from the bucket' },
+  {
+    key: 'bucketReplayShare',
+    row: 90,
+    unit: 'x',
+    metric: 'replay from the bucket, compared with the slower of local replay and raw download',
+    target: { ratio: 'at least', value: Infinity, absoluteAtLeast: 0.8 },
+  },
+  {
+    key: 'bucketReplayP99',
+    row: 90,
+    unit: 'x',
+    metric: 'produce p99 during that replay, compared with no reader',
+    target: { ratio: 'at most', value: Infinity, absoluteAtMost: 1.5 },
+  },
+  { key: 'localReplay', row: 90, unit: 'MB/s', metric: 'local replay' },
+  { key: 'rawSpeed', row: 90, unit: 'MB/s', metric: 'raw download' },
+  { key: 'p99Alone', row: 90, unit: 'ms', metric: 'produce p99 without a reader' },
+  { key: 'p99InLocalReplay', row: 90, unit: 'ms', metric: 'produce p99 during a local replay' },
+  { key: 'p99InBucketReplay', row: 90, unit: 'ms', metric: 'produce p99 during a replay from the bucket' },
+  { key: 'replayCpu', row: 90, unit: 'CPU-s/GB', metric: 'replay from the bucket: broker CPU' },
+  { key: 'uploadCpu', row: 90, unit: 'CPU-s/GB', metric: 'upload: broker CPU' },
+  {
+    key: 'readersResident',
+    row: 92,
+    unit: 'MiB',
+    metric: '50 readers of the bucket: growth of resident memory',
+  },
+  {
+    key: 'readersBuffers',
+    row: 92,
+    unit: 'MiB',
+    metric: '50 readers of the bucket: downloaded records in memory',
+    target: { ratio: 'at most', value: Infinity, absoluteAtMost: 128 },
+  },
+  { key: 'readersSpeed', row: 92, unit: 'MB/s', metric: '50 readers of the bucket: speed of all' },
+];
+
+export const bucketReaders: Experiment = {
+  name: 'readers of the bucket',
+  how: 'one broker, and Garage behind a proxy that delays each request by 50 ms. One connection reads 1 GB in 4 partitions from the page cache, and later from the bucket. The raw download has 16 ranges of 8 MiB in flight. The producer sends 1,000 single records a second. Then 50 connections begin one after the other to read 0.5 GB in 100 partitions from a restarted broker; the highest of five samples a second counts',
+  regime: 'durable',
+  usesSharedBrokers: false,
+  pairsMax: 1,
+  warmUp: false,
+  measures: measures.map((measure) => ({ ...measure, oursOnly: true })),
+  async run(side, size) {
+    if (!side.ours) return { figures: {} };
+    return withBucket('proxy', async (bucket) => {
+      const broker = await side.fresh({ settings: { ...settings, ...bucket.settings } });
+      try {
+        const figures = await replay(broker, bucket, size);
+        return { figures: { ...figures, ...(await manyReaders(broker, bucket, size)) } };
+      } finally {
+        await broker.peer.remove();
+      }
+    });
+  },
+};
