@@ -42,9 +42,11 @@ export class BucketProxy {
 
   #forward(asked: IncomingMessage, answer: ServerResponse): void {
     const { method, url: path, headers } = asked;
-    const forwarded = request(this.#target, { method, path, headers, agent: this.#agent }, (response) =>
-      pipeline(response, answer.writeHead(response.statusCode!, response.headers), () => undefined),
-    );
+    const forwarded = request(this.#target, { method, path, headers, agent: this.#agent }, (response) => {
+      // The client may have left meanwhile.
+      if (answer.destroyed) response.destroy();
+      else pipeline(response, answer.writeHead(response.statusCode!, response.headers), () => undefined);
+    });
     forwarded.on('error', () => answer.destroy());
     pipeline(asked, forwarded, () => undefined);
   }
