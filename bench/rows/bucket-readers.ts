@@ -119,6 +119,8 @@ const measures: Experiment['measures'] = [
     unit: 'x',
     metric: 'replay from the bucket, compared with the slower of local replay and raw download',
     target: { ratio: 'at least', value: Infinity, absoluteAtLeast: 0.8 },
+    limit:
+      'The garbage collector, the copies of downloaded bytes and the writes to the reader take most time of the event loop. Garage and the proxy need about as much processor time again.',
   },
   {
     key: 'bucketReplayP99',

@@ -81,7 +81,11 @@ export const replacedBroker: Experiment = {
   measures: [
     inSync('replacedSmall', `${smallBytes / 1e9} GB in the bucket`),
     inSync('replacedLarge', `${largeBytes / 1e9} GB in the bucket`),
-    inSync('replacedPending', `${smallBytes / 1e9} GB not uploaded yet`),
+    {
+      ...inSync('replacedPending', `${smallBytes / 1e9} GB not uploaded yet`),
+      limit:
+        'Records that wait for their upload must be uploaded or copied first. Garage needs about as much processor time for an upload as the broker.',
+    },
   ],
   async run(side, { share }) {
     if (!side.ours) return { figures: {} };
