@@ -16,7 +16,6 @@ interface FilledTopic {
 }
 
 const requestMs = 50;
-const readers = 50;
 const mib = 1 << 20;
 const settings = { 'log.retention.check.interval.ms': '1000' };
 
@@ -91,10 +90,11 @@ async function manyReaders(
   await broker.peer.start();
   await until('the bucket is tested', async () => (await metricOf(broker, 'caudal_remote_stored_bytes')) > 0);
   const before = await residentBytesOf(broker.pid);
+  const readers = Math.max(2, Math.round(50 * share));
   const reading = Promise.all(
     Array.from({ length: readers }, async (_, index) => {
       await sleep((1000 * seconds * index) / readers);
-      return fetchLoad(broker.port, { ...old, seconds: Math.max(5, 2 * seconds), loop: true });
+      return fetchLoad(broker.port, { ...old, seconds: 10, loop: true });
     }),
   );
   const started = performance.now();

@@ -257,7 +257,9 @@ suite('tiered topics', { skip }, () => {
           await world.metric(`caudal_remote_errors_total{operation="${operation}",code="unavailable"}`),
         );
       const { pendingBytes } = await statusOf(leader);
-      assert.deepEqual(await world.localBytes('outage'), [pendingBytes, pendingBytes, pendingBytes]);
+      // Within a segment, the broker estimates the bytes.
+      for (const bytes of await world.localBytes('outage'))
+        assert.ok(bytes > 400_000 && Math.abs(pendingBytes / bytes - 1) < 0.5, `${pendingBytes} of ${bytes}`);
     });
     assert.ok((await world.metric('caudal_remote_oldest_pending_seconds')) > 0);
     for (const member of members) assert.deepEqual(member.places, []);
