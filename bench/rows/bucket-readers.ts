@@ -94,7 +94,7 @@ async function manyReaders(
   const reading = Promise.all(
     Array.from({ length: readers }, async (_, index) => {
       await sleep((1000 * seconds * index) / readers);
-      return fetchLoad(broker.port, { ...old, seconds: 10, loop: true });
+      return fetchLoad(broker.port, { ...old, seconds: Math.min(600, 10 / share) });
     }),
   );
   const started = performance.now();
@@ -154,7 +154,7 @@ const measures: Experiment['measures'] = [
 
 export const bucketReaders: Experiment = {
   name: 'readers of the bucket',
-  how: 'one broker, and Garage behind a proxy that delays each request by 50 ms. One connection reads 1 GB in 4 partitions from the page cache, and later from the bucket. The raw download has 16 ranges of 8 MiB in flight. The producer sends 1,000 single records a second. Then 50 connections begin one after the other to read 0.5 GB in 100 partitions from a restarted broker; the highest of five samples a second counts',
+  how: 'one broker, and Garage behind a proxy that delays each request by 50 ms. One connection reads 1 GB in 4 partitions from the page cache, and later from the bucket. The raw download has 16 ranges of 8 MiB in flight. The producer sends 1,000 single records a second. Then 50 connections begin one after the other to read 0.5 GB in 100 partitions from a restarted broker, for at most 10 s each; the highest of five samples a second counts',
   regime: 'durable',
   usesSharedBrokers: false,
   pairsMax: 1,
