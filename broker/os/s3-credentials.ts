@@ -20,7 +20,9 @@ async function textOf(path: string): Promise<string> {
   const found = await stat(path);
   // The read of a pipe or a device may never end.
   if (!found.isFile() || found.size > fileBytesMax) throw new Error(`${path} is not a small file`);
-  return readFile(path, 'utf8');
+  const bytes = await readFile(path);
+  // Windows PowerShell writes UTF-16, with this byte order mark.
+  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
 }
 
 async function textsOfFolder(folder: string): Promise<KeyTexts> {

@@ -3,9 +3,10 @@ import { listPoints } from '../../broker/offline/restore.ts';
 import { render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { bucketArguments, type BucketOptions } from './bucket-options.ts';
+import { withProgress } from './progress.ts';
 
 export async function listCommand(options: BucketOptions): Promise<void> {
-  const points = await listPoints(bucketArguments(options));
+  const points = await withProgress((onProgress) => listPoints({ ...bucketArguments(options), onProgress }));
   const rows = points.map(({ clusterId, number, time, failedPartitions }) => [
     clusterId,
     number,
@@ -18,7 +19,7 @@ export async function listCommand(options: BucketOptions): Promise<void> {
       names: () => points.map(({ clusterId, number }) => `${clusterId}@${number}`),
       text: () =>
         rows.length === 0
-          ? 'The bucket has no restore point.\n'
+          ? 'The bucket has no restore point. Check its URL, also the prefix.\n'
           : table(['CLUSTER', 'POINT', 'TIME', 'FAILED PARTITIONS'], rows),
     }),
   );

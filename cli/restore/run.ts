@@ -1,10 +1,9 @@
 /** `caudal restore run` */
 import { restoreFolder, type RestoreResult } from '../../broker/offline/restore.ts';
 import { printable } from '../../common/base/printable.ts';
-import { printMessage } from '../terminal/failure.ts';
-import { startProgress } from '../terminal/progress.ts';
 import { render } from '../terminal/render.ts';
 import { bucketArguments, type BucketOptions } from './bucket-options.ts';
+import { withProgress } from './progress.ts';
 
 export interface RunOptions extends BucketOptions {
   readonly dataDir?: string;
@@ -55,21 +54,10 @@ export async function runCommand(source: string, options: RunOptions): Promise<v
     'node.id': options.nodeId?.toString(),
     'caudal.remote.restore.brokers': options.brokers?.join(),
   });
-  const line = startProgress({ sharesTerminal: false });
-  let progress: (() => string) | undefined;
-  const show = (text: () => string): void =>
-    process.stderr.isTTY ? line.update(() => printable(text())) : printMessage(text());
-  const timer = setInterval(() => progress && show(progress), process.stderr.isTTY ? 200 : 5_000);
   const emptyTopics = options.emptyTopic ?? [];
-  const result = await restoreFolder({
-    ...given,
-    source,
-    emptyTopics,
-    onProgress: (next) => (progress = next),
-  }).finally(() => {
-    clearInterval(timer);
-    line.end();
-  });
+  const result = await withProgress((onProgress) =>
+    restoreFolder({ ...given, source, emptyTopics, onProgress }),
+  );
   process.stdout.write(
     await render(options.output, {
       value: result,

@@ -43,6 +43,7 @@ export class BucketCheck {
       try {
         await this.#test();
         if (this.problem !== undefined) this.#ports.logger.info('the bucket works again', {});
+        else if (!this.isTested) this.#ports.logger.info('the bucket works', {});
         [this.isTested, this.problem, this.#isAsked, failures] = [true, undefined, false, 0];
         await calls.pause(restMs);
       } catch (error) {

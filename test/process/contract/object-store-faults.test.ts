@@ -21,7 +21,7 @@ const folder = await temporaryFolder('keys');
 after(() => removeFolder(folder));
 const patient: S3Timeouts = { connectMs: patienceMs, stallMs: patienceMs, callMs: patienceMs };
 
-function fileWith(name: string, text: string): string {
+function fileWith(name: string, text: string | Uint8Array): string {
   writeFileSync(join(folder, name), text);
   return join(folder, name);
 }
@@ -241,6 +241,15 @@ test('keys are read when they appear, and again when they change', {
   assert.match(signature, /Credential=first\//);
   fileWith('secret/AWS_ACCESS_KEY_ID', 'second\n');
   while (!signature.includes('Credential=second/')) await sleep(100).then(() => store.list({ prefix: '' }));
+});
+
+test('a credentials file may have the encodings and line ends of Windows', async () => {
+  const text = '\uFEFF[default]\r\naws_access_key_id=id\r\naws_secret_access_key=secret\r\n';
+  for (const encoding of ['utf8', 'utf16le'] as const)
+    assert.deepEqual(await readKeys(fileWith(encoding, Buffer.from(text, encoding))), {
+      accessKeyId: 'id',
+      secretAccessKey: 'secret',
+    });
 });
 
 test('a credentials file has profiles and comments', async () => {

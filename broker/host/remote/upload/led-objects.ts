@@ -299,7 +299,7 @@ export class LedObjects {
     [this.summary, this.#garbage] = [summary, garbage];
     this.#listed = { at: this.#now, damages: version, firstEnd, hasInvalid };
     if (this.gaps.length > gapsBefore)
-      this.#context.ports.logger.error('records are missing in the bucket', {
+      this.#context.ports.logger.error('records are missing in the bucket; check caudal.remote.url', {
         log: leader.stored.log.name,
         ...this.gaps[0],
       });

@@ -1,0 +1,19 @@
+/** Shows on stderr how far a command is that reads a bucket, and why it waits. */
+import type { BucketArguments } from '../../broker/offline/restore.ts';
+import { printable } from '../../common/base/printable.ts';
+import { printMessage } from '../terminal/failure.ts';
+import { startProgress } from '../terminal/progress.ts';
+
+export function withProgress<T>(
+  work: (onProgress: NonNullable<BucketArguments['onProgress']>) => Promise<T>,
+): Promise<T> {
+  const line = startProgress({ sharesTerminal: false });
+  let progress: (() => string) | undefined;
+  const show = (text: () => string): void =>
+    process.stderr.isTTY ? line.update(() => printable(text())) : printMessage(text());
+  const timer = setInterval(() => progress && show(progress), process.stderr.isTTY ? 200 : 5_000);
+  return work((next) => (progress = next)).finally(() => {
+    clearInterval(timer);
+    line.end();
+  });
+}
