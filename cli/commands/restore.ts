@@ -65,12 +65,11 @@ export function restoreCommand(): Command {
         ),
     )
     .addCommand(
-      newClientCommand(
-        'point',
-        'write a restore point now, as before a planned shutdown, and wait for it',
-      ).action(async (options: ClusterVerbOptions) => {
-        const { pointCommand } = await import('../restore/point.ts');
-        await withCluster(options, (cluster) => pointCommand(cluster, options));
-      }),
+      newClientCommand('point', 'write a restore point now, as before a planned shutdown, and wait for it')
+        .option('--adopt-bucket', 'go on with a bucket that lacks the last restore point of this cluster')
+        .action(async (options: ClusterVerbOptions & { readonly adoptBucket?: boolean }) => {
+          const { pointCommand } = await import('../restore/point.ts');
+          await withCluster(options, (cluster) => pointCommand(cluster, options));
+        }),
     );
 }

@@ -6,9 +6,9 @@ import { type OutputForm, render } from '../terminal/render.ts';
 
 export async function pointCommand(
   cluster: Cluster,
-  { output }: { readonly output: OutputForm },
+  { output, adoptBucket }: { readonly output: OutputForm; readonly adoptBucket?: boolean },
 ): Promise<void> {
-  const { number, timeMs, failedPartitions } = await takeRestorePoint(cluster);
+  const { number, timeMs, failedPartitions } = await takeRestorePoint(cluster, adoptBucket);
   const time = new Date(timeMs).toISOString();
   process.stdout.write(
     await render(output, {

@@ -18,10 +18,10 @@ export interface TakenPoint {
 const pollMs = 250;
 
 /** Resolves when a point is written that began after this call. Rejects with ApiError if the cluster cannot write it. */
-export async function takeRestorePoint(cluster: Cluster): Promise<TakenPoint> {
+export async function takeRestorePoint(cluster: Cluster, adoptsBucket = false): Promise<TakenPoint> {
   const ask = (asks: boolean): Promise<TakeRestorePointResponse> =>
     cluster.retry(async () => {
-      const response = await cluster.askAdmin(takeRestorePointApi, { asks });
+      const response = await cluster.askAdmin(takeRestorePointApi, { asks, adoptsBucket });
       if (response.errorCode !== errorCode.NONE)
         throw new ApiError(response.errorCode, 'the cluster', response.errorMessage);
       return response;
@@ -31,6 +31,6 @@ export async function takeRestorePoint(cluster: Cluster): Promise<TakenPoint> {
     await sleep(cluster.ports.timers, pollMs);
     const { asked, problem, number, timeMs, failedPartitions } = await ask(false);
     if (number >= wanted) return { number, timeMs, failedPartitions };
-    if (asked === 0) throw new ApiError(errorCode.UNKNOWN_SERVER_ERROR, 'the restore point', problem);
+    if (asked === 0) throw new ApiError(errorCode.KAFKA_STORAGE_ERROR, 'the restore point', problem);
   }
 }

@@ -5,6 +5,7 @@ export interface BucketProblem {
    * The first four are errors of the bucket (`common/port/object-store.ts`), and `unavailable` also stands for all its other errors.
    * - `feature`: the cluster has a node that cannot read the objects.
    * - `superseded`: another cluster was restored from this one, and owns the objects now.
+   * - `wrong-bucket`: the bucket lacks the last restore point of this cluster.
    * - `damaged`: an object is missing or has wrong bytes.
    */
   readonly reason:
@@ -14,6 +15,7 @@ export interface BucketProblem {
     | 'unavailable'
     | 'feature'
     | 'superseded'
+    | 'wrong-bucket'
     | 'damaged';
   readonly message: string;
   /** Wall-clock time in milliseconds. */

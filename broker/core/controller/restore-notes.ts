@@ -12,7 +12,7 @@ import type { ControllerView } from './controller-view.ts';
 
 export function decidePointRequest(
   { image, configs }: ControllerView,
-  { asks }: TakeRestorePointRequest,
+  { asks, adoptsBucket }: TakeRestorePointRequest,
 ): Decision<MetadataRecord, TakeRestorePointResponse> {
   const { begun, asked, problem, number, timeMs, failedPartitions } = restoreStateOf(image);
   const known = { asked, problem, number, timeMs, failedPartitions };
@@ -21,7 +21,7 @@ export function decidePointRequest(
     return { records: [], response: { ...known, ...error } };
   }
   // A point that has begun may lack the newest records.
-  const changes = asks ? { asked: begun + 1, problem: '' } : {};
+  const changes = asks ? { asked: begun + 1, problem: '', ...(adoptsBucket && { number: 0 }) } : {};
   return { records: restoreStateRecords(changes), response: { ...known, ...changes, ...noError } };
 }
 

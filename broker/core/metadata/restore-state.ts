@@ -27,7 +27,7 @@ export interface RestoreState {
   /** An administrator waits for a point with at least this number. 0 after a failure, which `problem` describes. */
   readonly asked: number;
   readonly problem: string;
-  /** These three describe the newest point. */
+  /** These three describe the newest point. The number is 0 without one, and after the cluster has adopted another bucket. */
   readonly number: number;
   readonly timeMs: number;
   readonly failedPartitions: number;

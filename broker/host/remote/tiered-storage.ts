@@ -235,7 +235,7 @@ export class TieredStorage implements Tiering {
 
   retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined {
     const led = this.objectsOf(leader);
-    return led && remoteRetention(led, local);
+    return led && remoteRetention(led, local, this.#context.mayWrite());
   }
 
   lookUp(lookup: TieredLookup): Promise<TimestampedOffset | undefined> {

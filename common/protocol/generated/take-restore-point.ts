@@ -8,15 +8,18 @@ import type { Writer } from '../writer.ts';
 export interface TakeRestorePointRequest {
   /** False: only report. */
   asks: boolean;
+  /** With asks: the bucket need not have the earlier points. */
+  adoptsBucket: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function takeRestorePointRequest(fields: Partial<TakeRestorePointRequest> = {}): TakeRestorePointRequest {
-  return { asks: false, ...fields };
+  return { asks: false, adoptsBucket: false, ...fields };
 }
 
 export function readTakeRestorePointRequest(reader: Reader, _version: number): TakeRestorePointRequest {
   const asks: boolean = reader.bool();
+  const adoptsBucket: boolean = reader.bool();
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
@@ -26,13 +29,14 @@ export function readTakeRestorePointRequest(reader: Reader, _version: number): T
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: TakeRestorePointRequest = { asks };
+  const value: TakeRestorePointRequest = { asks, adoptsBucket };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
 
 export function writeTakeRestorePointRequest(writer: Writer, value: TakeRestorePointRequest, _version: number): void {
   writer.bool(value.asks);
+  writer.bool(value.adoptsBucket);
   {
     writer.uvarint((value.unknownTags?.length ?? 0));
     writer.unknownTags(value.unknownTags, 0, Infinity);

@@ -23,9 +23,12 @@ function explain({ reason }: BucketProblem, spec: BucketSpec): readonly [reason:
       return ['BrokersTooOld', 'Uploads begin when all nodes have a version with object storage'];
     case 'superseded':
       return ['Superseded', 'Stop this cluster, or the one that was restored from its objects'];
+    case 'wrong-bucket':
+      return ['WrongBucket', 'Check spec.bucket.url'];
     case 'damaged':
       return ['ObjectDamaged', 'The runbook has the next steps'];
-    // Also the reasons of later versions.
+    // The default is for the reasons of later versions.
+    case 'unavailable':
     default:
       return ['Unreachable', 'New records stay on the volumes until the bucket answers'];
   }

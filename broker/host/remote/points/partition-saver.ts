@@ -71,6 +71,8 @@ export class PartitionSaver {
     const led = this.#context.tiered.objectsOf(leader);
     const isTiered = led?.isTiered === true;
     const objectsEnd = isTiered ? await this.#upload(led, Math.min(wanted, leader.lastStableOffset)) : 0;
+    const gap = led?.gaps[0];
+    if (gap !== undefined) throw new SaveError(`the bucket lacks its offsets ${gap.from} to ${gap.end - 1}`);
     const { highWatermark } = leader;
     const copiedOffset = isEmptied ? highWatermark : Math.max(objectsEnd, log.localStartOffset);
     const startOffset = isEmptied ? highWatermark : log.logStartOffset;

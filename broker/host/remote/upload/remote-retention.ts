@@ -5,7 +5,11 @@ import type { RetainedSegment, RetentionFacts } from '../../../log/retention.ts'
 import type { RemoteRetention } from '../../replication/tiering.ts';
 import type { LedObjects } from './led-objects.ts';
 
-export function remoteRetention(led: LedObjects, local: RetentionFacts): RemoteRetention | undefined {
+export function remoteRetention(
+  led: LedObjects,
+  local: RetentionFacts,
+  ownsObjects: boolean,
+): RemoteRetention | undefined {
   const { summary, gaps, place } = led;
   if (summary === undefined) return undefined;
   const { logStartOffset, localStartOffset } = place.leader.stored.log;
@@ -31,7 +35,8 @@ export function remoteRetention(led: LedObjects, local: RetentionFacts): RemoteR
   const segments = [...stored, ...missing].sort((left, right) => left.baseOffset - right.baseOffset);
   const { remoteStorageEnable, remoteLogDeleteOnDisable } = place.topic.config;
   if (!remoteStorageEnable && remoteLogDeleteOnDisable) return { segments, abandonedBelow: localStartOffset };
-  // This replica may have missed a deletion at the start of the log.
-  const first = place.leader.isUnclean && gaps[0]?.from === logStartOffset ? gaps[0] : undefined;
+  // This replica may have missed a deletion at the start of the log. A gap in a wrong bucket is no proof of that.
+  const first =
+    ownsObjects && place.leader.isUnclean && gaps[0]?.from === logStartOffset ? gaps[0] : undefined;
   return { segments, abandonedBelow: first?.end ?? 0 };
 }
