@@ -1,6 +1,8 @@
 /** Row 89: a broker of a cluster with a bucket starts on an empty disk, while clients write. */
+import { takeRestorePoint } from '../../client/admin/restore-points.ts';
+import { ownClient } from '../../test/support/own-client.ts';
 import { removeFolder } from '../../test/support/process.ts';
-import { metricOf, until, withBucket } from '../bench-bucket.ts';
+import { withBucket } from '../bench-bucket.ts';
 import type { BrokerCluster } from '../broker-cluster.ts';
 import type { Experiment, Measure, Reading } from '../experiment.ts';
 import { produceLoad } from '../load-tools.ts';
@@ -52,28 +54,27 @@ async function measure(cluster: BrokerCluster, share: number): Promise<Reading> 
     await leader.withClient((client) => client.reassign(topic, partitions, replicas));
     await cluster.untilInSync([topic], replicas);
   };
-  const pendingBytes = (): Promise<number> => metricOf(leader, 'caudal_remote_pending_bytes');
-  /** The leader uploads for an empty follower all but the last MiB of a partition. */
-  const untilUploaded = (): Promise<void> =>
-    until('the records are uploaded', async () => (await pendingBytes()) < 2e6 * partitions);
+  const upload = async (): Promise<void> => {
+    const client = ownClient(leader.peer.bootstrap);
+    await takeRestorePoint(client).finally(() => client.close());
+  };
 
   await produceLoad(leader.port, { ...fillLoad, topic, maxBytes: smallBytes * share });
   const replacedPending = await replace(cluster, topic);
-  await untilUploaded();
+  await upload();
   const replacedSmall = await replace(cluster, topic);
 
   // With one replica, the rest is written in a third of the time.
   await reassign(ids.slice(0, 1));
   await produceLoad(leader.port, { ...fillLoad, topic, maxBytes: (largeBytes - smallBytes) * share });
-  await until('all whole objects are uploaded', async () => (await pendingBytes()) < partitions * (64 << 20));
+  await upload();
   await reassign(ids);
-  await untilUploaded();
   return { figures: { replacedSmall, replacedLarge: await replace(cluster, topic), replacedPending } };
 }
 
 export const replacedBroker: Experiment = {
   name: 'replaced broker',
-  how: `three brokers and Garage. A tiered topic has 100 partitions with 32 MiB of local retention each, and gets 10 MB/s with acks=all. A follower stops, and starts on an empty disk: first with ${smallBytes / 1e9} GB that wait for their upload, then with these and with ${largeBytes / 1e9} GB in the bucket. The time counts from the start of its process`,
+  how: `three brokers, and Garage, which compresses the records well. A tiered topic has 100 partitions with 32 MiB of local retention each, and gets 10 MB/s with acks=all. A follower stops, and starts on an empty disk: first with ${smallBytes / 1e9} GB that wait for their upload, then with these and with ${largeBytes / 1e9} GB in the bucket. The time counts from the start of its process`,
   regime: 'durable',
   usesSharedBrokers: false,
   pairsMax: 1,
