@@ -67,7 +67,8 @@ async function isIdleFor(ms: number): Promise<boolean> {
 }
 
 function collect(): void {
-  if (process.memoryUsage().heapUsed <= collectedBytesMax) collectGarbage();
+  if (process.memoryUsage().heapUsed <= collectedBytesMax)
+    collectGarbage({ type: 'major', execution: 'sync', flavor: 'last-resort' });
   returnFreePages();
 }
 
@@ -75,12 +76,16 @@ function setFlag(flag: string): void {
   if (mayUseNodeInternals) process.getBuiltinModule('node:v8').setFlagsFromString(flag);
 }
 
-function collectGarbage(): void {
+let gc: NodeJS.GCFunction | undefined;
+
+function collectGarbage(options: NodeJS.GCOptions): void {
   if (!mayUseNodeInternals) return;
-  setFlag('--expose-gc');
-  const gc = process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
-  gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+  if (gc === undefined) setFlag('--expose-gc');
+  gc ??= process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
+  gc(options);
 }
+
+export const collectYoungGarbage = (): void => collectGarbage({ type: 'minor', execution: 'sync' });
 
 /** glibc keeps the pages of freed buffers that lie between used ones. Other C libraries do not have this function. */
 function returnFreePages(): void {

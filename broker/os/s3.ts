@@ -15,6 +15,7 @@ import {
   type ObjectStore,
   ObjectStoreError,
 } from '../../common/port/object-store.ts';
+import { DownloadTurns } from './download-turns.ts';
 import { notOfS3, pageOf, startOfBody } from './s3-answers.ts';
 import { readKeys, type S3Keys } from './s3-credentials.ts';
 import { portError, reasonOf } from './s3-errors.ts';
@@ -87,6 +88,7 @@ export class S3Store implements ObjectStore {
   readonly #client: S3Client;
   /** The functions that end the pending calls. */
   readonly #pending = new Set<(reason: string) => void>();
+  readonly #turns = new DownloadTurns();
   #isClosed = false;
 
   constructor(location: S3Location, timeouts: S3Timeouts = usualTimeouts) {
@@ -125,6 +127,7 @@ export class S3Store implements ObjectStore {
         at += chunk.length;
         // This closes the connection. After a body of the right length, it is used again.
         if (at > into.length) break;
+        await this.#turns.after(chunk.length);
       }
       if (at < into.length) throw new ObjectStoreError('unavailable', 'the answer ends too early');
     });
