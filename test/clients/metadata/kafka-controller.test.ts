@@ -77,7 +77,8 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
       clusterId,
       controllers: [`${host}:${founder.endpoints[0]!.port}`],
       format: ['--no-initial-controllers'],
-      settings: { 'controller.quorum.auto.join.enable': 'true' },
+      // Without idle records, the log of Kafka is not ahead of ours when it stops.
+      settings: { 'controller.quorum.auto.join.enable': 'true', 'metadata.max.idle.interval.ms': '0' },
     });
     cleanups.push(() => kafka.remove());
     await kafka.start();
@@ -111,7 +112,8 @@ describe('a controller of Apache Kafka in our quorum', { skip }, () => {
     assert.ok(newcomer.log.position.startOffset > 0, 'it continues from the snapshot of Kafka');
     assert.equal(newcomer.metadata.image.topics.byName.size, 2);
 
-    // One of two voters needs the vote of the other.
+    // One of two voters needs the vote of the other, which it gets only with the whole log.
+    await until('our log is committed', () => newcomer.node.raft.highWatermark === newcomer.log.endOffset);
     await kafka.stop();
     await until('our node leads', () => newcomer.node.raft.leadership !== undefined);
     await kafka.start();
