@@ -1,5 +1,6 @@
 """Writes transactions FIRST, FIRST + 1, ... with librdkafka until stdin ends, and prints the result of each one; see ledger.ts."""
 
+import os
 import sys
 import threading
 
@@ -7,6 +8,7 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 _, bootstrap, first = sys.argv
 PATIENCE_SECONDS = 120
+WATCHDOG_SECONDS = 10
 
 stopping = threading.Event()
 threading.Thread(target=lambda: (sys.stdin.read(), stopping.set()), daemon=True).start()
@@ -30,7 +32,15 @@ def write(n):
         producer.produce("ledger", str(n), partition=partition)
     for key, value in (("newest", str(n)), (f"key-{n}", str(n)), (f"key-{n - 3}", None)):
         producer.produce("state", value, key)
-    call(producer.send_offsets_to_transaction, [TopicPartition("ledger", 0, n)], group)
+    # This call of librdkafka may never return after the coordinator of the group has stopped, so docs/transactions.md advises a
+    # watchdog. The restarted program aborts this transaction, and writes it again.
+    watchdog = threading.Timer(WATCHDOG_SECONDS, os.execv, (sys.executable, [sys.executable, __file__, bootstrap, str(n)]))
+    watchdog.start()
+    try:
+        call(producer.send_offsets_to_transaction, [TopicPartition("ledger", 0, n)], group)
+    finally:
+        watchdog.cancel()
+        watchdog.join()
     # Without this, an abort would drop the records before they reach a broker.
     producer.flush(PATIENCE_SECONDS)
 
