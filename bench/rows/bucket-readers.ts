@@ -128,6 +128,8 @@ const measures: Experiment['measures'] = [
     unit: 'x',
     metric: 'produce p99 during that replay, compared with no reader',
     target: { ratio: 'at most', value: Infinity, absoluteAtMost: 1.5 },
+    limit:
+      'Downloads and responses share the event loop with the producer, and Garage, the proxy and the reader share the two cores with the broker. A local replay at full speed also raises the p99 about tenfold.',
   },
   { key: 'localReplay', row: 90, unit: 'MB/s', metric: 'local replay' },
   { key: 'rawSpeed', row: 90, unit: 'MB/s', metric: 'raw download' },
