@@ -67,7 +67,7 @@ export class TieredStorage implements Tiering {
   readonly removed: RemovedObjects;
   readonly copyRate: TransferRate;
   /** While it is set, this broker neither uploads nor deletes objects, and drops no segment. */
-  superseded: BucketProblem | undefined;
+  ownerProblem: BucketProblem | undefined;
   /** False until the bucket has told whether the cluster is superseded. */
   knowsOwner = false;
   readonly #options: TieredStorageOptions;
@@ -93,7 +93,8 @@ export class TieredStorage implements Tiering {
       `${clusterPrefix(identity.clusterId)}tests/${identity.nodeId}.txt`,
     );
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
-    const mayWrite = (): boolean => this.feature.isRaised && this.knowsOwner && this.superseded === undefined;
+    const mayWrite = (): boolean =>
+      this.feature.isRaised && this.knowsOwner && this.ownerProblem === undefined;
     this.#options = options;
     this.calls = calls;
     this.check = check;
@@ -225,7 +226,7 @@ export class TieredStorage implements Tiering {
       return undefined;
     const led = this.objectsOf(leader);
     // After a start during an outage, the owner of the objects is unknown. Followers must not wait for that.
-    const maySkip = led?.isTiered === true && this.feature.isRaised && this.superseded === undefined;
+    const maySkip = led?.isTiered === true && this.feature.isRaised && this.ownerProblem === undefined;
     return maySkip ? this.#resumptions.answer(led, id, position) : undefined;
   }
 
@@ -251,7 +252,7 @@ export class TieredStorage implements Tiering {
 
   /** At most one for each reason, the most urgent first. */
   problems({ damaged }: BucketTotals): BucketProblem[] {
-    return [this.superseded, this.check.problem, this.feature.problem, damaged[0]].filter(
+    return [this.ownerProblem, this.check.problem, this.feature.problem, damaged[0]].filter(
       (one) => one !== undefined,
     );
   }

@@ -19,7 +19,7 @@ import { CorruptLogError } from '../corrupt-log.ts';
 import { isCompacted } from '../log-config.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { Segment } from '../segment/segment.ts';
-import type { FilePlace, ReadRange, ReadResult } from './read-result.ts';
+import { type FilePlace, overlapping, type ReadRange, type ReadResult } from './read-result.ts';
 
 export const nothingRead: ReadResult = { parts: [], bytes: 0, chunks: [] };
 
@@ -80,8 +80,7 @@ export const abortedIn = (
   from: number,
   to: number,
 ): readonly AbortedTxn[] =>
-  read.aborted?.filter(({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < to) ??
-  abortedBetween(log, from, to);
+  read.aborted === undefined ? abortedBetween(log, from, to) : overlapping(read.aborted, from, to);
 
 /** Reads `range` from memory. Returns undefined when the range starts before the cached tail. */
 export function readTail(log: PartitionLog, range: ReadRange): ReadResult | undefined {

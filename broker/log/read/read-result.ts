@@ -5,6 +5,10 @@ import { DiskError } from '../../../common/port/disk.ts';
 import type { AbortedTxn } from '../../../common/protocol/generated/record/aborted-txn.ts';
 import type { Segment } from '../segment/segment.ts';
 
+/** The transactions with records in [from, to). */
+export const overlapping = (aborted: readonly AbortedTxn[], from: number, to: number): AbortedTxn[] =>
+  aborted.filter(({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < to);
+
 export interface ReadRange {
   readonly offset: number;
   /** Offsets at or above are not visible to this reader. */

@@ -150,11 +150,11 @@ scenario(
     await cluster.create(orders, [1]);
     await stage.write(3);
     const storage = cluster.broker(1).tiered!;
-    storage.superseded = { reason: 'superseded', message: '', since: 0 };
+    storage.ownerProblem = { reason: 'superseded', message: '', since: 0 };
     const uploaded = storage.objectsOf(cluster.replica(1).leader!)!.untilUploaded(3);
     await stage.sleep(5_000);
     assert.deepEqual([stage.keys.length, stage.problem()], [0, 'superseded']);
-    storage.superseded = undefined;
+    storage.ownerProblem = undefined;
     assert.equal(await uploaded, true);
     assert.deepEqual([stage.keys.length, cluster.log(1).localStartOffset], [1, 0]);
   },

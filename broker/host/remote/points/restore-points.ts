@@ -50,7 +50,7 @@ export class RestorePoints {
       ...options,
       store: storeWith(1),
       onAnswer: (problem) => {
-        tiered.superseded = problem;
+        tiered.ownerProblem = problem;
         tiered.knowsOwner = true;
       },
     });

@@ -5,6 +5,7 @@ import type { Timers } from '../../../../common/port/timers.ts';
 import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import { batchBaseOffset, batchBytes } from '../../../../common/protocol/record-batch.ts';
 import { isIntactBlock, type ObjectBlock, type ObjectTrailer } from '../../../core/remote/object-format.ts';
+import { overlapping } from '../../../log/read/read-result.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import { type FoundObject, wrongBytes } from './object-finder.ts';
 
@@ -39,9 +40,7 @@ export function planRange(
     blocks.push(block);
     bytes += block.bytes;
   }
-  const aborted = trailer.aborted.filter(
-    ({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < end,
-  );
+  const aborted = overlapping(trailer.aborted, from, end);
   return { object: found.object, from, end, blocks, position, bytes, aborted };
 }
 

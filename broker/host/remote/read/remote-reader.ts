@@ -7,7 +7,12 @@ import type { Timers } from '../../../../common/port/timers.ts';
 import { batchBaseOffset, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
 import { gapBatch } from '../../../log/cleaner/batch-retention.ts';
 import { nextOffsetOf, nothingRead, selectBatches } from '../../../log/read/log-reader.ts';
-import { type ReadRange, type ReadResult, RemoteReadError } from '../../../log/read/read-result.ts';
+import {
+  overlapping,
+  type ReadRange,
+  type ReadResult,
+  RemoteReadError,
+} from '../../../log/read/read-result.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
 import type { TransferRate } from '../transfer-rate.ts';
 import { type FoundObject, ObjectFinder, type ObjectFinderOptions } from './object-finder.ts';
@@ -142,9 +147,7 @@ export class RemoteReader {
     chunk.bytes.set(batches);
     const parts = [chunk.bytes.subarray(0, batches.length)];
     const end = nextOffsetOf(parts);
-    const aborted = plan.aborted.filter(
-      ({ firstOffset, lastOffset }) => lastOffset >= offset && firstOffset < end,
-    );
+    const aborted = overlapping(plan.aborted, offset, end);
     this.#loadAhead(
       range,
       Math.min(range.depth, aheadMax, Math.floor(this.#share / this.#sizeAt(Infinity)) - 1),
