@@ -17,6 +17,7 @@ import { seaweedFs } from '../../support/programs/s3/seaweedfs.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
 import { foreignClient } from '../releases/foreign-client.ts';
+import { eventually } from './tiered-cluster.ts';
 
 const skip = await skipWithoutConda('SeaweedFS');
 const mechanism = 'SCRAM-SHA-256';
@@ -158,19 +159,22 @@ test('a cluster comes back with its records, users, access rules and offsets', {
   await admin.disconnect();
   const point = await takePoint(old);
   assert.deepEqual(point, { number: 1, time: point.time, failedPartitions: 0 });
-  const metrics = await Promise.all(
-    old.map(async (node) => (await fetch(`http://${node.admin}/metrics`)).text()),
-  );
-  assert.deepEqual(
-    metrics
-      .join('')
-      .match(/^caudal_remote_restore_point.*/gm)
-      ?.sort(),
-    [
-      'caudal_remote_restore_point_failed_partitions 0',
-      `caudal_remote_restore_point_timestamp_seconds ${Date.parse(point.time) / 1000}`,
-    ],
-  );
+  // Only the active controller has these metrics. During an election, no node has them.
+  await eventually(async () => {
+    const metrics = await Promise.all(
+      old.map(async (node) => (await fetch(`http://${node.admin}/metrics`)).text()),
+    );
+    assert.deepEqual(
+      metrics
+        .join('')
+        .match(/^caudal_remote_restore_point.*/gm)
+        ?.sort(),
+      [
+        'caudal_remote_restore_point_failed_partitions 0',
+        `caudal_remote_restore_point_timestamp_seconds ${Date.parse(point.time) / 1000}`,
+      ],
+    );
+  });
   await Promise.all(old.map((node) => node.kill()));
   await Promise.all(old.map((node) => removeFolder(node.dataFolder)));
 
