@@ -84,6 +84,16 @@ export class AdminClient {
     check(`create ${name}`, topics[0]?.errorCode, topics[0]?.errorMessage);
   }
 
+  /** Creates topics with one partition and one replica each, by one request. */
+  async createSmallTopics(names: readonly string[]): Promise<void> {
+    const topics = names.map((name) =>
+      createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 1 }),
+    );
+    const request = { topics, timeoutMs: 60_000, validateOnly: false };
+    const results = (await this.#connection.request(createTopicsApi, request)).topics;
+    names.forEach((name, at) => check(`create ${name}`, results[at]?.errorCode, results[at]?.errorMessage));
+  }
+
   async setTopicConfig(name: string, config: Readonly<Record<string, string>>): Promise<void> {
     const configs = Object.entries(config).map(([key, value]) => ({ name: key, configOperation: 0, value }));
     const resource = incrementalAlterConfigsRequestResource({
@@ -177,9 +187,14 @@ export class AdminClient {
   }
 
   /** Produces one record to each partition with acks=all; returns the first error code. */
-  async produceOne(topic: string, partitions = 1): Promise<number> {
+  produceOne(topic: string, partitions = 1): Promise<number> {
     const [key, value] = [null, new TextEncoder().encode('one')];
     const batch = encodeBatch([{ offset: 0, timestamp: Date.now(), key, value, headers: [] }]);
+    return this.produceBatch(topic, batch, partitions);
+  }
+
+  /** Like `produceOne`, with this batch. Sets its checksum. */
+  async produceBatch(topic: string, batch: Uint8Array, partitions = 1): Promise<number> {
     setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
     const partitionData = Array.from({ length: partitions }, (_, index) => ({ index, records: batch }));
     const topicData = [produceRequestTopicData({ name: topic, partitionData })];

@@ -17,10 +17,12 @@ import { footprint } from './rows/footprint.ts';
 import { groupRows } from './rows/groups.ts';
 import { kubernetes } from './rows/kubernetes.ts';
 import { latency } from './rows/latency.ts';
+import { longTurns } from './rows/long-turns.ts';
 import { manyPartitions } from './rows/many-partitions.ts';
 import { operator } from './rows/operator.ts';
 import { offsets } from './rows/offsets.ts';
 import { partitionCounts } from './rows/partitions.ts';
+import { perfTests } from './rows/perf-test.ts';
 import { performanceLevels } from './rows/performance-level.ts';
 import { replacedBroker } from './rows/replaced-broker.ts';
 import { replicated } from './rows/replicated.ts';
@@ -47,10 +49,12 @@ export const experiments: readonly Experiment[] = [
   start,
   testBroker,
   partitionCounts,
+  longTurns,
   groupRows,
   compaction,
   offsets,
   replicated,
+  perfTests,
   catchUp,
   clusterFailures,
   clusterFootprint,

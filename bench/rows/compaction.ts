@@ -1,5 +1,11 @@
-/** Row 25: speed of the compaction of one partition. */
+/** Rows 25 and 97: speed of the compaction of one partition. */
+import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
+import { compressionCodec } from '../../common/port/compression.ts';
+import { errorName } from '../../common/protocol/error-codes.ts';
+import { buildBatch } from '../../common/protocol/record-batch.ts';
+import { encodeRecords, headerFor, type KafkaRecord } from '../../common/protocol/record.ts';
 import { segmentSizesIn } from '../../test/support/log-bytes.ts';
 import { partitionFolders } from '../../test/support/peer.ts';
 import type { Experiment } from '../experiment.ts';
@@ -40,55 +46,142 @@ async function segments(broker: Broker, topic: string): Promise<number[]> {
 const sealedBytes = async (broker: Broker, topic: string): Promise<number> =>
   (await segments(broker, topic)).slice(0, -1).reduce((sum, size) => sum + size, 0);
 
-export const compaction: readonly Experiment[] = [
-  {
-    name: 'compaction',
-    how:
-      '500 MB in 16 KB batches, 100,000 keys that repeat, segments of 32 MB, log.cleaner.backoff.ms=100 on both brokers. The time' +
-      ' starts when min.compaction.lag.ms is set to 0, and ends when the sealed segments have at most three records of each key.' +
-      ' MB is the size of the sealed segments before the compaction',
+interface Compacted {
+  /** Size of the sealed segments before the compaction. */
+  readonly bytes: number;
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+}
+
+/** Creates a topic that is not compacted before `compact` is called. */
+const createTopic = (broker: Broker, bytesPerSegment: number): Promise<string> =>
+  broker.createTopic({
+    partitions: 1,
     regime: 'page cache',
-    usesSharedBrokers: false,
-    measures: [
-      {
-        key: 'compaction',
-        row: 25,
-        unit: 'MB/s',
-        metric: 'compaction of one partition',
-        target: { ratio: 'at least', value: 1 },
-        limit: 'Both need about the same CPU time, but Caudal compacts on its event loop.',
-      },
-      { key: 'compactionCpu', row: 25, unit: 'CPU-s/GB', metric: 'compaction of one partition: broker CPU' },
-    ],
-    run: async (side, { bytesMax, share }) => {
-      const { broker } = await brokers.of(side, share);
-      const keyCount = Math.ceil(keys * share);
-      const config = {
-        'cleanup.policy': 'compact',
-        'segment.bytes': String(Math.max(segmentBytesMin, Math.ceil(segmentBytes * share))),
-        'min.cleanable.dirty.ratio': '0.01',
-        'min.compaction.lag.ms': String(dayMs),
-      };
-      const topic = await broker.createTopic({ partitions: 1, regime: 'page cache', config });
-      const load = { ...batchOf16Kilobytes, topic, depth: 4, keys: keyCount, seconds: 120 };
-      await produceLoad(broker.port, { ...load, maxBytes: Math.min(bytesMax, filledBytes * share) });
-      const before = await sealedBytes(broker, topic);
-      const cpuBefore = await cpuSecondsOf(broker.pid);
-      const started = performance.now();
-      await broker.withClient((client) => client.setTopicConfig(topic, { 'min.compaction.lag.ms': '0' }));
-      while ((await sealedBytes(broker, topic)) > leftKeysMax * keyCount * recordBytes) {
-        if (performance.now() - started > cleanLimitMs) {
-          throw new Error(`${topic} was not compacted in time`);
-        }
-        await sleep(pollMs);
-      }
-      const seconds = (performance.now() - started) / 1000;
-      const cpuSeconds = (await cpuSecondsOf(broker.pid)) - cpuBefore;
-      return {
-        figures: { compaction: before / 1e6 / seconds, compactionCpu: cpuSeconds / (before / 1e9) },
-        cleanUp: () => broker.deleteTopic(topic),
-      };
+    config: {
+      'cleanup.policy': 'compact',
+      'segment.bytes': String(Math.max(segmentBytesMin, Math.ceil(bytesPerSegment))),
+      'min.cleanable.dirty.ratio': '0.01',
+      'min.compaction.lag.ms': String(dayMs),
     },
-    finish: () => brokers.remove(),
+  });
+
+/** Allows the compaction, and waits until the sealed segments have shrunk to `endBytes`. */
+async function compact(
+  broker: Broker,
+  topic: string,
+  endBytes: (bytesBefore: number) => number,
+): Promise<Compacted> {
+  const bytes = await sealedBytes(broker, topic);
+  const cpuBefore = await cpuSecondsOf(broker.pid);
+  const started = performance.now();
+  await broker.withClient((client) => client.setTopicConfig(topic, { 'min.compaction.lag.ms': '0' }));
+  while ((await sealedBytes(broker, topic)) > endBytes(bytes)) {
+    if (performance.now() - started > cleanLimitMs) throw new Error(`${topic} was not compacted in time`);
+    await sleep(pollMs);
+  }
+  const seconds = (performance.now() - started) / 1000;
+  return { bytes, seconds, cpuSeconds: (await cpuSecondsOf(broker.pid)) - cpuBefore };
+}
+
+const plainBatches: Experiment = {
+  name: 'compaction',
+  how:
+    '500 MB in 16 KB batches, 100,000 keys that repeat, segments of 32 MB, log.cleaner.backoff.ms=100 on both brokers. The time' +
+    ' starts when min.compaction.lag.ms is set to 0, and ends when the sealed segments have at most three records of each key.' +
+    ' MB is the size of the sealed segments before the compaction',
+  regime: 'page cache',
+  usesSharedBrokers: false,
+  measures: [
+    {
+      key: 'compaction',
+      row: 25,
+      unit: 'MB/s',
+      metric: 'compaction of one partition',
+      target: { ratio: 'at least', value: 1 },
+      limit: 'Both need about the same CPU time, but Caudal compacts on its event loop.',
+    },
+    { key: 'compactionCpu', row: 25, unit: 'CPU-s/GB', metric: 'compaction of one partition: broker CPU' },
+  ],
+  run: async (side, { bytesMax, share }) => {
+    const { broker } = await brokers.of(side, share);
+    const keyCount = Math.ceil(keys * share);
+    const topic = await createTopic(broker, segmentBytes * share);
+    const load = { ...batchOf16Kilobytes, topic, depth: 4, keys: keyCount, seconds: 120 };
+    await produceLoad(broker.port, { ...load, maxBytes: Math.min(bytesMax, filledBytes * share) });
+    const { bytes, seconds, cpuSeconds } = await compact(
+      broker,
+      topic,
+      () => leftKeysMax * keyCount * recordBytes,
+    );
+    return {
+      figures: { compaction: bytes / 1e6 / seconds, compactionCpu: cpuSeconds / (bytes / 1e9) },
+      cleanUp: () => broker.deleteTopic(topic),
+    };
   },
-];
+  finish: () => brokers.remove(),
+};
+
+const gzipBatches = 20_000;
+const replacedBytes = 100;
+const batchesInFlight = 50;
+const encoder = new TextEncoder();
+
+/** The first record has a key of its own. The second one is replaced by the next batch. So compaction rewrites each batch. */
+function gzipBatch(index: number): Uint8Array {
+  const record = (offset: number, key: string, value: Uint8Array): KafkaRecord => ({
+    offset,
+    timestamp: Date.now(),
+    key: encoder.encode(key),
+    value,
+    headers: [],
+  });
+  const records = [
+    record(0, `kept-${index}`, encoder.encode(JSON.stringify({ order: index, state: 'paid' }))),
+    record(1, 'replaced', randomBytes(replacedBytes)),
+  ];
+  const header = { ...headerFor(records), attributes: compressionCodec.gzip };
+  return buildBatch(header, gzipSync(encodeRecords(records, { offset: 0, timestamp: header.baseTimestamp })));
+}
+
+/** Fills the log with `count` small batches, and seals them all. */
+async function fillWithGzip(broker: Broker, topic: string, count: number): Promise<void> {
+  await broker.withClient(async (client) => {
+    const send = async (batch: Uint8Array): Promise<void> => {
+      const code = await client.produceBatch(topic, batch);
+      if (code !== 0) throw new Error(`write to ${topic}: ${errorName(code)}`);
+    };
+    for (let first = 0; first < count; first += batchesInFlight)
+      await Promise.all(Array.from({ length: batchesInFlight }, (_, at) => send(gzipBatch(first + at))));
+    await client.setTopicConfig(topic, { 'segment.ms': '1' });
+    while ((await segments(broker, topic)).length === 1) await send(gzipBatch(count));
+  });
+}
+
+const smallGzipBatches: Experiment = {
+  name: 'compaction of small gzip batches',
+  how:
+    '20,000 gzip batches of two records in one segment. Compaction removes one record of each batch, and so compresses each batch' +
+    ' again. The time counts as in row 25, until the segment is replaced',
+  regime: 'page cache',
+  usesSharedBrokers: false,
+  measures: [
+    {
+      key: 'compactionGzip',
+      row: 97,
+      unit: 'ms',
+      metric: 'compaction of 40,000 records in small gzip batches',
+      target: { ratio: 'at most', value: 1 },
+    },
+  ],
+  run: async (side, { share }) => {
+    const { broker } = await brokers.of(side, share);
+    const topic = await createTopic(broker, segmentBytes);
+    await fillWithGzip(broker, topic, gzipBatches * share);
+    const { seconds } = await compact(broker, topic, (before) => 0.8 * before);
+    return { figures: { compactionGzip: 1000 * seconds }, cleanUp: () => broker.deleteTopic(topic) };
+  },
+  finish: () => brokers.remove(),
+};
+
+export const compaction: readonly Experiment[] = [plainBatches, smallGzipBatches];
