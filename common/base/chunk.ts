@@ -2,7 +2,8 @@
 // passed them must add a reference. The last release returns the memory to the pool.
 //
 // New memory is expensive: a fresh page costs ten times a used one. So the pool keeps free chunks up to its limit, until
-// `trim` finds that they were not needed.
+// `trim` finds that they were not needed. A full pool drops the chunks that have been free for the longest time. Otherwise the sizes of an
+// earlier load would stay, and each request of a new load would need new memory.
 
 import { assert } from './assert.ts';
 
@@ -10,8 +11,8 @@ export class Chunk {
   readonly bytes: Uint8Array;
   /** Bytes in use from the front, for owners that append. */
   used = 0;
-  /** Only for the pool: the chunk was free at the last `trim`, and nobody has taken it since. */
-  wasIdle = false;
+  /** Only for the pool: the number of chunks that it had got back before this one. */
+  freedAt = 0;
   #references = 1;
   readonly #onFree: (chunk: Chunk) => void;
 
@@ -35,7 +36,6 @@ export class Chunk {
     assert(this.#references === 0, 'a chunk in use was taken');
     this.#references = 1;
     this.used = 0;
-    this.wasIdle = false;
   }
 }
 
@@ -48,7 +48,11 @@ export interface ChunkPoolOptions {
 
 export class ChunkPool {
   readonly #options: ChunkPoolOptions;
+  /** By size. The chunk that has been free for the longest time comes first. */
   readonly #free = new Map<number, Chunk[]>();
+  #freedCount = 0;
+  /** `#freedCount` at the last `trim`. */
+  #trimmedAt = 0;
   #freeBytes = 0;
   #usedBytes = 0;
 
@@ -86,20 +90,29 @@ export class ChunkPool {
   /** Drops the chunks that have been free since the last call. */
   trim(): void {
     for (const [size, free] of this.#free) {
-      const needed = free.filter((chunk) => !chunk.wasIdle);
-      for (const chunk of needed) chunk.wasIdle = true;
+      const needed = free.filter(({ freedAt }) => freedAt >= this.#trimmedAt);
       this.#freeBytes -= (free.length - needed.length) * size;
       this.#free.set(size, needed);
     }
+    this.#trimmedAt = this.#freedCount;
   }
 
   #give(chunk: Chunk): void {
     const size = chunk.bytes.length;
     this.#usedBytes -= size;
-    if (this.#freeBytes + size > this.#options.freeBytesMax) return;
+    if (size > this.#options.freeBytesMax) return;
+    while (this.#freeBytes + size > this.#options.freeBytesMax) this.#dropOldest();
     this.#freeBytes += size;
+    chunk.freedAt = this.#freedCount++;
     const free = this.#free.get(size);
     if (free === undefined) this.#free.set(size, [chunk]);
     else free.push(chunk);
+  }
+
+  #dropOldest(): void {
+    let oldest: Chunk[] = [];
+    for (const free of this.#free.values())
+      if ((free[0]?.freedAt ?? Infinity) < (oldest[0]?.freedAt ?? Infinity)) oldest = free;
+    this.#freeBytes -= oldest.shift()!.bytes.length;
   }
 }
