@@ -125,6 +125,20 @@ export class Reader {
 
   /** Unsigned base-128 varint of at most five bytes. */
   uvarint(): number {
+    const { bytes, position: at } = this;
+    // Nearly all lengths and deltas have one or two bytes. Integer arithmetic is several times faster for them.
+    if (at + 2 <= this.limit) {
+      const first = bytes[at]!;
+      const second = bytes[at + 1]!;
+      if (first < 128 || second < 128) {
+        this.position = at + 1 + (first >>> 7);
+        return first < 128 ? first : (first & 127) | (second << 7);
+      }
+    }
+    return this.#longUvarint();
+  }
+
+  #longUvarint(): number {
     let value = 0;
     let scale = 1;
     for (let index = 0; index < 5; index++) {
@@ -142,7 +156,7 @@ export class Reader {
   /** Zigzag varint of at most 32 bits. */
   varint(): number {
     const raw = this.uvarint();
-    return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2;
+    return (raw >>> 1) ^ -(raw & 1);
   }
 
   /** Zigzag varint of at most 64 bits. */

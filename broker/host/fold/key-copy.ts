@@ -9,7 +9,7 @@
 // If the keys do not fit into memory, they are split into slices by their hash, and each slice is copied in its own pass.
 
 import type { Offset } from '../../../common/base/brand.ts';
-import { SipHash128 } from '../../../common/base/hash/sip-hash.ts';
+import { Chaskey } from '../../../common/base/hash/chaskey.ts';
 import { foldLimits } from '../../limits.ts';
 import { OffsetMap, type OffsetMapOptions, slotsFor } from '../../log/cleaner/offset-map.ts';
 import { decompressedPayload, storedBytesMax } from '../../log/batch/decompressed-payload.ts';
@@ -80,7 +80,7 @@ export class KeyCopy {
   readonly #target: FoldingLeader;
   readonly #source: CopySource;
   readonly #secret: OffsetMapOptions['key'];
-  readonly #hash: SipHash128;
+  readonly #hash: Chaskey;
   #isAppending = false;
 
   constructor(context: FoldContext, target: FoldingLeader, source: CopySource) {
@@ -89,7 +89,7 @@ export class KeyCopy {
     this.#source = source;
     const { random } = context.ports;
     this.#secret = [random.uint32(), random.uint32(), random.uint32(), random.uint32()];
-    this.#hash = new SipHash128(this.#secret);
+    this.#hash = new Chaskey(this.#secret);
   }
 
   /**

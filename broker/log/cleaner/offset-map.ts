@@ -4,10 +4,12 @@
 // The table starts small and grows with the keys. Most ranges have far fewer keys than records, and a table that fits into the CPU
 // caches is several times faster.
 
-import { SipHash128 } from '../../../common/base/hash/sip-hash.ts';
+import { Chaskey } from '../../../common/base/hash/chaskey.ts';
 
 /** Bytes of one slot: four words of the hash, and the offset. */
 export const slotBytes = 24;
+const hashAt = (slot: number): number => slot * 6;
+const offsetAt = (slot: number): number => slot * 3 + 2;
 
 /** Growth factor of the table. While entries are copied, both the old and the new table are in memory. */
 const growth = 4;
@@ -25,10 +27,11 @@ export interface OffsetMapOptions {
 }
 
 export class OffsetMap {
-  readonly #hash: SipHash128;
+  readonly #hash: Chaskey;
   readonly #slotsMax: number;
   readonly #loadFactor: number;
   #slots: number;
+  /** Two views of the same memory, so that a lookup needs one cache line. */
   #hashes: Int32Array;
   /** Offset plus one; 0 where the slot is free. */
   #offsets: Float64Array;
@@ -41,9 +44,9 @@ export class OffsetMap {
     this.#loadFactor = loadFactor;
     this.#slots = this.#slotsMax;
     while (this.#slots >= firstSlotsMin * growth) this.#slots = Math.floor(this.#slots / growth);
-    this.#hash = new SipHash128(key);
-    this.#hashes = new Int32Array(this.#slots * 4);
-    this.#offsets = new Float64Array(this.#slots);
+    this.#hash = new Chaskey(key);
+    this.#hashes = new Int32Array(hashAt(this.#slots));
+    this.#offsets = new Float64Array(this.#hashes.buffer);
   }
 
   /** Share of the slots that are taken. */
@@ -71,8 +74,8 @@ export class OffsetMap {
     const hashes = this.#hashes;
     // A multiplication distributes as well as a remainder and is much faster. Exact below 2^31 slots.
     let slot = Math.floor((a >>> 0) * (this.#slots / 2 ** 32));
-    while (this.#offsets[slot] !== 0) {
-      const at = slot * 4;
+    while (this.#offsets[offsetAt(slot)] !== 0) {
+      const at = hashAt(slot);
       if (hashes[at] === a && hashes[at + 1] === b && hashes[at + 2] === c && hashes[at + 3] === d) break;
       slot = slot + 1 === this.#slots ? 0 : slot + 1;
     }
@@ -93,26 +96,26 @@ export class OffsetMap {
     const larger = this.#slots * growth;
     // The first size came from dividing the maximum, with rounding. The last step uses the exact maximum.
     this.#slots = larger * growth > this.#slotsMax ? this.#slotsMax : larger;
-    this.#hashes = new Int32Array(this.#slots * 4);
-    this.#offsets = new Float64Array(this.#slots);
-    for (let old = 0; old < offsets.length; old++) {
+    this.#hashes = new Int32Array(hashAt(this.#slots));
+    this.#offsets = new Float64Array(this.#hashes.buffer);
+    for (let old = 0; offsetAt(old) < offsets.length; old++) {
       if (old % slotsPerStep === 0) yield;
-      if (offsets[old] === 0) continue;
-      const slot = this.#slotOf(hashes, old * 4);
-      for (let word = 0; word < 4; word++) this.#hashes[slot * 4 + word] = hashes[old * 4 + word]!;
-      this.#offsets[slot] = offsets[old]!;
+      if (offsets[offsetAt(old)] === 0) continue;
+      const slot = this.#slotOf(hashes, hashAt(old));
+      for (let word = 0; word < hashAt(1); word++)
+        this.#hashes[hashAt(slot) + word] = hashes[hashAt(old) + word]!;
     }
   }
 
   /** Stores `offset` as the newest of the key. Returns false, and stores nothing, when a new key does not fit: call `makeRoom`. */
   put(bytes: Uint8Array, start: number, end: number, offset: number): boolean {
     const slot = this.#find(bytes, start, end);
-    if (this.#offsets[slot] === 0) {
+    if (this.#offsets[offsetAt(slot)] === 0) {
       if (this.size >= this.#capacity) return false;
       this.size++;
-      this.#hashes.set(this.#hash.words, slot * 4);
+      this.#hashes.set(this.#hash.words, hashAt(slot));
     }
-    this.#offsets[slot] = offset + 1;
+    this.#offsets[offsetAt(slot)] = offset + 1;
     this.latestOffset = offset;
     return true;
   }
@@ -120,14 +123,18 @@ export class OffsetMap {
   /** Yields the newest offset of every key, unordered, in groups. */
   *newest(): Generator<readonly number[], void, undefined> {
     for (let from = 0; from < this.#slots; from += slotsPerStep) {
-      const taken = this.#offsets.subarray(from, from + slotsPerStep).filter((offset) => offset !== 0);
-      yield Array.from(taken, (offset) => offset - 1);
+      const offsets: number[] = [];
+      for (let slot = from; slot < Math.min(this.#slots, from + slotsPerStep); slot++) {
+        const stored = this.#offsets[offsetAt(slot)]!;
+        if (stored !== 0) offsets.push(stored - 1);
+      }
+      yield offsets;
     }
   }
 
   /** The newest offset of the key, or -1 when the map has none. */
   get(bytes: Uint8Array, start: number, end: number): number {
-    return this.#offsets[this.#find(bytes, start, end)]! - 1;
+    return this.#offsets[offsetAt(this.#find(bytes, start, end))]! - 1;
   }
 }
 
