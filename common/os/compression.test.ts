@@ -8,6 +8,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
 import { compressFrame as lz4Frame } from 'lz4-napi';
@@ -70,6 +71,23 @@ for (const name of names) {
         if (length > 0) assert.equal(await reasonOf(codec, packed, length - 1), 'too-large');
       }
     }
+  });
+
+  test(`${name}: a small batch takes no turn of the event loop, but many of them let it run`, async (t) => {
+    const raw = sample('text', 300);
+    const roundTrip = async (): Promise<Uint8Array> => decompress(codec, await compress(codec, raw), 300);
+    await roundTrip();
+    let now = performance.now();
+    t.mock.method(performance, 'now', () => now);
+    await nextTurn();
+    let turns = 0;
+    setImmediate(() => turns++);
+    assert.deepEqual([Buffer.compare(await roundTrip(), raw), turns], [0, 0]);
+    now += 10;
+    await roundTrip();
+    // The thread pool may answer in the same turn, before its end.
+    await roundTrip();
+    assert.equal(turns, 1);
   });
 
   test(`${name}: stops decompressing 100 MiB of zeros at the limit`, async () => {

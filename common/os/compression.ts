@@ -2,6 +2,9 @@
 // frames, because the package cannot limit its output. gzip, zstd and snappy run in the thread pool. lz4 decoding runs on the event
 // loop and pauses after each `turnBytes`.
 //
+// Small batches stay on the event loop with each codec. Two thread switches cost more than their work, and take milliseconds on a busy
+// machine. Once such batches have used `smallWorkMsMax` of a turn, the next ones use the thread pool.
+//
 // Invariants:
 // - The output never exceeds `maxBytes`. While decoding, at most twice that is in memory: the pieces and the joined output. In
 //   nearly all cases the size is known, and the output is in memory only once.
@@ -9,8 +12,9 @@
 // - The caller must not change `bytes` until the promise settles, since native code reads them.
 // - Each native package is loaded at its first use. If it is missing, only its codec fails, with the error of the import.
 
-import { constants, gunzip, gzip, zstdCompress, zstdDecompress } from 'node:zlib';
+import * as zlib from 'node:zlib';
 
+import type * as Lz4 from 'lz4-napi';
 import type * as Snappy from 'snappy';
 
 import type { Compression, CompressionCodec } from '../port/compression.ts';
@@ -24,8 +28,27 @@ const turnBytes = 1024 * 1024;
 const stepBytes = 64;
 /** Maximum estimate of the output size. The real size can still reach `maxBytes`. */
 const outputGuessMax = 4 * 1024 * 1024;
-/** Minimum estimate: a smaller one saves nothing. */
+/** Minimum estimate in the thread pool. Each further piece of output takes two more thread switches. */
 const outputGuessMin = 16 * 1024;
+/** Input of a small batch. With the slowest level of gzip, its compression takes about half a millisecond. */
+const smallBytesMax = 4096;
+/** A small batch with more output is decompressed again, in the thread pool. */
+const smallOutputBytesMax = 64 * 1024;
+/** Node takes smaller buffers from a pool. */
+const smallPieceBytes = 1024;
+const smallWorkMsMax = 2;
+/** Higher levels of zstd need milliseconds even for small batches. */
+const quickZstdLevelMax = 3;
+
+let smallWorkEndMs: number | undefined;
+
+/** True if a codec should process this many bytes on the event loop. */
+function isSmallWork(bytes: number): boolean {
+  if (bytes > smallBytesMax) return false;
+  if (smallWorkEndMs === undefined) setImmediate(() => (smallWorkEndMs = undefined));
+  const now = performance.now();
+  return now < (smallWorkEndMs ??= now + smallWorkMsMax);
+}
 
 type Unpack = (
   bytes: Uint8Array,
@@ -65,6 +88,25 @@ function unpack(
   });
 }
 
+/** Returns undefined if the batch needs the thread pool. Throws DecompressionError. */
+function unpackSmall(
+  call: typeof zlib.gunzipSync | typeof zlib.zstdDecompressSync,
+  bytes: Uint8Array,
+  maxBytes: number,
+): Uint8Array | undefined {
+  if (maxBytes < 1 || !isSmallWork(bytes.length)) return undefined;
+  try {
+    return call(bytes, {
+      chunkSize: smallPieceBytes,
+      maxOutputLength: Math.min(maxBytes, smallOutputBytesMax),
+    });
+  } catch (error) {
+    const failure = unpackError(error as Error, maxBytes);
+    if (failure.reason === 'corrupt') throw failure;
+    return undefined;
+  }
+}
+
 function unpackError(error: (Error & { code?: string }) | null, maxBytes: number): DecompressionError {
   if (error === null || error.code === 'ERR_BUFFER_TOO_LARGE') {
     return new DecompressionError('too-large', `output above ${maxBytes} bytes`);
@@ -97,9 +139,10 @@ async function unpackSnappy(bytes: Uint8Array, maxBytes: number): Promise<Uint8A
 }
 
 async function snappyPiece(block: Uint8Array): Promise<Uint8Array> {
-  const { uncompress } = await loadSnappy();
+  const { uncompress, uncompressSync } = await loadSnappy();
+  const call = isSmallWork(block.length) ? uncompressSync : uncompress;
   try {
-    return (await uncompress(block, { asBuffer: true })) as Uint8Array;
+    return (await call(block, { asBuffer: true })) as Uint8Array;
   } catch (error) {
     throw new DecompressionError('corrupt', error instanceof Error ? error.message : 'snappy');
   }
@@ -126,8 +169,32 @@ function pack(call: (done: (error: Error | null, output: Uint8Array) => void) =>
   });
 }
 
+function packGzip(bytes: Uint8Array, level: number | undefined): Uint8Array | Promise<Uint8Array> {
+  const options = level === undefined ? {} : { level };
+  if (!isSmallWork(bytes.length)) return pack((done) => zlib.gzip(bytes, options, done));
+  // The default tables have 256 KB. These hold a small batch too.
+  return zlib.gzipSync(bytes, { ...options, windowBits: 13, memLevel: 6, chunkSize: smallPieceBytes });
+}
+
+function packZstd(bytes: Uint8Array, level: number | undefined): Uint8Array | Promise<Uint8Array> {
+  const params = level === undefined ? {} : { [zlib.constants.ZSTD_c_compressionLevel]: level };
+  const options = { params, pledgedSrcSize: bytes.length };
+  return (level ?? 0) <= quickZstdLevelMax && isSmallWork(bytes.length)
+    ? zlib.zstdCompressSync(bytes, { ...options, chunkSize: smallPieceBytes })
+    : pack((done) => zlib.zstdCompress(bytes, options, done));
+}
+
+let lz4: Promise<typeof Lz4> | undefined;
+
+async function packLz4(bytes: Uint8Array): Promise<Uint8Array> {
+  const { compressFrame, compressFrameSync } = await (lz4 ??= import('lz4-napi'));
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return isSmallWork(bytes.length) ? compressFrameSync(buffer) : compressFrame(buffer);
+}
+
 async function packSnappy(bytes: Uint8Array): Promise<Uint8Array> {
-  const { compress: snappyCompress } = await loadSnappy();
+  const { compress: inPool, compressSync } = await loadSnappy();
+  const snappyCompress = isSmallWork(bytes.length) ? compressSync : inPool;
   const blocks: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += xerialBlockBytes) {
     blocks.push(await snappyCompress(bytes.subarray(at, at + xerialBlockBytes)));
@@ -141,13 +208,16 @@ async function decompress(codec: CompressionCodec, bytes: Uint8Array, maxBytes: 
       if (bytes.length > maxBytes) throw new DecompressionError('too-large', `above ${maxBytes} bytes`);
       return bytes;
     case compressionCodec.gzip:
-      return unpack(codec, gunzip, bytes, maxBytes);
+      return unpackSmall(zlib.gunzipSync, bytes, maxBytes) ?? unpack(codec, zlib.gunzip, bytes, maxBytes);
     case compressionCodec.snappy:
       return unpackSnappy(bytes, maxBytes);
     case compressionCodec.lz4:
       return unpackLz4(bytes, maxBytes);
     case compressionCodec.zstd:
-      return unpack(codec, zstdDecompress, bytes, maxBytes);
+      return (
+        unpackSmall(zlib.zstdDecompressSync, bytes, maxBytes) ??
+        unpack(codec, zlib.zstdDecompress, bytes, maxBytes)
+      );
   }
 }
 
@@ -157,15 +227,13 @@ async function compress(codec: CompressionCodec, bytes: Uint8Array, level?: numb
     case compressionCodec.none:
       return bytes;
     case compressionCodec.gzip:
-      return pack((done) => gzip(bytes, level === undefined ? {} : { level }, done));
+      return packGzip(bytes, level);
     case compressionCodec.snappy:
       return packSnappy(bytes);
     case compressionCodec.lz4:
-      return (await import('lz4-napi')).compressFrame(bytes);
-    case compressionCodec.zstd: {
-      const params = level === undefined ? {} : { [constants.ZSTD_c_compressionLevel]: level };
-      return pack((done) => zstdCompress(bytes, { params, pledgedSrcSize: bytes.length }, done));
-    }
+      return packLz4(bytes);
+    case compressionCodec.zstd:
+      return packZstd(bytes, level);
   }
 }
 

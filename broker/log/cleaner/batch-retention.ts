@@ -79,15 +79,16 @@ const deletesAtMax = 2 ** 52;
 
 /** Concatenates the records that stay. Recomputes their timestamp deltas when the base timestamp changes. */
 export class RecordsWriter {
-  readonly #writer = new Writer(16_384);
+  readonly #writer: Writer;
   readonly #prefix = new Writer(32);
   readonly #header: BatchHeader;
   readonly #shiftMs: Long;
   #count = 0;
   #maxTimestamp: Long = -1;
 
-  /** `deletesAt` becomes the deletion time of the batch, when given. */
-  constructor(header: BatchHeader, deletesAt: number | undefined) {
+  /** `deletesAt` becomes the deletion time of the batch, when given. `payloadBytes` is the size of all its records. */
+  constructor(header: BatchHeader, deletesAt: number | undefined, payloadBytes: number) {
+    this.#writer = new Writer(Math.min(payloadBytes, 16_384));
     this.#header =
       deletesAt === undefined
         ? header

@@ -192,7 +192,7 @@ export class SegmentCopy {
     this.changed = true;
     const header = this.#trusted(batchHeader(bytes, start));
     const codec = batchCodec(bytes, start);
-    const writer = new RecordsWriter(header, deletesAt);
+    const writer = new RecordsWriter(header, deletesAt, payload.length);
     const cursor = new RecordCursor().open(bytes, start, payload);
     await eachRecord(cursor, this.#pass, () => {
       if (stays()) writer.add(cursor);
