@@ -92,7 +92,7 @@ export class DeletedTopicPurger {
     if (this.#isClosed) return;
     // The files of a topic that is purged from now on need another check.
     const hasTopics = metadata.image().topics.deleted.size > 0;
-    for (const fields of await purge(controller, this.#inTheWay())) {
+    for (const fields of await purge(controller, await this.#inTheWay())) {
       this.purgedForSpace++;
       ports.logger.warn(
         'a deleted topic is purged before its deadline, because the disk is nearly full',
@@ -105,9 +105,9 @@ export class DeletedTopicPurger {
   }
 
   /** The oldest deleted topics with records on this broker, as many as the disk needs. */
-  #inTheWay(): TopicImage[] {
-    let missing = this.#missingBytes();
-    if (missing <= 0) return [];
+  async #inTheWay(): Promise<TopicImage[]> {
+    let missing = await this.#missingBytes();
+    if (missing <= 0 || this.#isClosed) return [];
     const chosen: TopicImage[] = [];
     for (const topic of oldestFirst(this.#options.metadata.image().topics.deleted.values())) {
       const bytes = this.bytesOf(topic);
@@ -118,7 +118,7 @@ export class DeletedTopicPurger {
   }
 
   /** First removes the files that only wait for their removal. */
-  #missingBytes(): number {
+  async #missingBytes(): Promise<number> {
     const { store } = this.#options.replicas;
     const { disk, directory, clock } = store.context;
     const shortage = (): number => {
@@ -127,7 +127,7 @@ export class DeletedTopicPurger {
     };
     if (store.state === 'offline') return 0;
     try {
-      store.deletions.run(store.state === 'full' || shortage() > 0 ? Infinity : clock.wall());
+      await store.deletions.run(store.state === 'full' || shortage() > 0 ? Infinity : clock.wall());
       const missing = shortage();
       if (missing > 0 || store.state !== 'full') {
         this.#refusesSince = undefined;

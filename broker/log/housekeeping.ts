@@ -60,7 +60,7 @@ export class Housekeeping {
     const stalled = wal.isStalled && waited > stalledDueMs;
     // On a full disk, files that are already marked for deletion may hold the space. Retention cannot free it, since it waits for
     // the write-ahead log.
-    if (stalled) this.#unlink();
+    if (stalled) await this.#unlink();
     const full = written > checkpointBytes || wal.usage().share > walShareMax;
     if (full || due || stalled || this.#store.checkpointAsked) await this.checkpoint();
   }
@@ -120,14 +120,14 @@ export class Housekeeping {
       if (!(error instanceof DiskError)) throw error;
       this.#store.onWriteFailure(error);
     }
-    this.#unlink();
+    await this.#unlink();
     this.#evictIndexes();
     return count;
   }
 
-  #unlink(): void {
+  async #unlink(): Promise<void> {
     try {
-      this.#store.deletions.run(this.#store.context.clock.wall());
+      await this.#store.deletions.run(this.#store.context.clock.wall());
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#store.onWriteFailure(error);

@@ -25,5 +25,5 @@ export async function dropUploaded(store: LogStore, stored: StoredPartition, off
   store.deletions.addFiles(log.dropSegments(log.segmentIndexFor(offset)), 0);
   stored.checkpointDue = true;
   removeLocalStarts(log.context, fileNames(log.context), (at) => at < offset);
-  store.deletions.run(store.context.clock.wall());
+  await store.deletions.run(store.context.clock.wall());
 }

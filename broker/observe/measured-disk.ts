@@ -190,6 +190,10 @@ export class MeasuredDisk implements Disk {
     this.#measures.run(() => this.#disk.remove(path));
   }
 
+  discard(path: string): Promise<void> {
+    return this.#measures.wait(this.#disk.discard(path));
+  }
+
   removeDirectory(path: string): void {
     this.#measures.run(() => this.#disk.removeDirectory(path));
   }

@@ -71,6 +71,7 @@ export const nodeDisk: Disk = {
   },
   rename: (from: string, to: string): void => withDiskErrors(from, () => fs.renameSync(from, to)),
   remove: (path: string): void => withDiskErrors(path, () => fs.unlinkSync(path)),
+  discard: (path: string): Promise<void> => callInThreadPool(path, (done) => fs.unlink(path, done)),
   removeDirectory: (path: string): void => withDiskErrors(path, () => fs.rmSync(path, { recursive: true })),
   async syncDirectory(path: string): Promise<void> {
     const descriptor = withDiskErrors(path, () =>

@@ -82,6 +82,8 @@ export interface Disk {
   /** Replaces `to` when it exists, atomically. */
   rename(from: string, to: string): void;
   remove(path: string): void;
+  /** Like `remove`, for a file that may be large. Freeing its space waits for the device. */
+  discard(path: string): Promise<void>;
   /** Removes a folder with its content. */
   removeDirectory(path: string): void;
   syncDirectory(path: string): Promise<void>;

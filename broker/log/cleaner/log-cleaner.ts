@@ -112,7 +112,7 @@ export class LogCleaner {
   /** Cleans logs until none is due. Returns the number of cleanings. */
   async run(): Promise<number> {
     this.statistics.lastRunAt = this.#options.store.context.clock.monotonic();
-    this.#unlinkOld();
+    await this.#unlinkOld();
     const done = new Set<StoredPartition>();
     let count = 0;
     for (let next = await this.#dirtiest(done); next !== undefined; next = await this.#dirtiest(done)) {
@@ -123,10 +123,10 @@ export class LogCleaner {
   }
 
   /** Deletes old segments of earlier cleanings now, instead of at the next retention run. */
-  #unlinkOld(): void {
+  async #unlinkOld(): Promise<void> {
     const { store } = this.#options;
     try {
-      store.deletions.run(store.context.clock.wall());
+      await store.deletions.run(store.context.clock.wall());
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       store.onWriteFailure(error);

@@ -214,6 +214,9 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
         { name: 'y', directory: true },
       ]);
       await disk.syncDirectory(`${root}/w`);
+      write(`${root}/w/c`, 3);
+      await disk.discard(`${root}/w/c`);
+      assert.equal(disk.exists(`${root}/w/c`), false);
       disk.removeDirectory(`${root}/w`);
       assert.deepEqual(disk.list(root), []);
     },
@@ -223,6 +226,7 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
     assert.throws(() => disk.list(`${root}/none`), failsWith('not-found'));
     assert.throws(() => disk.readFile(`${root}/none`), failsWith('not-found'));
     assert.throws(() => disk.removeDirectory(`${root}/none`), failsWith('not-found'));
+    await assert.rejects(disk.discard(`${root}/none`), failsWith('not-found'));
     await assert.rejects(disk.syncDirectory(`${root}/none`), failsWith('not-found'));
     await assert.rejects(disk.preallocate(`${root}/none/a`, 4096), failsWith('not-found'));
     disk.open(`${root}/a`, 'create').close();

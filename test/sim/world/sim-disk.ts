@@ -216,6 +216,11 @@ export class SimDisk implements Disk, FileDevice {
     this.#names.step([{ ...place, node: undefined }]);
   }
 
+  discard(path: string): Promise<void> {
+    this.assertPower();
+    return Promise.try(() => this.remove(path));
+  }
+
   /** Removes entry by entry, like real systems: after a power cut, a part may be left. */
   removeDirectory(path: string): void {
     for (const entry of this.list(path)) {
