@@ -172,9 +172,12 @@ export class ReplicaManager {
       : { errorCode: errorCode.KAFKA_STORAGE_ERROR, message: damage };
   }
 
-  /** Like `leaderOf`, but a follower serves too (KIP-392). */
+  /** Like `leaderOf`, for the fetch of a consumer. A follower serves it too (KIP-392). */
   readableOf(topic: HostedTopic | undefined, partition: number): ReadablePartition | NotServed {
-    return topic?.replicas[partition]?.follower ?? this.leaderOf(topic, partition);
+    const follower = topic?.replicas[partition]?.follower;
+    if (follower === undefined) return this.leaderOf(topic, partition);
+    follower.hasConsumers = true;
+    return follower;
   }
 
   /** Appends a checked batch to a partition that this broker leads. It is written to disk at the end of the turn, or of a sync window. */

@@ -74,3 +74,17 @@ scenario('a level above 100 and an unknown name are rejected', async ({ cluster,
     /one of: latency, balanced, throughput/,
   );
 });
+
+scenario('only a follower with consumers fetches once more for the high watermark', async (actors) => {
+  const { cluster, client } = actors;
+  await cluster.create(orders, [1, 2, 3]);
+  await client.read(3);
+  const known = (): number[] => [2, 3].map((id) => cluster.replica(id).highWatermark);
+  // Right after an assignment, the fetches of followers return early.
+  await cluster.world.sleep(1_000);
+  await client.write(1, 'a');
+  await cluster.world.sleep(50);
+  assert.deepEqual(known(), [0, 1]);
+  await cluster.world.sleep(500);
+  assert.deepEqual(known(), [1, 1]);
+});

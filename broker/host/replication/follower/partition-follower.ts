@@ -27,7 +27,7 @@ import type {
 } from '../../../../common/protocol/generated/fetch.ts';
 import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import { batchesToAdd, type CopyPosition, InvalidCopyError, startOfOverlap } from './copied-batches.ts';
-import type { ReadablePartition } from '../read/delayed-fetch.ts';
+import { type ReadablePartition, unknownHighWatermark } from '../read/delayed-fetch.ts';
 import type { PendingFetches } from '../read/pending-fetches.ts';
 import { bucketTags, resumptionIn, uploadedIn } from '../../../core/remote/fetch-tags.ts';
 import type { ValidOffsets } from '../../../core/remote/valid-offsets.ts';
@@ -101,6 +101,11 @@ export class PartitionFollower implements ReadablePartition {
   failures = 0;
   /** The offsets that verified objects have, as the leader has told. */
   uploaded: ValidOffsets | undefined;
+  /**
+   * A consumer has read from this follower. Only then does it ask the leader for each new high watermark at once. On a lightly loaded
+   * cluster, that doubles its fetches. Otherwise it learns the high watermark with the next response.
+   */
+  hasConsumers = false;
   /** Records below it were written before the last response. */
   #writtenTo = 0;
   /** As of the last response. */
@@ -229,7 +234,7 @@ export class PartitionFollower implements ReadablePartition {
       logStartOffset: log.logStartOffset,
       partitionMaxBytes: maxBytes,
       replicaDirectoryId: zeroUuid,
-      highWatermark: this.#replica.highWatermark,
+      highWatermark: this.hasConsumers ? this.#replica.highWatermark : unknownHighWatermark,
     };
     if (log.remote?.isTiered === true) request.unknownTags = bucketTags();
     return request;

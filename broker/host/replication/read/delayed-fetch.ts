@@ -31,6 +31,9 @@ export interface ReadablePartition {
   readonly hasEnded: boolean;
 }
 
+/** A reader that sends this as its high watermark gets no response only for a new one. It is the highest int64. */
+export const unknownHighWatermark: number = 2 ** 63;
+
 export interface FetchTarget<Partition extends ReadablePartition = ReadablePartition> {
   readonly partition: Partition;
   readonly fetchOffset: number;

@@ -1,18 +1,16 @@
 // A partition of a fetch request. In a fetch session, it keeps the position of the reader and the offsets of the last response.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import type {
-  FetchResult,
-  FetchTarget,
-  ReadablePartition,
+import {
+  type FetchResult,
+  type FetchTarget,
+  type ReadablePartition,
+  unknownHighWatermark,
 } from '../../../host/replication/read/delayed-fetch.ts';
 import type {
   FetchRequestPartition,
   FetchRequestTopic,
 } from '../../../../common/protocol/generated/fetch.ts';
-
-/** Consumers and older followers send the highest int64 as their high watermark. */
-const unknownHighWatermark = 2 ** 63;
 
 export interface WatchedTarget<Partition extends ReadablePartition = ReadablePartition>
   extends FetchTarget<Partition> {
