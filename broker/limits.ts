@@ -199,7 +199,11 @@ export const shareStateLimits: Readonly<
 };
 
 /** Limits of the replicas of a broker. */
-export const replicaLimits: Readonly<Record<'logChangesPerTurn' | 'newFoldersPerTurn', number>> = {
+export const replicaLimits: Readonly<
+  Record<'appendsPerTurn' | 'logChangesPerTurn' | 'newFoldersPerTurn', number>
+> = {
+  /** Partitions of one Produce request that are appended and written before other requests are served again. */
+  appendsPerTurn: 128,
   /** Logs that are created or dropped before other requests are served again. A drop renames a folder. */
   logChangesPerTurn: 100,
   /** Logs that get their folder, with their first write, before other requests are served again. */

@@ -33,6 +33,9 @@ function writeScalar(context: Context, field: Field, expression: string, writer:
   return `if (${test}) { ${call('OrNull', expression)}; } else { ${call('', `${expression} ?? ${fallback}`)}; }`;
 }
 
+/** Lists that are the same object in thousands of structures of one message. They are encoded once. */
+const sharedLists: ReadonlySet<string> = new Set(['CreateTopicsResponse.configs']);
+
 function writeArray(context: Context, field: Field, writer: string, indent: string): string[] {
   const flexible = flexibility(context.message, intersect(field.versions, context.message.versions));
   const length = (argument: string): string =>
@@ -42,7 +45,10 @@ function writeArray(context: Context, field: Field, writer: string, indent: stri
         ? `${writer}.compactArrayLength(${argument});`
         : `if (flexible) ${writer}.compactArrayLength(${argument}); else ${writer}.arrayLength(${argument});`;
   const lines = [`const items = value.${field.name};`];
-  const each = `for (const item of items) ${braced(writeScalar(context, field, 'item', writer))}`;
+  const loop = `for (const item of items) ${braced(writeScalar(context, field, 'item', writer))}`;
+  const each = sharedLists.has(`${context.prefix}.${field.name}`)
+    ? `${writer}.shared(items, (${writer}) => { ${loop} });`
+    : loop;
   if (field.nullable === undefined) lines.push(length('items.length'), each);
   else {
     const { always, test } = nullability(context, field);

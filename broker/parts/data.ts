@@ -126,6 +126,7 @@ function producerRoutes(
     membership,
     stranded,
     clock,
+    timers,
     observer,
   });
   const gate = new FoldGate({ produce, replicas, folds, crc32c, partitionVerifier });

@@ -45,6 +45,7 @@ export class Writer {
   #parts: Uint8Array[] = [];
   #partsBytes = 0;
   #scratch: Writer | undefined;
+  #shared: { readonly value: object; readonly bytes: Uint8Array } | undefined;
 
   constructor(bufferBytes = 4096) {
     this.#bufferBytes = bufferBytes;
@@ -88,6 +89,7 @@ export class Writer {
   take(): Uint8Array[] {
     this.#closeRun();
     const parts = this.#parts;
+    this.#shared = undefined;
     this.#parts = [];
     this.#partsBytes = 0;
     return parts;
@@ -208,6 +210,16 @@ export class Writer {
     this.#closeRun();
     this.#parts.push(bytes);
     this.#partsBytes += bytes.length;
+  }
+
+  /** Writes `value` with `write`. If the last call had the same object, its bytes are used again. */
+  shared(value: object, write: (writer: Writer) => void): void {
+    if (this.#shared?.value !== value) {
+      const writer = new Writer();
+      write(writer);
+      this.#shared = { value, bytes: writer.toBytes() };
+    }
+    this.raw(this.#shared.bytes);
   }
 
   #asciiLength(text: string): number {

@@ -15,6 +15,7 @@ import {
   envelopeRequest,
   type EnvelopeResponse,
 } from '../../../common/protocol/generated/envelope.ts';
+import { peerLimits } from '../../../common/peer/limits.ts';
 import { Reader } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
 import type { AnyRoute } from '../route.ts';
@@ -76,7 +77,8 @@ export async function forward(
   if (responseData === null) return local.failure(request, code, context);
   const metadataOffset = metadataOffsetIn(unknownTags);
   await arrival.until((image) => image.lastContainedOffset >= metadataOffset);
-  const reader = new Reader(responseData);
+  // A response can have far more elements than its request: CreateTopics returns all settings of each topic.
+  const reader = new Reader(responseData, 0, responseData.length, peerLimits.answerElementsMax);
   readResponseHeader(reader, api.key, isFlexible);
   return api.readResponse(reader, version);
 }

@@ -358,7 +358,7 @@ export function writeCreateTopicsResponseTopic(writer: Writer, value: CreateTopi
         writer.compactArrayLength(-1);
       } else {
         writer.compactArrayLength(items.length);
-        for (const item of items) writeCreateTopicsResponseConfig(writer, item, version);
+        writer.shared(items, (writer) => { for (const item of items) writeCreateTopicsResponseConfig(writer, item, version); });
       }
     }
   }

@@ -81,7 +81,7 @@ export function decideTopicCreation(
     numPartitions: broker.numPartitions,
     replicationFactor: broker.defaultReplicationFactor,
   };
-  if (partitionsWanted(command, defaults) > partitionsPerRequestMax) {
+  if (partitionsWanted(command.topics, defaults.numPartitions) > partitionsPerRequestMax) {
     const message = `Excessively large number of partitions per request: at most ${partitionsPerRequestMax} are made at a time.`;
     const error = apiError('POLICY_VIOLATION', message);
     return { records: [], response: command.topics.map((topic) => failed(topic, error)) };
@@ -115,11 +115,13 @@ export function duplicatesOf(names: readonly string[]): Set<string> {
   return duplicates;
 }
 
-function partitionsWanted(command: CreateTopicsCommand, defaults: Defaults): number {
+export type WantedTopic = Omit<NewTopic, 'topicId'>;
+
+export function partitionsWanted(topics: readonly WantedTopic[], defaultPartitions: number): number {
   let wanted = 0;
-  for (const { assignments, numPartitions } of command.topics) {
+  for (const { assignments, numPartitions } of topics) {
     if (assignments.length > 0) wanted += assignments.length;
-    else wanted += numPartitions === -1 ? defaults.numPartitions : Math.max(0, numPartitions);
+    else wanted += numPartitions === -1 ? defaultPartitions : Math.max(0, numPartitions);
   }
   return wanted;
 }

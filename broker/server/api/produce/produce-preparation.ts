@@ -60,8 +60,11 @@ export interface Preparation {
   readonly prepared: PreparedBatches;
   /** May overlap with earlier requests of the connection. */
   firstStep(): Promise<void>;
-  /** Runs after the earlier requests of the connection, because one of them may have begun the transaction. */
-  lastStep(): Promise<void>;
+  /**
+   * Runs right before the append of `part`, which is the request or a slice of it. An earlier request of the connection may have begun the
+   * transaction.
+   */
+  lastStep(part: ProduceRequest): Promise<void>;
 }
 
 interface BatchToOpen {
@@ -97,7 +100,7 @@ export class ProducePreparation {
     this.#dependencies = dependencies;
   }
 
-  /** Returns undefined if the batches can be appended at once. `isQueued`: an earlier request of the connection is still waiting. */
+  /** Returns undefined if the batches can be appended at once. `isQueued`: the request must wait anyway. */
   plan(
     request: ProduceRequest,
     context: RequestContext,
@@ -119,12 +122,12 @@ export class ProducePreparation {
           inOtherCodec.length > 0 ? this.#batchesToOpen(request, context, gate) : batches,
         );
       },
-      lastStep: async () => {
-        const ready = gate.untilReady(request, context);
+      lastStep: async (part) => {
+        const ready = gate.untilReady(part, context);
         if (ready !== undefined) await ready;
         const verifier = gate.verifier();
         if (verifier === undefined) return;
-        prepared.verified = await verifyBatches(verifier, this.#firstBatches(request, context, gate), {
+        prepared.verified = await verifyBatches(verifier, this.#firstBatches(part, context, gate), {
           transactionalId: request.transactionalId ?? '',
           version: context.apiVersion,
         });

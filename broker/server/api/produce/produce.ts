@@ -10,9 +10,11 @@
 // - A retry of one of the last five batches of an idempotent producer gets the offset of the first attempt.
 // - Requests of one connection overlap. They are appended in order, and their responses leave in order.
 // - Small requests that differ only in their batch are handled as one (`produce-repeats.ts`).
+// - A request for very many partitions takes several turns (`produce-slices.ts`).
 // - Some batches need asynchronous steps before the append (`produce-preparation.ts`). Later requests of the connection wait for them.
 // - A gate may hold a request back, or redirect a batch to another log (`append-gate.ts`).
 
+import { afterNextTurn, type Timers } from '../../../../common/port/timers.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   type ProduceRequest,
@@ -20,6 +22,7 @@ import {
   produceApi,
   produceResponse,
 } from '../../../../common/protocol/generated/produce.ts';
+import { replicaLimits } from '../../../limits.ts';
 import type { RequestContext } from '../../request-context.ts';
 import type { AppendGate } from './append-gate.ts';
 import { ConnectionOrder } from './connection-order.ts';
@@ -33,11 +36,14 @@ import {
   recordsOf,
 } from './produce-preparation.ts';
 import { produceRepeats } from './produce-repeats.ts';
+import { joinedResponse, slicesOf } from './produce-slices.ts';
 import { RefusedBatches } from './refused-batches.ts';
 import type { Answer } from '../../handler.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
-export type ProduceDependencies = AppendDependencies & PreparationDependencies;
+export interface ProduceDependencies extends AppendDependencies, PreparationDependencies {
+  readonly timers: Pick<Timers, 'atEndOfTurn'>;
+}
 
 export class ProduceHandler {
   readonly #dependencies: ProduceDependencies;
@@ -60,11 +66,29 @@ export class ProduceHandler {
       return failure(request, errorCode.INVALID_REQUIRED_ACKS);
     const { connection } = context;
     const order = gate.isSecondHop ? this.#secondHopOrder : this.#order;
-    const plan = this.#preparation.plan(request, context, gate, order.isWaiting(connection));
+    const slices = slicesOf(request, replicaLimits.appendsPerTurn);
+    const isQueued = slices !== undefined || order.isWaiting(connection);
+    const plan = this.#preparation.plan(request, context, gate, isQueued);
     if (plan === undefined) return this.#append(request, context, nothingToPrepare, gate);
     const releaseRecords = holdRecords(request, context);
-    const append = (): Answer<ProduceResponse> => this.#append(request, context, plan.prepared, gate);
-    return order.run(connection, plan.firstStep(), append, () => plan.lastStep()).finally(releaseRecords);
+    const opening = plan.firstStep();
+    const appendInOrder = (part: ProduceRequest): Promise<ProduceResponse | undefined> =>
+      order.run(
+        connection,
+        opening,
+        () => this.#append(part, context, plan.prepared, gate),
+        () =>
+          part === request
+            ? plan.lastStep(part)
+            : afterNextTurn(this.#dependencies.timers).then(() => plan.lastStep(part)),
+      );
+    if (slices === undefined) return appendInOrder(request).finally(releaseRecords);
+    // After an error in one slice, the others still need their records.
+    const answers = slices.map(appendInOrder);
+    void Promise.allSettled(answers).then(releaseRecords);
+    return Promise.all(answers).then((parts) =>
+      parts.every((part) => part !== undefined) ? joinedResponse(request, parts) : undefined,
+    );
   }
 
   #append(

@@ -225,3 +225,65 @@ test('returns KAFKA_STORAGE_ERROR for each topic when the disk is full', async (
     ['two', 'KAFKA_STORAGE_ERROR'],
   ]);
 });
+
+const manyTopics = (count: number): CreateTopicsRequestTopic[] =>
+  Array.from({ length: count }, (_, index) => topic(`t_${index}`));
+
+/** Counts the commands of the controller. `before` runs with the number of each. */
+function countCommands(fixture: AdminFixture, before = (_: number): void => undefined): () => number {
+  const propose = fixture.controller.propose.bind(fixture.controller);
+  let count = 0;
+  fixture.controller.propose = (name, command) => {
+    before(++count);
+    return propose(name, command);
+  };
+  return () => count;
+}
+
+test('the topics of a large request are checked against each other, although they take several commands', async () => {
+  for (const [last, validateOnly, results, commands] of [
+    ['t.0', false, ['NONE', 'INVALID_TOPIC_EXCEPTION'], 3],
+    ['t.0', true, ['NONE', 'INVALID_TOPIC_EXCEPTION'], 1],
+    ['t_0', false, ['INVALID_REQUEST', 'NONE'], 1],
+  ] as const) {
+    const fixture = await adminFixture();
+    const count = countCommands(fixture);
+    const answer = codes(await create(fixture, [...manyTopics(500), topic(last)], { validateOnly }));
+    assert.deepEqual([answer[0]![1], answer.at(-1)![1], count()], [...results, commands]);
+  }
+});
+
+test('a request for too many partitions creates none of its topics', async () => {
+  const fixture = await adminFixture();
+  const answer = await create(fixture, [...manyTopics(500), topic('large', { numPartitions: 9_501 })]);
+  assert.deepEqual(new Set(codes(answer).map(([, code]) => code)), new Set(['POLICY_VIOLATION']));
+  assert.equal(fixture.metadata.image().topics.partitionCount, 0);
+});
+
+test('if the disk fills during a large request, exactly the topics without an error exist', async () => {
+  const fixture = await adminFixture();
+  countCommands(fixture, (number) => {
+    if (number === 2) Object.assign(fixture.disk, { capacityBytes: 0, usedBytes: 2 ** 30 });
+  });
+  const topics = manyTopics(500);
+  const answer = await create(fixture, topics);
+  const { byName } = fixture.metadata.image().topics;
+  assert.deepEqual(
+    codes(answer),
+    topics.map(({ name }) => [name, byName.has(name) ? 'NONE' : 'KAFKA_STORAGE_ERROR']),
+  );
+  assert.ok(byName.size > 0 && byName.size < topics.length);
+});
+
+test('each topic of a request gets its own settings in the response', async () => {
+  const retention = (value: string) => ({ configs: [{ name: 'retention.ms', value }] });
+  const values = ['1000', '1000', '2000', '1000'];
+  const answer = await create(
+    await adminFixture(),
+    values.map((value, index) => topic(`t${index}`, retention(value))),
+  );
+  assert.deepEqual(
+    answer.map(({ configs }) => configs?.find(({ name }) => name === 'retention.ms')?.value),
+    values,
+  );
+});

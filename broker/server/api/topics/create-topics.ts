@@ -2,12 +2,14 @@
 //
 // - Each topic succeeds or fails by itself. A name that occurs twice gets one result, with INVALID_REQUEST.
 // - With -1 partitions or replicas, a topic gets the default of the broker.
+// - A request for many topics takes several commands of the controller, so that other requests are served between them.
 // - With `validateOnly`, topics are validated and not created.
 //
 // Changes by version: v2 throttle time · v4 -1 for defaults · v5 flexible; partition count, replication factor and effective
 // configurations in the response · v6 THROTTLING_QUOTA_EXCEEDED · v7 topic ids
 
 import { topicConfigEntries } from '../../../core/config/effective-config.ts';
+import { creationSteps } from '../../../host/controller/creation-steps.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   createTopicsApi,
@@ -45,10 +47,7 @@ export function createTopicsRoute(dependencies: Dependencies): AnyRoute {
     guard: (guards) => guards.createTopics,
     quota,
     isWrite: false,
-    handle: (request, context) =>
-      orRefusal(create(dependencies, request, context.apiVersion), (code, message) =>
-        refused(request, code, message),
-      ),
+    handle: (request, context) => createInSteps(dependencies, request, context.apiVersion),
     failure: (request, code) => refused(request, code, null),
   });
 }
@@ -63,6 +62,24 @@ function refused(
     createTopicsResponseTopic({ name, errorCode: code, errorMessage, configs: [] }),
   );
   return createTopicsResponse({ topics });
+}
+
+async function createInSteps(
+  dependencies: Dependencies,
+  request: CreateTopicsRequest,
+  version: number,
+): Promise<CreateTopicsResponse> {
+  const { numPartitions } = dependencies.configs.brokerConfig(dependencies.metadata.image());
+  const steps = creationSteps(request, numPartitions);
+  const topics: CreateTopicsResponse['topics'][] = [];
+  const createAll = async (): Promise<void> => {
+    for (const step of steps)
+      topics.push((await create(dependencies, { ...request, topics: [...step] }, version)).topics);
+  };
+  await orRefusal(createAll(), (code, message) => {
+    topics.push(refused({ ...request, topics: steps.slice(topics.length).flat() }, code, message).topics);
+  });
+  return createTopicsResponse({ topics: topics.flat() });
 }
 
 async function create(
