@@ -24,6 +24,8 @@ export function keepHeapSmall(): void {
     process.getBuiltinModule('node:module').flushCompileCache();
     // By default, the heap grows to four times its live objects. With very many connections, this flag saves a third of the memory.
     setFlag('--heap-growing-percent=100');
+    // The young generation is small. Its collection would spend more time waiting for other threads than they save.
+    setFlag('--no-parallel-scavenge');
     void collectWhenIdle({ isIdleFor, residentBytes, collect }, startBytes);
   }, firstCheckMs / 2).unref();
 }

@@ -4,10 +4,11 @@
 import type { Uuid } from './brand.ts';
 import { metadataTopicId, uuidFromBytes, zeroUuid } from './uuid.ts';
 
+const bytes = new Uint8Array(16);
+const view = new DataView(bytes.buffer);
+
 /** `uint32` returns random numbers, uniform in [0, 2^32). */
 export function randomUuid(uint32: () => number): Uuid {
-  const bytes = new Uint8Array(16);
-  const view = new DataView(bytes.buffer);
   for (;;) {
     for (let at = 0; at < 16; at += 4) view.setUint32(at, uint32());
     view.setUint8(6, (view.getUint8(6) & 0x0f) | 0x40);

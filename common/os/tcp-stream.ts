@@ -35,7 +35,6 @@ interface PendingWrite {
 export class TcpStream implements Stream {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  readonly localPort: number;
   #socket: net.Socket;
   readonly #shared: Uint8Array;
   readonly #direct: boolean;
@@ -63,7 +62,6 @@ export class TcpStream implements Stream {
     // A listener for IPv6 and IPv4 reports an IPv4 client as ::ffff:10.0.0.5. Kafka and its configurations use 10.0.0.5.
     this.remoteAddress = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/i, '') ?? '';
     this.remotePort = socket.remotePort ?? 0;
-    this.localPort = socket.localPort ?? 0;
     this.#watch(socket);
   }
 

@@ -27,7 +27,6 @@ export interface StreamHandler {
 export interface Stream {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  readonly localPort: number;
   /**
    * Queues `buffers` in order and sends them in one system call where possible. They must not change before `done`
    * is called, which happens exactly once, also when the stream breaks.

@@ -36,7 +36,6 @@ class SilentNetwork {
     const handler = open({
       remoteAddress: target.host,
       remotePort: target.port,
-      localPort: 1,
       write: (_, done) => done(),
       queuedBytes: () => 0,
       pause: () => undefined,

@@ -9,7 +9,6 @@ const sliceBytes = 256 * 1024;
 export class SlicedStream implements Stream {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  readonly localPort: number;
   readonly #inner: Stream;
   /** The buffers of each write, followed by its callback. */
   readonly #queue: (Uint8Array | (() => void))[] = [];
@@ -22,7 +21,6 @@ export class SlicedStream implements Stream {
     this.#inner = inner;
     this.remoteAddress = inner.remoteAddress;
     this.remotePort = inner.remotePort;
-    this.localPort = inner.localPort;
   }
 
   write(buffers: readonly Uint8Array[], done: () => void): void {

@@ -51,7 +51,6 @@ export class MemoryLogger implements Logger {
 export class MemoryStream implements Stream {
   readonly remoteAddress: string;
   readonly remotePort = 1;
-  readonly localPort = 9092;
   readonly sent: Uint8Array[] = [];
   handler: StreamHandler | undefined;
   writes = 0;

@@ -140,8 +140,8 @@ export class SimNetwork {
 
   #pair(from: SimHost, to: SimHost, port: number): { readonly near: SimStream; readonly far: SimStream } {
     const localPort = this.#nextPort++;
-    const near = new SimStream(this.#wire, from, { address: to.address, port, localPort });
-    const far = new SimStream(this.#wire, to, { address: from.address, port: localPort, localPort: port });
+    const near = new SimStream(this.#wire, from, { address: to.address, port });
+    const far = new SimStream(this.#wire, to, { address: from.address, port: localPort });
     near.join(far);
     far.join(near);
     this.#streams.set(near, from).set(far, to);

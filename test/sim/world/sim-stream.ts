@@ -46,13 +46,11 @@ interface Packet {
 export interface SimAddress {
   readonly address: string;
   readonly port: number;
-  readonly localPort: number;
 }
 
 export class SimStream implements Stream {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  readonly localPort: number;
   readonly #wire: SimWire;
   readonly #host: SimHost;
   #peer: SimStream | undefined;
@@ -84,7 +82,6 @@ export class SimStream implements Stream {
     this.#host = host;
     this.remoteAddress = address.address;
     this.remotePort = address.port;
-    this.localPort = address.localPort;
   }
 
   join(peer: SimStream): void {
