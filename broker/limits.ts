@@ -118,7 +118,7 @@ export const storageLimits: StorageLimits = {
   tailAppendChunkBytes: 256 * kib,
   tailSmallBytesMax: 4 * mib,
   tailCopyBytesMax: 16 * kib,
-  poolFreeBytesMax: 16 * mib,
+  poolFreeBytesMax: 32 * mib,
   poolChunkBytesMin: 4 * kib,
   unusedMemoryMs: 10_000,
   coldReadsMax: 6,
