@@ -9,7 +9,7 @@ const partitions = 6;
 const runLimitMs = 300_000;
 /** Defaults of the tool's start script. */
 const jvmFlags = ['-server', '-Xmx512m', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'];
-const lastLine = /records sent, ([\d.]+) records\/sec .* (\d+) ms 50th, .* (\d+) ms 99th/;
+const lastLine = /records sent, ([\d.]+) records\/sec .* (\d+) ms 50th/;
 
 export interface PerfTestLoad {
   readonly records: number;
@@ -22,7 +22,6 @@ export interface PerfTestLoad {
 export interface PerfTestFigures {
   readonly recordsPerSecond: number;
   readonly p50Ms: number;
-  readonly p99Ms: number;
   /** Of all brokers, from the start of the tool to its end. */
   readonly cpuSeconds: number;
 }
@@ -43,82 +42,75 @@ export async function perfTest(
   // The tool ends with code 0 after failed records too. It counts only the others.
   if (found === null || !output.includes(`${records} records sent`))
     throw new Error(`kafka-producer-perf-test did not send ${records} records: ${output}`);
-  return { recordsPerSecond: Number(found[1]), p50Ms: Number(found[2]), p99Ms: Number(found[3]), cpuSeconds };
+  return { recordsPerSecond: Number(found[1]), p50Ms: Number(found[2]), cpuSeconds };
 }
 
-let topics = 0;
+const loads = {
+  default: { records: 200_000, settings: [] },
+  large: { records: 300_000, settings: ['batch.size=262144', 'linger.ms=20'] },
+  light: { records: 40_000, rate: 2_000, settings: ['linger.ms=0'] },
+} as const;
+/** Share of the records in the round that is not counted. */
+const warmUpShare = 0.5;
 
-function experiment(
-  name: string,
-  load: PerfTestLoad,
-  measures: Partial<Record<keyof PerfTestFigures, Measure>>,
-): Experiment {
-  const pace = load.rate === undefined ? 'at full speed' : `at ${load.rate} a second`;
+async function round(cluster: BrokerCluster, name: string, share: number): Promise<Record<string, number>> {
+  const put = async (kind: keyof typeof loads): Promise<PerfTestFigures> => {
+    const load = loads[kind];
+    await cluster.createSpreadTopic(`${name}-${kind}`, partitions);
+    return perfTest(cluster, `${name}-${kind}`, { ...load, records: Math.ceil(load.records * share) });
+  };
+  const [plain, large, light] = [await put('default'), await put('large'), await put('light')];
   return {
-    name: `kafka-producer-perf-test, ${name}`,
-    how: `${load.records} records of 1 KB ${pace}, ${['acks=all', ...load.settings].join(', ')}. The topic has ${partitions} partitions with three replicas, which the cluster places. Each run starts the tool in a new JVM`,
-    regime: 'page cache (Kafka), durable (Caudal)',
-    usesSharedBrokers: false,
-    usesSharedClusters: true,
-    pairsMax: 3,
-    measures: Object.values(measures),
-    async run(side, { share }) {
-      const cluster = await side.cluster();
-      const topic = `perf-test-${(topics += 1)}`;
-      await cluster.createSpreadTopic(topic, partitions);
-      const figures = await perfTest(cluster, topic, { ...load, records: Math.ceil(load.records * share) });
-      const named = Object.entries(measures).map(
-        ([figure, { key }]) => [key, figures[figure as keyof PerfTestFigures]] as const,
-      );
-      return { figures: Object.fromEntries(named), cleanUp: () => cluster.first.deleteTopic(topic) };
-    },
+    perfDefault: plain.recordsPerSecond,
+    perfDefaultCpu: plain.cpuSeconds,
+    perfLarge: large.recordsPerSecond,
+    perfLargeCpu: large.cpuSeconds,
+    perfLightCpu: light.cpuSeconds,
+    perfLightP50: light.p50Ms,
   };
 }
 
-export const perfTests: readonly Experiment[] = [
-  experiment(
-    'default producer',
-    { records: 200_000, settings: [] },
+const measure = (key: string, row: number, unit: string, what: string): Measure => ({
+  key,
+  row,
+  unit,
+  metric: `kafka-producer-perf-test, ${what}`,
+});
+
+export const perfTests: Experiment = {
+  name: 'kafka-producer-perf-test',
+  how:
+    'a new cluster of three brokers, and no other one on the machine. Records of 1 KB with acks=all, to topics of 6 partitions with three' +
+    ' replicas. Row 94 sends 200,000 with the default producer, row 95 sends 300,000 with batch.size=262144 and linger.ms=20, and row 96' +
+    ' sends 40,000 at 2,000 a second with linger.ms=0. Each load starts a new JVM. A first round with half of the records is not counted',
+  regime: 'page cache (Kafka), durable (Caudal)',
+  usesSharedBrokers: false,
+  warmUp: false,
+  pairsMax: 3,
+  measures: [
     {
-      recordsPerSecond: {
-        key: 'perfDefault',
-        row: 94,
-        unit: 'records/s',
-        metric: 'kafka-producer-perf-test, default producer',
-        target: { ratio: 'at least', value: 2 },
-      },
+      ...measure('perfDefault', 94, 'records/s', 'default producer'),
+      target: { ratio: 'at least', value: 2 },
     },
-  ),
-  experiment(
-    'large batches',
-    { records: 300_000, settings: ['batch.size=262144', 'linger.ms=20'] },
+    measure('perfDefaultCpu', 94, 'CPU-s', 'default producer: CPU of the brokers'),
     {
-      recordsPerSecond: {
-        key: 'perfLarge',
-        row: 95,
-        unit: 'records/s',
-        metric: 'kafka-producer-perf-test, batches of 256 KB',
-        target: { ratio: 'at least', value: 1.25 },
-      },
+      ...measure('perfLarge', 95, 'records/s', 'batches of 256 KB'),
+      target: { ratio: 'at least', value: 1.25 },
     },
-  ),
-  experiment(
-    'light load',
-    { records: 40_000, rate: 2_000, settings: ['linger.ms=0'] },
+    measure('perfLargeCpu', 95, 'CPU-s', 'batches of 256 KB: CPU of the brokers'),
     {
-      cpuSeconds: {
-        key: 'perfLightCpu',
-        row: 96,
-        unit: 'CPU-s',
-        metric: 'kafka-producer-perf-test, 2,000 records/s for 20 s: CPU of the brokers',
-        target: { ratio: 'at most', value: 0.4 },
-      },
-      p99Ms: {
-        key: 'perfLightP99',
-        row: 96,
-        unit: 'ms',
-        metric: 'kafka-producer-perf-test, 2,000 records/s: p99',
-      },
+      ...measure('perfLightCpu', 96, 'CPU-s', '2,000 records/s for 20 s: CPU of the brokers'),
+      target: { ratio: 'at most', value: 0.4 },
     },
-  ),
-];
+    measure('perfLightP50', 96, 'ms', '2,000 records/s: p50'),
+  ],
+  async run(side, { share }) {
+    const cluster = await side.freshCluster();
+    try {
+      await round(cluster, 'first', warmUpShare * share);
+      return { figures: await round(cluster, 'second', share) };
+    } finally {
+      await cluster.remove();
+    }
+  },
+};
