@@ -64,7 +64,7 @@ export const batched: readonly Experiment[] = [
         metric: '256 KB requests',
         target: { ratio: 'at least', value: 1.5 },
         limit:
-          'Both brokers are limited by copies into the page cache: 256 KB requests leave little else to save. Caudal does these copies on one core.',
+          'The kernel takes two thirds of the time, mostly for new pages of the page cache. Both brokers pay for them, and Caudal does so on one core.',
       },
     ],
     figures: ({ payloadMBPerSecond }) => ({ large: payloadMBPerSecond }),

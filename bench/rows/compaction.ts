@@ -99,7 +99,7 @@ const plainBatches: Experiment = {
       unit: 'MB/s',
       metric: 'compaction of one partition',
       target: { ratio: 'at least', value: 1 },
-      limit: 'Both need about the same CPU time, but Caudal compacts on its event loop.',
+      limit: 'Caudal compacts on its event loop. The hash of each key and its lookup take most of the time.',
     },
     { key: 'compactionCpu', row: 25, unit: 'CPU-s/GB', metric: 'compaction of one partition: broker CPU' },
   ],
@@ -172,6 +172,8 @@ const smallGzipBatches: Experiment = {
       unit: 'ms',
       metric: 'compaction of 40,000 records in small gzip batches',
       target: { ratio: 'at most', value: 1 },
+      limit:
+        'Each batch needs three calls of zlib. Node creates a stream for each call, which costs more than the work itself.',
     },
   ],
   run: async (side, { share }) => {

@@ -56,7 +56,8 @@ const assignment: Experiment = {
     unit: 'ms',
     metric: `start to assignment, ${members} ${members === 1 ? 'member' : 'members'}`,
     target,
-    limit: 'One event loop handles all members. Those that arrive late start another generation.',
+    limit:
+      'One event loop accepts all connections and writes all responses. Members that arrive late start another generation, and each generation waits for a heartbeat and for the disk.',
   })),
   run: async (side, { share }) => {
     const { broker } = await brokers.of(side, share);
@@ -86,7 +87,7 @@ const memory: Experiment = {
       metric: 'growth of resident memory by 1,000 groups of 10 members',
       target: { ratio: 'at most', value: 0.5 },
       limit:
-        'Each member has a connection, with its objects in Node. Kafka had most of its heap in memory before, so it grows less.',
+        'A member needs about 4 KB, mostly for its connection. The rest is garbage, which V8 keeps until the heap has doubled. A full collection frees it, but stops the broker for 0.4 s. Kafka had most of its heap in memory before, so it grows less.',
     },
     {
       key: 'rssWithGroups',

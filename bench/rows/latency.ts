@@ -27,7 +27,7 @@ export const latency: readonly Experiment[] = [
         metric: '1 KB, depth 1: p99',
         target: { ratio: 'at most', value: 1 },
         limit:
-          'The cause of the p99 is not known. Row 72 has the same load after a longer warm-up, and a lower p99.',
+          'For some seconds after a change of the load, V8 compiles code again, and its thread competes for the two cores. Row 72 has the same load after that time.',
       },
     ],
     figures: ({ p50Us, p99Us }) => ({ aloneP50: p50Us, aloneP99: p99Us }),

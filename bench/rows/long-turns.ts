@@ -33,6 +33,8 @@ const wait = (key: string, during: string): Measure => ({
   unit: 'ms',
   metric: `longest wait of another producer: ${during}`,
   target: { ratio: 'at most', value: Infinity, absoluteAtMost: 50 },
+  limit:
+    'The request is decoded in one turn, and its response is encoded in one. A young garbage collection adds to these turns, because all their objects are still in use.',
   oursOnly: true,
 });
 

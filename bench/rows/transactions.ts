@@ -31,8 +31,7 @@ const how =
 
 const limits = {
   durable: 'The time from commit to consumer is not profiled.',
-  'page cache':
-    'Not profiled. A large transaction consists of large requests, so it probably has the limit of row 7.',
+  'page cache': 'A large transaction has the limit of row 7: copies into the page cache.',
 };
 
 function transactionExperiment(
