@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type StoredResults, merged, readKept, reportOf, withCurrentTexts } from './kept-results.ts';
-import { isReached } from './report.ts';
+import type { ExperimentResult } from './pair-runner.ts';
+import { isReached, renderReport } from './report.ts';
 
 const sides = { theirs: 'kafka', ours: 'caudal' } as const;
 
@@ -69,4 +70,14 @@ test('a figure of Caudal alone can have a lower bound', () => {
   const measure = { key: 'gain', row: 1, metric: 'gain', unit: 'x', target };
   assert.equal(isReached({ measure, ours: { min: 1, median: 30, max: 50 } }), true);
   assert.equal(isReached({ measure, ours: { min: 1, median: 29, max: 50 } }), false);
+});
+
+test('the report names only the part of a target that is missed', () => {
+  const target = { ratio: 'at most', value: 0.1, absoluteAtMost: 1000 } as const;
+  const measure = { key: 'start', row: 1, metric: 'start', unit: 'ms', target };
+  const one = (median: number) => ({ min: median, median, max: median });
+  const results = [{ measure, theirs: one(40_000), ours: one(2000), ratio: one(0.05) }];
+  const experiment = { name: 'start', regime: 'none', results } as unknown as ExperimentResult;
+  const report = renderReport({ machine: [], results: [experiment], names: { theirs: 'a', ours: 'b' } });
+  assert.match(report, /\| 0\.05 \| <= 1000 ms \|$/m);
 });

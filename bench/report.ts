@@ -2,7 +2,6 @@
  * Renders the generated part of docs/performance.md: a table for each regime and each other server, and the reason for each missed
  * target. The other details of a run are only in bench/results.json.
  */
-import type { Target } from './experiment.ts';
 import type { ExperimentResult, MeasureResult } from './pair-runner.ts';
 import type { Spread } from './statistics.ts';
 
@@ -62,24 +61,23 @@ function line(cells: readonly string[]): string {
 }
 
 /** Returns true when the result meets its target, and undefined without a target or a figure. */
-export function isReached({ measure, ours, ratio }: MeasureResult): boolean | undefined {
-  const { target } = measure;
-  if (target === undefined || ours === undefined) {
-    return undefined;
-  }
-  if (target.absoluteAtMost !== undefined && ours.median > target.absoluteAtMost) {
-    return false;
-  }
-  if (target.absoluteAtLeast !== undefined && ours.median < target.absoluteAtLeast) {
-    return false;
-  }
-  if (target.maximumAtMost !== undefined && ours.max > target.maximumAtMost) {
-    return false;
-  }
-  if (ratio === undefined) {
-    return true;
-  }
-  return target.ratio === 'at least' ? ratio.median >= target.value : ratio.median <= target.value;
+export function isReached(result: MeasureResult): boolean | undefined {
+  if (result.measure.target === undefined || result.ours === undefined) return undefined;
+  return missedParts(result).length === 0;
+}
+
+/** The parts of the target that the result misses, as text. */
+function missedParts({ measure: { target, unit }, ours, ratio }: MeasureResult): string[] {
+  if (target === undefined || ours === undefined) return [];
+  const { value, absoluteAtMost = Infinity, absoluteAtLeast = -Infinity, maximumAtMost = Infinity } = target;
+  const isLowerBound = target.ratio === 'at least';
+  const meetsRatio = ratio === undefined || (isLowerBound ? ratio.median >= value : ratio.median <= value);
+  return [
+    !meetsRatio && `${isLowerBound ? '>=' : '<='} ${value}x`,
+    ours.median > absoluteAtMost && `<= ${absoluteAtMost} ${unit}`,
+    ours.median < absoluteAtLeast && `>= ${absoluteAtLeast} ${unit}`,
+    ours.max > maximumAtMost && `maximum <= ${maximumAtMost} ${unit}`,
+  ].filter((text) => text !== false);
 }
 
 function cellsOf({ experiment, result }: Row): string[] {
@@ -92,20 +90,8 @@ function cellsOf({ experiment, result }: Row): string[] {
     String(measure.row),
     `${measure.metric}, ${measure.unit}`,
     ...(theirs === undefined ? [own] : [median(theirs, clientCpu?.theirs), own, spread(result.ratio)]),
-    measure.target !== undefined && isReached(result) === false
-      ? targetText(measure.target, measure.unit)
-      : '',
+    missedParts(result).join(', '),
   ];
-}
-
-function targetText(target: Target, unit: string): string {
-  const sign = target.ratio === 'at least' ? '>=' : '<=';
-  const relative = Number.isFinite(target.value) ? `${sign} ${target.value}x` : undefined;
-  const absolute = target.absoluteAtMost === undefined ? undefined : `<= ${target.absoluteAtMost} ${unit}`;
-  const least = target.absoluteAtLeast === undefined ? undefined : `>= ${target.absoluteAtLeast} ${unit}`;
-  const maximum =
-    target.maximumAtMost === undefined ? undefined : `maximum <= ${target.maximumAtMost} ${unit}`;
-  return [relative, absolute, least, maximum].filter((text) => text !== undefined).join(', ');
 }
 
 function spread(values: Spread | undefined): string {

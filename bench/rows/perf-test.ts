@@ -102,7 +102,7 @@ export const perfTests: Experiment = {
       ...measure('perfLightCpu', 96, 'CPU-s', '2,000 records/s for 20 s: CPU of the brokers'),
       target: { ratio: 'at most', value: 0.4 },
       limit:
-        'Each Produce request wakes a leader and two followers several times. On two shared cores, their code then runs with cold caches, and has no hot spot. Cheaper requests only make the tool send more of them. Each replica also syncs once for each request, which costs two operations of the device, and two thread switches on a busy machine. The event loop sleeps meanwhile. With single records, these syncs add about 40 % to the CPU time here; a faster processor makes their share larger. `caudal.performance` lets requests share their syncs.',
+        'Each Produce request wakes a leader and two followers several times. They share two cores with the tool, so their code then runs with cold caches. No function stands out in a profile. A faster broker also gets more requests, with fewer records each. Each replica also syncs once for each request, which costs two operations of the device, and two thread switches on a busy machine. The event loop sleeps meanwhile. With single records, these syncs add about 40 % to the CPU time here; a faster processor makes their share larger. `caudal.performance` lets requests share their syncs.',
     },
     measure('perfLightP50', 96, 'ms', '2,000 records/s: p50'),
   ],
