@@ -88,3 +88,16 @@ scenario('only a follower with consumers fetches once more for the high watermar
   await cluster.world.sleep(500);
   assert.deepEqual(known(), [1, 1]);
 });
+
+scenario(
+  'the first consumer that is sent to a follower finds all committed records there',
+  async (actors) => {
+    const { cluster, client } = actors;
+    await cluster.create(orders, [1, 2, 3]);
+    await cluster.world.sleep(1_000);
+    for (const value of ['a', 'b']) await client.write(1, value);
+    assert.equal((await client.fetch(1, { rackId: 'zone-3' })).preferredReadReplica, 3);
+    await cluster.world.sleep(20);
+    assert.deepEqual(await client.read(3), ['a', 'b']);
+  },
+);

@@ -299,6 +299,10 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     this.#complete();
   }
 
+  respondNow(): void {
+    this.#complete();
+  }
+
   onPartitionChange(): void {
     if (this.#checkScheduled || !this.#parked) return;
     this.#checkScheduled = true;

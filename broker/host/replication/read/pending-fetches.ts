@@ -7,6 +7,8 @@ import type { Offset } from '../../../../common/base/brand.ts';
 /** Notified when more records are readable, when the log start offset moves, and when the leader changes. */
 export interface FetchWaiter {
   onPartitionChange(): void;
+  /** Responds now, also without records. */
+  respondNow?(): void;
 }
 
 /** Bytes placed since the broker started, up to an offset. */
@@ -51,6 +53,11 @@ export class PendingFetches {
   wakeFollowers(): void {
     if (this.#followers === undefined) return;
     for (const waiter of this.#followers) waiter.onPartitionChange();
+  }
+
+  /** A follower gets its first consumer, and may not have asked for the high watermark. */
+  answerFollowers(): void {
+    for (const waiter of this.#followers ?? []) waiter.respondNow?.();
   }
 
   /** `bytes` were placed in the log, up to `nextOffset`. */

@@ -365,6 +365,7 @@ function sendToNearest(
 ): boolean {
   const nearest = partition instanceof PartitionLeader ? partition.replicaIn(rack, fetchOffset) : undefined;
   if (nearest === undefined) return false;
+  partition.fetches.answerFollowers();
   outcomes.set(watched, { code: errorCode.NONE, result: unreadResult(partition), nearest });
   return true;
 }
