@@ -230,11 +230,12 @@ const manyTopics = (count: number): CreateTopicsRequestTopic[] =>
   Array.from({ length: count }, (_, index) => topic(`t_${index}`));
 
 /** Counts the commands of the controller. `before` runs with the number of each. */
-function countCommands(fixture: AdminFixture, before = (_: number): void => undefined): () => number {
+function countCommands(fixture: AdminFixture, before?: (number: number) => void): () => number {
   const propose = fixture.controller.propose.bind(fixture.controller);
   let count = 0;
   fixture.controller.propose = (name, command) => {
-    before(++count);
+    count++;
+    before?.(count);
     return propose(name, command);
   };
   return () => count;
