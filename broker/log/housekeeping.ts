@@ -60,7 +60,7 @@ export class Housekeeping {
     const stalled = wal.isStalled && waited > stalledDueMs;
     // On a full disk, files that are already marked for deletion may hold the space. Retention cannot free it, since it waits for
     // the write-ahead log.
-    if (stalled) await this.#unlink();
+    if (stalled) await this.#store.runDeletions();
     const full = written > checkpointBytes || wal.usage().share > walShareMax;
     if (full || due || stalled || this.#store.checkpointAsked) await this.checkpoint();
   }
@@ -120,18 +120,9 @@ export class Housekeeping {
       if (!(error instanceof DiskError)) throw error;
       this.#store.onWriteFailure(error);
     }
-    await this.#unlink();
+    await this.#store.runDeletions();
     this.#evictIndexes();
     return count;
-  }
-
-  async #unlink(): Promise<void> {
-    try {
-      await this.#store.deletions.run(this.#store.context.clock.wall());
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.#store.onWriteFailure(error);
-    }
   }
 
   /** Seals the active segment if it is due, and describes the log. Undefined if the log is closed or the disk fails. */

@@ -156,6 +156,16 @@ export class LogStore {
     this.#health.onWriteFailure(error);
   }
 
+  /** Unlinks the files whose delay has passed. A disk error counts as a failed write. */
+  async runDeletions(): Promise<void> {
+    try {
+      await this.deletions.run(this.context.clock.wall());
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.onWriteFailure(error);
+    }
+  }
+
   /** Stops all writes to this disk until a restart. */
   goOffline(error: Error): void {
     this.#health.goOffline(error);

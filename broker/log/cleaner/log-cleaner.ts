@@ -112,7 +112,8 @@ export class LogCleaner {
   /** Cleans logs until none is due. Returns the number of cleanings. */
   async run(): Promise<number> {
     this.statistics.lastRunAt = this.#options.store.context.clock.monotonic();
-    await this.#unlinkOld();
+    // Old segments of earlier cleanings go now, instead of at the next retention run.
+    await this.#options.store.runDeletions();
     const done = new Set<StoredPartition>();
     let count = 0;
     for (let next = await this.#dirtiest(done); next !== undefined; next = await this.#dirtiest(done)) {
@@ -120,17 +121,6 @@ export class LogCleaner {
       else done.add(next);
     }
     return count;
-  }
-
-  /** Deletes old segments of earlier cleanings now, instead of at the next retention run. */
-  async #unlinkOld(): Promise<void> {
-    const { store } = this.#options;
-    try {
-      await store.deletions.run(store.context.clock.wall());
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      store.onWriteFailure(error);
-    }
   }
 
   get #mustStop(): boolean {
