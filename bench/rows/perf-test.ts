@@ -11,7 +11,7 @@ const runLimitMs = 300_000;
 const jvmFlags = ['-server', '-Xmx512m', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'];
 const lastLine = /records sent, ([\d.]+) records\/sec .* (\d+) ms 50th/;
 
-export interface PerfTestLoad {
+interface PerfTestLoad {
   readonly records: number;
   /** Records per second. Absent: as many as possible. */
   readonly rate?: number;
@@ -19,14 +19,14 @@ export interface PerfTestLoad {
   readonly settings: readonly string[];
 }
 
-export interface PerfTestFigures {
+interface PerfTestFigures {
   readonly recordsPerSecond: number;
   readonly p50Ms: number;
   /** Of all brokers, from the start of the tool to its end. */
   readonly cpuSeconds: number;
 }
 
-export async function perfTest(
+async function perfTest(
   cluster: Pick<BrokerCluster, 'bootstrap' | 'pids'>,
   topic: string,
   { records, rate = -1, settings }: PerfTestLoad,
