@@ -3,7 +3,7 @@
  * the git history, with the packages of its own lock file. Today's bundler builds it, which saves the installation of its own tools.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cached, stampOf } from '../../support/cache.ts';
 import { caudalCommand } from '../../support/caudal.ts';
@@ -56,6 +56,23 @@ export async function skipWithoutCommit({ name, commit }: Release): Promise<stri
   return found?.code !== 0 && `this clone lacks the commit ${name}; run git fetch --unshallow`;
 }
 
+/** Installs the packages that `code` needs. A release lists those that its own build would bundle among its tools, as devDependencies. */
+async function installPackages(folder: string, code: string): Promise<void> {
+  const file = join(folder, 'package.json');
+  const manifest = JSON.parse(await readFile(file, 'utf8')) as Readonly<
+    Record<'dependencies' | 'devDependencies', Record<string, string>>
+  >;
+  for (const [name, version] of Object.entries(manifest.devDependencies)) {
+    if (!new RegExp(`(?:from |import ?\\(?|require\\S*\\()"${name}["/]`).test(code)) continue;
+    manifest.dependencies[name] = version;
+    delete manifest.devDependencies[name];
+  }
+  await writeFile(file, JSON.stringify(manifest));
+  // Unlike `npm ci`, this command works out again which packages are only for development. It keeps the versions of the lock file.
+  const install = ['install', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--no-audit'];
+  await mustRun('npm', [...install, '--loglevel=error'], { cwd: folder, timeoutMs: 600_000 });
+}
+
 export async function buildOf(commit: string): Promise<Build> {
   const folder = await cached(
     `release-${commit.slice(0, 8)}`,
@@ -65,18 +82,23 @@ export async function buildOf(commit: string): Promise<Build> {
       await mustRun('git', ['archive', '--output', archive, commit, '.', ':!test', ':!bench'], { cwd: root });
       await mustRun('tar', ['-xf', archive, '-C', target]);
       await rm(archive);
-      const install = ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--loglevel=error'];
-      await mustRun('npm', install, { cwd: target, timeoutMs: 600_000 });
       const { build } = await import('rolldown');
-      await build({
+      const { output } = await build({
         cwd: target,
         input: join(target, 'cli/main.ts'),
         platform: 'node',
         external: /^[^./]/,
-        output: { dir: join(target, 'dist'), format: 'esm' },
+        output: { dir: join(target, 'dist/chunks'), format: 'esm' },
       });
+      // The console does not start without a page. Tests use only its API, so the page is empty.
+      await mkdir(join(target, 'dist/console/assets'), { recursive: true });
+      await writeFile(join(target, 'dist/console/index.html'), '');
+      await installPackages(target, output.map((file) => (file.type === 'chunk' ? file.code : '')).join(''));
     },
   );
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'];
-  return { root: folder, program: ['env', 'UV_THREADPOOL_SIZE=12', ...node, join(folder, 'dist/main.js')] };
+  return {
+    root: folder,
+    program: ['env', 'UV_THREADPOOL_SIZE=12', ...node, join(folder, 'dist/chunks/main.js')],
+  };
 }

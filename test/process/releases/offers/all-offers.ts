@@ -3,6 +3,7 @@ import { caudalPeer } from '../../../support/caudal.ts';
 import { reservePort } from '../../../support/reserved-port.ts';
 import type { Build } from '../releases.ts';
 import { commandOffers } from './commands.ts';
+import { exportOffers } from './exports.ts';
 import { chartOffers, metricOffers, resourceOffers } from './files.ts';
 import { compact, type NamedOffer, type Offers } from './offer.ts';
 import { jsonOffers } from './outputs.ts';
@@ -53,6 +54,7 @@ export async function offersOf(build: Build): Promise<Offers> {
     ...metricOffers(root),
     ...resourceOffers(root),
     ...chartOffers(root),
+    ...exportOffers(root),
   ];
   const all = [...defined, ...(await offersOfBroker(build, new Map(defined)))];
   return new Map(all.map(([name, offer]) => [name, compact(offer)]));

@@ -6,6 +6,7 @@ import type { BrokerConfigDefinition } from '../../../../broker/core/config/conf
 import { parseConfigValue } from '../../../../broker/core/config/config-value.ts';
 import { releases } from '../releases.ts';
 import { offersOfCommand } from './commands.ts';
+import { offersOfModule } from './exports.ts';
 import { offersOfDefinition } from './files.ts';
 import { compact, differences, type NamedOffer, type Offer } from './offer.ts';
 import { offersOfOpenApi } from './routes.ts';
@@ -191,4 +192,38 @@ test('an API may not lose its oldest or its newest version', () => {
   ];
   assert.deepEqual(compared(api(0, 5), api(1, 4)), ['api has minimum 1, was 0', 'api has maximum 4, was 5']);
   assert.deepEqual(compared(api(1, 4), api(0, 5)), []);
+});
+
+test('an exported function may take more and return more, but not less', () => {
+  const offersOf = (options: string, result: string, rest = ''): readonly NamedOffer[] =>
+    offersOfModule(
+      'export m',
+      `export interface Topic { ${options} }
+       export interface Options { readonly topics?: Record<string, Topic> }
+       export interface Cluster { ${result} }
+       export function start(options: Options${rest}): Promise<Cluster> { return run(options); }`,
+    );
+  const before = offersOf('size?: number | string; name?: string', 'url: string; stop(): Promise<void>');
+  const wider = offersOf(
+    'size?: boolean | number | string; name?: string; more?: number',
+    'url: string; stop(force?: boolean): Promise<void>; pid: number',
+    ', signal?: AbortSignal',
+  );
+  assert.deepEqual(compared(before, wider), []);
+  assert.deepEqual(
+    compared(
+      before,
+      offersOf('size: number', 'url?: string | null; stop(force: boolean): void', ', id: number'),
+    ),
+    [
+      'export m Topic has the new rule required size',
+      'export m Topic.size rejects the type string',
+      'export m Topic.name is gone',
+      'export m Cluster.url returns the new type null',
+      'export m Cluster.url returns the new type undefined',
+      'export m Cluster.stop has the new rule required argument 1',
+      'export m Cluster.stop returns the new type void',
+      'export m start has the new rule required argument 2',
+    ],
+  );
 });

@@ -9,11 +9,16 @@ import { notSampled } from './outputs.ts';
 
 const offers = await offersOf(today);
 const kinds = 'api argument command field flag helm json metric resource route setting'.split(' ');
+/** These releases had no console, and their package had no exports. */
+const firstReleases = ['000b6e7b', '9c7b6265'];
 
 for (const release of releases())
   test(`today's code offers everything that ${release.name} offered`, () => {
     const listed = new Set([...release.offers.keys()].map((name) => name.split(' ', 1)[0]!));
-    assert.deepEqual([...listed].sort(), kinds, 'the list of the release has all kinds of offers');
+    const isLater = !firstReleases.includes(release.name);
+    const expected = isLater ? [...kinds, 'export'].sort() : kinds;
+    assert.deepEqual([...listed].sort(), expected, 'the list of the release has all kinds of offers');
+    assert.equal(release.offers.has('route console GET /api/v1/topics'), isLater);
     const known = knownDifferences.flatMap((one) =>
       one.releases.includes(release.name) ? one.differences : [],
     );
