@@ -54,6 +54,7 @@ function addSchemaOptions(command: Command): void {
         `full name of the Protobuf message of each ${part} (default: the first)`,
       );
   }
+  command.option('--no-validate', 'write JSON also if it violates its JSON Schema');
 }
 
 export function produceCommand(): Command {

@@ -11,7 +11,7 @@ export function recordDecoder(registry: SchemaRegistry): (placed: PlacedRecord) 
     { topic, partition, record }: PlacedRecord,
     part: 'key' | 'value',
   ): Promise<DecodedPart> => {
-    const result = await registry.decode(record[part], { part, headers: record.headers });
+    const result = await registry.decode(record[part], { topic, part, headers: record.headers });
     // A registry that is down gives the same reason for each record.
     if (result.kind === 'failed' && !reasons.has(result.reason) && reasons.size < warningsMax) {
       reasons.add(result.reason);

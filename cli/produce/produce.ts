@@ -46,7 +46,7 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   const { acks, compression: codec, autoCreate, partition, file } = options;
   // Open the file before any request to the cluster. If the file does not exist, the topic must not be created.
   const input = file === undefined ? process.stdin : (await open(file)).createReadStream();
-  const encode = await recordEncoder(options.openRegistry, options);
+  const encode = await recordEncoder(options.openRegistry, topic, options);
   const compression =
     codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
   const producer = await Producer.open(cluster, topic, {
@@ -99,7 +99,8 @@ async function writeLines(
       // An empty file from Windows has a byte order mark, but no line.
       if (isLast && line.length === 0) continue;
       const plain = recordOf(line, form, Date.now());
-      const record = encode?.(plain) ?? plain;
+      const record = encode === undefined ? plain : encode(plain, line);
+      if (record === undefined) continue;
       const partition = options.partition ?? partitioner.partitionOf(record.key, line.length);
       const space = producer.send(partition, record);
       if (space !== undefined) await space;

@@ -48,6 +48,8 @@ const names: ReadonlySet<string> = new Set([
   'basic.auth.user.info',
   'bearer.auth.credentials.source',
   'bearer.auth.token',
+  'bearer.auth.logical.cluster',
+  'bearer.auth.identity.pool.id',
 ]);
 
 export const isClientSetting = (name: string): boolean =>

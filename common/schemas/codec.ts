@@ -43,7 +43,8 @@ export interface Codec {
   readonly name: string | undefined;
   /** Returns JSON text of one line. */
   decode(payload: Uint8Array): string;
-  encode(json: string): Uint8Array;
+  /** Only JSON Schema can skip its validation. The other formats need a valid value to encode it. */
+  encode(json: string, options: { readonly skipsValidation: boolean }): Uint8Array;
 }
 
 export interface CompiledSchema {

@@ -2,10 +2,11 @@
  * JSON Schema. The payload is JSON text, which is passed on as text, so no number changes. Only encoding validates: a reader wants
  * to see a record also if it violates its schema. The validator builds no code and fetches nothing.
  */
-import { type Schema, type SchemaDraft, Validator } from '@cfworker/json-schema';
+import { dereference, type Schema, type SchemaDraft, validate } from '@cfworker/json-schema';
 
-import { type Codec, type SchemaCompiler, SchemaError } from './codec.ts';
-import { strictText } from './exact-json.ts';
+import { type Codec, type SchemaCompiler, SchemaError, type SchemaSource } from './codec.ts';
+import { isJsonObject, strictText } from './exact-json.ts';
+import { fromJavaPattern } from './java-pattern.ts';
 import { inTime, ValueBudget } from './limits.ts';
 
 function draftOf({ $schema }: Schema): SchemaDraft {
@@ -28,19 +29,38 @@ function parsedSchema(text: string, budget: ValueBudget): Schema {
   return schema;
 }
 
+function convertPatterns(part: Schema): void {
+  if (typeof part.pattern === 'string') part.pattern = fromJavaPattern(part.pattern);
+  if (!isJsonObject(part.patternProperties)) return;
+  const converted = new Map<string, Schema | boolean>();
+  for (const [pattern, schema] of Object.entries(part.patternProperties)) {
+    let key = fromJavaPattern(pattern);
+    // Two spellings of one pattern must both keep their schema.
+    while (converted.has(key)) key += '(?:)';
+    converted.set(key, schema);
+  }
+  part.patternProperties = Object.fromEntries(converted);
+}
+
+type JsonValidator = (value: unknown) => ReturnType<typeof validate>;
+
+function newValidator(text: string, references: readonly SchemaSource[]): JsonValidator {
+  const budget = new ValueBudget();
+  const schema = parsedSchema(text, budget);
+  const parts = dereference(schema);
+  for (const { name, text: referenced } of references) {
+    // The name of a reference is the text of its `$ref`, which is relative to the `$id` of the schema.
+    const $id = URL.parse(name, schema.$id)?.href ?? name;
+    dereference({ ...parsedSchema(referenced, budget), $id }, parts);
+  }
+  for (const part of Object.values(parts)) if (typeof part === 'object') convertPatterns(part);
+  const draft = draftOf(schema);
+  return (value) => validate(value, schema, draft, parts);
+}
+
 export const compileJsonSchema: SchemaCompiler = (text, references) => {
   const schema = JSON.parse(text) as Schema;
-  const newValidator = (): Validator => {
-    const budget = new ValueBudget();
-    const validator = new Validator(parsedSchema(text, budget), draftOf(schema));
-    for (const { name, text: referenced } of references) {
-      // The name of a reference is the text of its `$ref`, which is relative to the `$id` of the schema.
-      const uri = URL.parse(name, schema.$id)?.href ?? name;
-      validator.addSchema(parsedSchema(referenced, budget), uri);
-    }
-    return validator;
-  };
-  let validator: Validator | undefined;
+  let validator: JsonValidator | undefined;
   const codec: Codec = {
     name: typeof schema['title'] === 'string' ? schema['title'] : undefined,
     decode(payload) {
@@ -49,9 +69,10 @@ export const compileJsonSchema: SchemaCompiler = (text, references) => {
       // A string of JSON cannot contain a raw line end.
       return json.replaceAll(/[\r\n]\s*/g, '');
     },
-    encode(json) {
+    encode(json, { skipsValidation }) {
       const value: unknown = JSON.parse(json);
-      const { errors } = inTime(() => (validator ??= newValidator()).validate(value));
+      if (skipsValidation) return Buffer.from(json);
+      const { errors } = inTime(() => (validator ??= newValidator(text, references))(value));
       // The errors lead from the root to the cause.
       const cause = errors.findLast(({ keyword }) => keyword !== 'false') ?? errors[0];
       if (cause !== undefined) throw new SchemaError(`${cause.instanceLocation}: ${cause.error}`);

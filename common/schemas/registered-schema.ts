@@ -1,4 +1,9 @@
-/** Fetches a schema with all its references from the registry, and compiles it. The code of a format is loaded at its first use. */
+/**
+ * Fetches a schema with all its references from the registry, and compiles it. The code of a format is loaded at its first use.
+ *
+ * A registry can have several contexts, and each counts its own ids. A subject such as `:.eu:orders-value` names its context. So an id
+ * is looked up together with a subject, and a reference is in the context of the schema that has it.
+ */
 import {
   checked,
   type CompiledSchema,
@@ -26,6 +31,8 @@ interface SchemaReference {
 export interface SchemaResponse {
   readonly id: number | undefined;
   readonly version: number | undefined;
+  /** With its context. Older registries do not name it in the response for an id. */
+  readonly subject: string | undefined;
   readonly type: SchemaType;
   readonly text: string;
   readonly references: readonly SchemaReference[];
@@ -48,39 +55,78 @@ const int32Of = (json: unknown): number | undefined =>
 
 async function fetchSchema(http: RegistryHttp, path: string, what: string): Promise<SchemaResponse> {
   const json = await http.get(path, what);
-  const { id, version, schema, schemaType, references } = isJsonObject(json) ? json : {};
+  const { id, version, subject, schema, schemaType, references } = isJsonObject(json) ? json : {};
   const list = references ?? [];
   if (typeof schema !== 'string' || !Array.isArray(list) || !list.every(isReference))
     throw new SchemaError(`the response of the schema registry for ${what} is not a schema`, 'unavailable');
   const type = schemaType ?? 'AVRO';
   if (type !== 'AVRO' && type !== 'PROTOBUF' && type !== 'JSON')
     throw new SchemaError(`${what} has the unknown type ${JSON.stringify(type)}`);
-  return { id: int32Of(id), version: int32Of(version), type, text: schema, references: list };
+  return {
+    id: int32Of(id),
+    version: int32Of(version),
+    subject: typeof subject === 'string' ? subject : undefined,
+    type,
+    text: schema,
+    references: list,
+  };
 }
+
+const encoded = (subject: string): string => encodeURIComponent(subject.toWellFormed());
+
+/** Returns a prefix such as `:.eu:`. It is empty for the default context. */
+const contextOf = (subject = ''): string => /^:\.[^:]+:/.exec(subject)?.[0] ?? '';
 
 /** Without a version, or with -1, fetches the latest one. */
-export function fetchVersion(http: RegistryHttp, subject: string, version = -1): Promise<SchemaResponse> {
-  const path = `subjects/${encodeURIComponent(subject.toWellFormed())}/versions`;
-  return version === -1
+export async function fetchVersion(
+  http: RegistryHttp,
+  subject: string,
+  version = -1,
+): Promise<SchemaResponse> {
+  const path = `subjects/${encoded(subject)}/versions`;
+  const found = await (version === -1
     ? fetchSchema(http, `${path}/latest`, `subject ${subject}`)
     : // Records still use a version after a soft delete.
-      fetchSchema(http, `${path}/${version}?deleted=true`, `version ${version} of subject ${subject}`);
+      fetchSchema(http, `${path}/${version}?deleted=true`, `version ${version} of subject ${subject}`));
+  return { ...found, subject: found.subject ?? subject };
 }
 
-/** `id` is a schema id or a GUID. */
-export async function loadSchema(http: RegistryHttp, id: number | string): Promise<RegisteredSchema> {
+/** `id` is a schema id or a GUID. `subject` lets the registry choose the context of an id. A GUID is the same in all contexts. */
+export async function fetchById(
+  http: RegistryHttp,
+  id: number | string,
+  subject: string | undefined,
+): Promise<SchemaResponse> {
   const what = `schema ${id}`;
-  const schema = await fetchSchema(http, `schemas/${typeof id === 'number' ? 'ids' : 'guids'}/${id}`, what);
+  if (typeof id === 'string') return fetchSchema(http, `schemas/guids/${id}`, what);
+  const path = `schemas/ids/${id}`;
+  if (subject === undefined) return fetchSchema(http, path, what);
+  try {
+    return await fetchSchema(http, `${path}?subject=${encoded(subject)}`, what);
+  } catch (error) {
+    // Producers can name their subjects after the type of the record, so the subject of the topic need not have the id.
+    if (error instanceof SchemaError && error.kind === 'unknown') return fetchSchema(http, path, what);
+    throw error;
+  }
+}
+
+/** Fetches the references of a schema, and compiles it. `what` names the schema in errors. */
+export async function compileSchema(
+  http: RegistryHttp,
+  schema: SchemaResponse,
+  what: string,
+): Promise<RegisteredSchema> {
   const sources: SchemaSource[] = [];
   const seen = new Set<string>();
   let characters = schema.text.length;
-  const addReferences = async ({ references }: SchemaResponse): Promise<void> => {
-    for (const { name, subject, version } of references) {
+  const addReferences = async (parent: SchemaResponse): Promise<void> => {
+    for (const { name, subject, version } of parent.references) {
       // This also ends a cycle.
       if (seen.has(name)) continue;
       if (seen.add(name).size > referencesMax)
         throw new SchemaError(`${what} has more than ${referencesMax} references`);
-      const referenced = await fetchVersion(http, subject, version);
+      const qualified = contextOf(subject) === '' ? contextOf(parent.subject) + subject : subject;
+      const referenced = await fetchVersion(http, qualified, version);
       characters += referenced.text.length + name.length;
       if (characters > schemaBytesMax)
         throw new SchemaError(`${what} and its references exceed ${schemaBytesMax} bytes`);

@@ -31,16 +31,50 @@ function urlOf(text: string): URL {
   return url;
 }
 
+const authSetting = (settings: SecuritySettings, name: string): string | undefined =>
+  settingOf(settings, prefix + name) ?? settingOf(settings, name);
+
+/** Confluent Cloud needs these headers beside an OAuth token. */
+const bearerHeaders: Readonly<Record<string, string>> = {
+  'bearer.auth.logical.cluster': 'target-sr-cluster',
+  'bearer.auth.identity.pool.id': 'confluent-identity-pool-id',
+};
+
+function bearerHeadersOf(settings: SecuritySettings): Record<string, string> {
+  const headers: Record<string, string> = {};
+  for (const [name, header] of Object.entries(bearerHeaders)) {
+    const value = authSetting(settings, name);
+    if (value === undefined) continue;
+    if (!/^[ -~]+$/.test(value)) throw new Error(`${name} has a character that is not allowed`);
+    headers[header] = value;
+  }
+  return headers;
+}
+
+const credentialSources = [
+  { name: 'bearer.auth.credentials.source', supported: ['STATIC_TOKEN'], instead: 'bearer.auth.token' },
+  { name: 'basic.auth.credentials.source', supported: ['URL', 'USER_INFO'], instead: 'basic.auth.user.info' },
+] as const;
+
+/** A file for Confluent's clients can name a source of credentials that Caudal lacks. That matters only if the registry refuses. */
+function refusalHintOf(settings: SecuritySettings): string {
+  for (const { name, supported, instead } of credentialSources) {
+    const source = authSetting(settings, name);
+    const isSupported = source === undefined || supported.some((one) => one === source);
+    if (!isSupported && authSetting(settings, instead) === undefined)
+      return `; ${name}=${source} is not supported: set ${instead}`;
+  }
+  return '';
+}
+
 function authorizationOf(settings: SecuritySettings, url: URL): Readonly<Record<string, string>> {
-  const setting = (name: string): string | undefined =>
-    settingOf(settings, prefix + name) ?? settingOf(settings, name);
-  const token = setting('bearer.auth.token');
+  const token = authSetting(settings, 'bearer.auth.token');
   const inUrl = url.username === '' ? undefined : decodeURIComponent(`${url.username}:${url.password}`);
-  const userInfo = inUrl ?? setting('basic.auth.user.info');
+  const userInfo = inUrl ?? authSetting(settings, 'basic.auth.user.info');
   if (token !== undefined && userInfo !== undefined) throw new Error('set a token or a password, not both');
   if (token !== undefined && !/^[!-~]+$/.test(token))
     throw new Error('the token has a character that is not allowed');
-  if (token !== undefined) return { authorization: `Bearer ${token}` };
+  if (token !== undefined) return { authorization: `Bearer ${token}`, ...bearerHeadersOf(settings) };
   return userInfo === undefined ? {} : { authorization: `Basic ${Buffer.from(userInfo).toString('base64')}` };
 }
 
@@ -99,6 +133,7 @@ async function jsonOf(response: IncomingMessage): Promise<unknown> {
 export class RegistryHttp {
   readonly #addresses: readonly RegistryAddress[];
   readonly #timing: RegistryTiming;
+  readonly #refusalHint: string;
   #outage: { readonly error: SchemaError; readonly untilMs: number } | undefined;
 
   constructor(settings: SecuritySettings, timing: RegistryTiming) {
@@ -106,6 +141,7 @@ export class RegistryHttp {
       .split(',')
       .map((text) => addressOf(text, settings));
     this.#timing = timing;
+    this.#refusalHint = refusalHintOf(settings);
   }
 
   get url(): string {
@@ -149,7 +185,7 @@ export class RegistryHttp {
     response.destroy();
     if (status === 404 || status === 422)
       throw new SchemaError(`the schema registry has no ${what}`, 'unknown');
-    if (status === 401) throw new Error('it needs other credentials (HTTP 401)');
+    if (status === 401) throw new Error(`it needs other credentials (HTTP 401)${this.#refusalHint}`);
     if (status >= 300 && status < 400)
       throw new Error(`it redirects (HTTP ${status}); give the final address`);
     // These may concern only one schema, so other requests go on.

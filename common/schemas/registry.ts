@@ -5,7 +5,7 @@
 import type { SecuritySettings } from '../base/security-protocol.ts';
 import { checked, SchemaError, type SchemaType } from './codec.ts';
 import { payloadBytesMax } from './limits.ts';
-import { fetchVersion, loadSchema, type RegisteredSchema } from './registered-schema.ts';
+import { compileSchema, fetchById, fetchVersion, type RegisteredSchema } from './registered-schema.ts';
 import { RegistryHttp, type RegistryTiming } from './registry-http.ts';
 import { SchemaCache } from './schema-cache.ts';
 import { markOf, prefixOf, readIndexes, type RecordPart, type SchemaMark } from './wire-format.ts';
@@ -24,11 +24,18 @@ export type DecodedPart =
   | { readonly kind: 'decoded'; readonly json: string; readonly schema: SchemaLabel }
   | { readonly kind: 'failed'; readonly reason: string };
 
+/** The destination of a key or a value. With it, an id means the schema that the readers of the topic will find. */
+export type SchemaPlace = Pick<RecordPart, 'topic' | 'part'>;
+
 /** Without `version`, a subject means its latest version. Without `message`, a Protobuf schema means its first message. */
 export type SchemaChoice = (
-  | { readonly id: number }
+  | { readonly id: number; readonly place?: SchemaPlace | undefined }
   | { readonly subject: string; readonly version?: number | undefined }
-) & { readonly message?: string | undefined };
+) & {
+  readonly message?: string | undefined;
+  /** Encodes JSON that violates its JSON Schema. */
+  readonly skipsValidation?: boolean | undefined;
+};
 
 export interface ChosenSchema extends SchemaLabel {
   readonly id: number;
@@ -47,6 +54,16 @@ const defaultTiming: RegistryTiming = { timeoutMs: 5000, retryAfterMs: 10_000, n
 function checkSize(bytes: number): void {
   if (bytes > payloadBytesMax)
     throw new SchemaError(`it has ${bytes} bytes, and the limit is ${payloadBytesMax}`);
+}
+
+/** The name that Confluent's serializers give a subject by default. */
+const subjectOf = ({ topic, part }: SchemaPlace): string => `${topic}-${part}`;
+
+/** A dead letter of a share group has the bytes of a record of another topic. */
+function originOf({ topic, part, headers }: RecordPart): SchemaPlace {
+  const header = headers.findLast(({ key }) => key === '__dlq.errors.topic')?.value;
+  const source = header ? Buffer.from(header).toString() : '';
+  return { topic: /^[\w.-]{1,249}$/.test(source) ? source : topic, part };
 }
 
 function decodeWith({ type, compiled }: RegisteredSchema, mark: SchemaMark, bytes: Uint8Array): DecodedPart {
@@ -93,7 +110,7 @@ export class SchemaRegistry {
     try {
       const mark = bytes === null ? undefined : markOf(bytes, place);
       if (bytes === null || mark === undefined) return { kind: 'plain' };
-      const schema = await this.#load(mark.id);
+      const schema = await this.#loadById(mark.id, originOf(place));
       return checked(`cannot decode with schema ${mark.id}`, () => decodeWith(schema, mark, bytes));
     } catch (error) {
       if (error instanceof SchemaError) return { kind: 'failed', reason: error.message };
@@ -103,13 +120,11 @@ export class SchemaRegistry {
 
   /** Returns a schema, to show it or to encode with it. Rejects with SchemaError. */
   async schema(choice: SchemaChoice): Promise<ChosenSchema> {
-    const { id, version } =
+    const { id, version, schema } =
       'id' in choice
-        ? { id: choice.id, version: undefined }
-        : await fetchVersion(this.#http, choice.subject, choice.version);
-    if (id === undefined)
-      throw new SchemaError('the response of the schema registry has no schema id', 'unavailable');
-    const schema = await this.#load(id);
+        ? { id: choice.id, version: undefined, schema: await this.#loadById(choice.id, choice.place) }
+        : await this.#loadVersion(choice.subject, choice.version);
+    const options = { skipsValidation: choice.skipsValidation ?? false };
     const indexes = indexesOf(schema, choice.message);
     const codec = schema.compiled.codec(indexes);
     const prefix = prefixOf(id, indexes);
@@ -123,7 +138,7 @@ export class SchemaRegistry {
       encode: (json) =>
         checked(`cannot encode with schema ${id}`, () => {
           checkSize(Buffer.byteLength(json));
-          return Buffer.concat([prefix, codec.encode(json)]);
+          return Buffer.concat([prefix, codec.encode(json, options)]);
         }),
     };
   }
@@ -135,7 +150,23 @@ export class SchemaRegistry {
     throw new SchemaError('the response of the schema registry is not a list of subjects', 'unavailable');
   }
 
-  #load(id: number | string): Promise<RegisteredSchema> {
-    return this.#schemas.get(id, () => loadSchema(this.#http, id));
+  #loadById(id: number | string, place: SchemaPlace | undefined): Promise<RegisteredSchema> {
+    const subject = place === undefined ? undefined : subjectOf(place);
+    return this.#schemas.get(`id ${id} ${subject ?? ''}`, async () =>
+      compileSchema(this.#http, await fetchById(this.#http, id, subject), `schema ${id}`),
+    );
+  }
+
+  /** Uses the text in the response for the subject, because its id can mean another schema in another context. */
+  async #loadVersion(
+    subject: string,
+    wanted: number | undefined,
+  ): Promise<{ id: number; version: number | undefined; schema: RegisteredSchema }> {
+    const found = await fetchVersion(this.#http, subject, wanted);
+    const { id, version } = found;
+    if (id === undefined)
+      throw new SchemaError('the response of the schema registry has no schema id', 'unavailable');
+    const compile = (): Promise<RegisteredSchema> => compileSchema(this.#http, found, `schema ${id}`);
+    return { id, version, schema: await this.#schemas.get(`subject ${id} ${found.subject}`, compile) };
   }
 }

@@ -12,14 +12,14 @@ interface SchemaCacheEntry<T> {
 }
 
 export class SchemaCache<T extends { readonly characters: number }> {
-  readonly #entries = new Map<string | number, SchemaCacheEntry<T>>();
+  readonly #entries = new Map<string, SchemaCacheEntry<T>>();
   readonly #timing: RegistryTiming;
 
   constructor(timing: RegistryTiming) {
     this.#timing = timing;
   }
 
-  get(key: string | number, load: () => Promise<T>): Promise<T> {
+  get(key: string, load: () => Promise<T>): Promise<T> {
     let entry = this.#entries.get(key);
     this.#entries.delete(key);
     if (entry === undefined || (entry.expiresMs !== Infinity && entry.expiresMs <= this.#timing.now())) {

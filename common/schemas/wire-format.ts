@@ -9,6 +9,7 @@ import { depthMax } from './limits.ts';
 import { VarintReader } from './varint.ts';
 
 export interface RecordPart {
+  readonly topic: string;
   readonly part: 'key' | 'value';
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
 }

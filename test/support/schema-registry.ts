@@ -1,10 +1,17 @@
 /**
  * A schema registry for tests, in the test's process. It has the routes of Confluent's documented API that serializers and Caudal
- * use. It stores schemas without parsing them, so a test can also register invalid ones.
+ * use. It stores schemas without parsing them, so a test can also register invalid ones. As in Confluent's registry, each context
+ * counts its own ids. A subject such as `:.eu:orders-value` is in the context `:.eu:`, and so is each request below `/contexts/.eu`.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
@@ -27,10 +34,14 @@ interface SubjectVersion extends TestSchema {
   readonly version: number;
 }
 
+const contextOf = (subject: string): string => /^:\.[^:]+:/.exec(subject)?.[0] ?? '';
+
 export class TestRegistry {
   url = '';
   /** The paths of all requests so far. */
   readonly requests: string[] = [];
+  /** The headers of the last request. */
+  headers: IncomingHttpHeaders = {};
   /** The value that the header `Authorization` must have. */
   authorization: string | undefined;
   /** Answers all requests instead of the registry. */
@@ -67,7 +78,7 @@ export class TestRegistry {
     if (known !== undefined) return known;
     const added = {
       ...schema,
-      id: this.#versions.length + 1,
+      id: this.#versions.filter((one) => contextOf(one.subject) === contextOf(subject)).length + 1,
       guid: randomUUID(),
       subject,
       version: versions.length + 1,
@@ -77,8 +88,9 @@ export class TestRegistry {
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const path = request.url!.split('?')[0]!;
+    const [path = '', query] = request.url!.split('?');
     this.requests.push(path);
+    this.headers = request.headers;
     if (this.fault !== undefined) return this.fault(response);
     const send = (status: number, body: unknown): void =>
       void response
@@ -87,15 +99,36 @@ export class TestRegistry {
     if (this.authorization !== undefined && request.headers.authorization !== this.authorization)
       return send(401, { error_code: 401, message: 'Unauthorized' });
     const posted = request.method === 'POST' ? ((await json(request)) as TestSchema) : undefined;
-    const found = this.#answer(path.split('/').slice(1).map(decodeURIComponent), posted);
+    const parts = path.split('/').slice(1).map(decodeURIComponent);
+    const context = parts[0] === 'contexts' ? `:${parts.splice(0, 2)[1]}:` : '';
+    const qualified = (subject: string): string => (contextOf(subject) === '' ? context + subject : subject);
+    if (parts[0] === 'subjects' && parts[1] !== undefined) parts[1] = qualified(parts[1]);
+    const found =
+      parts[0] === 'schemas'
+        ? this.#schema(parts, qualified(new URLSearchParams(query).get('subject') ?? ''))
+        : this.#answer(parts, posted);
     send(found === undefined ? 404 : 200, found ?? { error_code: 40403, message: 'Not found' });
   }
 
+  /** A subject without a context is searched in all contexts. If none has it with this id, the default context answers. */
+  #withId(id: number, subject: string): SubjectVersion | undefined {
+    const candidates = this.#versions.filter((one) => one.id === id);
+    const context = contextOf(subject);
+    if (subject === context) return candidates.find((one) => contextOf(one.subject) === context);
+    const exact = candidates.find((one) => one.subject === subject);
+    if (exact !== undefined || context !== '') return exact;
+    return candidates.find((one) => one.subject === contextOf(one.subject) + subject) ?? this.#withId(id, '');
+  }
+
+  #schema([, kind, id]: readonly string[], subject: string): unknown {
+    const found =
+      kind === 'ids' ? this.#withId(Number(id), subject) : this.#versions.find(({ guid }) => guid === id);
+    if (found === undefined) return undefined;
+    const { schema, schemaType, references } = found;
+    return { schema, schemaType, references, subject: kind === 'ids' ? found.subject : undefined };
+  }
+
   #answer([root, name, third, version]: readonly string[], posted: TestSchema | undefined): unknown {
-    if (root === 'schemas') {
-      const found = this.#versions.find(({ id, guid }) => (name === 'ids' ? `${id}` : guid) === third);
-      return found && { schema: found.schema, schemaType: found.schemaType, references: found.references };
-    }
     if (root !== 'subjects') return undefined;
     if (name === undefined) return [...new Set(this.#versions.map(({ subject }) => subject))];
     const versions = this.#versions.filter(({ subject }) => subject === name);

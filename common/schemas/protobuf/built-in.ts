@@ -28,8 +28,9 @@ const googleTypes: Readonly<Record<string, string>> = {
   ),
   color: `import "google/protobuf/wrappers.proto"; ${message('Color', 'float red, float green, float blue, google.protobuf.FloatValue alpha')}`,
   date: message('Date', date),
-  datetime: `import "google/protobuf/duration.proto"; ${message('TimeZone', 'string id, string version')}
-    ${message('DateTime', `${date}, ${time}, google.protobuf.Duration utc_offset, TimeZone time_zone`)}`,
+  datetime: `import "google/protobuf/duration.proto";
+    ${message('DateTime', `${date}, ${time}, google.protobuf.Duration utc_offset, TimeZone time_zone`)}
+    ${message('TimeZone', 'string id, string version')}`,
   dayofweek: enumeration(
     'DayOfWeek',
     'DAY_OF_WEEK_UNSPECIFIED MONDAY TUESDAY WEDNESDAY THURSDAY FRIDAY SATURDAY SUNDAY',
@@ -45,12 +46,19 @@ const googleTypes: Readonly<Record<string, string>> = {
     'Month',
     'MONTH_UNSPECIFIED JANUARY FEBRUARY MARCH APRIL MAY JUNE JULY AUGUST SEPTEMBER OCTOBER NOVEMBER DECEMBER',
   ),
+  phone_number: `message PhoneNumber { ${message('ShortCode', 'string region_code, string number')}
+    oneof kind { string e164_number = 1; ShortCode short_code = 2; } string extension = 3; }`,
   postal_address: message(
     'PostalAddress',
     'int32 revision, string region_code, string language_code, string postal_code, string sorting_code, string administrative_area, string locality, string sublocality, repeated string address_lines, repeated string recipients, string organization',
   ),
   quaternion: message('Quaternion', 'double x, double y, double z, double w'),
   timeofday: message('TimeOfDay', time),
+};
+
+const confluentTypes: Readonly<Record<string, string>> = {
+  decimal: message('Decimal', 'bytes value, uint32 precision, int32 scale'),
+  variant: message('Variant', 'bytes metadata, bytes value'),
 };
 
 const largeFiles: ReadonlyMap<string, unknown> = new Map(
@@ -62,8 +70,9 @@ const largeFiles: ReadonlyMap<string, unknown> = new Map(
 
 /** Returns the text of a file, or its parsed form. `confluent/meta.proto` has only options, which no codec needs. */
 export function builtInFile(path: string): string | INamespace | undefined {
-  if (/^confluent\/types?\/decimal\.proto$/.test(path))
-    return `syntax = "proto3"; package confluent.type; ${message('Decimal', 'bytes value, uint32 precision, int32 scale')}`;
+  const own = /^confluent\/types?\/(\w+)\.proto$/.exec(path)?.[1] ?? '';
+  if (Object.hasOwn(confluentTypes, own))
+    return `syntax = "proto3"; package confluent.type; ${confluentTypes[own]}`;
   const name = /^google\/type\/(\w+)\.proto$/.exec(path)?.[1] ?? '';
   if (Object.hasOwn(googleTypes, name)) return `syntax = "proto3"; package google.type; ${googleTypes[name]}`;
   if (!path.startsWith('google/protobuf/')) return undefined;

@@ -32,6 +32,7 @@ function makeSafe(object: ReflectionObject): void {
 interface ProtoFile {
   readonly packageName: string;
   readonly imports: readonly string[];
+  readonly hasPublicImport: boolean;
   /** Has only the content of this file. */
   readonly content: Namespace;
 }
@@ -80,6 +81,7 @@ function restoreMaps(type: Type): void {
 interface FileDescriptor {
   readonly package: string;
   readonly dependency: string[];
+  readonly publicDependency: number[];
   readonly syntax: string;
   readonly messageType: MessageDescriptor[];
   readonly enumType: object[];
@@ -94,7 +96,8 @@ function fileOfDescriptor(base64: string): ProtoFile {
   const edition = file.syntax === 'editions' ? '2023' : file.syntax || 'proto2';
   for (const message of file.messageType) content.add(messageOf(message, edition));
   for (const values of file.enumType) content.add(protobuf.Enum.fromDescriptor(values, edition));
-  return { packageName: file.package, imports: file.dependency, content };
+  const hasPublicImport = file.publicDependency.length > 0;
+  return { packageName: file.package, imports: file.dependency, hasPublicImport, content };
 }
 
 function fileOf(text: string): ProtoFile {
@@ -106,31 +109,38 @@ function fileOf(text: string): ProtoFile {
     weakImports = [],
   } = protobuf.parse(text, { keepCase: true });
   const content = packageName === '' ? root : root.define(packageName);
-  return { packageName, imports: [...imports, ...weakImports], content };
+  // The parser does not tell which imports are public.
+  const hasPublicImport = /\bimport\s+public\b/.test(text);
+  return { packageName, imports: [...imports, ...weakImports], hasPublicImport, content };
 }
 
-/** Adds the built-in types that the root lacks. Some of these files repeat the types that they import. */
-function addMissing(root: Root, json: protobuf.INamespace): void {
+/** Adds the built-in types that the root lacks, and returns all types of the file. Some files repeat the types that they import. */
+function addMissing(root: Root, json: protobuf.INamespace): readonly ReflectionObject[] {
   const namespace = root.define('google.protobuf');
   const types = (json.nested!['google'] as protobuf.INamespace).nested?.['protobuf'] as protobuf.INamespace;
   const missing = Object.entries(types.nested ?? {}).filter(([name]) => namespace.get(name) === null);
   namespace.addJSON(Object.fromEntries(missing));
+  return Object.keys(types.nested ?? {}).map((name) => namespace.get(name)!);
 }
 
-/** Returns the top-level messages of the schema, in their order. */
+/**
+ * Returns the top-level messages of the schema, in their order. As in Confluent's registry, a file that has only one public import
+ * stands for the imported file.
+ */
 export function loadProtobuf(text: string, references: readonly SchemaSource[]): readonly Type[] {
   const root = new protobuf.Root();
   const loaded = new Set<string>();
   const add = (source: string): readonly ReflectionObject[] => {
-    const { packageName, imports, content } = fileOf(source);
+    const { packageName, imports, hasPublicImport, content } = fileOf(source);
     checkNameLength(packageName);
+    let imported: readonly ReflectionObject[] = [];
     for (const path of imports) {
       if (loaded.has(path)) continue;
       loaded.add(path);
       // An import that is not found matters only if a field has one of its types.
       const file = builtInFile(path) ?? references.find(({ name }) => name === path)?.text;
-      if (typeof file === 'string') add(file);
-      else if (file !== undefined) addMissing(root, file);
+      if (typeof file === 'string') imported = add(file);
+      else if (file !== undefined) imported = addMissing(root, file);
     }
     const namespace = packageName === '' ? root : root.define(packageName);
     // Services and custom options are not part of a record, and may need files that are not there.
@@ -145,7 +155,7 @@ export function loadProtobuf(text: string, references: readonly SchemaSource[]):
       namespace.add(object);
     }
     for (const part of packageName === '' ? [] : packageName.split('.')) checkName(part);
-    return objects;
+    return objects.length === 0 && imports.length === 1 && hasPublicImport ? imported : objects;
   };
   const messages = add(text).filter((object) => object instanceof protobuf.Type);
   root.resolveAll();

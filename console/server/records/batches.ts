@@ -23,6 +23,7 @@ export interface StoredBatch {
 }
 
 export interface FoundRecord extends Omit<KafkaRecord, 'offset'> {
+  readonly topic: string;
   readonly partition: number;
   readonly offset: bigint;
   readonly transaction: TopicRecord['transaction'];
@@ -89,7 +90,11 @@ export interface BatchPart {
 export function* recordsOf(
   { batch, from, to }: BatchPart,
   payload: Buffer,
-  { isBackward, sieve }: { readonly isBackward: boolean; readonly sieve: ByteSieve | undefined },
+  {
+    topic,
+    isBackward,
+    sieve,
+  }: { readonly topic: string; readonly isBackward: boolean; readonly sieve: ByteSieve | undefined },
 ): Generator<FoundRecord> {
   const mayMatch = sieve === undefined ? () => true : sieve(payload);
   if (mayMatch === undefined) return;
@@ -108,6 +113,7 @@ export function* recordsOf(
     const [record] = decodeRecords(header, bytes);
     yield {
       ...record!,
+      topic,
       partition,
       offset: base + BigInt(record!.offset),
       transaction,

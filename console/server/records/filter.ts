@@ -103,7 +103,11 @@ export function compileFilter(
   const holds = (test: TextTest, found: string | undefined): boolean => found !== undefined && test(found);
   let undecoded = 0;
   const shown = async (record: FoundRecord, part: 'key' | 'value'): Promise<string | undefined> => {
-    const decoded = await registry?.decode(record[part], { part, headers: record.headers });
+    const decoded = await registry?.decode(record[part], {
+      topic: record.topic,
+      part,
+      headers: record.headers,
+    });
     if (decoded?.kind === 'failed') undecoded++;
     return decoded?.kind === 'decoded' ? decoded.json : textOf(record[part]);
   };

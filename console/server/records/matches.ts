@@ -31,7 +31,7 @@ export class Matches {
 
   async *#recordsOf({ scan, parts, reach }: ScanStep): AsyncGenerator<FoundRecord | undefined> {
     const { isBackward } = this.#plan.start;
-    const how = { isBackward, sieve: this.#filter?.sieve };
+    const how = { topic: this.#plan.route.topic, isBackward, sieve: this.#filter?.sieve };
     for (const part of parts) {
       if (scan.isClosed) return;
       const { header, bytes } = part.batch;

@@ -38,7 +38,11 @@ async function partOf(
   how: Presentation,
 ): Promise<RecordContent | null> {
   const content = contentOf(record[part], how.previewBytes);
-  const decoded = await how.registry?.decode(record[part], { part, headers: record.headers });
+  const decoded = await how.registry?.decode(record[part], {
+    topic: record.topic,
+    part,
+    headers: record.headers,
+  });
   if (content === null || decoded === undefined || decoded.kind === 'plain') return content;
   if (decoded.kind === 'failed') return { ...content, decodeError: decoded.reason };
   const json = startOfText(Buffer.from(decoded.json), how.previewBytes);

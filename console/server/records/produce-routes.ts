@@ -36,11 +36,13 @@ function bytesOf(
 }
 
 async function recordsOf(
+  topic: string,
   body: api.ProduceBody,
   registry: SchemaRegistry | undefined,
 ): Promise<PlacedRecord[]> {
-  const keySchema = body.keySchema && (await schemaFor(registry, body.keySchema));
-  const valueSchema = body.valueSchema && (await schemaFor(registry, body.valueSchema));
+  const keySchema = body.keySchema && (await schemaFor(registry, body.keySchema, { topic, part: 'key' }));
+  const valueSchema =
+    body.valueSchema && (await schemaFor(registry, body.valueSchema, { topic, part: 'value' }));
   const records: PlacedRecord[] = [];
   for (const [at, { key, value, headers = [], partition, timestampMs }] of body.records.entries()) {
     records.push({
@@ -78,7 +80,7 @@ export function produceRoutes(routes: Routes): void {
     handle: async ({ cluster, params: { topic }, body }) =>
       deliver(
         { cluster, route: await cluster.route(topic), logger },
-        await recordsOf(body, routes.options.registry),
+        await recordsOf(topic, body, routes.options.registry),
       ),
   });
   routes.json({

@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 
 import { SchemaError } from '../../../common/schemas/codec.ts';
-import type { ChosenSchema, SchemaRegistry } from '../../../common/schemas/registry.ts';
+import type { ChosenSchema, SchemaPlace, SchemaRegistry } from '../../../common/schemas/registry.ts';
 import { type SchemaReference, subjectListSchema, subjectSchema } from '../../api/produce.ts';
 import { schema } from '../../api/schema.ts';
 import { HttpError } from '../http/errors.ts';
@@ -17,12 +17,13 @@ export function throwAsHttpError(error: unknown, prefix = ''): never {
 export async function schemaFor(
   registry: SchemaRegistry | undefined,
   { id, subject, version, message }: SchemaReference,
+  place?: SchemaPlace,
 ): Promise<ChosenSchema> {
   if (registry === undefined)
     throw new HttpError(501, 'The console has no schema registry. Start it with --schema-registry.');
   if (id === undefined ? subject === undefined : (subject ?? version) !== undefined)
     throw new HttpError(400, 'Name a schema either by id, or by subject and version.');
-  const choice = id === undefined ? { subject: subject!, version } : { id };
+  const choice = id === undefined ? { subject: subject!, version } : { id, place };
   return registry.schema({ ...choice, message }).catch(throwAsHttpError);
 }
 

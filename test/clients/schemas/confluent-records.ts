@@ -9,6 +9,7 @@ import { pythonWith } from '../../support/programs/python.ts';
 /** The values of confluent_serdes.py, by format. */
 const expected: Readonly<Record<string, string>> = {
   avro: '{"id":9223372036854775807,"price":-12345678901234567890123456.7891,"at":"2024-02-29T01:02:03.456789Z","day":"2024-02-29","ref":"00000000-0000-0000-0000-000000000007","state":"PAID","note":"ñ","either":{"double":1.5},"tags":{"a":[1,-2]},"raw":"AP8=","customer":{"name":"<b>"}}',
+  bytes: '"Av8="',
   json: '{"id":18446744073709551617}',
   protobuf:
     '{"tags":{"a":"9007199254740993"},"orderId":"18446744073709551615","change":"-9223372036854775808","at":"2024-02-29T01:02:03.456789Z","customer":{"name":"<b>"}}',

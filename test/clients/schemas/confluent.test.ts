@@ -14,5 +14,5 @@ test('each format works in both directions, with references and with a GUID in a
   const registry = await TestRegistry.start();
   t.after(() => registry.stop());
   const cases = ['avro', 'json', 'protobuf'].flatMap((format) => [`${format}-reference`, `${format}-guid`]);
-  await assertBothDirections(peer.bootstrap, registry.url, cases);
+  await assertBothDirections(peer.bootstrap, registry.url, [...cases, 'bytes']);
 });

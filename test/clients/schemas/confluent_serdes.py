@@ -55,6 +55,10 @@ def avro(config, has_reference):
     return value, AvroSerializer(registry, schema, conf=config), AvroDeserializer(registry, conf=by_topic)
 
 
+def raw_bytes(config, _has_reference):
+    return b'\x02\xff', AvroSerializer(registry, '"bytes"', conf=config), AvroDeserializer(registry, conf=by_topic)
+
+
 def json_schema(config, has_reference):
     count = {'type': 'integer', 'minimum': 0}
     order = {'title': 'Order', 'type': 'object', 'properties': {'id': {'$ref': 'count.json'} if has_reference else count}}
@@ -91,7 +95,7 @@ producer = Producer({'bootstrap.servers': bootstrap})
 consumer = Consumer({'bootstrap.servers': bootstrap, 'group.id': 'unused', 'enable.auto.commit': False, 'fetch.wait.max.ms': 10})
 for case in cases:
     config = {**by_topic, **({'schema.id.serializer': header_schema_id_serializer} if 'guid' in case else {})}
-    formats = {'avro': avro, 'json': json_schema, 'protobuf': protobuf}
+    formats = {'avro': avro, 'bytes': raw_bytes, 'json': json_schema, 'protobuf': protobuf}
     value, writer, reader = formats[case.split('-')[0]](config, 'reference' in case)
     if action == 'write':
         headers = []

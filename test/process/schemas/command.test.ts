@@ -79,6 +79,36 @@ test('produce stops at an invalid line, and delivers the lines before it', async
   ]);
 });
 
+test('produce skips blank lines, counts them in its errors, and keeps them as tombstones on request', async () => {
+  const produce = ['produce', 'blank', '--value-subject', 'long'];
+  await succeeds(caudal, produce, { env, input: '1\r\n\r\n \t\n2\n\n' });
+  await succeeds(caudal, [...produce, '-K', '|', '-Z', '--key-subject', 'string'], {
+    env,
+    input: '\n"a"|\n\n',
+  });
+  await succeeds(caudal, [...produce, '--key', 'b', '-Z'], { env, input: '\n' });
+  assert.equal(await succeeds(caudal, [...all('blank'), '-f', '%k=%s\\n'], { env }), '=1\n=2\n"a"=\nb=\n');
+  assert.match((await caudal(produce, { env, input: '\n\nx\n' })).stderr, /value of line 3/);
+});
+
+test('produce and consume use the context that has the subject of the topic', async () => {
+  assert.equal(server.register(':.eu:european-value', { schema: '"boolean"' }), 1);
+  await succeeds(caudal, ['produce', 'european', '--value-subject', ':.eu:european-value'], {
+    env,
+    input: 'true\n',
+  });
+  await succeeds(caudal, ['produce', 'european', '--value-schema-id', '1'], { env, input: 'false\n' });
+  assert.equal(await succeeds(caudal, all('european'), { env }), 'true\nfalse\n');
+});
+
+test('produce --no-validate writes JSON that violates its JSON Schema', async () => {
+  server.register('count', { schemaType: 'JSON', schema: '{"type":"integer"}' });
+  const produce = ['produce', 'unchecked', '--value-subject', 'count'];
+  assert.equal((await caudal(produce, { env, input: '"a"\n' })).code, 1);
+  await succeeds(caudal, [...produce, '--no-validate'], { env, input: '"a"\n' });
+  assert.equal(await succeeds(caudal, all('unchecked'), { env }), '"a"\n');
+});
+
 test('a profile keeps the address and the credentials of the registry', async (t) => {
   const folder = await temporaryFolder('schemas');
   t.after(() => removeFolder(folder));

@@ -28,7 +28,7 @@ const record = (name: string, fields: Readonly<Record<string, unknown>>): object
 
 /** Returns the JSON text, or the reason. */
 async function decoded(bytes: Uint8Array): Promise<string> {
-  const result = await registry.decode(bytes, { part: 'value', headers: [] });
+  const result = await registry.decode(bytes, { topic: 'any', part: 'value', headers: [] });
   return result.kind === 'decoded'
     ? result.json
     : result.kind === 'failed'
@@ -74,6 +74,20 @@ describe('Avro', () => {
     ];
     for (const [schema, ...values] of cases)
       for (const value of values) assert.equal(await roundTrip(avro(schema), value), value);
+  });
+
+  test('a schema that is only bytes has no length in front, but bytes inside another type have', async () => {
+    for (const [schema, json, payload] of [
+      ['bytes', '"AQID"', [1, 2, 3]],
+      [{ type: 'bytes' }, '""', []],
+      [money, '1.00', [0x64]],
+      [['null', 'bytes'], '"AQ=="', [2, 2, 1]],
+      [record('R', { raw: 'bytes' }), '{"raw":"AQ=="}', [2, 1]],
+    ] as const) {
+      const id = avro(schema);
+      assert.deepEqual((await schemaOf(id)).encode(json), withSchemaId(id, payload));
+      assert.equal(await decoded(withSchemaId(id, payload)), json);
+    }
   });
 
   test('a union takes a value with or without its type name, and prefers a type that does not round', async () => {
@@ -165,6 +179,31 @@ describe('Protobuf', () => {
     assert.equal(await roundTrip(id, json), json);
   });
 
+  test('a phone number and a variant need no reference', async () => {
+    const id = proto(`import "google/type/phone_number.proto"; import "confluent/type/variant.proto";
+      message M { google.type.PhoneNumber phone = 1; confluent.type.Variant any = 2; }`);
+    const payload = [0, 10, 8, 18, 3, 18, 1, 0x37, 26, 1, 0x39, 18, 6, 10, 1, 1, 18, 1, 2];
+    assert.equal(
+      await decoded(withSchemaId(id, payload)),
+      '{"phone":{"shortCode":{"number":"7"},"extension":"9"},"any":{"metadata":"AQ==","value":"Ag=="}}',
+    );
+  });
+
+  test('a file that has only one public import stands for the imported file', async () => {
+    const schema = 'syntax = "proto3"; package p; message A {} message B { int32 n = 1; }';
+    server.register('leaf', { schemaType: 'PROTOBUF', schema });
+    const references = [{ name: 'leaf.proto', subject: 'leaf', version: 1 }];
+    const id = proto('import public "leaf.proto";', { references });
+    assert.equal(await decoded(withSchemaId(id, [2, 2, 8, 7])), '{"n":7}');
+    assert.deepEqual((await schemaOf(id)).messages, ['p.A', 'p.B']);
+    for (const [file, first] of [
+      ['google/protobuf/timestamp', 'google.protobuf.Timestamp'],
+      ['google/type/datetime', 'google.type.DateTime'],
+    ])
+      assert.equal((await schemaOf(proto(`import public "${file}.proto";`))).name, first);
+    await fails(proto('import "leaf.proto";', { references }), [0], /no message with the indexes 0/);
+  });
+
   test('message indexes count only messages, in the order of the file', async () => {
     const id = proto(`package p; enum E { Z = 0; } message A {}
       message B { map<string, int32> map = 1; enum F { Y = 0; } message C {} message D { int32 n = 1; } }`);
@@ -236,6 +275,48 @@ describe('JSON Schema', () => {
     await refuses(id, '{"n":"1"}', /#\/n: .*integer/);
     assert.equal(await decoded(withSchemaId(id, '{"n":"1"}')), '{"n":"1"}');
     await fails(id, '1,"injected":2', /JSON/);
+  });
+
+  test('a pattern in the syntax of Java takes and refuses the same texts as there', async () => {
+    for (const [pattern, valid, invalid] of [
+      [String.raw`^\d{3}\-\d{4}$`, '555-1234', '555_1234'],
+      [String.raw`^[\w-.]+@([\w-]+\.)+[\w-]{2,4}$`, 'a-b.c@d.org', 'a,b@d.org'],
+      [String.raw`^[a\-z]\_\@\:\ \é$`, '-_@: é', 'b_@: é'],
+      [String.raw`^\p{L}\-.$`, 'ñ-😀', '1-a'],
+      [String.raw`^\{a}]$`, '{a}]', 'a'],
+      [String.raw`^[]a]\#$`, ']#', 'b#'],
+      [String.raw`\A\Qa.b\E\z`, 'a.b', 'a-b'],
+      [String.raw`\Aa\Z`, 'a\n', 'a\nb'],
+      [String.raw`^\p{Alnum}[\p{Digit}\p{Punct}]\P{XDigit}$`, 'a!g', 'a!f'],
+      [String.raw`^\p{IsLatin}\pL\x{1F600}$`, 'aя😀', 'яя😀'],
+      ['(?i)^yes|no$', 'NO', 'maybe'],
+    ] as const) {
+      const id = jsonSchema({ items: { pattern } });
+      assert.equal(await roundTrip(id, JSON.stringify([valid])), JSON.stringify([valid]), pattern);
+      await refuses(id, JSON.stringify([invalid]), /does not match pattern/);
+    }
+  });
+
+  test('patterns are also converted in the names of properties and in references, but not in constants', async () => {
+    const pattern = String.raw`^x\-`;
+    server.register('code', { schemaType: 'JSON', schema: JSON.stringify({ pattern }) });
+    const id = jsonSchema(
+      { patternProperties: { [pattern]: { $ref: 'code.json' } }, properties: { a: { const: { pattern } } } },
+      { references: [{ name: 'code.json', subject: 'code', version: 1 }] },
+    );
+    const json = JSON.stringify({ 'x-1': 'x-2', a: { pattern } });
+    assert.equal(await roundTrip(id, json), json);
+    await refuses(id, '{"x-1":"y"}', /does not match pattern/);
+  });
+
+  test('a pattern that cannot be converted is named, and encoding works without validation', async () => {
+    for (const pattern of ['^a++$', '^[a-z&&[^b]]$']) {
+      const id = jsonSchema({ pattern });
+      await refuses(id, '"a"', /Invalid regular expression: \/\^(a\+\+|\[a-z&&)/);
+      const unchecked = await registry.schema({ id, skipsValidation: true });
+      assert.deepEqual(unchecked.encode('"a"'), withSchemaId(id, '"a"'));
+      assert.throws(() => unchecked.encode('a'), { name: 'SchemaError', message: /JSON/ });
+    }
   });
 
   test('a $ref is resolved only from the references', async () => {

@@ -26,13 +26,15 @@ const client = (settings: Record<string, string> = {}, timeoutMs = patienceMs): 
 
 /** Decodes the number 1. Returns its JSON text, or the reason. */
 async function read(registry: SchemaRegistry, id = 1): Promise<string> {
-  const result = await registry.decode(withSchemaId(id, [2]), { part: 'value', headers: [] });
+  const result = await registry.decode(withSchemaId(id, [2]), { topic: 'any', part: 'value', headers: [] });
   return result.kind === 'decoded' ? result.json : result.kind === 'failed' ? result.reason : 'plain';
 }
 
 test('null, text and a small long name no schema, and cause no request', async () => {
   for (const bytes of [null, Buffer.from('text'), Buffer.of(0, 0), Buffer.of(0, 0, 0, 0, 0, 0, 0, 7)])
-    assert.deepEqual(await client().decode(bytes, { part: 'key', headers: [] }), { kind: 'plain' });
+    assert.deepEqual(await client().decode(bytes, { topic: 'any', part: 'key', headers: [] }), {
+      kind: 'plain',
+    });
   assert.deepEqual(server.requests, []);
 });
 
@@ -133,6 +135,33 @@ test('a password or a token is sent, and is in no error', async () => {
     kind: 'settings',
     message: 'the address of the schema registry must start with http:// or https://',
   });
+});
+
+test('the logical cluster and the identity pool of a token are sent as headers', async () => {
+  const settings = {
+    'bearer.auth.token': 'token',
+    'bearer.auth.logical.cluster': 'lsrc-1',
+    'schema.registry.bearer.auth.identity.pool.id': 'pool-2',
+  };
+  assert.equal(await read(client(settings)), '1');
+  assert.equal(server.headers['target-sr-cluster'], 'lsrc-1');
+  assert.equal(server.headers['confluent-identity-pool-id'], 'pool-2');
+  assert.throws(() => client({ ...settings, 'bearer.auth.logical.cluster': 'a\nb' }), {
+    kind: 'settings',
+    message: /bearer.auth.logical.cluster has a character that is not allowed/,
+  });
+});
+
+test('a refusal names a source of credentials that is not supported', async () => {
+  server.authorization = 'Bearer token';
+  assert.match(
+    await read(client({ 'bearer.auth.credentials.source': 'OAUTHBEARER' })),
+    /HTTP 401\); bearer.auth.credentials.source=OAUTHBEARER is not supported: set bearer.auth.token$/,
+  );
+  assert.match(
+    await read(client({ 'basic.auth.credentials.source': 'SASL_INHERIT' })),
+    /SASL_INHERIT is not supported: set basic.auth.user.info$/,
+  );
 });
 
 test('the credentials of a profile are not sent to another address that an option names', async () => {
