@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { Member, type MemberEvent } from './member.ts';
-import { Owners } from './owners.ts';
+import { Owners, partitionsWithTwoOwners } from './owners.ts';
 
 const control = { commit: async () => {}, seekToTime: async () => {}, leave: async () => {} };
 const gain: MemberEvent = { event: 'assigned', partitions: ['t-0'] };
@@ -69,4 +69,14 @@ test('a member that is leaving owns no partitions', () => {
   one.receive(gain);
   other.receive(gain);
   assert.deepEqual(owners.violations, []);
+});
+
+test('a partition has two owners unless one of them reports its revocation within a second', async () => {
+  const { one, other } = watched(true);
+  one.receive({ event: 'assigned', partitions: ['t-0', 't-1', 't-2'] });
+  assert.deepEqual(await partitionsWithTwoOwners([one, other]), []);
+  other.receive({ event: 'assigned', partitions: ['t-0', 't-1'] });
+  const found = partitionsWithTwoOwners([one, other]);
+  one.receive(loss);
+  assert.deepEqual(await found, ['t-1']);
 });

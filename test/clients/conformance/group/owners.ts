@@ -2,6 +2,7 @@
  * Checks that no partition of a group is assigned to two members at a time. Events of one process arrive in order. Events of
  * several processes arrive over separate pipes, so a revocation may arrive shortly after the assignment that it allowed.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Member, MemberEvent } from './member.ts';
 
 /** Maximum delay of a revocation that comes from another process. */
@@ -75,3 +76,15 @@ export class Owners {
 
 const describe = ({ member, partition, before }: Overlap): string =>
   `${member.name} was given ${partition}, which ${before.name} still owned`;
+
+function sharedPartitions(members: readonly Member[]): Set<string> {
+  const owned = members.flatMap((member) => member.owned);
+  return new Set(owned.filter((partition, at) => owned.indexOf(partition) !== at));
+}
+
+/** The partitions that two of these members own now, and still own when a late revocation would have arrived. */
+export async function partitionsWithTwoOwners(members: readonly Member[]): Promise<string[]> {
+  const before = sharedPartitions(members);
+  if (before.size > 0) await sleep(apartMs);
+  return [...sharedPartitions(members).intersection(before)];
+}

@@ -14,7 +14,7 @@ import { type AnyFixture, topicName } from '../fixture.ts';
 import { BrokerRequests } from './broker-requests.ts';
 import type { Column } from './columns.ts';
 import { type GroupClient, type JoinOptions, type Member, partitionName } from './member.ts';
-import { Owners } from './owners.ts';
+import { Owners, partitionsWithTwoOwners } from './owners.ts';
 
 const pollMs = 20;
 /** An assignment counts as final after it was stable for this time, which is longer than a heartbeat. */
@@ -157,7 +157,11 @@ export class ScenarioRun {
         return performance.now() - since >= stableMs;
       },
     );
-    if (failure !== undefined) throw new MachineFault('timeout', failure);
+    if (failure === undefined) return;
+    // A slow machine can delay an assignment, but it cannot give a partition a second owner.
+    const contested = await partitionsWithTwoOwners(members);
+    if (contested.length > 0) throw new Violation(`two members own ${contested.join(', ')}; ${failure}`);
+    throw new MachineFault('timeout', failure);
   }
 
   /** Waits until each record was read by at least one member. */
