@@ -24,8 +24,7 @@ const settings = {
   'share.coordinator.state.topic.num.partitions': '1',
   'group.initial.rebalance.delay.ms': '0',
   'auto.replica.rebalance.enable': 'false',
-  // Leaders stay in place, also on a busy machine. After a move, a share group would get its records in flight again.
-  'auto.leader.rebalance.enable': 'false',
+  // Leaders stay in place on a busy machine.
   'broker.session.timeout.ms': '30000',
   // A short local retention causes one upload in this time.
   'log.retention.check.interval.ms': '500',

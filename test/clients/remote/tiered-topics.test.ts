@@ -11,10 +11,12 @@ import { kcat as runKcat } from '../../support/programs/kcat.ts';
 import { OfficialTools, type ToolName } from '../../support/programs/official-tools.ts';
 import { skipWithoutSeaweedFs, startSeaweedFs } from '../../support/programs/s3/seaweedfs.ts';
 import { skipWithout } from '../../support/toolchain.ts';
+import { mustHold } from '../../support/violation.ts';
 import { WireClient } from '../../support/wire/client.ts';
 import { java, kafkajs, kcat } from '../conformance/clients.ts';
 import { type Client, type Codec, codecs, type RecordRead } from '../conformance/commands.ts';
 import { Fixture } from '../conformance/fixture.ts';
+import { Queue, ShareDriver } from '../share/share-driver.ts';
 import { eventually, statusOf, TieredCluster } from './tiered-cluster.ts';
 
 const skip = (await skipWithout('java', 'kcat')) || (await skipWithoutSeaweedFs());
@@ -194,11 +196,27 @@ suite('tiered topics', { skip }, () => {
     }
   });
 
-  test('a share group reads the committed records from the bucket', async () => {
+  test('a share group reads the committed records from the bucket', async (context) => {
     const configs = 'share.auto.offset.reset=earliest,share.isolation.level=read_committed';
     await tool('configs', `--alter --entity-type groups --entity-name queue --add-config ${configs}`);
-    const args = `--topic orders --group queue --max-messages ${plain + 1} --timeout-ms ${longWaitMs}`;
-    assert.deepEqual(await tool('console-share-consumer', args), committedOrders);
+    const driver = await ShareDriver.start(world.cluster.bootstrap);
+    context.after(() => driver.close());
+    const consumer = await new Queue(driver, 'queue', 'orders').consumer();
+    const values = new Map<number, string | null>();
+    const confirmed = new Set<number>();
+    // The leader may move during the read. Records in flight then come again, but a record with a confirmed acceptance must not.
+    while (values.size < committedOrders.length) {
+      const records = await consumer.next();
+      for (const { offset, value } of records) values.set(offset, value);
+      if (!(await consumer.acceptAll())) continue;
+      const repeated = records.map(({ offset }) => offset).filter((offset) => confirmed.has(offset));
+      await mustHold('no confirmed record is delivered again', () => assert.deepEqual(repeated, []));
+      for (const { offset } of records) confirmed.add(offset);
+    }
+    await consumer.close();
+    assert.ok(confirmed.size > 0, 'no acceptance was confirmed');
+    const inOrder = [...values].sort(([left], [right]) => left - right).map(([, value]) => value);
+    assert.deepEqual(inOrder, committedOrders);
   });
 
   test("Kafka's tools make a topic tiered, and show its offsets", async () => {

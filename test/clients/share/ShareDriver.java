@@ -88,6 +88,12 @@ public final class ShareDriver {
                 return records.stream().map(ShareDriver::describe).toList();
             }
             case "commit" -> { return commit(CONSUMERS.get(name), POLLED.get(name), request.get("types")); }
+            case "acceptAll" -> {
+                ShareConsumer<String, String> consumer = CONSUMERS.get(name);
+                POLLED.get(name).forEach(consumer::acknowledge);
+                var results = consumer.commitSync().values();
+                return !results.isEmpty() && results.stream().allMatch(Optional::isEmpty);
+            }
             case "close" -> CONSUMERS.remove(name).close();
             case "startWorkers" -> POOLS.put(name, new WorkerPool(request));
             case "pauseWorkers" -> POOLS.get(name).isPaused = request.get("isPaused").asBoolean();

@@ -213,6 +213,11 @@ export class JavaConsumer {
     return this.#queue.ask('commit', { name: this.#name, types });
   }
 
+  /** Accepts the records of the last poll, which are of one partition. Returns true if the leader has confirmed that. */
+  acceptAll(): Promise<boolean> {
+    return this.#queue.ask('acceptAll', { name: this.#name });
+  }
+
   async close(): Promise<void> {
     await this.#queue.ask('close', { name: this.#name });
   }
