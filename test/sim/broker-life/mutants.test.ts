@@ -1,6 +1,6 @@
 // Tests the simulation of the life of brokers: it must find the planted bugs.
 
-import { findsEachBug, firstBugs } from '../../support/hunt/mutants.contract.ts';
+import { findsSomeBugs } from '../../support/hunt/mutants.contract.ts';
 import { mutants } from './mutants.ts';
 
-findsEachBug(import.meta.url, firstBugs(mutants, 3), 300);
+findsSomeBugs(import.meta.url, mutants, { count: 3, seedsMax: 300 });

@@ -1,6 +1,6 @@
 // The faulty API server finds the bugs that are planted in the operator.
 
-import { findsEachBug, firstBugs } from '../../../support/hunt/mutants.contract.ts';
+import { findsSomeBugs } from '../../../support/hunt/mutants.contract.ts';
 import { mutants } from './mutants.ts';
 
-findsEachBug(import.meta.url, firstBugs(mutants, 4), 200);
+findsSomeBugs(import.meta.url, mutants, { count: 4, seedsMax: 200 });
