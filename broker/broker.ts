@@ -5,7 +5,8 @@
 //           start    the parts take up that metadata, and then get the changes that were held back
 //           listen   the listeners open, because the registration names their ports
 //           join     the broker registers, and may then lead partitions
-//   stop    leave    other brokers take over the partitions. The broker serves until then, and then accepts no more connections.
+//   stop    prepare  the parts do what needs a serving broker, such as a last restore point
+//           leave    other brokers take over the partitions. The broker serves until then, and then accepts no more connections.
 //           stop     the parts answer the requests that wait, and fetches get the data that is available
 //           drain    the connections send their last responses
 //           finish   the parts end their work on the logs
@@ -43,6 +44,7 @@ export class Broker {
   readonly #context: BrokerContext;
   readonly #parts: Part[] = [];
   readonly #membership: PartitionsPart['membership'];
+  #hasStarted = false;
   #stopping: Promise<void> | undefined;
   listeners: readonly ListenerAddress[] = [];
 
@@ -156,6 +158,7 @@ export class Broker {
     for (const part of this.#parts) part.onListening?.();
     const { strays, replayedBatches, isFirstStart, wasClean } = this.storage;
     await this.#membership.begin(this.listeners, wasClean);
+    this.#hasStarted = true;
     const partitions = this.metadata.image().topics.partitionCount;
     const recovery = { isFirstStart, wasClean, replayedBatches, strays: strays.length };
     ports.logger.info('broker serves', { partitions, ...recovery });
@@ -184,6 +187,8 @@ export class Broker {
 
   async #stop(): Promise<void> {
     const { ports, deadlines } = this.#context;
+    for (const part of this.#hasStarted ? this.#parts : [])
+      if (part.beforeLeaving !== undefined) await part.beforeLeaving();
     await this.#membership.shutDown();
     await this.endpoint.stopAccepting();
     for (const part of this.#parts) part.stop?.();

@@ -36,6 +36,17 @@ const routeSchema = {
         restorePoint: Type.Union([Type.Object({ time, failedPartitions: Type.Integer() }), Type.Null()], {
           description: 'The newest restore point. Only the active controller knows it.',
         }),
+        restoredFrom: Type.Union(
+          [Type.Object({ number: Type.Integer(), time, failedPartitions: Type.Integer() }), Type.Null()],
+          { description: 'The restore point from which this cluster was last restored.' },
+        ),
+        otherClusters: Type.Union(
+          [Type.Array(Type.Object({ clusterId: Type.String(), time })), Type.Null()],
+          {
+            description:
+              'Other clusters with restore points under the same prefix, each with the time of its newest point. Only the active controller knows them.',
+          },
+        ),
       }),
       description: 'Also if there is no bucket, or if it has a problem.',
     },

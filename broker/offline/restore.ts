@@ -10,7 +10,7 @@ import { imageOf } from '../core/remote/restored-metadata.ts';
 import { readSnapshot, snapshotName } from '../host/metadata-log/metadata-snapshot.ts';
 import { firstSnapshot, foundFromBucket } from '../host/remote/restore/founding.ts';
 import { downloadLogs, readPlan } from '../host/remote/restore/log-download.ts';
-import { savedClusters } from '../host/remote/restore/point-choice.ts';
+import { bytesOfCluster, savedClusters } from '../host/remote/points/saved-clusters.ts';
 import { reportOf, type RestoreReport } from '../host/remote/restore/restore-report.ts';
 import { RestoreError, type RestoreOptions, RestoreRun } from '../host/remote/restore/restore-run.ts';
 import { isNewLogDir, openLogDir, restoredMetadataName } from '../log/files/log-dir.ts';
@@ -37,6 +37,8 @@ export interface PointRow {
   readonly number: number;
   readonly time: string;
   readonly failedPartitions: number;
+  /** The size of all objects of the cluster. */
+  readonly clusterBytes: number;
 }
 
 export interface RestoreResult extends RestoreReport {
@@ -82,16 +84,15 @@ async function withBucket<T>(
 }
 
 export const listPoints = (given: BucketArguments): Promise<PointRow[]> =>
-  withBucket(given, async (run) =>
-    (await savedClusters(run)).flatMap(({ clusterId, points }) =>
-      points.map(({ number, timeMs, failedPartitions }) => ({
-        clusterId,
-        number,
-        time: isoTime(timeMs),
-        failedPartitions,
-      })),
-    ),
-  );
+  withBucket(given, async (run) => {
+    const rows: PointRow[] = [];
+    for (const { clusterId, points } of await savedClusters(run)) {
+      const clusterBytes = await bytesOfCluster(run, clusterId);
+      for (const { number, timeMs, failedPartitions } of points)
+        rows.push({ clusterId, number, time: isoTime(timeMs), failedPartitions, clusterBytes });
+    }
+    return rows;
+  });
 
 function brokersOf({ config, cluster }: LoadedConfig): number[] {
   const named = config.caudalRemoteRestoreBrokers;

@@ -33,6 +33,8 @@ export interface Part {
   /** This broker leads a partition of the topic later than the metadata said, because its replica was not ready. */
   onLateLeader?(topic: string): void;
 
+  /** The broker is about to stop, but still leads its partitions. It is not called after a start that has failed. Never rejects. */
+  beforeLeaving?(): Promise<void>;
   /**
    * Answers the requests that wait, and ends the calls to other brokers. Connections and logs are still open, so the answers reach their
    * clients. It is also called after a start that has failed.

@@ -1,6 +1,10 @@
 // Tiered topics, whose old records are in a bucket, and restore points. Without a bucket, this part only answers for the status.
 
-import type { BucketStatus, RestorePointStatus } from '../../common/admin-api/bucket-status.ts';
+import type {
+  BucketStatus,
+  RestorePointStatus,
+  RestoreSource,
+} from '../../common/admin-api/bucket-status.ts';
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
 import type { RestorePoints } from '../host/remote/points/restore-points.ts';
 import type { TieredStorage } from '../host/remote/tiered-storage.ts';
@@ -33,6 +37,7 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
       isActiveController: () => isActiveController(context),
     });
   const points = tiered && pointsOf(context, replicas, tiered);
+  const lastPoint = points?.lastPoint;
   const stranded = tiered
     ? undefined
     : Iterator.from(storage.store.partitions()).find(({ log }) => log.hasRemoteRecords)?.log;
@@ -53,6 +58,8 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
         pendingBytes: totals?.pendingBytes ?? 0,
         storedBytes: totals?.storedBytes ?? 0,
         restorePoint: newestPoint(context),
+        restoredFrom: sourceOf(context),
+        otherClusters: points?.otherClusters.found ?? null,
       };
     },
     onListening() {
@@ -74,6 +81,7 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
       if (tiered) observePoints(context, registry);
       if (problem) registry.observe(metrics.problem, () => [[[problem.reason], 1]]);
     },
+    ...(lastPoint && { beforeLeaving: () => lastPoint.take() }),
     stop: () => tiered?.stop(),
     ...(tiered && { finish: () => tiered.finish() }),
   };
@@ -98,6 +106,12 @@ const pointsOf = (
 function newestPoint(context: BrokerContext): RestorePointStatus | null {
   const { number, timeMs, failedPartitions } = restoreStateOf(context.image());
   return number > 0 && isActiveController(context) ? { time: timeMs, failedPartitions } : null;
+}
+
+function sourceOf(context: BrokerContext): RestoreSource | null {
+  const { sourceNumber, sourceTimeMs, sourceFailedPartitions } = restoreStateOf(context.image());
+  if (sourceNumber === 0) return null;
+  return { number: sourceNumber, time: sourceTimeMs, failedPartitions: sourceFailedPartitions };
 }
 
 function observePoints(context: BrokerContext, registry: MetricRegistry): void {

@@ -136,8 +136,12 @@ export async function loadSettings(
   const file = path === undefined ? { file: undefined } : await readFile(path);
   const input = {
     ...flagsOf(given, ofImage),
-    // The operator uses this second name, since it also runs older images. These refuse unknown variables that begin with CAUDAL_.
-    environment: { CAUDAL_ADMIN_TOKEN_FILE: process.env['BROKER_ADMIN_TOKEN_FILE'], ...process.env },
+    // The operator uses these second names, since it also runs older images. These refuse unknown variables that begin with CAUDAL_.
+    environment: {
+      CAUDAL_ADMIN_TOKEN_FILE: process.env['BROKER_ADMIN_TOKEN_FILE'],
+      CAUDAL_REMOTE_STOP_WAIT_MS: process.env['BROKER_REMOTE_STOP_WAIT_MS'],
+      ...process.env,
+    },
     ...file,
     hostName: hostname(),
   };

@@ -28,6 +28,16 @@ export interface RestorePointStatus {
   readonly failedPartitions: number;
 }
 
+export interface RestoreSource extends RestorePointStatus {
+  readonly number: number;
+}
+
+export interface OtherCluster {
+  readonly clusterId: string;
+  /** Wall-clock time of its newest restore point, in milliseconds. */
+  readonly time: number;
+}
+
 export interface BucketStatus {
   /** Null if the settings name no bucket. */
   readonly url: string | null;
@@ -40,4 +50,8 @@ export interface BucketStatus {
   readonly storedBytes: number;
   /** Only the active controller knows it. */
   readonly restorePoint: RestorePointStatus | null;
+  /** The point from which this cluster was last restored. Older releases do not send it. */
+  readonly restoredFrom?: RestoreSource | null;
+  /** Other clusters with restore points under the same prefix, the newest first. Only the active controller knows them. */
+  readonly otherClusters?: readonly OtherCluster[] | null;
 }

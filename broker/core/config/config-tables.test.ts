@@ -89,6 +89,7 @@ const balanceConfigs = [
   'caudal.remote.credentials',
   'caudal.remote.all.topics',
   'caudal.remote.interval.ms',
+  'caudal.remote.stop.wait.ms',
 ];
 /** In Kafka, these are system properties of Java. */
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];

@@ -31,6 +31,10 @@ export interface RestoreState {
   readonly number: number;
   readonly timeMs: number;
   readonly failedPartitions: number;
+  /** These three describe the point from which the cluster was last restored. The number is 0 if none is known. */
+  readonly sourceNumber: number;
+  readonly sourceTimeMs: number;
+  readonly sourceFailedPartitions: number;
 }
 
 export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): RestoreState {
@@ -45,6 +49,9 @@ export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): Res
     number: Number(text('number')),
     timeMs: Number(text('timeMs')),
     failedPartitions: Number(text('failedPartitions')),
+    sourceNumber: Number(text('sourceNumber')),
+    sourceTimeMs: Number(text('sourceTimeMs')),
+    sourceFailedPartitions: Number(text('sourceFailedPartitions')),
   };
 }
 

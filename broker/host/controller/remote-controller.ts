@@ -42,6 +42,7 @@ import { type ControllerGate, ProposalError } from './controller-gate.ts';
 import type { MetadataArrival } from '../metadata/metadata-arrival.ts';
 import { configsRequest, configsResults } from './remote-configs.ts';
 import { purgeTopicsApi, type PurgeTopicsResponse } from '../../../common/protocol/generated/purge-topics.ts';
+import { takeRestorePointApi } from '../../../common/protocol/generated/take-restore-point.ts';
 import { updateFeaturesApi } from '../../../common/protocol/generated/update-features.ts';
 
 export interface RemoteControllerOptions {
@@ -87,6 +88,7 @@ export class RemoteController implements ControllerGate, BrokerRegistry {
       const { errorCode: code, errorMessage } = await call(this.#others, updateFeaturesApi, request);
       return { errorCode: code as ErrorCode, errorMessage };
     },
+    takeRestorePoint: (request) => call(this.#others, takeRestorePointApi, request),
     createTopics: (command) => this.#createTopics(command),
     purgeTopics: async (request) => {
       const codeOf = ({ topics }: PurgeTopicsResponse): number => topics[0]?.errorCode ?? errorCode.NONE;

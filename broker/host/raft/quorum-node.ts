@@ -228,7 +228,8 @@ export class QuorumNode {
         snapshot === undefined
           ? await this.#changeLog(() => this.#take(request, fetched))
           : await this.#install(request, snapshot);
-      const committed = response.kind === 'records' ? response.highWatermark : snapshot?.endOffset;
+      // The leader may have committed much more than its snapshot has. So only the next fetch tells if this node has caught up.
+      const committed = response.kind === 'records' ? response.highWatermark : undefined;
       this.#on((now) =>
         isTaken === true ? this.raft.fetched(request, committed, now) : this.raft.fetchFailed(request, now),
       );

@@ -185,9 +185,12 @@ test('a cluster comes back with its records, users, access rules and offsets', {
   assert.equal(refused.code, 1);
   assert.match(refused.stderr, /^caudal: the restore cannot use the bucket \(credentials\): .*\n$/);
   const access = [...place, '--credentials', credentials];
-  assert.deepEqual(jsonOf(await caudal(['restore', 'list', ...access, '-o', 'json'])), [
-    { clusterId, ...point },
-  ]);
+  const listed = jsonOf(await caudal(['restore', 'list', ...access, '-o', 'json'])) as {
+    clusterBytes: number;
+  }[];
+  const clusterBytes = listed[0]?.clusterBytes ?? 0;
+  assert.deepEqual(listed, [{ clusterId, ...point, clusterBytes }]);
+  assert.ok(clusterBytes > 1_000, `the cluster has ${clusterBytes} bytes`);
   const command = [
     'restore',
     'run',

@@ -33,7 +33,7 @@ export const brokerBucketConfigDefinitions = [
     importance: 'medium',
     scope: 'read-only',
     documentation:
-      'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. Nodes with empty folders then found their cluster from its newest point, or from an older one with CLUSTER@NUMBER. It has no effect on a cluster that exists.',
+      'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. Nodes with empty folders then found their cluster from its newest point, or from an older one with CLUSTER@NUMBER. The value auto is like latest, but founds an empty cluster if the bucket answers that it has no restore point. The setting has no effect on a cluster that exists.',
   },
   {
     name: 'caudal.remote.restore.brokers',
@@ -70,6 +70,16 @@ export const brokerBucketConfigDefinitions = [
     scope: 'cluster-wide',
     documentation:
       'Time between two restore points. Also the longest time for which committed records of a tiered topic wait for their upload.',
+  },
+  {
+    name: 'caudal.remote.stop.wait.ms',
+    type: 'int',
+    default: '0',
+    valid: { min: 0 },
+    importance: 'medium',
+    scope: 'read-only',
+    documentation:
+      'Above 0, a broker that stops first asks for a restore point, and serves for at most this time until the point is written. On Kubernetes, it is half of terminationGracePeriodSeconds.',
   },
   {
     name: 'log.local.retention.bytes',

@@ -8,6 +8,8 @@ import type { BrokerPeers } from '../../broker-peers.ts';
 import { BrokerCalls } from '../../protection/broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { TieredStorage, TieredStorageOptions } from '../tiered-storage.ts';
+import { LastPoint } from './last-point.ts';
+import { OtherClusters } from './other-clusters.ts';
 import { Ownership } from './ownership.ts';
 import { PointDriver } from './point-driver.ts';
 import { PointStore } from './point-store.ts';
@@ -27,6 +29,9 @@ const copiesInFlight = 8;
 
 export class RestorePoints {
   readonly jobs: SaveJobs;
+  readonly otherClusters: OtherClusters;
+  /** Undefined if the broker stops without one. */
+  readonly lastPoint: LastPoint | undefined;
   readonly #tiered: TieredStorage;
   readonly #brokers: BrokerCalls;
   readonly #ownership: Ownership;
@@ -35,11 +40,11 @@ export class RestorePoints {
   constructor(options: RestorePointsOptions) {
     const { ports, storage, replicas, tiered } = options;
     const { calls, check } = tiered;
-    const storeWith = (tries: number): PointStore =>
+    const storeWith = (tries: number, clusterId: string = storage.identity.clusterId): PointStore =>
       new PointStore({
         calls,
         crc32c: ports.crc32c,
-        clusterId: storage.identity.clusterId,
+        clusterId,
         retry: (work) => calls.retry(tries, work),
         checksChecksums: () => check.checksChecksums === true,
       });
@@ -73,15 +78,33 @@ export class RestorePoints {
       pause: (ms) => calls.pause(ms),
       featureProblem: () => tiered.feature.raiseNow(),
     });
+    this.otherClusters = new OtherClusters({
+      ...options,
+      ownId: storage.identity.clusterId,
+      reader: {
+        calls,
+        retry: (work) => calls.retry(attempts, work),
+        pointsOf: (id) => storeWith(attempts, id),
+      },
+    });
+    const waitMs = options.config().caudalRemoteStopWaitMs;
+    const bucketProblem = (): string | undefined => (check.problem ?? ownership.problem)?.message;
+    const pause = (ms: number): Promise<void> => calls.pause(ms);
+    this.lastPoint =
+      waitMs > 0
+        ? new LastPoint({ ...options, brokers: this.#brokers, bucketProblem, pause, waitMs })
+        : undefined;
   }
 
   /** Resolves when the calls to the bucket are closed. */
   async run(): Promise<void> {
     const { calls, check } = this.#tiered;
+    void this.lastPoint?.keepConnections(() => calls.isClosed);
     while (!calls.isClosed) {
       await calls.pause(check.isTested ? tickMs : firstTicksMs);
       if (!check.isTested || calls.isClosed) continue;
       this.#driver.tick();
+      if (check.problem === undefined) this.otherClusters.tick();
       // A superseded broker changes nothing, so nothing else would ask again.
       if (check.problem === undefined && (!this.#tiered.knowsOwner || this.#ownership.problem !== undefined))
         await this.#refreshOwnership();

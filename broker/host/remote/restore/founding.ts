@@ -9,10 +9,11 @@ import { type BrokerId, leaderEpoch, offset, type Uuid } from '../../../../commo
 import type { UserScramCredentialRecord } from '../../../../common/protocol/generated/record/user-scram-credential-record.ts';
 import { remoteVersion, levelRecord } from '../../../core/metadata/features.ts';
 import { restoreStateRecords } from '../../../core/metadata/restore-state.ts';
+import type { ListedPoint } from '../../../core/remote/point-key.ts';
 import { imageOf, placedOn } from '../../../core/remote/restored-metadata.ts';
 import { LogDirError, openLogDir, restoredMetadataName } from '../../../log/files/log-dir.ts';
 import { type SnapshotId, writeSnapshot } from '../../metadata-log/metadata-snapshot.ts';
-import { choosePoint } from './point-choice.ts';
+import { choosePoint, sourceOfStart } from './point-choice.ts';
 import { type RestorePlan, writePlan } from './restore-plan.ts';
 import { logReport, reportOf, type RestoreReport } from './restore-report.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
@@ -34,7 +35,12 @@ export interface FoundingOrder {
 
 export const firstSnapshot: SnapshotId = { endOffset: offset(1), epoch: leaderEpoch(0) };
 
-async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: RestorePlan): Promise<void> {
+async function writeMetadata(
+  { ports }: RestoreRun,
+  order: FoundingOrder,
+  plan: RestorePlan,
+  source: ListedPoint,
+): Promise<void> {
   const { disk, crc32c, clock } = ports;
   const { key, number, timeMs, failedPartitions } = plan.listed;
   const image = imageOf([
@@ -46,6 +52,11 @@ async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: 
     // A release that cannot download its replicas must not register.
     levelRecord(remoteVersion, 1),
     ...restoreStateRecords({ owner: plan.owner, plan: key, begun: number, number, timeMs, failedPartitions }),
+    ...restoreStateRecords({
+      sourceNumber: source.number,
+      sourceTimeMs: source.timeMs,
+      sourceFailedPartitions: source.failedPartitions,
+    }),
   ]);
   for (const { name } of disk.list(order.directory))
     if (name.endsWith(restoredMetadataName(''))) disk.removeDirectory(`${order.directory}/${name}`);
@@ -55,10 +66,17 @@ async function writeMetadata({ ports }: RestoreRun, order: FoundingOrder, plan: 
   await disk.syncDirectory(order.directory);
 }
 
+async function writeIdentity({ ports }: RestoreRun, order: FoundingOrder, clusterId: string): Promise<void> {
+  const { directory: path, directoryId, nodeId } = order;
+  const newIdentity = { clusterId, directoryId, isFounder: true };
+  const request = { path, nodeId, clusterId, newUuid: () => directoryId, newIdentity };
+  (await openLogDir(ports.disk, request)).lock.release();
+}
+
 /** Rejects with RestoreError, ObjectStoreError, LogDirError and DiskError. */
 export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Promise<RestoreReport> {
   const { disk, logger } = run.ports;
-  const { directory: path, directoryId, nodeId } = order;
+  const path = order.directory;
   if (!order.brokers.every((id) => Number.isInteger(id) && id >= 0 && id < 2 ** 31))
     throw new RestoreError('caudal.remote.restore.brokers must be a list of ids of brokers');
   if (order.brokers.length === 0)
@@ -77,16 +95,23 @@ export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Pr
         `the restore point is of cluster ${chosen.clusterId}, but this node is for cluster ${order.clusterId}`,
       );
     const plan = await writePlan(run, chosen, order.emptyTopics);
-    await writeMetadata(run, order, plan);
+    await writeMetadata(run, order, plan, chosen.point);
     report = reportOf(chosen.clusterId, plan.point, plan.missing);
   } finally {
     lock.release();
   }
   logReport(logger, report);
-  const { clusterId } = report;
-  const newIdentity = { clusterId, directoryId, isFounder: true };
-  (
-    await openLogDir(disk, { path, nodeId, clusterId, newUuid: () => directoryId, newIdentity })
-  ).lock.release();
+  await writeIdentity(run, order, report.clusterId);
   return report;
+}
+
+/** The same for a node that starts. With `auto`, it founds an empty cluster if the bucket has no restore point. */
+export async function foundAtStart(run: RestoreRun, order: FoundingOrder): Promise<void> {
+  const source = await sourceOfStart(run, order.source, order.clusterId);
+  if (source === undefined) {
+    const { logger, random } = run.ports;
+    const clusterId = order.clusterId ?? random.uuid();
+    logger.info('the bucket has no restore point, so this node founds a new cluster', { clusterId });
+    await writeIdentity(run, order, clusterId);
+  } else await foundFromBucket(run, { ...order, source });
 }

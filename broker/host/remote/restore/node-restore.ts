@@ -1,8 +1,8 @@
 // The two steps of a restore in the start of a node. They wait for as long as the bucket does not answer. Only such a start loads this folder.
 
-import { type FoundingOrder, foundFromBucket } from './founding.ts';
+import { type FoundingOrder, foundAtStart } from './founding.ts';
 import { type DownloadOrder, downloadLogs } from './log-download.ts';
-import { type RestoreOptions, RestoreRun } from './restore-run.ts';
+import { RestoreError, type RestoreOptions, RestoreRun } from './restore-run.ts';
 
 export class NodeRestore {
   readonly #options: RestoreOptions;
@@ -12,12 +12,21 @@ export class NodeRestore {
   }
 
   /** Rejects with RestoreError, LogDirError and DiskError. */
-  async found(order: FoundingOrder): Promise<void> {
-    await RestoreRun.with(this.#options, (run) => foundFromBucket(run, order));
+  found(order: FoundingOrder): Promise<void> {
+    return this.#run((run) => foundAtStart(run, order));
   }
 
   /** Rejects with RestoreError and DiskError. */
   download(order: DownloadOrder): Promise<void> {
-    return RestoreRun.with(this.#options, (run) => downloadLogs(run, order));
+    return this.#run((run) => downloadLogs(run, order));
+  }
+
+  /** The operator knows a failed restore by the first words of its message. */
+  async #run(work: (run: RestoreRun) => Promise<void>): Promise<void> {
+    try {
+      await RestoreRun.with(this.#options, work);
+    } catch (error) {
+      throw error instanceof RestoreError ? new RestoreError(`cannot restore: ${error.message}`) : error;
+    }
   }
 }

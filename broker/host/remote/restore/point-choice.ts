@@ -1,57 +1,45 @@
-// Finds the clusters of a bucket, and the restore point that a value of `caudal.remote.restore` names: `latest` or the id of a cluster,
-// and optionally `@` and the number of a point.
+// Finds the restore point that a value of `caudal.remote.restore` names: `latest` or the id of a cluster, and optionally `@` and the number
+// of a point. The value `auto` is like `latest`, but it accepts a bucket without a restore point.
 
-import { clusterPrefix } from '../../../core/remote/object-key.ts';
+import { sizeText } from '../../../../common/base/text/size-text.ts';
 import type { ListedPoint } from '../../../core/remote/point-key.ts';
+import { bytesOfCluster, newestTimeOf, type SavedCluster, savedClusters } from '../points/saved-clusters.ts';
+import { isoTime } from './iso-time.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
-
-export interface SavedCluster {
-  readonly clusterId: string;
-  /** Oldest first. */
-  readonly points: readonly ListedPoint[];
-}
 
 export interface ChosenPoint extends SavedCluster {
   readonly point: ListedPoint;
 }
 
-/** Undefined for a folder that no cluster has made. */
-function clusterIdOf(folder: string): string | undefined {
-  try {
-    const id = decodeURIComponent(folder.slice(0, -1));
-    return id !== '' && clusterPrefix(id) === folder ? id : undefined;
-  } catch (error) {
-    if (error instanceof URIError) return undefined;
-    throw error;
-  }
-}
+/** A message must fit into the termination message of a pod. */
+const listedMax = 5;
 
-/** Only clusters with a restore point. */
-export async function savedClusters(run: RestoreRun): Promise<SavedCluster[]> {
-  const folders = await run.retry(async () => {
-    const found: string[] = [];
-    for await (const page of run.calls.pages({ prefix: '', groupsFolders: true }))
-      found.push(...page.folders);
-    return found;
-  });
-  const clusters: SavedCluster[] = [];
-  for (const clusterId of folders.flatMap((folder) => clusterIdOf(folder) ?? []))
-    clusters.push({ clusterId, points: await run.pointsOf(clusterId).list() });
-  return clusters.filter(({ points }) => points.length > 0);
+/** Names the clusters with the newest points first. */
+async function clustersText(run: RestoreRun, clusters: readonly SavedCluster[]): Promise<string> {
+  const listed = clusters.toSorted((left, right) => newestTimeOf(right) - newestTimeOf(left));
+  const texts: string[] = [];
+  for (const cluster of listed.slice(0, listedMax)) {
+    const size = sizeText(await bytesOfCluster(run, cluster.clusterId));
+    texts.push(`${cluster.clusterId} (newest point ${isoTime(newestTimeOf(cluster))}, ${size})`);
+  }
+  if (listed.length > listedMax) texts.push(`and ${listed.length - listedMax} more`);
+  return texts.join(', ');
 }
 
 async function chooseCluster(run: RestoreRun, name: string): Promise<SavedCluster> {
   const points = name === 'latest' || /^\.*$/.test(name) ? [] : await run.pointsOf(name).list();
   if (points.length > 0) return { clusterId: name, points };
   const clusters = await savedClusters(run);
-  const ids = clusters.map(({ clusterId }) => clusterId).join(', ');
   if (clusters.length === 0)
     throw new RestoreError('the bucket has no restore point; check its URL, also the prefix');
-  if (name !== 'latest')
-    throw new RestoreError(`the bucket has no restore point of cluster ${name}, only of ${ids}`);
-  if (clusters.length > 1)
-    throw new RestoreError(`the bucket has several clusters, so name one of them: ${ids}`);
-  return clusters[0]!;
+  const acceptsAny = name === 'latest' || name === 'auto';
+  if (acceptsAny && clusters.length === 1) return clusters[0]!;
+  const listed = await clustersText(run, clusters);
+  throw new RestoreError(
+    acceptsAny
+      ? `the bucket has several clusters, so name one of them: ${listed}`
+      : `the bucket has no restore point of cluster ${name}, only of ${listed}`,
+  );
 }
 
 export async function choosePoint(run: RestoreRun, source: string): Promise<ChosenPoint> {
@@ -61,4 +49,19 @@ export async function choosePoint(run: RestoreRun, source: string): Promise<Chos
   if (point !== undefined) return { ...cluster, point };
   const numbers = cluster.points.map((one) => one.number).join(', ');
   throw new RestoreError(`cluster ${cluster.clusterId} has no restore point ${number}, only ${numbers}`);
+}
+
+/**
+ * Returns the source of a node that starts. Undefined if it may found an empty cluster, because the source is `auto`, and the bucket has
+ * answered that it has no restore point. A node that has the id of its cluster in its settings prefers that cluster.
+ */
+export async function sourceOfStart(
+  run: RestoreRun,
+  source: string,
+  ownId: string | undefined,
+): Promise<string | undefined> {
+  if (source !== 'auto') return source;
+  const clusters = await savedClusters(run);
+  if (clusters.length === 0) return undefined;
+  return clusters.some(({ clusterId }) => clusterId === ownId) ? ownId : source;
 }

@@ -1,0 +1,55 @@
+// Finds the clusters that have restore points under the prefix of a bucket. All calls reject with ObjectStoreError.
+
+import { clusterPrefix } from '../../../core/remote/object-key.ts';
+import type { ListedPoint } from '../../../core/remote/point-key.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { PointStore } from './point-store.ts';
+
+export interface BucketReader {
+  readonly calls: BucketCalls;
+  /** Repeats a call that has failed. */
+  retry<T>(work: () => Promise<T>): Promise<T>;
+  pointsOf(clusterId: string): PointStore;
+}
+
+export interface SavedCluster {
+  readonly clusterId: string;
+  /** Oldest first, and never empty. */
+  readonly points: readonly ListedPoint[];
+}
+
+/** Undefined for a folder that no cluster has made. */
+function clusterIdOf(folder: string): string | undefined {
+  try {
+    const id = decodeURIComponent(folder.slice(0, -1));
+    return id !== '' && clusterPrefix(id) === folder ? id : undefined;
+  } catch (error) {
+    if (error instanceof URIError) return undefined;
+    throw error;
+  }
+}
+
+export const newestTimeOf = ({ points }: SavedCluster): number => points.at(-1)!.timeMs;
+
+/** Sorted by id. The points of the cluster `exceptId` are not listed. */
+export async function savedClusters(reader: BucketReader, exceptId?: string): Promise<SavedCluster[]> {
+  const folders = await reader.retry(async () => {
+    const found: string[] = [];
+    for await (const page of reader.calls.pages({ prefix: '', groupsFolders: true }))
+      found.push(...page.folders);
+    return found;
+  });
+  const clusters: SavedCluster[] = [];
+  for (const clusterId of folders.flatMap((folder) => clusterIdOf(folder) ?? []))
+    if (clusterId !== exceptId) clusters.push({ clusterId, points: await reader.pointsOf(clusterId).list() });
+  return clusters.filter(({ points }) => points.length > 0);
+}
+
+/** The size of all objects of a cluster. It costs one request for each 1,000 objects. */
+export const bytesOfCluster = (reader: BucketReader, clusterId: string): Promise<number> =>
+  reader.retry(async () => {
+    let sum = 0;
+    for await (const { objects } of reader.calls.pages({ prefix: clusterPrefix(clusterId) }))
+      for (const { bytes } of objects) sum += bytes;
+    return sum;
+  });

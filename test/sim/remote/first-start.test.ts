@@ -1,0 +1,135 @@
+// Nodes that start with empty folders and a bucket: `caudal.remote.restore=auto`, other clusters in the prefix, and a replaced disk.
+
+import assert from 'node:assert/strict';
+import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
+import {
+  clientOf,
+  keysIn,
+  loseAll,
+  peersOf,
+  restore,
+  restoring,
+  served,
+  takePoint,
+} from './restore-stage.ts';
+import { scenario, type TieredStage } from './tiered-stage.ts';
+
+const auto = 'caudal.remote.restore=auto';
+const idOf = ({ cluster }: TieredStage, id = 1): string => cluster.broker(id).storage.identity.clusterId;
+
+async function fill(stage: TieredStage): Promise<number> {
+  await stage.cluster.create(orders, 1);
+  await clientOf(stage).produce(orders, ['a', 'b']);
+  return (await takeRestorePoint(clientOf(stage).cluster)).timeMs;
+}
+
+scenario(
+  'with auto, the same settings found a cluster on the first day, and restore it after a loss',
+  async (stage) => {
+    const { cluster } = stage;
+    const clusterId = idOf(stage);
+    const time = await fill(stage);
+    assert.equal(cluster.broker(2).bucketStatus().restoredFrom, null);
+    loseAll(stage);
+    await cluster.start([1, 2, 3]);
+    await cluster.untilWhole();
+    assert.equal(idOf(stage), clusterId);
+    assert.deepEqual(await served(stage), ['a', 'b']);
+    await takePoint(stage);
+    assert.deepEqual(cluster.broker(2).bucketStatus().restoredFrom, { number: 1, time, failedPartitions: 0 });
+  },
+  ({ cluster }) => cluster.settings.push(auto),
+);
+
+scenario('with auto, a broker without a quorum begins empty, and comes back too', async (stage) => {
+  const { cluster } = stage;
+  loseAll(stage);
+  const machine = cluster.machine(1);
+  await startBroker(machine, { settings: [auto] });
+  const client = new SimClient(cluster.machine(2), machine);
+  await client.produce(orders, ['a']);
+  await takeRestorePoint(client.cluster);
+  cluster.erase(1);
+  await startBroker(machine, { settings: [auto] });
+  assert.deepEqual(await new SimClient(cluster.machine(3), machine).read(orders), ['a']);
+});
+
+scenario('with auto, no empty cluster begins while the bucket is away or refuses', async (stage) => {
+  const { cluster, bucket } = stage;
+  const clusterId = idOf(stage);
+  await fill(stage);
+  loseAll(stage);
+  for (const refusal of ['credentials', 'denied', 'no-bucket'] as const) {
+    bucket.refusal = refusal;
+    await assert.rejects(cluster.startWith(4, [auto, peersOf(4)]), {
+      name: 'RestoreError',
+      message: new RegExp(`^cannot restore: .*cannot use the bucket \\(${refusal}\\)`),
+    });
+    assert.equal(cluster.machine(4).disk.exists('/data/meta.properties'), false);
+    cluster.kill(4);
+  }
+  bucket.heal();
+  bucket.refuseFor(120_000);
+  await restore(stage, [4], auto);
+  assert.equal(idOf(stage, 4), clusterId);
+});
+
+scenario(
+  'a new cluster names the one whose restore points it finds, and then a restore lists both with time and size',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    const first = idOf(stage);
+    const time = await fill(stage);
+    const others = (): unknown => cluster.brokers.get(cluster.controller)?.bucketStatus().otherClusters;
+    await cluster.until(() => others() !== null);
+    assert.deepEqual(others(), []);
+    loseAll(stage);
+    await cluster.start([1, 2, 3]);
+    await stage.sleep(10_000);
+    const second = idOf(stage);
+    assert.deepEqual(others(), [{ clusterId: first, time }]);
+    assert.ok(
+      cluster.warnings.some((line) => line.endsWith('the bucket has restore points of another cluster')),
+    );
+    const listed = (id: string, newest: number): string => {
+      const keys = bucket.keys().filter((key) => key.startsWith(`${id}/`));
+      const bytes = keys.reduce((sum, key) => sum + bucket.objects.get(key)!.length, 0);
+      return `${id} (newest point ${new Date(newest).toISOString()}, ${bytes} B)`;
+    };
+    const clusters = `${listed(second, await fill(stage))}, ${listed(first, time)}`;
+    for (const source of [restoring, auto]) {
+      await assert.rejects(cluster.startWith(4, [source, peersOf(4)]), {
+        name: 'RestoreError',
+        message: `cannot restore: the bucket has several clusters, so name one of them: ${clusters}`,
+      });
+      cluster.kill(4);
+    }
+    for (const key of keysIn(stage, 'points')) if (key.includes(first)) bucket.objects.delete(key);
+    await stage.sleep(310_000);
+    assert.deepEqual(others(), []);
+  },
+);
+
+for (const erased of [1, 2, 3])
+  scenario(
+    `broker ${erased} of a restored cluster copies a lost disk from the others when the plan is deleted`,
+    async (stage) => {
+      const { cluster } = stage;
+      await fill(stage);
+      loseAll(stage);
+      await restore(stage);
+      for (const value of ['c', 'd', 'e']) {
+        await clientOf(stage).produce(orders, [value]);
+        await takePoint(stage);
+      }
+      await stage.sleep(2_000);
+      await cluster.stop(erased);
+      cluster.erase(erased);
+      await cluster.startWith(erased, [restoring]);
+      await cluster.untilWhole();
+      assert.deepEqual(await served(stage), ['a', 'b', 'c', 'd', 'e']);
+    },
+  );
