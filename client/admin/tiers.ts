@@ -1,6 +1,6 @@
 /** Asks leaders which records are on their disks, and which in the bucket. No call here causes a request to the bucket. */
 import { errorCode } from '../../common/protocol/error-codes.ts';
-import { describeTiersApi } from '../../common/protocol/generated/describe-tiers.ts';
+import { describeTiersApi, describeTiersRequest } from '../../common/protocol/generated/describe-tiers.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../connection.ts';
 import type { ByPartition, FoundOffset } from './bulk.ts';
@@ -39,7 +39,7 @@ export async function tiersOn(
   const answers = new Map<string, Map<number, PartitionTiers>>();
   if (partitions.size === 0 || !connection.serves(describeTiersApi)) return answers;
   const topics = Array.from(partitions, ([name, numbers]) => ({ name, partitions: [...numbers] }));
-  for (const topic of (await connection.request(describeTiersApi, { includeSpans, timestamp, topics }))
+  for (const topic of (await connection.request(describeTiersApi, describeTiersRequest({ includeSpans, timestamp, topics })))
     .topics) {
     const tiers = new Map<number, PartitionTiers>();
     for (const one of topic.partitions)

@@ -57,11 +57,13 @@ export interface DescribeTiersRequest {
   /** To look up on the disk alone; -3 for the highest one, -1 for none. */
   timestamp: Long;
   topics: DescribeTiersRequestTopic[];
+  /** Asks any replica where its log would continue after an unclean election; this lists objects. */
+  asksContinuation: boolean;
   unknownTags?: UnknownTag[];
 }
 
 export function describeTiersRequest(fields: Partial<DescribeTiersRequest> = {}): DescribeTiersRequest {
-  return { includeSpans: false, timestamp: -1, topics: [], ...fields };
+  return { includeSpans: false, timestamp: -1, topics: [], asksContinuation: false, ...fields };
 }
 
 export function readDescribeTiersRequest(reader: Reader, version: number): DescribeTiersRequest {
@@ -74,16 +76,23 @@ export function readDescribeTiersRequest(reader: Reader, version: number): Descr
     for (let index = 0; index < count; index++) items.push(readDescribeTiersRequestTopic(reader, version));
     topics = items;
   }
+  let asksContinuation: boolean = false;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        asksContinuation = reader.bool();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeTiersRequest = { includeSpans, timestamp, topics };
+  const value: DescribeTiersRequest = { includeSpans, timestamp, topics, asksContinuation };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -97,8 +106,15 @@ export function writeDescribeTiersRequest(writer: Writer, value: DescribeTiersRe
     for (const item of items) writeDescribeTiersRequestTopic(writer, item, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.asksContinuation !== false;
+    writer.uvarint((has0 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.bool(value.asksContinuation);
+      writer.endTag(0, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
@@ -156,11 +172,15 @@ export interface DescribeTiersResponsePartition {
   foundTimestamp: Long;
   /** Sorted; each stands for one or more objects. */
   spans: DescribeTiersResponseSpan[];
+  /** These three answer asksContinuation; -1 if the log would stay as it is. */
+  continuedStartOffset: number;
+  continuedEndOffset: number;
+  continuedLeaderEpoch: number;
   unknownTags?: UnknownTag[];
 }
 
 export function describeTiersResponsePartition(fields: Partial<DescribeTiersResponsePartition> = {}): DescribeTiersResponsePartition {
-  return { partitionIndex: 0, errorCode: 0, localStartOffset: 0, uploadedOffset: -1, bucketBytes: -1, foundOffset: -1, foundTimestamp: -1, spans: [], ...fields };
+  return { partitionIndex: 0, errorCode: 0, localStartOffset: 0, uploadedOffset: -1, bucketBytes: -1, foundOffset: -1, foundTimestamp: -1, spans: [], continuedStartOffset: -1, continuedEndOffset: -1, continuedLeaderEpoch: -1, ...fields };
 }
 
 export function readDescribeTiersResponsePartition(reader: Reader, version: number): DescribeTiersResponsePartition {
@@ -178,16 +198,37 @@ export function readDescribeTiersResponsePartition(reader: Reader, version: numb
     for (let index = 0; index < count; index++) items.push(readDescribeTiersResponseSpan(reader, version));
     spans = items;
   }
+  let continuedStartOffset: number = -1;
+  let continuedEndOffset: number = -1;
+  let continuedLeaderEpoch: number = -1;
   let unknownTags: UnknownTag[] | undefined;
   {
     for (let left = reader.tagCount(); left > 0; left--) {
       const tag = reader.uvarint();
       const size = reader.uvarint();
+      if (tag === 0) {
+        const outer = reader.beginTag(size);
+        continuedStartOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 1) {
+        const outer = reader.beginTag(size);
+        continuedEndOffset = reader.int64();
+        reader.endTag(outer);
+        continue;
+      }
+      if (tag === 2) {
+        const outer = reader.beginTag(size);
+        continuedLeaderEpoch = reader.int32();
+        reader.endTag(outer);
+        continue;
+      }
       unknownTags ??= [];
       unknownTags.push(reader.unknownTag(tag, size));
     }
   }
-  const value: DescribeTiersResponsePartition = { partitionIndex, errorCode, localStartOffset, uploadedOffset, bucketBytes, foundOffset, foundTimestamp, spans };
+  const value: DescribeTiersResponsePartition = { partitionIndex, errorCode, localStartOffset, uploadedOffset, bucketBytes, foundOffset, foundTimestamp, spans, continuedStartOffset, continuedEndOffset, continuedLeaderEpoch };
   if (unknownTags !== undefined) value.unknownTags = unknownTags;
   return value;
 }
@@ -206,8 +247,29 @@ export function writeDescribeTiersResponsePartition(writer: Writer, value: Descr
     for (const item of items) writeDescribeTiersResponseSpan(writer, item, version);
   }
   {
-    writer.uvarint((value.unknownTags?.length ?? 0));
-    writer.unknownTags(value.unknownTags, 0, Infinity);
+    const has0 = value.continuedStartOffset !== -1;
+    const has1 = value.continuedEndOffset !== -1;
+    const has2 = value.continuedLeaderEpoch !== -1;
+    writer.uvarint((has0 ? 1 : 0) + (has1 ? 1 : 0) + (has2 ? 1 : 0) + (value.unknownTags?.length ?? 0));
+    let unknown = writer.unknownTags(value.unknownTags, 0, 0);
+    if (has0) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.continuedStartOffset);
+      writer.endTag(0, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 1);
+    if (has1) {
+      const tagged = writer.beginTag();
+      tagged.int64(value.continuedEndOffset);
+      writer.endTag(1, tagged);
+    }
+    unknown = writer.unknownTags(value.unknownTags, unknown, 2);
+    if (has2) {
+      const tagged = writer.beginTag();
+      tagged.int32(value.continuedLeaderEpoch);
+      writer.endTag(2, tagged);
+    }
+    writer.unknownTags(value.unknownTags, unknown, Infinity);
   }
 }
 
