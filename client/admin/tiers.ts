@@ -39,8 +39,9 @@ export async function tiersOn(
   const answers = new Map<string, Map<number, PartitionTiers>>();
   if (partitions.size === 0 || !connection.serves(describeTiersApi)) return answers;
   const topics = Array.from(partitions, ([name, numbers]) => ({ name, partitions: [...numbers] }));
-  for (const topic of (await connection.request(describeTiersApi, describeTiersRequest({ includeSpans, timestamp, topics })))
-    .topics) {
+  for (const topic of (
+    await connection.request(describeTiersApi, describeTiersRequest({ includeSpans, timestamp, topics }))
+  ).topics) {
     const tiers = new Map<number, PartitionTiers>();
     for (const one of topic.partitions)
       tiers.set(one.partitionIndex, {

@@ -3,6 +3,7 @@
 //
 // Segments are rolled early, because only sealed ones can go, and the default size may exceed the local retention or the whole disk.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { localRetention, type TieringLimits } from '../../core/remote/tiering-rules.ts';
@@ -26,6 +27,7 @@ export interface TieredReplica {
 interface Drop {
   readonly replica: Replica;
   readonly truncations: number;
+  readonly uploaded: ValidOffsets | undefined;
   /** The segments that may go, oldest first. */
   readonly segments: readonly SealedSegment[];
   /** The segments that go end here. */
@@ -101,9 +103,8 @@ export class LocalRetention {
       config,
     };
     const end = sealed[expiredSegments(facts, this.#store.context.clock.wall()) - 1]?.nextBaseOffset ?? 0;
-    return [
-      { replica, truncations, segments: sealed.filter(({ nextBaseOffset }) => nextBaseOffset <= limit), end },
-    ];
+    const segments = sealed.filter(({ nextBaseOffset }) => nextBaseOffset <= limit);
+    return [{ replica, truncations, uploaded, segments, end }];
   }
 
   #isActiveDue({ stored: { log } }: Replica, { retentionMs, retentionBytes }: TieringLimits): boolean {
@@ -115,7 +116,7 @@ export class LocalRetention {
     return retentionMs >= 0 && activeAge(active, now, now) >= retentionMs;
   }
 
-  async #drop({ replica, truncations, segments, end }: Drop): Promise<void> {
+  async #drop({ replica, truncations, uploaded, segments, end }: Drop): Promise<void> {
     const { stored } = replica;
     const { log } = stored;
     // An earlier drop has waited for the disk.
@@ -127,8 +128,14 @@ export class LocalRetention {
       this.#store.askForCheckpoint();
     }
     const offset = segments.findLast(({ nextBaseOffset }) => nextBaseOffset <= limit)?.nextBaseOffset ?? 0;
-    if (offset > log.logStartOffset && offset >= log.localStartOffset)
-      await dropUploaded(this.#store, stored, offset as Offset);
+    if (offset <= log.logStartOffset || offset < log.localStartOffset) return;
+    const isCovered =
+      uploaded !== undefined && uploaded.from <= log.localStartOffset && offset <= uploaded.end;
+    assert(
+      isCovered || offset === log.localStartOffset,
+      'a segment leaves the disk only when verified objects have its records',
+    );
+    await dropUploaded(this.#store, stored, offset as Offset);
   }
 }
 

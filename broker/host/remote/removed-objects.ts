@@ -4,12 +4,18 @@
 //
 // The prefix of a topic that the metadata does not know is only reported: the metadata may be older than the bucket.
 
+import { assert } from '../../../common/base/assert.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
-import { clusterPrefix, parseObjectKey, partitionPrefix } from '../../core/remote/object-key.ts';
+import {
+  clusterPrefix,
+  parseObjectKey,
+  partitionPrefix,
+  type RemoteObject,
+} from '../../core/remote/object-key.ts';
 import { purged, type Removal, removalsIn } from '../../core/metadata/removals.ts';
 import { bucketLimits } from '../../limits.ts';
 import { processInParallel } from '../../log/parallel-work.ts';
@@ -33,6 +39,10 @@ interface Sweep extends Removal {
   dueAt: number;
   /** The objects were deleted once. */
   isRepeated: boolean;
+}
+
+interface RemovedObject extends RemoteObject {
+  readonly index: number;
 }
 
 const retryMs = 30_000;
@@ -105,17 +115,22 @@ export class RemovedObjects {
   }
 
   async #sweep(sweep: Sweep): Promise<void> {
-    const { calls, controller, ports } = this.#options;
+    const { calls, controller, metadata, ports } = this.#options;
     const { topicId, cause } = sweep;
     let objects = 0;
-    const remove = (key: string): Promise<void> =>
+    const remove = ({ key, index, leaderEpoch }: RemovedObject): Promise<void> =>
       calls.retry(3, async () => {
         this.#requireActive();
+        const topic = storedTopic(metadata.image().topics, topicId);
+        assert(
+          topic === undefined || leaderEpoch < firstLeaderEpochOf(topic, index),
+          'the controller deletes no object of a partition that exists',
+        );
         await calls.delete(key);
       });
-    for await (const keys of this.#removedKeys(sweep)) {
-      await processInParallel(keys, () => deletionsInFlight, remove);
-      objects += keys.length;
+    for await (const page of this.#removedObjects(sweep)) {
+      await processInParallel(page, () => deletionsInFlight, remove);
+      objects += page.length;
     }
     if (objects > 0) ports.logger.info('the objects of removed partitions are deleted', { topicId, objects });
     else if (sweep.isRepeated) await controller.propose('endRemovals', [{ topicId, cause }]);
@@ -123,14 +138,15 @@ export class RemovedObjects {
   }
 
   /** A growth may have added the index of a folded partition again. Its new objects have later leader epochs. */
-  async *#removedKeys({ topicId, cause }: Removal): AsyncGenerator<string[]> {
+  async *#removedObjects({ topicId, cause }: Removal): AsyncGenerator<RemovedObject[]> {
     const { calls, clusterId, metadata } = this.#options;
     const topic = storedTopic(metadata.image().topics, topicId);
     if (topic === undefined && cause === purged) {
       for await (const { objects } of calls.pages({ prefix: `${clusterPrefix(clusterId)}${topicId}/` }))
         yield objects.flatMap(({ key }) => {
           const index = Number(key.split('/')[2]);
-          return parseObjectKey(partitionPrefix(clusterId, topicId, index), key)?.key ?? [];
+          const object = parseObjectKey(partitionPrefix(clusterId, topicId, index), key);
+          return object === undefined ? [] : [{ ...object, index }];
         });
       return;
     }
@@ -138,7 +154,9 @@ export class RemovedObjects {
       const firstEpoch = firstLeaderEpochOf(topic!, index);
       if (firstEpoch === 0) continue;
       for await (const page of calls.objects(partitionPrefix(clusterId, topicId, index), 0, 1_000))
-        yield page.filter(({ leaderEpoch }) => leaderEpoch < firstEpoch).map(({ key }) => key);
+        yield page
+          .filter(({ leaderEpoch }) => leaderEpoch < firstEpoch)
+          .map((object) => ({ ...object, index }));
     }
   }
 

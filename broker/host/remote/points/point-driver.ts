@@ -4,6 +4,7 @@
 //
 // A point that is interrupted leaves only copies behind, which the next one deletes.
 
+import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
@@ -181,6 +182,13 @@ export class PointDriver {
     for (const listed of kept)
       for (const saved of (listed === last ? newest : await store.read(listed))?.partitions ?? [])
         for (const copy of saved.copies) needless.delete(copyKey(store.clusterId, saved, copy));
+    assert(kept.has(last), 'the newest restore point is never deleted');
+    assert(
+      newest.partitions.every((saved) =>
+        saved.copies.every((copy) => !needless.has(copyKey(store.clusterId, saved, copy))),
+      ),
+      'no copy of the newest restore point is deleted',
+    );
     for (const keys of [points.filter((point) => !kept.has(point)).map(({ key }) => key), needless])
       await processInParallel(
         keys,

@@ -1,10 +1,12 @@
 // The objects of a partition that this broker leads, for one leader epoch. It runs one job at a time: list, delete or upload. A failed job is
 // repeated for ever, after a pause with jitter. A partition without new records and without expired objects makes no request.
 
+import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import { uploadedTags } from '../../../core/remote/fetch-tags.ts';
+import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import { type ObjectSummary, spanOf } from '../../../core/remote/object-summary.ts';
 import { copyLag, isTiered, isUploadDue, mayUpload } from '../../../core/remote/tiering-rules.ts';
 import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
@@ -21,7 +23,7 @@ import type { HostedTopic } from '../../replication/replica-manager.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketCheck } from '../bucket-check.ts';
 import type { ObjectDamages } from '../object-damages.ts';
-import { mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
+import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
 import type { ObjectUploads } from './object-uploads.ts';
 
 /** What all led partitions share. */
@@ -67,7 +69,7 @@ export class LedObjects {
   #agingStart = { offset: 0, since: -Infinity };
   #listed = { at: -Infinity, damages: 0, firstEnd: Infinity, hasInvalid: false };
   #listAgainAt = Infinity;
-  #garbage: string[] = [];
+  #garbage: RemoteObject[] = [];
   #verifiedKey: string | undefined;
   readonly #corruptKeys = new Set<string>();
   #isBusy = false;
@@ -320,10 +322,14 @@ export class LedObjects {
   /** A failure does not delay the uploads. */
   async #delete(): Promise<void> {
     const { calls, mayWrite } = this.#context;
-    const remove = (key: string): Promise<void> =>
+    const remove = (object: RemoteObject): Promise<void> =>
       calls.retry(3, async () => {
-        if (!this.#hasEnded && mayWrite()) await calls.delete(key);
-        else this.#listed.firstEnd = 0;
+        if (this.#hasEnded || !mayWrite()) {
+          this.#listed.firstEnd = 0;
+          return;
+        }
+        assertDeletable(this.place.leader, object);
+        await calls.delete(object.key);
       });
     try {
       await processInParallel(this.#garbage.splice(0), () => deletionsInFlight, remove);
@@ -345,6 +351,7 @@ export class LedObjects {
       this.#retryAt = this.#now + 1_000;
       return;
     }
+    assert(object.baseOffset === from && object.endOffset <= end, 'an object has only stable records');
     this.#verifiedKey = object.key;
     this.#listed.firstEnd = Math.min(this.#listed.firstEnd, object.endOffset);
     const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);

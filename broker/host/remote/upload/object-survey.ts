@@ -1,9 +1,12 @@
 // Lists all objects of a partition, page by page. It sums up the valid ones, and finds those that the leader may delete: objects that end at
 // or below a confirmed log start, and invalid ones of earlier epochs. An object of a later epoch is never among them.
 
+import { assert } from '../../../../common/base/assert.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import { ObjectSummary, spanOf } from '../../../core/remote/object-summary.ts';
-import { validOffsets } from '../../../core/remote/valid-offsets.ts';
+import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 
@@ -17,8 +20,8 @@ export interface SurveyOrder {
 
 export interface ObjectSurvey {
   readonly summary: ObjectSummary;
-  /** Keys to delete. There may be more. */
-  readonly garbage: string[];
+  /** Objects to delete. There may be more. */
+  readonly garbage: RemoteObject[];
   /** The valid object that reaches furthest. */
   newest: (RemoteObject & { readonly validEnd: number }) | undefined;
   /** The lowest end of the objects that are no garbage; Infinity without one. */
@@ -35,16 +38,50 @@ const garbageMax = 1_000;
 export const mayDeleteInvalid = (leader: PartitionLeader, confirmedStart: number): boolean =>
   leader.isSettledEverywhere && confirmedStart >= leader.stored.log.logStartOffset;
 
+/** A copy of the leader epochs of the log. It ends with the epoch of this leader. */
+function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStart[] {
+  const history = [...log.epochs.starts];
+  // A failed write removes an epoch without records. The objects of the epoch before it must still end here.
+  if (history.at(-1)?.epoch !== leaderEpoch)
+    history.push({ epoch: leaderEpoch, startOffset: log.logEndOffset });
+  return history;
+}
+
+/** Checks an object right before its deletion. The leader epoch must not have ended. */
+export function assertDeletable(leader: PartitionLeader, object: RemoteObject): void {
+  assert(object.leaderEpoch <= leader.leaderEpoch, 'no object of a later leader epoch is deleted');
+  assert(
+    validOffsets(object, historyOf(leader), leader.stored.log.logStartOffset) === undefined,
+    'no valid object that ends above the log start offset is deleted',
+  );
+}
+
+/** Checks an object before segments may be dropped because of it. The leader epoch must not have ended. */
+export function assertValid(
+  leader: PartitionLeader,
+  object: RemoteObject,
+  { from, end }: ValidOffsets,
+): void {
+  const { log } = leader.stored;
+  assert(end <= log.logEndOffset, 'a valid object ends within the log');
+  for (const offset of [from, end - 1]) {
+    // The log has no epoch for offsets below its start, and an imported log may have none for its first records.
+    const epoch = log.epochs.epochFor(offset as Offset) ?? object.leaderEpoch;
+    assert(
+      epoch === object.leaderEpoch,
+      'a valid object has the leader epoch that the log has at its offsets',
+    );
+  }
+}
+
 /** Rejects with ObjectStoreError. */
 export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Promise<ObjectSurvey> {
   const { leader, prefix, confirmedStart } = order;
   const { log } = leader.stored;
-  const [history, { logStartOffset }] = [[...log.epochs.starts], log];
-  // A failed write removes an epoch without records. The objects of the epoch before it must still end here.
-  if (history.at(-1)?.epoch !== leader.leaderEpoch)
-    history.push({ epoch: leader.leaderEpoch, startOffset: log.logEndOffset });
+  const { logStartOffset } = log;
+  const history = historyOf(leader);
   const deletesInvalid = mayDeleteInvalid(leader, confirmedStart);
-  const invalid: string[] = [];
+  const invalid: RemoteObject[] = [];
   const survey: ObjectSurvey = {
     summary: new ObjectSummary(),
     garbage: [],
@@ -54,7 +91,7 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
     foreign: undefined,
   };
   for await (const page of calls.objects(prefix, 0, 1_000)) {
-    if (leader.hasEnded) break;
+    if (leader.hasEnded || log.closed) break;
     for (const object of page) {
       const { key, leaderEpoch, endOffset } = object;
       if (
@@ -65,14 +102,15 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
         continue;
       }
       if (endOffset <= confirmedStart && survey.garbage.length < garbageMax) {
-        survey.garbage.push(key);
+        survey.garbage.push(object);
         continue;
       }
       survey.firstEnd = Math.min(survey.firstEnd, endOffset);
       const valid = validOffsets(object, history, logStartOffset);
       if (valid === undefined) {
-        if (endOffset > logStartOffset && invalid.length <= garbageMax) invalid.push(key);
+        if (endOffset > logStartOffset && invalid.length <= garbageMax) invalid.push(object);
       } else if (object.isWhole && !order.isDamaged(key)) {
+        assertValid(leader, object, valid);
         survey.summary.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));
         if (valid.end > (survey.newest?.validEnd ?? 0)) survey.newest = { ...object, validEnd: valid.end };
       }
