@@ -604,6 +604,18 @@ spec:
                       description: Further names by which browsers reach the console, such as that of your own proxy. The names of its
                         Service, Ingress and HTTPRoute, localhost and IP addresses always work.
                       maxItems: 16
+                    trustedProxies:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 49
+                        description: An IP address, or a range such as 10.244.0.0/16.
+                        pattern: ^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)(/[1-9][0-9]{0,2})?$
+                      x-kubernetes-list-type: set
+                      description: The addresses of your ingress controller or Gateway. The console takes the address of a caller from their
+                        header X-Forwarded-For. If omitted, all callers behind a proxy share its limit of failed
+                        sign-ins.
+                      maxItems: 32
                     ingress:
                       type: object
                       properties:
@@ -628,7 +640,7 @@ spec:
                             type: string
                             maxLength: 4096
                           maxProperties: 64
-                          description: Annotations of the Ingress.
+                          description: Annotations of the Ingress. nginx.ingress.kubernetes.io/proxy-body-size is 8m unless you set it.
                       required:
                         - host
                       description: An Ingress for the console.
@@ -669,6 +681,13 @@ spec:
                             - http
                           description: "The protocol between browsers and the Gateway. Default: https."
                           default: https
+                        requestTimeout:
+                          type: string
+                          maxLength: 253
+                          description: "The time that the Gateway allows for a whole response. 0s removes the limit, which tails, searches and
+                            downloads need. If omitted, the default of the Gateway: 15s in Envoy Gateway. Not every
+                            Gateway supports it."
+                          pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         annotations:
                           type: object
                           additionalProperties:

@@ -1,4 +1,6 @@
 /** `caudal console`: parses the command line. console/main.ts does the rest. */
+import { isIP } from 'node:net';
+
 import { Command, InvalidArgumentError, Option } from 'commander';
 
 import type { ConsoleArguments } from '../../console/main.ts';
@@ -15,6 +17,7 @@ interface Flags extends ClientOptions, RegistryOptions {
   readonly pathPrefix?: string;
   readonly publicUrl?: URL;
   readonly allowedHosts?: readonly string[];
+  readonly trustedProxies?: readonly string[];
   readonly output: 'text' | 'json';
 }
 
@@ -41,6 +44,21 @@ function parseHosts(text: string): readonly string[] {
   if (hosts.some((host) => !/^[\w.-]+(?::\d+)?$/.test(host)))
     throw new InvalidArgumentError('It must be a list of host names, such as console.example.com.');
   return hosts;
+}
+
+function isAddressRange(text: string): boolean {
+  const [, address = '', bits] = /^([^/%]+)(?:\/([1-9]\d*))?$/.exec(text) ?? [];
+  const version = isIP(address);
+  return version !== 0 && Number(bits ?? 1) <= (version === 4 ? 32 : 128);
+}
+
+function parseProxies(text: string): readonly string[] {
+  const proxies = text.match(/[^\s,]+/g) ?? [];
+  if (!proxies.every(isAddressRange))
+    throw new InvalidArgumentError(
+      'It must be a list of IP addresses or ranges, such as 127.0.0.1,10.0.0.0/8. A range of all addresses is not allowed.',
+    );
+  return proxies;
 }
 
 /** Commander would take any value of the variable as true, even `false`. */
@@ -71,6 +89,7 @@ async function consoleArguments(flags: Flags): Promise<ConsoleArguments> {
     pathPrefix: flags.pathPrefix ?? prefixOfUrl ?? '',
     publicUrl,
     allowedHosts: flags.allowedHosts ?? [],
+    trustedProxies: flags.trustedProxies ?? [],
     registry: await openRegistry(flags, settings),
   };
 }
@@ -88,6 +107,11 @@ export function consoleCommand(): Command {
       '--allowed-hosts <host,...>',
       'further host names by which browsers reach the console',
       parseHosts,
+    )
+    .option(
+      '--trusted-proxies <address,...>',
+      'IP addresses or CIDR ranges of the reverse proxies whose X-Forwarded-For names the caller',
+      parseProxies,
     );
   const command = new Command('console').description('serve the web console and its HTTP API for a cluster');
   // An option must have its variable before it is added. The bootstrap servers have theirs already.

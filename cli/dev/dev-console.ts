@@ -39,6 +39,7 @@ export function startDevConsole(
         pathPrefix: '',
         publicUrl: undefined,
         allowedHosts: [],
+        trustedProxies: [],
       },
       createLogger({ level: 'warn' }),
     ),

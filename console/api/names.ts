@@ -1,10 +1,24 @@
 /**
- * Names as segments of a path, in the API and in the addresses of the page. Browsers and proxies remove the segments `.`, `..` and the
- * empty one, even if they are percent-encoded. These are valid group ids, so they get a `~` in front.
+ * Names as segments of a path, in the API and in the addresses of the page. Percent-encoding is not enough for two kinds of names:
+ *
+ * - Browsers and proxies remove the segments `.`, `..` and the empty one. These are valid group ids, so they get a `~` in front.
+ * - Many proxies decode `%2F` and `%5C`, which splits the segment. So a name with a slash or a backslash gets a `~` in front, and has
+ *   `~2F`, `~5C` and `~7E` in place of `/`, `\` and `~`. A name that looks like this form is written in it too.
  */
 
-export const segmentOf = (name: string): string =>
-  encodeURIComponent(/^~*\.{0,2}$/.test(name) ? `~${name}` : name);
+const isEscaped = (segment: string): boolean => /^~[^~]*(?:~(?:2F|5C|7E)[^~]*)+$/.test(segment);
+
+const escaped = (name: string): string =>
+  `~${name.replaceAll('~', '~7E').replaceAll('/', '~2F').replaceAll('\\', '~5C')}`;
+
+export function segmentOf(name: string): string {
+  if (/[/\\]/.test(name) || isEscaped(name)) return encodeURIComponent(escaped(name));
+  return encodeURIComponent(/^~*\.{0,2}$/.test(name) ? `~${name}` : name);
+}
 
 /** `segment` is percent-decoded already. */
-export const nameOf = (segment: string): string => (/^~+\.{0,2}$/.test(segment) ? segment.slice(1) : segment);
+export function nameOf(segment: string): string {
+  if (isEscaped(segment))
+    return segment.slice(1).replaceAll('~2F', '/').replaceAll('~5C', '\\').replaceAll('~7E', '~');
+  return /^~+\.{0,2}$/.test(segment) ? segment.slice(1) : segment;
+}

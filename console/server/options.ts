@@ -18,6 +18,8 @@ export interface ConsoleOptions {
   readonly publicUrl: URL | undefined;
   /** In lower case; each may have a port. */
   readonly allowedHosts: readonly string[];
+  /** Addresses and CIDR ranges. The headers X-Forwarded-For and X-Forwarded-Host count only from these peers. */
+  readonly trustedProxies: readonly string[];
   readonly registry?: SchemaRegistry | undefined;
 }
 
@@ -28,8 +30,8 @@ const isLoopback = (host: string): boolean =>
   host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 
 /** True if other machines can reach the console, directly or through a proxy. */
-export const isExposed = ({ listen, publicUrl, allowedHosts }: ConsoleOptions): boolean =>
-  !isLoopback(listen.host) || publicUrl !== undefined || allowedHosts.length > 0;
+export const isExposed = ({ listen, publicUrl, allowedHosts, trustedProxies }: ConsoleOptions): boolean =>
+  !isLoopback(listen.host) || publicUrl !== undefined || allowedHosts.length > 0 || trustedProxies.length > 0;
 
 /** Undefined if the console accepts changes. */
 export function readOnlyReason(options: ConsoleOptions): string | undefined {

@@ -34,6 +34,7 @@ const documentation = (pathPrefix: string): SwaggerOptions => ({
       description: [
         'Offsets are decimal strings. Times are milliseconds since 1970. Errors are problem details (RFC 9457).',
         'Names in paths are percent-encoded. A name that is empty, `.` or `..`, with any number of `~` before it, gets one more `~` in front.',
+        'Some proxies decode `%2F`. For them, write a name with `~` in front, and with `~2F`, `~5C` and `~7E` in place of slash, backslash and `~`: `team/app` is `~team~2Fapp`. A name that already has this form must be written so.',
         `Limits: ${limits.bodyBytesMax} bytes in a body, unless a route says otherwise; ${limits.requestsPerSecond} requests a second and ${limits.streamsPerIdentityMax} open streams for one user.`,
       ].join('\n\n'),
     },
@@ -69,6 +70,7 @@ export async function buildServer(options: ConsoleOptions, parts: ServerParts): 
     http: { maxHeaderSize: limits.headerBytesMax },
     routerOptions: { maxParamLength: limits.pathParameterLengthMax },
     forceCloseConnections: true,
+    trustProxy: options.trustedProxies.length > 0 && [...options.trustedProxies],
     // By default fastify silently removes unknown fields. A request could then do more than the caller wants.
     ajv: { customOptions: { removeAdditional: false } },
     rewriteUrl: ({ url = '/' }) => withoutPrefix(url, options.pathPrefix),
@@ -80,7 +82,10 @@ export async function buildServer(options: ConsoleOptions, parts: ServerParts): 
   app.setErrorHandler((error, _, reply) => sendError(reply, error, logger));
   app.addHook('onRequest', async (request, reply) => {
     reply.headers(safetyHeaders);
-    if (!probes.includes(request.url)) checkHost(request.headers, options);
+    if (probes.includes(request.url)) return;
+    checkHost(request.headers.host ?? '', options);
+    // A trusted proxy that replaces Host names the original in X-Forwarded-Host.
+    checkHost(request.host, options);
   });
   const callers = new Callers(options, parts.access);
   app.addHook('onClose', async () => callers.close());

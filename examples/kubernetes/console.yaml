@@ -10,6 +10,8 @@ spec:
     pathPrefix: /kafka
     ingress: { host: tools.example.com, className: internal, tlsSecretName: tools-example-com }
     # With the Gateway API, instead of ingress:
-    # httpRoute: { host: tools.example.com, parentRef: { name: internal, namespace: gateways } }
+    # httpRoute: { host: tools.example.com, requestTimeout: 0s, parentRef: { name: internal, namespace: gateways } }
+    # The addresses of the ingress controller's pods, so that one person's wrong passwords do not slow the others:
+    # trustedProxies: [10.244.0.0/16]
     # schemaRegistry: { url: "http://registry:8081", basicAuthSecretName: registry-login }
     resources: { limits: { memory: 512Mi } }

@@ -15,7 +15,7 @@ export const safetyHeaders: Readonly<Record<string, string>> = {
   'cache-control': 'no-store',
 };
 
-export function checkHost({ host = '' }: IncomingHttpHeaders, options: ConsoleOptions): void {
+export function checkHost(host: string, options: ConsoleOptions): void {
   const name = URL.parse(`http://${host}`)?.hostname ?? '';
   // Rebinding needs a name in the DNS, so addresses are safe.
   if (name === 'localhost' || isIP(name.replace(/^\[|\]$/g, '')) !== 0) return;

@@ -80,6 +80,14 @@ export interface RouteContext {
   identify(request: FastifyRequest): Promise<Identity>;
 }
 
+/**
+ * Ends a download so that the caller sees an error. In HTTP/1.0, which nginx uses by default, a closed connection is the normal end of
+ * a body. So the connection is reset.
+ */
+function breakOff({ raw }: FastifyReply): void {
+  if (raw.socket?.destroyed === false) raw.socket.resetAndDestroy();
+}
+
 export class Routes {
   readonly options: ConsoleOptions;
   readonly logger: Logger;
@@ -87,12 +95,16 @@ export class Routes {
   readonly #context: RouteContext;
   /** The caller of each open stream. */
   readonly #streams = new Map<FastifyReply, Identity>();
+  readonly #downloads = new Set<FastifyReply>();
 
   constructor(app: FastifyInstance, context: RouteContext) {
     this.#app = app;
     this.#context = context;
     this.options = context.options;
     this.logger = context.logger;
+    app.addHook('preClose', async () => {
+      for (const reply of this.#downloads) breakOff(reply);
+    });
   }
 
   json<P, Q, B, R = void>(route: JsonRoute<P, Q, B, R>): void {
@@ -129,6 +141,7 @@ export class Routes {
     );
     this.#add(route, { 200: { description: 'A file.', content } }, async (call, reply) => {
       this.#admit(call.identity, reply);
+      this.#downloads.add(reply);
       const { fileName, contentType, chunks } = await route.handle(call);
       const headers = {
         'content-type': contentType,
@@ -137,7 +150,7 @@ export class Routes {
       await this.#pour(reply, call.signal, headers, chunks).catch((error: unknown) => {
         if (!reply.sent) throw error;
         this.logger.warn('download failed', { detail: problemOf(error, this.logger).detail });
-        reply.raw.destroy();
+        breakOff(reply);
       });
     });
   }
@@ -228,6 +241,7 @@ export class Routes {
           await answer(call as Call<P, Q, B>, reply);
         } finally {
           this.#streams.delete(reply);
+          this.#downloads.delete(reply);
           if (route.writes)
             this.logger.info('change requested', { user: identity.user, operationId, params });
         }

@@ -1,4 +1,6 @@
 /** Sign-in and sign-out, and the identity of each request: from the header Authorization, or from the session cookie. */
+import { isIP } from 'node:net';
+
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
 import type { Logger } from '../../../common/port/logger.ts';
@@ -19,6 +21,17 @@ function credentialsIn(authorization: string): Credentials {
   if (scheme.toLowerCase() === 'bearer') return { token: value };
   const [username = '', ...rest] = Buffer.from(value, 'base64').toString().split(':');
   return { username, password: rest.join(':') };
+}
+
+/**
+ * The address of the caller. Behind a trusted proxy, it comes from X-Forwarded-For. Some proxies add the port there, which would make each
+ * connection a new caller.
+ */
+function addressOf(request: FastifyRequest): string {
+  // A connection that has closed has no address.
+  const ip = (request.ip as string | undefined) ?? '';
+  const candidates = [ip, ip.replace(/^\[?(.*?)\]?(?::\d+)?$/, '$1')];
+  return candidates.find((one) => isIP(one) !== 0) ?? request.socket.remoteAddress ?? '';
 }
 
 export class Callers {
@@ -65,7 +78,7 @@ export class Callers {
     };
     app.post<{ Body: Credentials }>('/session', { schema: signIn }, async (request, reply) => {
       if (this.#shared !== undefined) throw new HttpError(400, 'This cluster has no sign-in.');
-      const address = request.ip;
+      const address = addressOf(request);
       this.#rates.count(`address ${address}`, performance.now());
       const caller = await this.#sessions.signIn(request.body, address).catch((error: unknown) => {
         // Without the name: people type passwords into that field.
@@ -99,10 +112,13 @@ export class Callers {
           ((await this.#sessions.byId(this.#sessionId(request))) ??
           (authorization === undefined
             ? undefined
-            : await this.#sessions.byCredentials(credentialsIn(authorization), request.ip)))
+            : await this.#sessions.byCredentials(credentialsIn(authorization), addressOf(request))))
         : { identity: this.#shared };
     const user = caller?.identity.user;
-    this.#rates.count(user === undefined ? `address ${request.ip}` : `user ${user}`, performance.now());
+    this.#rates.count(
+      user === undefined ? `address ${addressOf(request)}` : `user ${user}`,
+      performance.now(),
+    );
     return caller;
   }
 

@@ -2,6 +2,7 @@
 import type { SchemaRegistry } from '../../../common/schemas/registry.ts';
 import { type ExportQuery, pageRecordsMax, type RecordContent, type TopicRecord } from '../../api/records.ts';
 import { HttpError } from '../http/errors.ts';
+import { csvCell } from './csv.ts';
 import { startOf } from './cursor.ts';
 import { compileFilter } from './filter.ts';
 import { readPage } from './page.ts';
@@ -10,20 +11,16 @@ import type { ScanPlan } from './topic-scan.ts';
 
 const columns = 'partition,offset,timestamp,key,keyEncoding,value,valueEncoding,headers,transaction\r\n';
 
-/** Spreadsheets run a cell that starts like a formula, also in quotes. An apostrophe prevents that. */
-const cell = (text: string): string =>
-  `"${/^(?:[\s\p{C}]*[=+\-@＝＋－＠]|['\t\r\n])/u.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
-
 function contentCells(content: RecordContent | null): string {
   if (content === null) return ',null';
   const encoding = (['json', 'text', 'base64'] as const).find((name) => content[name] !== undefined)!;
-  return `${cell(content[encoding]!)},${encoding}`;
+  return `${csvCell(content[encoding]!)},${encoding}`;
 }
 
 function csvLine(record: TopicRecord): string {
   const { partition, offset, timestampMs, key, value, headers, transaction = '' } = record;
   const time = record.exactTimestamp ?? (new Date(timestampMs).toJSON() as string | null) ?? timestampMs;
-  const cells = [contentCells(key), contentCells(value), cell(JSON.stringify(headers))];
+  const cells = [contentCells(key), contentCells(value), csvCell(JSON.stringify(headers))];
   return `${[partition, offset, time, ...cells, transaction].join()}\r\n`;
 }
 

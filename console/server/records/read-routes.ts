@@ -90,7 +90,7 @@ function listRoutes(routes: Routes): void {
     path: '/topics/:topic/records/export',
     operationId: 'exportRecords',
     summary: 'Download whole records as NDJSON or CSV',
-    description: `A CSV cell that starts like a formula or with an apostrophe gets an apostrophe in front. A gap fails the download.`,
+    description: `A CSV cell that starts like a formula or with an apostrophe gets an apostrophe in front. So does such text after a semicolon, a tab or a line end inside a cell. A gap fails the download.`,
     query: api.exportQuerySchema,
     contentTypes: ['application/x-ndjson', 'text/csv'],
     handle: async (call) => ({

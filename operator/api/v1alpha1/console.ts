@@ -33,6 +33,7 @@ export interface ConsoleRoute {
   readonly host: string;
   readonly parentRef: GatewayRef;
   readonly scheme: 'https' | 'http';
+  readonly requestTimeout?: string;
   readonly annotations?: StringMap;
 }
 
@@ -48,6 +49,7 @@ export interface ConsoleSpec {
   readonly allowWrites?: boolean;
   readonly pathPrefix?: string;
   readonly allowedHosts?: readonly string[];
+  readonly trustedProxies?: readonly string[];
   readonly ingress?: ConsoleIngress;
   readonly httpRoute?: ConsoleRoute;
   readonly networkPolicyPeers?: readonly JsonObject[];
@@ -74,7 +76,12 @@ const ingress = fields<ConsoleIngress>(
     tlsSecretName: optional(
       name('The Secret with the certificate for the host. If omitted, the Ingress has no TLS.'),
     ),
-    annotations: optional(stringMap({ description: 'Annotations of the Ingress.' })),
+    annotations: optional(
+      stringMap({
+        description:
+          'Annotations of the Ingress. nginx.ingress.kubernetes.io/proxy-body-size is 8m unless you set it.',
+      }),
+    ),
   },
   { description: 'An Ingress for the console.' },
 );
@@ -94,6 +101,13 @@ const httpRoute = fields<ConsoleRoute>(
       description: 'The protocol between browsers and the Gateway.',
       default: 'https',
     }),
+    requestTimeout: optional(
+      text({
+        description:
+          'The time that the Gateway allows for a whole response. 0s removes the limit, which tails, searches and downloads need. If omitted, the default of the Gateway: 15s in Envoy Gateway. Not every Gateway supports it.',
+        pattern: '^([0-9]{1,5}(h|m|s|ms)){1,4}$',
+      }),
+    ),
     annotations: optional(stringMap({ description: 'Annotations of the HTTPRoute.' })),
   },
   { description: 'An HTTPRoute of the Gateway API for the console.' },
@@ -150,6 +164,20 @@ export const consoleSpec: Field<ConsoleSpec> = fields<ConsoleSpec>(
           'Further names by which browsers reach the console, such as that of your own proxy. The names of its Service, Ingress and HTTPRoute, localhost and IP addresses always work.',
         maxItems: 16,
       }),
+    ),
+    trustedProxies: optional(
+      set(
+        text({
+          description: 'An IP address, or a range such as 10.244.0.0/16.',
+          maxLength: 49,
+          pattern: '^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)(/[1-9][0-9]{0,2})?$',
+        }),
+        {
+          description:
+            'The addresses of your ingress controller or Gateway. The console takes the address of a caller from their header X-Forwarded-For. If omitted, all callers behind a proxy share its limit of failed sign-ins.',
+          maxItems: 32,
+        },
+      ),
     ),
     ingress: optional(ingress),
     httpRoute: optional(httpRoute),

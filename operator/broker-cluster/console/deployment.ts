@@ -95,6 +95,7 @@ function variablesOf(parts: ConsoleParts): readonly JsonObject[] {
     CAUDAL_CONSOLE_COMMAND_CONFIG: `${configFolder}/client.properties`,
     CAUDAL_CONSOLE_LISTEN: `0.0.0.0:${consolePort}`,
     CAUDAL_CONSOLE_ALLOWED_HOSTS: [...hosts, ...(wanted.allowedHosts ?? [])].join(),
+    CAUDAL_CONSOLE_TRUSTED_PROXIES: wanted.trustedProxies?.join(),
     CAUDAL_CONSOLE_PATH_PREFIX: wanted.pathPrefix,
     CAUDAL_CONSOLE_PUBLIC_URL: consoleAddresses(parts).publicUrl,
     CAUDAL_CONSOLE_ALLOW_WRITES: wanted.allowWrites === true ? 'true' : undefined,

@@ -37,6 +37,9 @@ export function consolePolicy(parts: ConsoleParts): KubeObject | undefined {
   });
 }
 
+/** The console takes requests of 8 MiB, and ingress-nginx passes only 1 MiB by default. Other controllers ignore the annotation. */
+const ingressDefaults: StringMap = { 'nginx.ingress.kubernetes.io/proxy-body-size': '8m' };
+
 export function consoleIngress(parts: ConsoleParts): KubeObject | undefined {
   const { ingress, pathPrefix = '/' } = parts.wanted;
   if (ingress === undefined) return undefined;
@@ -47,7 +50,7 @@ export function consoleIngress(parts: ConsoleParts): KubeObject | undefined {
     ...(tlsSecretName === undefined ? {} : { tls: [{ hosts: [host], secretName: tlsSecretName }] }),
     rules: [{ host, http: { paths: [{ path: pathPrefix, pathType: 'Prefix', backend: { service } }] } }],
   };
-  return objectOf(ingresses, parts, spec, annotations);
+  return objectOf(ingresses, parts, spec, { ...ingressDefaults, ...annotations });
 }
 
 export function consoleRoute(parts: ConsoleParts): KubeObject | undefined {
@@ -60,6 +63,9 @@ export function consoleRoute(parts: ConsoleParts): KubeObject | undefined {
       {
         matches: [{ path: { type: 'PathPrefix', value: pathPrefix } }],
         backendRefs: [{ name: names.consoleName(parts.cluster.metadata.name), port: consolePort }],
+        ...(httpRoute.requestTimeout === undefined
+          ? {}
+          : { timeouts: { request: httpRoute.requestTimeout } }),
       },
     ],
   };

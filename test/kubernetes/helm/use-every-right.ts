@@ -182,7 +182,11 @@ class Scenario {
     const spec = { replicas: 0, console: { ingress: { host } } };
     await installation.apply({ apiVersion, kind: 'BrokerCluster', metadata: { name: 'viewed' }, spec });
     await this.asked(['create', 'ingresses']);
-    const httpRoute = { host, parentRef: { name: 'public', namespace: 'gateways', sectionName: 'https' } };
+    const httpRoute = {
+      host,
+      requestTimeout: '0s',
+      parentRef: { name: 'public', namespace: 'gateways', sectionName: 'https' },
+    };
     await installation.patch('brokercluster/viewed', { spec: { console: { ingress: null, httpRoute } } });
     await this.asked(['create', 'httproutes'], { code: 201 });
     await installation.patch('brokercluster/viewed', { spec: { console: null } });

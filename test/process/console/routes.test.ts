@@ -27,6 +27,7 @@ const options: ConsoleOptions = {
   pathPrefix: '',
   publicUrl: undefined,
   allowedHosts: [],
+  trustedProxies: [],
 };
 const named = schema(Type.Object({ name: Type.String() }));
 const choice = schema(Type.Object({ to: Type.Enum(['start', 'end']) }, { additionalProperties: false }));
@@ -120,8 +121,24 @@ test('a refusal names the unknown field, the allowed values or the content type'
 });
 
 test('every name survives the path, and stays text in a header', async () => {
-  for (const name of ['', '.', '..', '~', '~..', '~a', 'a/b', '100%', '%2F', 'a b?#;', '<b>é</b>'])
+  for (const name of [
+    '',
+    '.',
+    '..',
+    '~',
+    '~..',
+    '~a',
+    'a/b',
+    'a\\b~',
+    '~a~2Fb',
+    '100%',
+    '%2F',
+    'a b?#;',
+    '<b>é</b>',
+  ])
     assert.deepEqual(await (await fetch(`${api}/echo/${segmentOf(name)}`)).json(), { name });
+  for (const name of ['a/b', '~a/b', 'a~2Fb'])
+    assert.deepEqual(await (await fetch(`${api}/echo/${encodeURIComponent(name)}`)).json(), { name });
   const file = await fetch(`${api}/file/${segmentOf('a"\r\n.csv')}`);
   assert.equal(file.headers.get('content-disposition'), 'attachment; filename="a___.csv"');
   assert.equal(await file.text(), 'ab');

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { parseJavaProperties } from '../../../common/os/java-properties.ts';
+import { produceBodyBytesMax } from '../../../console/server/limits.ts';
 import type { ConsoleDeployment } from '../../../operator/broker-cluster/console/deployment.ts';
 import type {
   NetworkPolicy,
@@ -197,6 +198,26 @@ test('foreign objects with the name of the console are neither changed nor delet
     await change(world, { console: undefined });
     assert.deepEqual(world.kubernetes.find(type, consoleKey), foreign);
   }
+});
+
+test('the Ingress passes the largest request, the route gets its timeout, and the pod its proxies', async () => {
+  const bodySize = 'nginx.ingress.kubernetes.io/proxy-body-size';
+  const world = await started({ console: { ingress } });
+  const annotation = (): string | undefined =>
+    world.kubernetes.find(ingresses, consoleKey)!.metadata.annotations?.[bodySize];
+  assert.equal(annotation(), `${produceBodyBytesMax / 2 ** 20}m`);
+  assert.equal(variablesOf(world)['CAUDAL_CONSOLE_TRUSTED_PROXIES'], undefined);
+  await change(world, { console: { ingress: { ...ingress, annotations: { [bodySize]: '2m' } } } });
+  assert.equal(annotation(), '2m');
+  const timeouts = (): unknown =>
+    world.kubernetes.find<KubeObject & { spec: { rules: { timeouts?: unknown }[] } }>(httpRoutes, consoleKey)!
+      .spec.rules[0]!.timeouts;
+  await change(world, { console: { httpRoute } });
+  assert.equal(timeouts(), undefined);
+  const trustedProxies = ['10.0.0.0/8', 'fd00::1'];
+  await change(world, { console: { httpRoute: { ...httpRoute, requestTimeout: '0s' }, trustedProxies } });
+  assert.deepEqual(timeouts(), { request: '0s' });
+  assert.equal(variablesOf(world)['CAUDAL_CONSOLE_TRUSTED_PROXIES'], '10.0.0.0/8,fd00::1');
 });
 
 test('a route that the Gateway rejects, and a cluster without the Gateway API, get a condition', async () => {

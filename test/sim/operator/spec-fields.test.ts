@@ -112,6 +112,7 @@ const full: BrokerClusterSpec = {
     allowWrites: true,
     pathPrefix: '/kafka',
     allowedHosts: ['proxy.example.org'],
+    trustedProxies: ['10.0.0.0/8'],
     ingress: { host: 'example.org', className: 'a', tlsSecretName: 'b', annotations: { c: 'd' } },
     networkPolicyPeers: [{ podSelector: {} }],
     schemaRegistry: { url: 'https://registry', basicAuthSecretName: 'a', caSecretName: 'b' },
@@ -141,7 +142,13 @@ test('every field of the BrokerCluster spec is used by a controller', async () =
       metadata: { ...old.metadata, annotations },
     }));
     const parentRef = { name: 'a', namespace: 'b', sectionName: 'c' };
-    const httpRoute = { host: 'example.org', parentRef, scheme: 'http', annotations: { c: 'd' } } as const;
+    const httpRoute = {
+      host: 'example.org',
+      parentRef,
+      scheme: 'http',
+      requestTimeout: '0s',
+      annotations: { c: 'd' },
+    } as const;
     const schemaRegistry = { url: 'https://registry', tokenSecretName: 'a' };
     world.edit(() => ({
       restoreFrom: 'monday',

@@ -57,3 +57,19 @@ async function install(name: string, probe: Probe): Promise<void> {
     }
   }
 }
+
+/** Downloads a package and unpacks it into `folder`. That starts no service, and needs no root. */
+export async function unpackPackage(name: string, folder: string): Promise<void> {
+  const env = { DEBIAN_FRONTEND: 'noninteractive' };
+  const inFolder = (command: string): readonly [string, readonly string[]] => [
+    'sh',
+    ['-c', `cd "$1" && ${command}`, 'sh', folder],
+  ];
+  const options = { env, timeoutMs: 300_000 };
+  const first = await run(...inFolder(`apt-get download -qq ${name}`), options);
+  if (first.code !== 0) {
+    await run('apt-get', ['update', '-qq'], options);
+    await mustRun(...inFolder(`apt-get download -qq ${name}`), options);
+  }
+  await mustRun(...inFolder(`dpkg-deb -x ${name}_*.deb . && rm ${name}_*.deb`), options);
+}

@@ -7,9 +7,8 @@ import { access, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { cached } from '../cache.ts';
-import { mustRun, removeFolder, run, temporaryFolder } from '../process.ts';
-
-const downloadLimitMs = 300_000;
+import { removeFolder, run, temporaryFolder } from '../process.ts';
+import { unpackPackage } from './debian-package.ts';
 
 /** Returns the command, or the reason why there is none. */
 async function promtool(): Promise<{ readonly command: string } | { readonly missing: string }> {
@@ -18,7 +17,7 @@ async function promtool(): Promise<{ readonly command: string } | { readonly mis
     return { command: 'promtool' };
   }
   try {
-    const folder = await cached('promtool', 'debian', unpack);
+    const folder = await cached('promtool', 'debian', (into) => unpackPackage('prometheus', into));
     const command = join(folder, 'usr/bin/promtool');
     await access(command);
     return { command };
@@ -66,19 +65,4 @@ async function commandOrSkip(context: TestContext): Promise<string | undefined> 
 async function check(command: string, what: readonly string[], input: string): Promise<void> {
   const { code, stdout, stderr } = await run(command, ['check', ...what], { input });
   assert.equal(code, 0, `${stdout.toString()}${stderr}`);
-}
-
-async function unpack(folder: string): Promise<void> {
-  const env = { DEBIAN_FRONTEND: 'noninteractive' };
-  const inFolder = (command: string): readonly [string, readonly string[]] => [
-    'sh',
-    ['-c', `cd "$1" && ${command}`, 'sh', folder],
-  ];
-  const options = { env, timeoutMs: downloadLimitMs };
-  const first = await run(...inFolder('apt-get download -qq prometheus'), options);
-  if (first.code !== 0) {
-    await run('apt-get', ['update', '-qq'], options);
-    await mustRun(...inFolder('apt-get download -qq prometheus'), options);
-  }
-  await mustRun(...inFolder('dpkg-deb -x prometheus_*.deb . && rm prometheus_*.deb'), options);
 }

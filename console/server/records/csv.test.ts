@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { csvCell } from './csv.ts';
+
+test('a formula gets an apostrophe at each place where a spreadsheet may begin a cell', () => {
+  for (const [text, cell] of [
+    ['=1+1', `"'=1+1"`],
+    [' \u200b@a', `"' \u200b@a"`],
+    ['a;=1+1;b', `"a;'=1+1;b"`],
+    ['a; "+1', `"a;' ""+1"`],
+    ['a\t-1', `"a\t'-1"`],
+    ['a\r\n=1', `"a\r\n'=1"`],
+    ["'a;'b", `"''a;''b"`],
+  ] as const)
+    assert.equal(csvCell(text), cell);
+});
+
+test('other text only gets its quotes', () => {
+  for (const text of ['a;b=1', '[1,-2]', 'a-b\nc', '']) assert.equal(csvCell(text), `"${text}"`);
+  assert.equal(csvCell('{"a":-1}'), '"{""a"":-1}"');
+});
+
+test('a value with a million line ends takes linear time', { timeout: 60_000 }, () => {
+  assert.equal(csvCell(`a${'\n '.repeat(1_000_000)}`).length, 2_000_003);
+});
