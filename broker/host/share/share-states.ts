@@ -4,6 +4,7 @@
 // the broker stops. It then resolves with the last error, and may or may not have taken effect. Calls that overlap have no order.
 
 import type {
+  DeleteStateCommand,
   InitializeStateCommand,
   ReadStateCommand,
   ReadStateResult,
@@ -19,10 +20,10 @@ export type IsWanted = () => boolean;
 export interface ShareStates {
   /** Replaces the state, and fences writes with an older state epoch. */
   initialize(command: InitializeStateCommand, isWanted?: IsWanted): Promise<StateResult>;
-  /** Fences leaders with an older leader epoch. */
+  /** Fences leaders with an older leader epoch. With the history of the leader's log, it drops the offsets that this log has lost. */
   read(command: ReadStateCommand, isWanted?: IsWanted): Promise<ReadStateResult>;
   write(command: WriteStateCommand, isWanted?: IsWanted): Promise<StateResult>;
-  delete(key: SharePartitionKey, isWanted?: IsWanted): Promise<StateResult>;
+  delete(command: DeleteStateCommand, isWanted?: IsWanted): Promise<StateResult>;
   /** Fences nobody. Without state, the start offset is -1. */
   readSummary(key: SharePartitionKey, isWanted?: IsWanted): Promise<StateSummary>;
 }

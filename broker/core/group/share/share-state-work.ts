@@ -31,7 +31,7 @@ export interface StateWorkDone {
   readonly groupId: string;
   readonly initialized: TopicPartitions;
   readonly deleted: ReadonlySet<TopicId>;
-  /** The epoch of a stored state that has refused its initialization. An earlier group with the same id has left it. */
+  /** The epoch of a stored state that has refused its initialization or deletion. An earlier group with the same id has left it. */
   readonly fencingEpoch?: number | undefined;
   /** The id of the reset that this work has completed. */
   readonly resetId?: string | undefined;

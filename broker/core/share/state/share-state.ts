@@ -1,6 +1,7 @@
 // The stored state of a share partition, and the five operations on it. The fields are those of Kafka's requests and responses.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
+import type { Tagged } from './state-tags.ts';
 
 /** One partition, as one share group sees it. */
 export interface SharePartitionKey {
@@ -33,9 +34,11 @@ export interface InitializeStateCommand extends SharePartitionKey {
   readonly startOffset: number;
 }
 
-export interface ReadStateCommand extends SharePartitionKey {
+export interface ReadStateCommand extends SharePartitionKey, Tagged {
   readonly leaderEpoch: number;
 }
+
+export type DeleteStateCommand = SharePartitionKey & Tagged;
 
 export interface WriteStateCommand extends SharePartitionKey {
   readonly stateEpoch: number;
@@ -70,7 +73,7 @@ export type StateOperations = {
   readonly initialize: { readonly command: InitializeStateCommand; readonly response: StateResult };
   readonly read: { readonly command: ReadStateCommand; readonly response: ReadStateResult };
   readonly write: { readonly command: WriteStateCommand; readonly response: StateResult };
-  readonly delete: { readonly command: SharePartitionKey; readonly response: StateResult };
+  readonly delete: { readonly command: DeleteStateCommand; readonly response: StateResult };
   readonly readSummary: { readonly command: SharePartitionKey; readonly response: StateSummary };
 };
 

@@ -8,7 +8,7 @@ export const exactBatchesMax = 1_000;
 
 const rankOf = (batch: StateBatch): number => batch.deliveryCount * 256 + batch.deliveryState;
 
-const isFinished = ({ deliveryState: state }: StateBatch): boolean =>
+export const isFinished = ({ deliveryState: state }: StateBatch): boolean =>
   state === deliveryState.acknowledged || state === deliveryState.archived;
 
 const partOf = (batch: StateBatch, firstOffset: number, lastOffset: number): StateBatch => ({

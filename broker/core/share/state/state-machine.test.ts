@@ -2,12 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { offset, type TopicId, wallMs } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import { shareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
 import { Reader } from '../../../../common/protocol/reader.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
-import type { StateBatch, StateResult, WriteStateCommand } from './share-state.ts';
+import type { ReadStateResult, StateBatch, StateResult, WriteStateCommand } from './share-state.ts';
 import { ShareStateMachine, type StateCommands } from './state-machine.ts';
 import { readStateRecord, type StateRecord, writeStateKey, writeStateValue } from './state-records.ts';
+import { deletedEpochField, logHistoryField } from './state-tags.ts';
 
 const key = { groupId: 'workers', topicId: 'AAAAAAAAAAAAAAAAAAAABQ' as TopicId, partition: 0 };
 const accepted = (firstOffset: number, lastOffset: number): StateBatch => ({
@@ -187,4 +190,46 @@ test('a late release with a higher delivery count does not bring an accepted rec
     accepted(15, 20),
     released(21, 21),
   ]);
+});
+
+test('a late copy of an initialization keeps the progress since the first one', () => {
+  const state = new Fixture();
+  assert.equal(state.write({ startOffset: 20, deliveryCompleteCount: 0 }), 'NONE');
+  assert.equal(nameOf(state.ask('initialize', { ...key, stateEpoch: 3, startOffset: 10 })), 'NONE');
+  assert.deepEqual(state.summary(), [3, 0, 20, 0]);
+});
+
+test('a late copy of a deletion keeps the state of a later epoch', () => {
+  const state = new Fixture();
+  const deletion = { ...key, unknownTags: [deletedEpochField.of(3)] };
+  assert.equal(nameOf(state.ask('delete', deletion)), 'NONE');
+  state.ask('initialize', { ...key, stateEpoch: 4, startOffset: 30 });
+  assert.equal(nameOf(state.ask('delete', deletion)), 'FENCED_STATE_EPOCH');
+  assert.deepEqual(state.summary(), [4, 0, 30, 0]);
+});
+
+/** The leader of `leaderEpoch` reads the state. Its own records begin at `startOffset`. */
+function readAs(state: Fixture, leaderEpoch: number, startOffset: number): ReadStateResult {
+  const history = [
+    { epoch: 0, startOffset: 0 },
+    { epoch: leaderEpoch, startOffset },
+  ] as EpochStart[];
+  return state.ask('read', { ...key, leaderEpoch, unknownTags: [logHistoryField.of(history)] });
+}
+
+test('the first read of a leader drops the offsets that its log has lost, and a repeated read drops nothing', () => {
+  const state = new Fixture();
+  state.write({ deliveryCompleteCount: 9, stateBatches: [accepted(12, 20)] });
+  assert.deepEqual(readAs(state, 10, 15).stateBatches, [accepted(12, 14)]);
+  assert.deepEqual(state.summary(), [3, 10, 10, 3]);
+  state.write({ leaderEpoch: 10, stateBatches: [accepted(15, 17)] });
+  assert.deepEqual(readAs(state, 10, 15).stateBatches, [accepted(12, 17)]);
+});
+
+test('a reset that an older release has stored is kept by the first read, and follows later cuts', () => {
+  const state = new Fixture();
+  const value = shareSnapshotValue({ stateEpoch: 3, leaderEpoch: 0, startOffset: 100 });
+  state.machine.apply({ type: 'snapshot', key, value }, offset(1));
+  assert.equal(readAs(state, 10, 40).startOffset, 100);
+  assert.equal(readAs(state, 11, 90).startOffset, 90);
 });

@@ -1,15 +1,18 @@
 // The share coordinator of one partition of `__share_group_state`, as a replicated machine (`common/base/machine.ts`).
 //
-// Only `initialize` changes the state epoch or lowers the start offset, and only `read` raises the leader epoch. Each successful
-// operation except `readSummary` has a record, even if nothing changes. So a coordinator that was replaced cannot confirm it.
+// Only `initialize` changes the state epoch, and only `read` raises the leader epoch. The start offset falls only by `initialize`, or by the
+// first `read` of a leader whose log was cut (`log-cut.ts`). Each successful operation except `readSummary` has a record, even if nothing
+// changes. So a coordinator that was replaced cannot confirm it.
 
 import type { Offset, TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Decision, ReplicatedMachine } from '../../../../common/base/machine.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import type { ShareUpdateValue } from '../../../../common/protocol/generated/record/share-update-value.ts';
+import { progressAfterCut } from './log-cut.ts';
 import {
   coordinatorKeyOf,
+  type DeleteStateCommand,
   deliveryState,
   type InitializeStateCommand,
   type ReadStateCommand,
@@ -24,6 +27,7 @@ import {
 } from './share-state.ts';
 import { mergeBatches, withoutFinished } from './state-batches.ts';
 import type { StateRecord } from './state-records.ts';
+import { deletedEpochField, initialOffsetField, logHistoryField, offsetsEpochField } from './state-tags.ts';
 import { commandProblem } from './state-validation.ts';
 
 export type StateCommands = StateOperations & {
@@ -92,6 +96,24 @@ function completeCountAfter(
   return isLate ? state.deliveryCompleteCount : Math.max(state.deliveryCompleteCount, deliveryCompleteCount);
 }
 
+/** Returns the state for the log of this leader, if an update cannot express it: offsets are dropped, or the state lacks its tagged field. */
+function adaptedToLog(
+  state: ShareSnapshotValue,
+  command: ReadStateCommand,
+  now: WallMs,
+): ShareSnapshotValue | undefined {
+  const history = logHistoryField.in(command);
+  if (history === undefined) return undefined;
+  const { leaderEpoch } = command;
+  const next = { ...state, leaderEpoch, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now };
+  if (offsetsEpochField.in(state) === undefined) {
+    const tags = [...(state.unknownTags ?? []), offsetsEpochField.of(leaderEpoch)];
+    return { ...next, unknownTags: tags.sort((left, right) => left.tag - right.tag) };
+  }
+  const progress = progressAfterCut(state, history);
+  return progress && { ...next, ...progress };
+}
+
 export class ShareStateMachine implements ReplicatedMachine<StateCommands, StateRecord> {
   readonly #config: StateMachineConfig;
   /** By coordinator key, in the order of their last snapshots. */
@@ -106,7 +128,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     initialize: (command, now) => this.#invalid(command) ?? this.#initialize(command, now),
     read: (command, now) => this.#invalid(command) ?? this.#read(command, now),
     write: (command, now) => this.#invalid(command) ?? this.#write(command, now),
-    delete: (key) => this.#invalid(key) ?? { records: [snapshotOf(key, null)], response: success },
+    delete: (command) => this.#invalid(command) ?? this.#delete(command),
     readSummary: ({ groupId, topicId, partition }) => {
       const key = { groupId, topicId, partition };
       return this.#invalid(key) ?? { records: [], response: this.#summary(key) };
@@ -164,15 +186,18 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     const { topicId, partition, stateEpoch, startOffset } = command;
     const entry = this.#entries.get(coordinatorKeyOf(command));
     const before = entry?.state;
+    const currentEpoch = this.#config.leaderEpochOf(topicId, partition)!;
     let leaderEpoch = before?.leaderEpoch ?? 0;
     if (before !== undefined && stateEpoch < before.stateEpoch) return refusal(errorCode.FENCED_STATE_EPOCH);
     if (before?.stateEpoch === stateEpoch) {
       // A repeated request must not drop what the leader has written since the first one.
-      const isRepeat = startOffset === before.startOffset || startOffset === uninitializedOffset;
+      const isRepeat = [before.startOffset, initialOffsetField.in(before), uninitializedOffset].includes(
+        startOffset,
+      );
       if (isRepeat) return { records: [this.#recordOf(entry!, {}, now)], response: success };
     } else {
       // A partition that a fold has removed may return with lower leader epochs. The new state epoch fences all earlier leaders.
-      leaderEpoch = Math.min(leaderEpoch, this.#config.leaderEpochOf(topicId, partition)!);
+      leaderEpoch = Math.min(leaderEpoch, currentEpoch);
     }
     const state = {
       snapshotEpoch: (before?.snapshotEpoch ?? -1) + 1,
@@ -183,19 +208,31 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
       createTimestamp: now,
       writeTimestamp: now,
       stateBatches: [],
+      unknownTags: [offsetsEpochField.of(currentEpoch), initialOffsetField.of(startOffset)],
     };
     return { records: [snapshotOf(command, state)], response: success };
+  }
+
+  /** The network may deliver a copy of a deletion after the group has begun to use the partition again. */
+  #delete(command: DeleteStateCommand): Decided<StateResult> {
+    const entry = this.#entries.get(coordinatorKeyOf(command));
+    const deletedEpoch = deletedEpochField.in(command) ?? Infinity;
+    if (entry !== undefined && entry.state.stateEpoch > deletedEpoch)
+      return refusal(errorCode.FENCED_STATE_EPOCH);
+    return { records: [snapshotOf(command, null)], response: success };
   }
 
   #read(command: ReadStateCommand, now: WallMs): Decided<ReadStateResult> {
     const entry = this.#entries.get(coordinatorKeyOf(command));
     if (entry === undefined) return uninitialized('Read');
-    const { leaderEpoch, stateEpoch, startOffset, stateBatches } = entry.state;
-    if (command.leaderEpoch < leaderEpoch) return refusal(errorCode.FENCED_LEADER_EPOCH);
-    return {
-      records: [this.#recordOf(entry, { leaderEpoch: command.leaderEpoch }, now)],
-      response: { ...success, stateEpoch, startOffset, stateBatches },
-    };
+    if (command.leaderEpoch < entry.state.leaderEpoch) return refusal(errorCode.FENCED_LEADER_EPOCH);
+    const adapted = adaptedToLog(entry.state, command, now);
+    const { stateEpoch, startOffset, stateBatches } = adapted ?? entry.state;
+    const record =
+      adapted === undefined
+        ? this.#recordOf(entry, { leaderEpoch: command.leaderEpoch }, now)
+        : snapshotOf(command, adapted);
+    return { records: [record], response: { ...success, stateEpoch, startOffset, stateBatches } };
   }
 
   #write(command: WriteStateCommand, now: WallMs): Decided<StateResult> {

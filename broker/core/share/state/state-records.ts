@@ -1,6 +1,7 @@
 // The records of `__share_group_state` in Kafka's format. A key starts with its 16-bit type, a value with its 16-bit version. A snapshot
 // has the whole state of a share partition, and an update has a change since then. A snapshot without a value deletes the state.
 
+import { withCopiedTags } from '../../../../common/protocol/copied-tags.ts';
 import {
   readShareSnapshotKey,
   writeShareSnapshotKey,
@@ -51,6 +52,6 @@ export function readStateRecord(keyReader: Reader, value: Reader | null): StateR
   const found = value.int16();
   if (found !== version) throw new ProtocolError(`share state has the unknown version ${found}`);
   return code === typeCode.snapshot
-    ? { type: 'snapshot', key, value: readShareSnapshotValue(value, version) }
+    ? { type: 'snapshot', key, value: withCopiedTags(readShareSnapshotValue(value, version)) }
     : { type: 'update', key, value: readShareUpdateValue(value, version) };
 }

@@ -12,7 +12,8 @@ import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts
 import { partitionsOf } from '../../../core/group/consumer/partitions.ts';
 import type { StartOffsets, StateWork } from '../../../core/group/share/share-state-work.ts';
 import { hasStateWork } from '../../../core/group/share/share-topics.ts';
-import type { StateResult } from '../../../core/share/state/share-state.ts';
+import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
+import { deletedEpochField } from '../../../core/share/state/state-tags.ts';
 import type { CoordinatorHost } from '../../coordinator/coordinator-host.ts';
 import { CoordinatorRefusal } from '../../coordinator/held-answers.ts';
 import type { IsWanted, ShareStates } from '../share-states.ts';
@@ -148,28 +149,27 @@ export class StateWorker {
     const machine = groups.machineOf(groupId);
     if (machine === undefined) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);
     let fencingEpoch = -1;
-    const initialize = async (
-      topicId: TopicId,
-      one: StartOffsets['partitions'][number],
-    ): Promise<StateResult> => {
-      const key = { groupId, topicId, partition: one.partition };
-      const result = await shareStates.initialize(
-        { ...key, stateEpoch, startOffset: one.startOffset },
-        isWanted,
-      );
+    const noteFence = async (key: SharePartitionKey, result: StateResult): Promise<StateResult> => {
       if (result.errorCode !== errorCode.FENCED_STATE_EPOCH) return result;
       const stored = await shareStates.readSummary(key, isWanted);
       fencingEpoch = Math.max(fencingEpoch, stored.stateEpoch);
       return result;
     };
+    const initialize = async (key: SharePartitionKey, startOffset: number): Promise<StateResult> =>
+      noteFence(key, await shareStates.initialize({ ...key, stateEpoch, startOffset }, isWanted));
+    const unknownTags = [deletedEpochField.of(stateEpoch)];
+    const remove = async (key: SharePartitionKey): Promise<StateResult> =>
+      noteFence(key, await shareStates.delete({ ...key, unknownTags }, isWanted));
     const results = await Promise.all([
       ...initializing.map(({ topicId, partitions }) =>
-        Promise.all(partitions.map((one) => initialize(topicId, one))),
+        Promise.all(
+          partitions.map(({ partition, startOffset }) =>
+            initialize({ groupId, topicId, partition }, startOffset),
+          ),
+        ),
       ),
       ...deleting.map(({ topicId, partitions }) =>
-        Promise.all(
-          partitions.map((partition) => shareStates.delete({ groupId, topicId, partition }, isWanted)),
-        ),
+        Promise.all(partitions.map((partition) => remove({ groupId, topicId, partition }))),
       ),
     ]);
     if (groups.machineOf(groupId) !== machine) return new CoordinatorRefusal(errorCode.NOT_COORDINATOR);

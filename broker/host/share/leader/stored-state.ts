@@ -1,5 +1,6 @@
 // Reads the state of a share partition. If the group has no start offset yet, `share.auto.offset.reset` selects one.
 
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { AutoOffsetReset } from '../../../core/config/offset-reset.ts';
 import {
@@ -9,6 +10,7 @@ import {
   stateFailure,
   uninitializedOffset,
 } from '../../../core/share/state/share-state.ts';
+import { logHistoryField } from '../../../core/share/state/state-tags.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 
@@ -58,7 +60,15 @@ async function startOffsetOf(
   return typeof found === 'number' ? stateFailure(found) : (found?.offset ?? end);
 }
 
-/** Fences earlier leaders. */
+/** The leader epochs of the log, up to that of the leader. A failed write removes an epoch without records from the log's own list. */
+function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStart[] {
+  const history = log.epochs.starts.filter(({ epoch }) => epoch <= leaderEpoch);
+  if (history.at(-1)?.epoch !== leaderEpoch)
+    history.push({ epoch: leaderEpoch, startOffset: log.logEndOffset });
+  return history;
+}
+
+/** Fences earlier leaders. The coordinator drops the offsets that the log of this leader has lost. */
 export async function readStoredState(
   dependencies: ShareLeaderDependencies,
   read: StateRead,
@@ -66,7 +76,8 @@ export async function readStoredState(
   const { shareStates } = dependencies;
   const { key, leader, mayStart, isWanted } = read;
   const target = { ...key, leaderEpoch: leader.leaderEpoch };
-  const stored = await shareStates.read(target, isWanted);
+  const unknownTags = [logHistoryField.of(historyOf(leader))];
+  const stored = await shareStates.read({ ...target, unknownTags }, isWanted);
   if (stored.errorCode !== errorCode.NONE || stored.startOffset !== uninitializedOffset)
     return { stored, isPreview: false };
   const startOffset = isWanted()

@@ -4,6 +4,7 @@
 // Errors: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE (also if the replicas take too long),
 // UNKNOWN_TOPIC_OR_PARTITION, and INVALID_REQUEST for a field that is out of range.
 
+import { withCopiedTags } from '../../../../common/protocol/copied-tags.ts';
 import {
   failedResults,
   type StateApiName,
@@ -23,7 +24,13 @@ export function stateRoute<Name extends StateApiName>(name: Name, host: StateDep
     isWrite: false,
     // A request has only one group. Those of other groups must not wait for its commit.
     overlaps: true,
-    handle: async (request) => (await host.coordinator()).answer(name, request),
+    async handle({ groupId, topics: received }) {
+      const topics = received.map(({ topicId, partitions }) => ({
+        topicId,
+        partitions: partitions.map((fields) => withCopiedTags(fields)),
+      }));
+      return (await host.coordinator()).answer(name, { groupId, topics });
+    },
     failure: failedResults,
   });
 }

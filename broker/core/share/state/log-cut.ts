@@ -1,0 +1,37 @@
+// Adapts the state of a share partition to a log that has lost its end, by an unclean election, a restore or a power cut. New records get the
+// lost offsets, so the group must not count these offsets as finished.
+//
+// The state refers to the log of the last leader that has read it. The log of a new leader agrees with that log up to the offset at which
+// a later leader epoch begins (KIP-101). After a clean election, the state ends at or below that offset, and nothing changes.
+
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
+import { isFinished } from './state-batches.ts';
+import { offsetsEpochField } from './state-tags.ts';
+
+type Progress = Pick<ShareSnapshotValue, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>;
+
+/** Returns the progress without the offsets that the log has lost. Undefined if it has lost none of them. */
+export function progressAfterCut(
+  state: ShareSnapshotValue,
+  history: readonly EpochStart[],
+): Progress | undefined {
+  const offsetsEpoch = offsetsEpochField.in(state);
+  // A reset by Kafka or an older release keeps an old leader epoch, although its offset is from a later log.
+  if (offsetsEpoch === undefined) return undefined;
+  const knownEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
+  const cut = history.find(({ epoch }) => epoch > knownEpoch)?.startOffset;
+  const end = Math.max(state.startOffset, (state.stateBatches.at(-1)?.lastOffset ?? -1) + 1);
+  if (cut === undefined || cut < 0 || end <= cut) return undefined;
+  const stateBatches = state.stateBatches
+    .filter(({ firstOffset }) => firstOffset < cut)
+    .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, cut - 1) }));
+  const finished = stateBatches
+    .filter(isFinished)
+    .reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0);
+  return {
+    startOffset: Math.min(state.startOffset, cut),
+    stateBatches,
+    deliveryCompleteCount: Math.min(finished, 2 ** 31 - 1),
+  };
+}
