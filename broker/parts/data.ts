@@ -15,6 +15,7 @@ import { deleteRecordsRoute } from '../server/api/logs/delete-records.ts';
 import { describeCompactionRoute } from '../server/api/logs/describe-compaction.ts';
 import { describeLogDirsRoute } from '../server/api/logs/describe-log-dirs.ts';
 import { describeProducersRoute } from '../server/api/logs/describe-producers.ts';
+import { describeReplicaRoute } from '../server/api/logs/describe-replica.ts';
 import { listOffsetsRoute } from '../server/api/logs/list-offsets.ts';
 import { offsetForLeaderEpochRoute } from '../server/api/logs/offset-for-leader-epoch.ts';
 import { appendFoldedRoute } from '../server/api/folds/append-folded.ts';
@@ -92,6 +93,7 @@ export function dataPart(
       }),
       describeCompactionRoute(replicas),
       describeProducersRoute(replicas),
+      describeReplicaRoute(replicas),
       describeLogDirsRoute({ replicas, logDir, space: () => disk.space(logDir) }),
       alterReplicaLogDirsRoute({ replicas, metadata, logDir }),
     ],

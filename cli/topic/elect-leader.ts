@@ -1,41 +1,25 @@
 /**
  * `caudal topic elect-leader`: gives a leader to partitions whose complete replicas are lost, and names the loss. Without `--accept-loss`,
- * it only shows the plan. A partition whose complete replica may still return is only elected if `--partition` names it.
+ * it only shows the plan. This file has the text; `client/admin/unclean-election.ts` decides.
  */
-import type { Long } from '../../common/base/long.ts';
+import type { Candidate } from '../../client/admin/election/candidates.ts';
+import type { ElectionLoss, ShareGroupPosition } from '../../client/admin/election/loss.ts';
+import {
+  type ElectionOptions,
+  type ElectionPlan,
+  ElectionRefusal,
+  electWithLoss,
+} from '../../client/admin/unclean-election.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { KafkaClientError } from '../../client/errors.ts';
-import { committedOffsets } from '../../client/groups/group-offsets.ts';
-import { listGroups } from '../../client/groups/groups.ts';
-import { latestTimestamp, listOffsets } from '../../client/offsets.ts';
-import { describeTopics, type PartitionDescription } from '../../client/admin/topics.ts';
-import { type Candidate, candidateOf, electUnclean } from '../../client/admin/unclean-election.ts';
 import { CommandError, oneLine } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
-
-interface ElectionOptions {
-  readonly partition?: number;
-  readonly acceptLoss: boolean;
-}
 
 export interface ElectLeaderOptions extends ElectionOptions {
   readonly output: OutputForm;
 }
 
-interface GroupOffset {
-  readonly groupId: string;
-  readonly partition: number;
-  readonly offset: Long;
-}
-
-interface Context {
-  readonly cluster: Cluster;
-  readonly topic: string;
-  readonly options: ElectionOptions;
-  /** Undefined if they are unknown. */
-  readonly committed: readonly GroupOffset[] | undefined;
-}
+type Tense = 'planned' | 'elected';
 
 export async function electLeaderCommand(
   cluster: Cluster,
@@ -56,86 +40,94 @@ export async function electionResults(
   topic: string,
   options: ElectionOptions,
 ): Promise<{ readonly outcomes: readonly Outcome[]; readonly failures: readonly Failed[] }> {
-  const [described] = await describeTopics(cluster, [topic]);
-  if (described?.topic === undefined)
-    throw described?.error ?? new CommandError(`there is no topic ${topic}`);
-  const chosen = described.topic.partitions.filter(
-    ({ partition }) => (options.partition ?? partition) === partition,
-  );
-  if (chosen.length === 0) throw new CommandError(`topic ${topic} has no partition ${options.partition}`);
-  const leaderless = chosen.filter(({ leader }) => leader < 0);
-  const committed = leaderless.length === 0 ? [] : await committedOn(cluster, topic);
+  const results = await electWithLoss(cluster, topic, options).catch((error: unknown) => {
+    throw error instanceof ElectionRefusal ? new CommandError(error.message) : error;
+  });
   const outcomes: Outcome[] = [];
   const failures: Failed[] = [];
-  for (const partition of leaderless) {
-    try {
-      outcomes.push(await outcomeOf({ cluster, topic, options, committed }, partition));
-    } catch (error) {
-      if (!(error instanceof KafkaClientError || error instanceof CommandError)) throw error;
-      failures.push({ name: topic, error });
-    }
+  for (const result of results) {
+    if (result.kind === 'failed') failures.push({ name: topic, error: result.error });
+    else if (result.kind === 'planned') outcomes.push(plannedOutcome(topic, result.plan));
+    else outcomes.push(electedOutcome(topic, result.plan, result.loss));
   }
   return { outcomes, failures };
 }
 
-/** Committed offsets show how far the lost log went. They must not prevent an election: their own topic may need it. */
-async function committedOn(cluster: Cluster, topic: string): Promise<readonly GroupOffset[] | undefined> {
-  const found: GroupOffset[] = [];
-  try {
-    for (const { groupId } of await listGroups(cluster))
-      for (const { topic: name, partition, offset } of await committedOffsets(cluster, groupId))
-        if (name === topic) found.push({ groupId, partition, offset });
-  } catch (error) {
-    if (error instanceof KafkaClientError) return undefined;
-    throw error;
-  }
-  return found;
-}
-
-async function outcomeOf(context: Context, described: PartitionDescription): Promise<Outcome> {
-  const { cluster, topic, options } = context;
-  const { partition, replicas, elr = [] } = described;
+function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
+  const { partition, leader, candidates, stopped, loss } = plan;
   const name = `${topic}-${partition}`;
-  const candidate = await candidateOf(cluster, topic, described);
-  if (candidate === undefined)
-    throw new CommandError(
-      `${name}: no broker with a replica runs; start broker ${replicas.join(' or ')}, even with an empty disk`,
-    );
-  if (elr.length > 0 && options.partition === undefined)
-    throw new CommandError(
-      `${name}: broker ${elr.join(' or ')} has all records; start it, or give --partition ${partition} if its disk is lost`,
-    );
-  if (!options.acceptLoss) return plannedOutcome(name, partition, candidate);
-  await electUnclean(cluster, topic, described, candidate);
-  return electedOutcome(context, partition);
-}
-
-function plannedOutcome(name: string, partition: number, { broker, sizeBytes }: Candidate): Outcome {
-  const loss =
-    sizeBytes === 0
-      ? 'an empty log. All records of the partition would be lost'
-      : `a log of ${sizeBytes} bytes. All records after its end would be lost`;
-  const text = `${name}: broker ${broker} would lead, with ${loss}.`;
-  return { name, text, value: { partition, elected: false, leader: broker, sizeBytes } };
-}
-
-async function electedOutcome({ cluster, topic, committed }: Context, partition: number): Promise<Outcome> {
-  const name = `${topic}-${partition}`;
-  const query = { topic, partitions: [partition], timestamp: latestTimestamp };
-  const endOffset = (await listOffsets(cluster, query)).get(partition) ?? 0;
-  const [described] = await describeTopics(cluster, [topic]);
-  const leader = described?.topic?.partitions[partition]?.leader;
-  const ahead = committed?.filter((each) => each.partition === partition && each.offset > endOffset);
-  const groups = ahead?.map(({ groupId, offset }) => ({ groupId, offset }));
   const lines = [
-    `${name}: broker ${leader} leads. All former records from offset ${endOffset} on are lost.`,
-    ...(groups?.map(
-      ({ groupId, offset }) =>
-        `  Group ${oneLine(groupId)} has committed offset ${offset}. Reset it with \`caudal group reset\`, or it may skip new records.`,
-    ) ?? [
-      '  The offsets of groups could not be read. A group that is beyond this offset may skip new records.',
-    ]),
+    `${name}: broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`,
+    ...candidates.map(candidateLine),
+    ...stopped.map((id) => `  Broker ${id} does not run. It may have more records, and would lose them.`),
+    ...(loss === undefined ? [] : groupLines(loss, 'planned')),
   ];
-  const value = { partition, elected: true, leader, endOffset, groupsBeyondEnd: groups ?? null };
+  const value = { ...valueOf(plan, loss), elected: false, sizeBytes: leader.sizeBytes };
   return { name, text: lines.join('\n'), value };
+}
+
+function plannedLossText({ endOffset, sizeBytes }: Candidate): string {
+  if (endOffset === undefined)
+    return `a log of ${sizeBytes} bytes on its disk. All records after its end would be lost`;
+  if (endOffset === 0) return 'an empty log. All records of the partition would be lost';
+  return `a log that ends at offset ${endOffset}. All records from that offset on would be lost`;
+}
+
+function candidateLine({ broker, leaderEpoch, endOffset, sizeBytes }: Candidate): string {
+  if (endOffset === undefined)
+    return `  Broker ${broker} has ${sizeBytes} bytes on its disk. Its release does not tell leader epoch and end offset.`;
+  if (endOffset === 0) return `  Broker ${broker} has an empty log.`;
+  return `  Broker ${broker} has leader epoch ${leaderEpoch} and end offset ${endOffset}.`;
+}
+
+function electedOutcome(topic: string, plan: ElectionPlan, loss: ElectionLoss): Outcome {
+  const name = `${topic}-${plan.partition}`;
+  const lines = [
+    `${name}: broker ${plan.leader.broker} leads. All former records from offset ${loss.fromOffset} on are lost.`,
+    ...groupLines(loss, 'elected'),
+  ];
+  return { name, text: lines.join('\n'), value: { ...valueOf(plan, loss), elected: true } };
+}
+
+function groupLines({ fromOffset, consumerGroups, shareGroups }: ElectionLoss, tense: Tense): string[] {
+  const lines = (consumerGroups ?? []).map(
+    ({ groupId, offset }) =>
+      `  Group ${oneLine(groupId)} has committed offset ${offset}. Reset it to offset ${fromOffset} with \`caudal group reset\`${tense === 'planned' ? ' after the election' : ''}, or it may skip new records.`,
+  );
+  if (consumerGroups === undefined)
+    lines.push(
+      '  The offsets of groups could not be read. A group that is beyond this offset may skip new records.',
+    );
+  if (shareGroups === undefined)
+    lines.push(
+      '  The offsets of share groups could not be read. A share group that is beyond this offset continues at it.',
+    );
+  return [...lines, ...(shareGroups ?? []).map((group) => shareGroupLine(group, tense))];
+}
+
+function shareGroupLine({ groupId, offset, continuesAt }: ShareGroupPosition, tense: Tense): string {
+  const name = oneLine(groupId);
+  return tense === 'planned'
+    ? `  Share group ${name} is at offset ${offset}. It would continue at offset ${continuesAt}.`
+    : `  Share group ${name} was at offset ${offset}. It continues at offset ${continuesAt}.`;
+}
+
+function valueOf(
+  { partition, leader, candidates, stopped }: ElectionPlan,
+  loss: ElectionLoss | undefined,
+): Outcome['value'] {
+  return {
+    partition,
+    leader: leader.broker,
+    endOffset: loss?.fromOffset ?? null,
+    candidates: candidates.map(({ broker, leaderEpoch, endOffset, sizeBytes }) => ({
+      broker,
+      leaderEpoch: leaderEpoch ?? null,
+      endOffset: endOffset ?? null,
+      sizeBytes,
+    })),
+    stoppedBrokers: stopped,
+    groupsBeyondEnd: loss?.consumerGroups ?? null,
+    shareGroups: loss?.shareGroups ?? null,
+  };
 }

@@ -1,63 +1,165 @@
 /**
  * Unclean elections (KIP-460), for partitions whose complete replicas do not return. All other replicas truncate their logs to that of the
- * new leader. The controller takes the last leader, or else the first running replica, even an empty one. So the replica with the most data
- * is moved to the front before the election.
+ * new leader. So each election has a plan first, which names the leader and the loss, and the controller is told to elect only that leader.
  */
+import { designatedLeaderTags } from '../../common/protocol/designated-leader.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import {
   alterPartitionReassignmentsApi,
   alterPartitionReassignmentsRequest,
 } from '../../common/protocol/generated/alter-partition-reassignments.ts';
-import {
-  describeLogDirsApi,
-  describeLogDirsRequest,
-} from '../../common/protocol/generated/describe-log-dirs.ts';
 import { electLeadersApi, electLeadersRequest } from '../../common/protocol/generated/elect-leaders.ts';
+import {
+  offsetForLeaderEpochApi,
+  offsetForLeaderEpochRequest,
+} from '../../common/protocol/generated/offset-for-leader-epoch.ts';
 import type { Cluster } from '../cluster.ts';
-import { ApiError } from '../errors.ts';
+import { ApiError, KafkaClientError, PartitionError } from '../errors.ts';
+import { latestTimestamp, listOffsets } from '../offsets.ts';
+import { type Candidate, rankCandidates, runningReplicas } from './election/candidates.ts';
+import { type ElectionLoss, lossOf, positionsIn, type TopicPositions } from './election/loss.ts';
 import { listReassignments } from './moves.ts';
-import type { PartitionDescription } from './topics.ts';
+import { describeTopics, type PartitionDescription } from './topics.ts';
 
 const uncleanElection = 1;
 
-export interface Candidate {
-  readonly broker: number;
-  readonly sizeBytes: number;
+/** The election is not possible, or not safe without a further decision. The message says what to do. */
+export class ElectionRefusal extends Error {
+  override readonly name = 'ElectionRefusal';
 }
 
-const runningOf = ({ replicas, offline }: PartitionDescription): readonly number[] =>
-  replicas.filter((id) => !offline.includes(id));
-
-async function candidateOn(
-  cluster: Cluster,
-  broker: number,
-  topic: string,
-  partition: number,
-): Promise<Candidate> {
-  const request = describeLogDirsRequest({ topics: [{ topic, partitions: [partition] }] });
-  const response = await (await cluster.node(broker)).request(describeLogDirsApi, request);
-  if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `broker ${broker}`);
-  const [log] = response.results.flatMap(({ topics }) => topics).flatMap(({ partitions }) => partitions);
-  return { broker, sizeBytes: log?.partitionSize ?? 0 };
+export interface ElectionOptions {
+  /** A partition whose complete replica may still return is only elected if this names it. */
+  readonly partition?: number;
+  /** False: nothing changes. */
+  readonly acceptLoss: boolean;
 }
 
-/** Returns the replica that should lead. Undefined if no broker with a replica runs. */
-export async function candidateOf(
+export interface ElectionPlan {
+  readonly partition: number;
+  readonly leader: Candidate;
+  /** All running replicas, the leader first. */
+  readonly candidates: readonly Candidate[];
+  /** Brokers with a replica that do not run. They may have more records than the leader. */
+  readonly stopped: readonly number[];
+  /** Undefined if the leader does not tell its end offset. */
+  readonly loss: ElectionLoss | undefined;
+}
+
+export type PartitionElection =
+  | { readonly kind: 'planned'; readonly plan: ElectionPlan }
+  | { readonly kind: 'elected'; readonly plan: ElectionPlan; readonly loss: ElectionLoss }
+  | {
+      readonly kind: 'failed';
+      readonly partition: number;
+      readonly error: KafkaClientError | ElectionRefusal;
+    };
+
+interface TopicElection {
+  readonly cluster: Cluster;
+  readonly topic: string;
+  readonly options: ElectionOptions;
+  readonly positions: TopicPositions;
+}
+
+/** Returns a result for each partition without a leader. Rejects with a KafkaClientError or ElectionRefusal if the partition is unknown. */
+export async function electWithLoss(
   cluster: Cluster,
   topic: string,
-  partition: PartitionDescription,
-): Promise<Candidate | undefined> {
-  const running = runningOf(partition);
-  const lastLeaders = running.filter((id) => partition.lastKnownElr?.includes(id));
-  const candidates = await Promise.all(
-    (lastLeaders.length > 0 ? lastLeaders : running).map((id) =>
-      candidateOn(cluster, id, topic, partition.partition),
-    ),
+  options: ElectionOptions,
+): Promise<PartitionElection[]> {
+  const [described] = await describeTopics(cluster, [topic]);
+  if (described?.topic === undefined)
+    throw described?.error ?? new ElectionRefusal(`there is no topic ${topic}`);
+  const chosen = described.topic.partitions.filter(
+    ({ partition }) => (options.partition ?? partition) === partition,
   );
-  return candidates.toSorted((left, right) => right.sizeBytes - left.sizeBytes)[0];
+  if (chosen.length === 0) throw new ElectionRefusal(`topic ${topic} has no partition ${options.partition}`);
+  const leaderless = chosen.filter(({ leader }) => leader < 0);
+  if (leaderless.length === 0) return [];
+  const election = { cluster, topic, options, positions: await positionsIn(cluster, topic) };
+  const results: PartitionElection[] = [];
+  for (const partition of leaderless) {
+    try {
+      const plan = await planOf(election, partition);
+      if (!options.acceptLoss) results.push({ kind: 'planned', plan });
+      else results.push({ kind: 'elected', plan, loss: await execute(election, partition, plan) });
+    } catch (error) {
+      if (!(error instanceof KafkaClientError || error instanceof ElectionRefusal)) throw error;
+      results.push({ kind: 'failed', partition: partition.partition, error });
+    }
+  }
+  return results;
 }
 
-/** Also cancels a running reassignment, whose new replicas would otherwise stay in addition to the old ones. */
+async function planOf(
+  { cluster, topic, options, positions }: TopicElection,
+  described: PartitionDescription,
+): Promise<ElectionPlan> {
+  const { partition, replicas, offline: stopped, elr = [] } = described;
+  const name = `${topic}-${partition}`;
+  const candidates = await rankCandidates(cluster, topic, described);
+  const [leader] = candidates;
+  if (leader === undefined)
+    throw new ElectionRefusal(
+      `${name}: no broker with a replica runs; start broker ${replicas.join(' or ')}, even with an empty disk`,
+    );
+  if (elr.length > 0 && options.partition === undefined)
+    throw new ElectionRefusal(
+      `${name}: broker ${elr.join(' or ')} has all records; start it, or give --partition ${partition} if its disk is lost`,
+    );
+  const loss = leader.endOffset === undefined ? undefined : lossOf(positions, partition, leader.endOffset);
+  return { partition, leader, candidates, stopped, loss };
+}
+
+/** Rejects with ApiError, also if the partition has got a leader meanwhile, or if the planned leader has stopped. */
+async function execute(
+  { cluster, topic, positions }: TopicElection,
+  described: PartitionDescription,
+  { partition, leader, loss }: ElectionPlan,
+): Promise<ElectionLoss> {
+  const { broker } = leader;
+  if (runningReplicas(described)[0] !== broker && described.lastKnownElr?.[0] !== broker)
+    await moveToFront(cluster, topic, described, broker);
+  const topicPartitions = [{ topic, partitions: [partition], unknownTags: designatedLeaderTags(broker) }];
+  const request = electLeadersRequest({ electionType: uncleanElection, topicPartitions });
+  const response = await cluster.askAdmin(electLeadersApi, request);
+  const results = response.replicaElectionResults.flatMap(({ partitionResult }) => partitionResult);
+  throwFirstError(`${topic}-${partition}`, [response, ...results]);
+  try {
+    return lossOf(positions, partition, await cutOffset(cluster, topic, described));
+  } catch (error) {
+    // The election has happened, so its loss must be reported although the new leader does not respond.
+    if (error instanceof KafkaClientError && loss !== undefined) return loss;
+    throw error;
+  }
+}
+
+/** Returns the offset at which the records of the new leader begin. The end of its log would also count what producers have written since. */
+async function cutOffset(
+  cluster: Cluster,
+  topic: string,
+  { partition, leaderEpoch }: PartitionDescription,
+): Promise<number> {
+  const partitions = [{ partition, currentLeaderEpoch: -1, leaderEpoch }];
+  const request = offsetForLeaderEpochRequest({ replicaId: -1, topics: [{ topic, partitions }] });
+  const endOffset = await cluster.retry(async () => {
+    const leader = (await cluster.route(topic)).partitions[partition]?.leaderId ?? -1;
+    if (leader < 0) throw new PartitionError(errorCode.LEADER_NOT_AVAILABLE, topic, partition);
+    const response = await (await cluster.node(leader)).request(offsetForLeaderEpochApi, request);
+    const answer = response.topics[0]?.partitions[0];
+    if (answer?.errorCode === errorCode.NONE) return answer.endOffset;
+    throw new PartitionError(answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, topic, partition);
+  });
+  if (endOffset >= 0) return endOffset;
+  const query = { topic, partitions: [partition], timestamp: latestTimestamp };
+  return (await listOffsets(cluster, query)).get(partition) ?? 0;
+}
+
+/**
+ * Controllers of Apache Kafka and of older releases skip the designated leader, and take the first running replica. This also cancels a
+ * running reassignment, whose new replicas would otherwise stay in addition to the old ones.
+ */
 async function moveToFront(
   cluster: Cluster,
   topic: string,
@@ -75,23 +177,6 @@ async function moveToFront(
     response,
     ...response.responses.flatMap((each) => each.partitions),
   ]);
-}
-
-/** Rejects with ApiError, also if the partition has got a leader meanwhile. */
-export async function electUnclean(
-  cluster: Cluster,
-  topic: string,
-  described: PartitionDescription,
-  { broker }: Candidate,
-): Promise<void> {
-  const { partition, lastKnownElr = [] } = described;
-  if (runningOf(described)[0] !== broker && !lastKnownElr.includes(broker))
-    await moveToFront(cluster, topic, described, broker);
-  const topicPartitions = [{ topic, partitions: [partition] }];
-  const request = electLeadersRequest({ electionType: uncleanElection, topicPartitions });
-  const response = await cluster.askAdmin(electLeadersApi, request);
-  const results = response.replicaElectionResults.flatMap(({ partitionResult }) => partitionResult);
-  throwFirstError(`${topic}-${partition}`, [response, ...results]);
 }
 
 function throwFirstError(

@@ -24,14 +24,28 @@ export interface SharePosition {
 
 const known = (value: number | bigint): number | undefined => (value < 0 ? undefined : Number(value));
 
+export interface ShareOffsetsQuery {
+  /** The lag needs the leader of the partition. Without it, a partition that has no leader has its start offset too. */
+  readonly withLag: boolean;
+}
+
 /** Returns the partitions that the group has state for, sorted. Empty if there is no such share group. Rejects with ApiError. */
-export const shareOffsets = (cluster: Cluster, groupId: string): Promise<SharePosition[]> =>
-  atCoordinator(cluster, groupId, ({ connection }) => shareOffsetsAt(connection, groupId));
+export const shareOffsets = (
+  cluster: Cluster,
+  groupId: string,
+  query?: ShareOffsetsQuery,
+): Promise<SharePosition[]> =>
+  atCoordinator(cluster, groupId, ({ connection }) => shareOffsetsAt(connection, groupId, query));
 
 /** Like `shareOffsets`, in one attempt, for a caller that knows the coordinator. */
-export async function shareOffsetsAt(coordinator: Connection, groupId: string): Promise<SharePosition[]> {
+export async function shareOffsetsAt(
+  coordinator: Connection,
+  groupId: string,
+  { withLag }: ShareOffsetsQuery = { withLag: true },
+): Promise<SharePosition[]> {
   const request = { groups: [{ groupId, topics: null }] };
-  const [group] = (await coordinator.request(describeShareGroupOffsetsApi, request)).groups;
+  const options = withLag ? {} : { versionMax: 0 };
+  const [group] = (await coordinator.request(describeShareGroupOffsetsApi, request, options)).groups;
   if (group === undefined || group.errorCode === errorCode.GROUP_ID_NOT_FOUND) return [];
   if (group.errorCode !== errorCode.NONE)
     throw new ApiError(group.errorCode, `group ${groupId}`, group.errorMessage);

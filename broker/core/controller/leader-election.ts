@@ -1,6 +1,7 @@
 // ElectLeaders (KIP-183, KIP-460): an administrator asks for the preferred leader, or for any leader at the risk of lost records.
 
 import type { Decision } from '../../../common/base/machine.ts';
+import { designatedLeaderIn } from '../../../common/protocol/designated-leader.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
   electLeadersResponse,
@@ -13,10 +14,16 @@ import { noLeader } from '../metadata/partition-image.ts';
 import { storedTopicNamed, type TopicImage } from '../metadata/topics.ts';
 import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
+import { uncleanCandidatesOf } from './partition-change.ts';
 import { PartitionChanges } from './partition-changes.ts';
 
 const electionTypes = ['preferred', 'unclean'] as const;
-type ElectionType = (typeof electionTypes)[number];
+
+interface ElectionOrder {
+  readonly type: (typeof electionTypes)[number];
+  /** The only broker that an unclean election may choose. */
+  readonly designated: number | undefined;
+}
 
 export function decideLeaderElection(
   view: ControllerView,
@@ -28,10 +35,14 @@ export function decideLeaderElection(
   }
   const { topics } = view.image;
   const changes = new PartitionChanges(view);
-  const elect = (name: string, partitions: Iterable<number>): ElectLeadersResponsePartitionResult[] =>
+  const elect = (
+    name: string,
+    partitions: Iterable<number>,
+    designated?: number,
+  ): ElectLeadersResponsePartitionResult[] =>
     Array.from(partitions, (partitionId) => ({
       partitionId,
-      ...electLeader(changes, storedTopicNamed(topics, name), partitionId, type),
+      ...electLeader(changes, storedTopicNamed(topics, name), partitionId, { type, designated }),
     }));
   const replicaElectionResults =
     topicPartitions === null
@@ -41,9 +52,9 @@ export function decideLeaderElection(
             (result) => result.errorCode !== errorCode.ELECTION_NOT_NEEDED,
           ),
         }))
-      : topicPartitions.map(({ topic, partitions }) => ({
+      : topicPartitions.map(({ topic, partitions, unknownTags }) => ({
           topic,
-          partitionResult: elect(topic, partitions),
+          partitionResult: elect(topic, partitions, designatedLeaderIn(unknownTags)),
         }));
   return { records: changes.records, response: electLeadersResponse({ replicaElectionResults }) };
 }
@@ -52,7 +63,7 @@ function electLeader(
   changes: PartitionChanges,
   topic: TopicImage | undefined,
   index: number,
-  type: ElectionType,
+  { type, designated }: ElectionOrder,
 ): ApiError {
   const before = topic === undefined ? undefined : changes.current(topic, index);
   if (topic === undefined || before === undefined) {
@@ -69,7 +80,8 @@ function electLeader(
   }
   if (before.leader !== noLeader) return notNeeded;
   const config = { ...changes.configOf(topic), uncleanLeaderElectionEnable: true };
-  const { leader } = changes.change(topic, index, {}, config);
+  const uncleanCandidates = uncleanCandidatesOf(before).filter((id) => id === (designated ?? id));
+  const { leader } = changes.change(topic, index, { uncleanCandidates }, config);
   return leader === noLeader
     ? apiError('ELIGIBLE_LEADERS_NOT_AVAILABLE', 'Eligible topic partition leaders are not available.')
     : noError;

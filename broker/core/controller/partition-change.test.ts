@@ -165,7 +165,20 @@ const cases: Readonly<Record<string, Case>> = {
     },
     fenced: [1],
     wanted: { lostReplica: id(1) },
-    after: { eligibleLeaderReplicas: [], lastKnownElr: [], directories: [1, 2, 3].map(directory) },
+    after: { eligibleLeaderReplicas: [], lastKnownElr: ids(2, 3), directories: [1, 2, 3].map(directory) },
+  },
+  'an automatic unclean election waits for a replica that has kept its disk': {
+    before: { ...offline, lastKnownElr: ids(2, 3) },
+    fenced: [2, 3],
+    config: { uncleanLeaderElectionEnable: true },
+    after: undefined,
+  },
+  'an unclean election does not replace a designated leader that has stopped': {
+    before: offline,
+    fenced: [1, 2],
+    wanted: { uncleanCandidates: ids(2) },
+    config: { uncleanLeaderElectionEnable: true },
+    after: undefined,
   },
   'a reassignment begins with the replicas of both assignments': {
     wanted: {

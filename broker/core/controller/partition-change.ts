@@ -10,7 +10,8 @@
 // only safe if leaders do not use a lower minimum than the controller.
 //
 // A partition without a live member of ISR and ELR has no leader until one returns. Only `unclean.leader.election.enable` allows
-// another replica to lead, which may lose committed records.
+// another replica to lead, which may lose committed records. If all complete replicas are lost, that election waits for a replica that has
+// kept its disk.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { BrokerId, PartitionId, TopicId, Uuid } from '../../../common/base/brand.ts';
@@ -48,6 +49,8 @@ export interface WantedChange {
   readonly assignment?: ReplicaAssignment;
   /** True: the first replica shall lead, although another one can. */
   readonly preferredLeader?: boolean;
+  /** An administrator asks for an unclean election of one of these replicas. */
+  readonly uncleanCandidates?: readonly BrokerId[];
   /** Broker that has returned after an unclean stop. */
   readonly uncleanStop?: BrokerId;
   /** True: that broker acknowledges records in its page cache, whatever the topic demands. */
@@ -101,8 +104,7 @@ export function partitionChange(
   // not count fetches for a replica that is lost: in the new epoch, there are none from its old log.
   const isNewTerm =
     after.leader !== noLeader &&
-    (after.leader === wanted.uncleanStop ||
-      [...before.isr, ...before.eligibleLeaderReplicas].some((id) => id === wanted.lostReplica));
+    (after.leader === wanted.uncleanStop || hasCompleteLog(before, wanted.lostReplica));
   const record = recordOf(partition, after, isNewTerm);
   if (record === undefined) return undefined;
   assertValid(before, after, record);
@@ -154,7 +156,7 @@ function withoutFinishedReassignment(partition: PartitionImage): PartitionImage 
 
 /** The leader stays if it can. Otherwise the first possible replica is elected, in the order of the assignment. */
 function withLeader(partition: PartitionImage, wanted: WantedChange, facts: PartitionFacts): PartitionImage {
-  const { replicas, isr, leader, eligibleLeaderReplicas, lastKnownElr } = partition;
+  const { replicas, isr, leader, eligibleLeaderReplicas } = partition;
   if (isr.length > 0) {
     const able = replicas.filter((id) => isr.includes(id));
     const first = able.find((id) => facts.draining?.has(id) !== true) ?? able[0] ?? noLeader;
@@ -167,8 +169,7 @@ function withLeader(partition: PartitionImage, wanted: WantedChange, facts: Part
     return { ...partition, leader: eligible, isr: [eligible], eligibleLeaderReplicas: others };
   }
   if (!facts.config.uncleanLeaderElectionEnable) return { ...partition, leader: noLeader };
-  // The last leader probably has the longest log.
-  const [unclean] = usable([...lastKnownElr, ...replicas], facts);
+  const [unclean] = usable(wanted.uncleanCandidates ?? automaticCandidates(partition, facts), facts);
   if (unclean === undefined) return { ...partition, leader: noLeader };
   return {
     ...partition,
@@ -179,7 +180,25 @@ function withLeader(partition: PartitionImage, wanted: WantedChange, facts: Part
   };
 }
 
-/** While the partition has no leader, `lastKnownElr` has the last one, as in Kafka. */
+/** The last leader comes first, because it probably has the longest log. */
+export const uncleanCandidatesOf = ({ lastKnownElr, replicas }: PartitionImage): readonly BrokerId[] => [
+  ...lastKnownElr,
+  ...replicas,
+];
+
+/** An empty leader would make the other replicas delete the last copies. So they are awaited, unless their brokers are unregistered. */
+function automaticCandidates(partition: PartitionImage, { brokers }: PartitionFacts): readonly BrokerId[] {
+  const { eligibleLeaderReplicas, lastKnownElr, replicas } = partition;
+  const withDisk = lastKnownElr.filter((id) => brokers.has(id) && replicas.includes(id));
+  return eligibleLeaderReplicas.length === 0 && withDisk.length > 0
+    ? withDisk
+    : uncleanCandidatesOf(partition);
+}
+
+/**
+ * While the partition has no leader, `lastKnownElr` has the last one, as in Kafka. If that one has lost its disk, the other replicas take
+ * its place, until they lose theirs.
+ */
 function lastLeader(
   before: PartitionImage,
   { leader, replicas }: PartitionImage,
@@ -187,8 +206,13 @@ function lastLeader(
 ): readonly BrokerId[] {
   if (leader !== noLeader) return none;
   const last = before.leader === noLeader ? before.lastKnownElr : [before.leader];
-  return last.filter((id) => id !== lostReplica && replicas.includes(id));
+  const isLastLeaderLost =
+    last.length === 1 && last[0] === lostReplica && hasCompleteLog(before, lostReplica);
+  return (isLastLeaderLost ? replicas : last).filter((id) => id !== lostReplica && replicas.includes(id));
 }
+
+const hasCompleteLog = ({ isr, eligibleLeaderReplicas }: PartitionImage, id: BrokerId | undefined): boolean =>
+  [...isr, ...eligibleLeaderReplicas].some((one) => one === id);
 
 function directoriesOf(
   before: PartitionImage,

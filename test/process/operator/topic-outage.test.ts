@@ -89,12 +89,10 @@ test('a topic whose only replica is lost is Stalled, until the command of its me
     /caudal (.+) shows it, and with (\S+) elects/.exec(operator.message('single')) ?? [];
   const plan = await caudal(words.split(' '));
   assert.deepEqual(
-    [plan.code, plan.stdout],
-    [
-      0,
-      `single-0: broker ${id} would lead, with an empty log. All records of the partition would be lost.\n`,
-    ],
+    [plan.code, plan.stdout.split('\n')[0]],
+    [0, `single-0: broker ${id} would lead, with an empty log. All records of the partition would be lost.`],
   );
+  assert.match(plan.stdout, /Group billing has committed offset 3\./);
   const lines = (await succeeds(caudal, [...words.split(' '), flag])).split('\n');
   assert.equal(lines[0], `single-0: broker ${id} leads. All former records from offset 0 on are lost.`);
   assert.match(lines[1] ?? '', /Group billing has committed offset 3\./);

@@ -62,3 +62,20 @@ test('while a stopped broker has all records, a partition is only elected by its
     });
     assert.equal(await elect(cluster, { partition: 0 }), elected);
   }));
+
+test('an automatic unclean election waits for a replica with records, instead of taking an empty one', async () => {
+  const cluster = new ClusterOfThree(seedOfRun(1));
+  await cluster.world.run(async () => {
+    await cluster.startAll();
+    const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
+    await cluster.create('orders', [1, 2], configs);
+    await cluster.client.produce('orders', ['a']);
+    cluster.kill(2);
+    await cluster.client.produce('orders', ['b']);
+    cluster.kill(1);
+    cluster.machines[0]!.replaceDisk();
+    await cluster.start([1, 2]);
+    await cluster.until(() => cluster.isInSync('orders'));
+    assert.deepEqual(await cluster.client.read('orders'), ['a']);
+  });
+});

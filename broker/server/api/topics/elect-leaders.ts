@@ -1,8 +1,9 @@
 // ElectLeaders (key 43, KIP-183), versions 0-2. Elects the preferred leaders. With the unclean election type, a
-// replica that is not in sync becomes the leader if no other can. This may lose records.
+// replica that is not in sync becomes the leader if no other can. This may lose records. A tagged field can designate that replica.
 //
 // Changes by version: v1 election type (KIP-460) · v2 flexible
 
+import { withCopiedTags } from '../../../../common/protocol/copied-tags.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   electLeadersApi,
@@ -19,8 +20,11 @@ export function electLeadersRoute({ controller }: Pick<AdminDependencies, 'contr
     guard: (guards) => guards.electLeaders,
     quota: { kind: 'request' },
     isWrite: false,
-    handle: (request, context) =>
-      orRefusal(controller.propose('electLeaders', request), (code) => failure(request, code, context)),
+    handle(request, context) {
+      const topicPartitions = request.topicPartitions?.map((topic) => withCopiedTags(topic)) ?? null;
+      const elected = controller.propose('electLeaders', { ...request, topicPartitions });
+      return orRefusal(elected, (code) => failure(request, code, context));
+    },
     failure,
   });
 }

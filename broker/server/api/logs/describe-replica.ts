@@ -1,0 +1,36 @@
+// DescribeReplica (key 1031), version 0. Caudal's own API. Returns the last leader epoch and the end offset of this broker's replica, also
+// while the partition has no leader. An administrator compares the replicas with it before an unclean election.
+
+import type { Offset } from '../../../../common/base/brand.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  describeReplicaApi,
+  type DescribeReplicaRequest,
+  type DescribeReplicaResponse,
+  describeReplicaResponse,
+} from '../../../../common/protocol/generated/describe-replica.ts';
+import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { type AnyRoute, route } from '../../route.ts';
+
+function describe(
+  replicas: ReplicaManager,
+  { topic, partition }: DescribeReplicaRequest,
+): DescribeReplicaResponse {
+  const replica = replicas.topicByName(topic)?.replicas[partition];
+  if (replica === undefined) return describeReplicaResponse({ errorCode: errorCode.REPLICA_NOT_AVAILABLE });
+  if (replica.offline) return describeReplicaResponse({ errorCode: errorCode.KAFKA_STORAGE_ERROR });
+  const { epochs, logEndOffset, size } = replica.stored.log;
+  if (logEndOffset === 0) return describeReplicaResponse();
+  // After retention has deleted the last record, the history begins at the end of the log.
+  const leaderEpoch = epochs.epochFor((logEndOffset - 1) as Offset) ?? epochs.latest()?.epoch ?? -1;
+  return describeReplicaResponse({ leaderEpoch, endOffset: logEndOffset, sizeBytes: size });
+}
+
+export const describeReplicaRoute = (replicas: ReplicaManager): AnyRoute =>
+  route(describeReplicaApi, {
+    guard: (guards) => guards.onCluster('Describe'),
+    quota: { kind: 'request' },
+    isWrite: false,
+    handle: (request) => describe(replicas, request),
+    failure: (_, code) => describeReplicaResponse({ errorCode: code }),
+  });

@@ -1,0 +1,75 @@
+/**
+ * Compares the running replicas of a partition without a leader. The replica with the highest leader epoch has the newest history, and among
+ * those the one with the highest end offset has the most records. Bytes on the disk say neither: records may be in the bucket, or compacted.
+ */
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import {
+  describeLogDirsApi,
+  describeLogDirsRequest,
+} from '../../../common/protocol/generated/describe-log-dirs.ts';
+import { describeReplicaApi } from '../../../common/protocol/generated/describe-replica.ts';
+import type { Cluster } from '../../cluster.ts';
+import type { Connection } from '../../connection.ts';
+import { ApiError } from '../../errors.ts';
+import type { PartitionDescription } from '../topics.ts';
+
+export interface Candidate {
+  readonly broker: number;
+  /** The epoch of the last record, or -1 without one. Undefined on Apache Kafka and on releases before 0.2.0, like the end offset. */
+  readonly leaderEpoch: number | undefined;
+  readonly endOffset: number | undefined;
+  readonly sizeBytes: number;
+}
+
+export const runningReplicas = ({ replicas, offline }: PartitionDescription): readonly number[] =>
+  replicas.filter((id) => !offline.includes(id));
+
+async function sizeOn(
+  connection: Connection,
+  broker: number,
+  topic: string,
+  partition: number,
+): Promise<number> {
+  const request = describeLogDirsRequest({ topics: [{ topic, partitions: [partition] }] });
+  const response = await connection.request(describeLogDirsApi, request);
+  if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `broker ${broker}`);
+  const [log] = response.results.flatMap(({ topics }) => topics).flatMap(({ partitions }) => partitions);
+  return log?.partitionSize ?? 0;
+}
+
+async function candidateOn(
+  cluster: Cluster,
+  broker: number,
+  topic: string,
+  partition: number,
+): Promise<Candidate> {
+  const connection = await cluster.node(broker);
+  if (!connection.serves(describeReplicaApi)) {
+    const sizeBytes = await sizeOn(connection, broker, topic, partition);
+    return { broker, leaderEpoch: undefined, endOffset: undefined, sizeBytes };
+  }
+  const response = await connection.request(describeReplicaApi, { topic, partition });
+  if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `broker ${broker}`);
+  const { leaderEpoch, endOffset, sizeBytes } = response;
+  return { broker, leaderEpoch, endOffset, sizeBytes };
+}
+
+/** Returns the running replicas, the best one first. Rejects with a KafkaClientError if one of them does not respond. */
+export async function rankCandidates(
+  cluster: Cluster,
+  topic: string,
+  described: PartitionDescription,
+): Promise<Candidate[]> {
+  const candidates = await Promise.all(
+    runningReplicas(described).map((id) => candidateOn(cluster, id, topic, described.partition)),
+  );
+  if (candidates.every(({ endOffset }) => endOffset !== undefined))
+    return candidates.toSorted(
+      (left, right) => right.leaderEpoch! - left.leaderEpoch! || right.endOffset! - left.endOffset!,
+    );
+  // The controller of such a cluster elects the last leader if that runs, whatever the request says.
+  const wasLeader = ({ broker }: Candidate): number => Number(described.lastKnownElr?.[0] === broker);
+  return candidates.toSorted(
+    (left, right) => wasLeader(right) - wasLeader(left) || right.sizeBytes - left.sizeBytes,
+  );
+}

@@ -1,0 +1,100 @@
+// Generated from common/protocol/schema/own/describe-replica.schema. Do not edit: change the schema, then `make generate`.
+// Asks a broker how far its replica of a partition reaches. The partition needs no leader. Kafka does not have this API.
+
+import type { Api } from '../schema.ts';
+import type { Reader, UnknownTag } from '../reader.ts';
+import type { Writer } from '../writer.ts';
+
+export interface DescribeReplicaRequest {
+  topic: string;
+  partition: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeReplicaRequest(fields: Partial<DescribeReplicaRequest> = {}): DescribeReplicaRequest {
+  return { topic: '', partition: 0, ...fields };
+}
+
+export function readDescribeReplicaRequest(reader: Reader, _version: number): DescribeReplicaRequest {
+  const topic: string = reader.compactString();
+  const partition: number = reader.int32();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeReplicaRequest = { topic, partition };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeReplicaRequest(writer: Writer, value: DescribeReplicaRequest, _version: number): void {
+  writer.compactString(value.topic);
+  writer.int32(value.partition);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeReplicaResponse {
+  errorCode: number;
+  /** Of the last record; -1: there is none. */
+  leaderEpoch: number;
+  /** Counts the records in the bucket too. */
+  endOffset: number;
+  /** On the disk. */
+  sizeBytes: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeReplicaResponse(fields: Partial<DescribeReplicaResponse> = {}): DescribeReplicaResponse {
+  return { errorCode: 0, leaderEpoch: -1, endOffset: 0, sizeBytes: 0, ...fields };
+}
+
+export function readDescribeReplicaResponse(reader: Reader, _version: number): DescribeReplicaResponse {
+  const errorCode: number = reader.int16();
+  const leaderEpoch: number = reader.int32();
+  const endOffset: number = reader.int64();
+  const sizeBytes: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeReplicaResponse = { errorCode, leaderEpoch, endOffset, sizeBytes };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeReplicaResponse(writer: Writer, value: DescribeReplicaResponse, _version: number): void {
+  writer.int16(value.errorCode);
+  writer.int32(value.leaderEpoch);
+  writer.int64(value.endOffset);
+  writer.int64(value.sizeBytes);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export const describeReplicaApi: Api<DescribeReplicaRequest, DescribeReplicaResponse> = {
+  key: 1031,
+  name: 'DescribeReplica',
+  minVersion: 0,
+  maxVersion: 0,
+  stableVersion: 0,
+  flexibleVersion: 0,
+  readRequest: readDescribeReplicaRequest,
+  writeRequest: writeDescribeReplicaRequest,
+  readResponse: readDescribeReplicaResponse,
+  writeResponse: writeDescribeReplicaResponse,
+};

@@ -1,0 +1,29 @@
+/** An election with loss chooses the replica with the most records, also if they are only in the bucket. */
+import assert from 'node:assert/strict';
+import { electionResults } from '../../../cli/topic/elect-leader.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+
+/** Broker 2 has left the ISR with all six records, none of them on its disk. Broker 1, the last leader, has lost its disk. */
+async function loseLeader(stage: TieredStage, configs: Readonly<Record<string, string>> = {}): Promise<void> {
+  const { cluster } = stage;
+  await cluster.create(orders, [1, 2], { ...tiered, 'min.insync.replicas': '1', ...configs });
+  await stage.writeObjects(3, 1, 2);
+  cluster.cutPower(2);
+  await cluster.until(() => cluster.partition().isr.length === 1);
+  cluster.erase(1);
+}
+
+scenario('elect-leader ranks replicas by leader epoch and end offset, and shows both', async (stage) => {
+  const { cluster, admin } = stage;
+  await loseLeader(stage);
+  await cluster.start([1, 2]);
+  await stage.sleep(1_000);
+  const [plan] = (await electionResults(admin.client, orders, { acceptLoss: false })).outcomes;
+  assert.match(plan!.text, /^orders-0: broker 2 would lead/);
+  assert.match(plan!.text, /Broker 2 has leader epoch 0 and end offset 6\.\n +Broker 1 has an empty log\./);
+  const [elected] = (await electionResults(admin.client, orders, { acceptLoss: true })).outcomes;
+  assert.equal(elected!.text, 'orders-0: broker 2 leads. All former records from offset 6 on are lost.');
+  await cluster.untilWhole();
+  await stage.assertWhole(2);
+});
