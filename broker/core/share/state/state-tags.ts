@@ -5,11 +5,11 @@
 //   ShareSnapshot                        10000  leader epoch i32: the offsets refer to the log of this leader, or of a later one that has read them
 //                                        10001  offset i64: the start offset with which the state epoch began
 
+import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { Reader, type UnknownTag } from '../../../../common/protocol/reader.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
-import { readEpochs, writeEpochs } from '../../remote/fetch-tags.ts';
 
 export interface Tagged {
   readonly unknownTags?: readonly UnknownTag[];
@@ -50,6 +50,20 @@ const epochField = (tag: number): TaggedField<number> =>
     (writer, epoch) => writer.int32(epoch),
     (reader) => reader.int32(),
   );
+
+function writeEpochs(writer: Writer, history: readonly EpochStart[]): void {
+  writer.int32(history.length);
+  for (const { epoch, startOffset } of history) {
+    writer.int32(epoch);
+    writer.int64(startOffset);
+  }
+}
+
+const readEpochs = (reader: Reader): EpochStart[] =>
+  Array.from({ length: reader.arrayLength() }, () => ({
+    epoch: reader.int32() as LeaderEpoch,
+    startOffset: reader.int64() as Offset,
+  }));
 
 export const logHistoryField: TaggedField<readonly EpochStart[]> = taggedField<readonly EpochStart[]>(
   10_000,
