@@ -27,6 +27,7 @@ export function openBucket(settings: BucketSettings): ObjectStore {
   const loaded = async (): Promise<ObjectStore> => {
     if (store !== undefined) return store;
     const { S3Store } = await import('../os/s3.ts');
+    (await import('../../common/os/tls/peer-certificate.ts')).avoidCertificateCrash();
     if (isClosed) throw new ObjectStoreError('unavailable', 'the client of the bucket is closed');
     return (store ??= new S3Store(locationOf(settings)));
   };

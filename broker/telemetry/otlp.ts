@@ -9,6 +9,7 @@ import { PeriodicExportingMetricReader } from '@opentelemetry/sdk-metrics';
 import { NodeSDK } from '@opentelemetry/sdk-node';
 import type { NodeSDKConfiguration } from '@opentelemetry/sdk-node';
 
+import { avoidCertificateCrash } from '../../common/os/tls/peer-certificate.ts';
 import type { Logger } from '../../common/port/logger.ts';
 import { noTracer } from '../../common/port/tracer.ts';
 import { RegistryProducer } from './otlp-metrics.ts';
@@ -113,6 +114,7 @@ export async function startOtlp(
   options: TelemetryOptions,
   signals: { readonly metrics: boolean; readonly traces: boolean },
 ): Promise<Telemetry> {
+  avoidCertificateCrash();
   const { logger, version } = options;
   logDiagnostics(logger);
   nameResource(options);

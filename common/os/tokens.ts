@@ -24,6 +24,7 @@ import {
 import { decodeText } from '../base/text-decoding.ts';
 import { TlsContexts } from './tls/contexts.ts';
 import { type HttpAnswer, type HttpCall, httpsRequest } from './tls/https-request.ts';
+import { avoidCertificateCrash } from './tls/peer-certificate.ts';
 
 const timeoutMs = 5_000;
 /** Any client can name an unknown key. So the keys are loaded at most once in this time. */
@@ -51,6 +52,7 @@ function readerOf(url: string, tls: SecuritySettings | undefined): UrlReader {
   const contexts = contextsOf(url, tls);
   const ask = async (call: Parameters<UrlReader>[0]): Promise<HttpAnswer> => {
     if (contexts !== undefined) return httpsRequest(new URL(url), { ...call, timeoutMs }, contexts.current());
+    avoidCertificateCrash();
     const response = await fetch(url, { ...call, redirect: 'error', signal: AbortSignal.timeout(timeoutMs) });
     return { status: response.status, body: await response.text() };
   };

@@ -6,6 +6,7 @@ import { Agent, get, type IncomingMessage } from 'node:http';
 import { get as getTls, Agent as TlsAgent } from 'node:https';
 
 import type { SecuritySettings } from '../base/security-protocol.ts';
+import { avoidCertificateCrash } from '../os/tls/peer-certificate.ts';
 import { loadIdentity, loadTrusted, readStoreBytes, settingOf } from '../os/tls/stores.ts';
 import { SchemaError } from './codec.ts';
 import { schemaBytesMax } from './limits.ts';
@@ -86,6 +87,7 @@ function tlsAgentOf(settings: SecuritySettings): Agent {
   );
   const stores = readStoreBytes(ssl);
   const identity = loadIdentity(ssl, stores);
+  avoidCertificateCrash();
   return new TlsAgent({
     maxSockets: socketsMax,
     ca: loadTrusted(ssl, stores)?.map(String),

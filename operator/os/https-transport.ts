@@ -4,6 +4,7 @@
  */
 import * as http from 'node:http';
 import * as https from 'node:https';
+import { avoidCertificateCrash } from '../../common/os/tls/peer-certificate.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../kube/transport.ts';
 import { beforeAbort } from '../runtime/waiting.ts';
 import type { Credentials, KubeAccess } from './kube-access.ts';
@@ -31,6 +32,8 @@ export class HttpsTransport implements Transport {
   #renewedAt = -Infinity;
 
   constructor(options: HttpsTransportOptions) {
+    // This also covers the later requests of the operator to the admin endpoints of brokers.
+    avoidCertificateCrash();
     this.#options = options;
     this.host = options.access.server.host;
   }

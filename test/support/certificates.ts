@@ -25,6 +25,8 @@ export interface IssueOptions {
   /** -1: the certificate has expired. */
   readonly days?: number;
   readonly isRsa?: boolean;
+  /** The name of the curve in OpenSSL. Default: P-256. */
+  readonly curve?: string;
   /** Default: 2048. */
   readonly rsaBits?: number;
   /** Of the signature. Default: sha256. */
@@ -108,7 +110,7 @@ function certify(
   const algorithm =
     options.isRsa === true
       ? [`rsa:${options.rsaBits ?? 2048}`]
-      : ['ec', '-pkeyopt', 'ec_paramgen_curve:P-256'];
+      : ['ec', '-pkeyopt', `ec_paramgen_curve:${options.curve ?? 'P-256'}`];
   const subject = ['-utf8', '-multivalue-rdn', '-subj', options.subject ?? '/CN=test'];
   openssl(
     'req',

@@ -218,6 +218,12 @@ test('a certificate that one authority alone does not make valid is also refused
   const [stranger, intermediate] = [namesake(), authorityOf(second, { subject: '/CN=Between' })];
   const [explicit, link] = [authorityOf(second), authorityOf(second, { subject: '/CN=Acme' })];
   const old = namesake({ extensions: ['basicConstraints=CA:FALSE'] });
+  const validFrom = (time: string): [Authority, Certified[]] => {
+    const authority = namesake();
+    const chain = [leafOf(authority)];
+    return [edited(authority, authority, (fields) => (fieldsOf(fields[4]!)[0]!.value = time)), chain];
+  };
+  const lowLink = authorityOf(intermediate, { subject: '/CN=Acme' });
   const cases: Readonly<Record<string, readonly [Authority, Certified[]]>> = {
     'of a third authority with that name': [second, [leafOf(stranger), stranger]],
     'of a namesake of the intermediate': [
@@ -270,6 +276,9 @@ test('a certificate that one authority alone does not make valid is also refused
       second,
       [edited(leafOf(second), second, (fields) => (fieldsOf(fields[4]!)[0]!.value = '200101000000+0100'))],
     ],
+    'of an authority with a time that is not in UTC': validFrom('200101000000+0100'),
+    'of an authority with a day that does not exist': validFrom('200230000000Z'),
+    'of a lower intermediate with the name of the root': [second, [leafOf(lowLink), lowLink, intermediate]],
     'outside the name constraints': ofOwn({ extensions: ['nameConstraints=permitted;DNS:example.org'] }),
   };
   const wrong: string[] = [];

@@ -9,6 +9,7 @@ import { mayUseNodeInternals } from '../node-internals.ts';
 import type { TlsContext } from './contexts.ts';
 import { hostNameError } from './host-name.ts';
 import { isTrustedBy, type PeerRole } from './namesakes.ts';
+import { avoidCertificateCrash, describeCertificate, peerCertificateOf } from './peer-certificate.ts';
 import { subjectName } from './subject-name.ts';
 
 /** The message of OpenSSL has file names and addresses around the reason. */
@@ -139,11 +140,11 @@ export function acceptTls(raw: Socket, { context, timeoutMs, onSecure }: ServerH
 
 /** Checks a server that Node has not accepted. Returns the reason if it must be refused. */
 function serverError(socket: TLSSocket, host: string, context: TlsContext): Error | undefined {
-  const certificate = socket.getPeerX509Certificate();
+  const certificate = peerCertificateOf(socket);
   if (certificate === undefined) return new Error('the server has no certificate');
   return (
     trustError(socket, certificate, context, 'server') ??
-    (context.verifiesHost ? hostNameError(host, certificate.toLegacyObject()) : undefined)
+    (context.verifiesHost ? hostNameError(host, describeCertificate(certificate)) : undefined)
   );
 }
 
@@ -152,6 +153,7 @@ export function connectTls(raw: Socket, target: ConnectTarget, context: TlsConte
   const { timeoutMs } = target;
   const host = context.serverName ?? target.host;
   const { promise, resolve, reject } = Promise.withResolvers<TLSSocket>();
+  avoidCertificateCrash();
   const socket = connect({
     socket: raw,
     host,

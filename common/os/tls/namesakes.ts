@@ -55,6 +55,14 @@ function firstEightBits({ bytes }: Element): number {
   return bytes.length > 2 ? first : (first >> unused) << unused;
 }
 
+const utcTimeTag = 0x17;
+
+/** OpenSSL takes only the form of RFC 5280: UTC, with seconds and without a fraction. Node also returns a date for other forms. */
+function isStrictTime({ tag, bytes }: Element, date: Date): boolean {
+  const text = date.toISOString().replaceAll(/[-:T]|\.000/g, '');
+  return bytes.toString('latin1') === (tag === utcTimeTag ? text.slice(2) : text);
+}
+
 /** `depth` is 0 for the certificate of the peer, 1 for its issuer, and so on. */
 function isUsable(certificate: X509Certificate, depth: number, role: PeerRole): boolean {
   const now = new Date();
@@ -65,6 +73,9 @@ function isUsable(certificate: X509Certificate, depth: number, role: PeerRole): 
   const fields = Element.read(certificate.raw).at(0).children;
   const field = fields.find(({ tag }) => tag === extensionsTag);
   const isVersion1 = fields[0]!.tag !== asn1Tag.context0;
+  const validity = fields[isVersion1 ? 3 : 4]!;
+  if (!isStrictTime(validity.at(0), certificate.validFromDate)) return false;
+  if (!isStrictTime(validity.at(1), certificate.validToDate)) return false;
   if (hasExplicitCurve(certificate, fields[isVersion1 ? 5 : 6]!)) return false;
   // A root of version 1 has no extension that could mark it as an authority.
   const isOldRoot = isVersion1 && field === undefined && certificate.checkIssued(certificate);
@@ -88,13 +99,20 @@ const isValidLink = (certificate: X509Certificate, depth: number, role: PeerRole
   strongSignatures.test(Element.read(certificate.raw).at(1, 0).objectId) &&
   isUsable(certificate, depth, role);
 
+/** OpenSSL looks among the trusted certificates first. So it takes the root in place of an intermediate with the same name, and fails. */
+const hasLinkNamed = (chain: readonly X509Certificate[], rootName: string): boolean =>
+  chain.slice(1).some(({ subject }) => comparable(subject) === comparable(rootName));
+
 function reachesOneOf(namesakes: readonly X509Certificate[], peer: X509Certificate, role: PeerRole): boolean {
   const chain = [peer];
   while (chain.length <= chainLengthMax) {
     const last = chain.at(-1)!;
     // From the top, so that only certificates of a valid issuer are parsed.
     if (namesakes.some((one) => isSignedBy(last, one) && isUsable(one, chain.length, role)))
-      return chain.findLast((one, depth) => !isValidLink(one, depth, role)) === undefined;
+      return (
+        !hasLinkNamed(chain, last.issuer) &&
+        chain.findLast((one, depth) => !isValidLink(one, depth, role)) === undefined
+      );
     // The next certificate that the peer has sent. Unlike a trusted root, it must be marked as an authority.
     const issuer = last.issuerCertificate;
     if (issuer === undefined || !issuer.ca || !isSignedBy(last, issuer)) return false;
