@@ -1,3 +1,4 @@
+/** Cells of a CSV download, as spreadsheets with any separator read them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
