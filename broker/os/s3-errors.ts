@@ -13,14 +13,20 @@ interface SdkError extends NodeJS.ErrnoException {
   readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
 }
 
+const needsVirtualHost = ['SecondLevelDomainForbidden', 'PathStyleDomainForbidden'];
+
 const namesOfCode: readonly (readonly [ObjectStoreErrorCode, readonly string[]])[] = [
   ['not-found', ['NoSuchKey']],
   // All but the first mean that the region is wrong.
   ['no-bucket', ['NoSuchBucket', 'AuthorizationHeaderMalformed', 'IllegalLocationConstraintException']],
+  ['no-bucket', needsVirtualHost],
   ['credentials', ['InvalidAccessKeyId', 'SignatureDoesNotMatch', 'InvalidSecurity', 'RequestTimeTooSkewed']],
   ['credentials', ['ExpiredToken', 'InvalidToken', 'InvalidTokenId', 'TokenRefreshRequired']],
   ['checksum', ['BadDigest', 'InvalidDigest', 'XAmzContentChecksumMismatch']],
-  ['throttled', ['SlowDown', 'SlowDownRead', 'SlowDownWrite', 'RequestLimitExceeded']],
+  [
+    'throttled',
+    ['SlowDown', 'SlowDownRead', 'SlowDownWrite', 'RequestLimitExceeded', 'KMS.ThrottlingException'],
+  ],
   ['unavailable', ['RequestTimeout', 'IncompleteBody', 'OperationAborted']],
 ];
 
@@ -42,6 +48,8 @@ const messageLengthMax = 400;
 function codeOf({ Code = '', message }: SdkError, status: number): ObjectStoreErrorCode {
   if (wrongKeyOfGarage.test(message)) return 'credentials';
   const named = namesOfCode.find(([, names]) => names.includes(Code))?.[0];
+  // The bucket encrypts its objects with a key that is disabled, gone or forbidden.
+  if (named === undefined && Code.startsWith('KMS.') && status < 500) return 'denied';
   return named ?? codeOfStatus[status] ?? (status >= 500 || status < 300 ? 'unavailable' : 'other');
 }
 
@@ -57,6 +65,11 @@ function explained(error: SdkError): ObjectStoreError {
     return new ObjectStoreError('unavailable', `no complete answer: ${reason}`);
   }
   const code = codeOf(error, status);
+  if (needsVirtualHost.includes(error.Code ?? ''))
+    return new ObjectStoreError(
+      code,
+      `the server answered ${status} ${error.Code}: set caudal.remote.addressing.style to virtual`,
+    );
   const region = headers?.['x-amz-bucket-region'] ?? error.Region;
   const isWrongRegion = code === 'no-bucket' && error.Code !== 'NoSuchBucket' && region !== undefined;
   const reason = isWrongRegion ? `set caudal.remote.region to ${region}` : reasonOf(error);

@@ -6,6 +6,8 @@ export interface BucketSettings {
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: string;
+  /** `auto`, `path` or `virtual`. Default: `auto`. */
+  readonly addressingStyle?: string;
 }
 
 /** Where the objects of an ObjectStore are. */
@@ -48,14 +50,26 @@ function endpointProblem({ url, endpoint }: BucketSettings): string | undefined 
 const regionProblem = ({ region }: BucketSettings): string | undefined =>
   /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/i.test(region) ? undefined : 'it must be a name such as eu-west-1';
 
+/** The S3 client would silently put the bucket into the path. */
+function addressingProblem(settings: BucketSettings): string | undefined {
+  const { url, endpoint, addressingStyle } = settings;
+  if (addressingStyle !== 'virtual' || url === '') return undefined;
+  if (/^[\d.]+$|^\[/.test(URL.parse(endpoint)?.hostname ?? ''))
+    return 'virtual needs a host name in caudal.remote.endpoint, not an IP address';
+  return /^[a-z\d-]{3,63}$/.test(locationOf(settings).bucket)
+    ? undefined
+    : 'with virtual, the name of the bucket may have at most 63 small letters, digits and hyphens';
+}
+
 export function bucketProblems(settings: BucketSettings): string[] {
   const checks = [
-    ['url', urlProblem],
-    ['endpoint', endpointProblem],
-    ['region', regionProblem],
+    ['url', settings.url, urlProblem],
+    ['endpoint', settings.endpoint, endpointProblem],
+    ['region', settings.region, regionProblem],
+    ['addressing.style', settings.addressingStyle, addressingProblem],
   ] as const;
-  return checks.flatMap(([name, problemOf]) => {
-    const problem = settings[name] === '' ? undefined : problemOf(settings);
+  return checks.flatMap(([name, value, problemOf]) => {
+    const problem = value === '' ? undefined : problemOf(settings);
     return problem === undefined ? [] : [`Invalid value for configuration caudal.remote.${name}: ${problem}`];
   });
 }

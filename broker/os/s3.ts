@@ -1,5 +1,5 @@
-// The port of a bucket, on the S3 client of the AWS SDK. Each call makes one attempt. It fails when no byte has moved for a while, and
-// then its connection is closed, so that nothing reads or writes the buffers of the caller later.
+// The port of a bucket, on the S3 client of the AWS SDK. Each call makes one attempt, except for the first put (see `put`). A call fails
+// when no byte has moved for a while, and then its connection is closed, so that nothing uses the buffers of the caller later.
 
 import { Readable } from 'node:stream';
 import {
@@ -41,7 +41,8 @@ interface Attempt {
   readonly moved: () => void;
 }
 
-function clientFor({ endpoint, region, credentials }: S3Location, timeouts: S3Timeouts): S3Client {
+function clientFor(location: S3Location, timeouts: S3Timeouts): S3Client {
+  const { endpoint, region, credentials, addressingStyle = 'auto' } = location;
   const ignore = (): void => undefined;
   const keysOfFiles = async (): Promise<S3Keys & { expiration: Date }> => ({
     ...(await readKeys(credentials)),
@@ -49,8 +50,9 @@ function clientFor({ endpoint, region, credentials }: S3Location, timeouts: S3Ti
   });
   return new S3Client({
     region: region || process.env['AWS_REGION'] || 'us-east-1',
+    ...(endpoint !== '' && { endpoint }),
     // A private server seldom has a host name for each bucket.
-    ...(endpoint !== '' && { endpoint, forcePathStyle: true }),
+    forcePathStyle: addressingStyle === 'auto' ? endpoint !== '' : addressingStyle === 'path',
     ...(credentials !== '' && { credentials: keysOfFiles }),
     ignoreConfiguredEndpointUrls: true,
     // The mode `auto` would ask the metadata service of the machine.
@@ -90,6 +92,8 @@ export class S3Store implements ObjectStore {
   readonly #pending = new Set<(reason: string) => void>();
   readonly #turns = new DownloadTurns();
   #isClosed = false;
+  /** The first successful put decides it, for the life of this store. */
+  #checksumHeader: 'unknown' | 'accepted' | 'refused' = 'unknown';
 
   constructor(location: S3Location, timeouts: S3Timeouts = usualTimeouts) {
     this.#location = location;
@@ -97,16 +101,38 @@ export class S3Store implements ObjectStore {
     this.#client = clientFor(location, timeouts);
   }
 
-  put(key: string, parts: readonly Uint8Array[], crc32c: number): Promise<void> {
+  /**
+   * Some servers refuse the header with the checksum, each with another error. So a refused first put is repeated without it. The caller
+   * then sees a server that ignores checksums, and reads its uploads back. Once a server has accepted the header, callers rely on it.
+   */
+  async put(key: string, parts: readonly Uint8Array[], crc32c: number): Promise<void> {
+    if (this.#checksumHeader === 'refused') return this.#put(key, parts, undefined);
     const checksum = Buffer.alloc(4);
     checksum.writeUInt32BE(crc32c >>> 0);
+    try {
+      await this.#put(key, parts, checksum.toString('base64'));
+      if (this.#checksumHeader === 'unknown') this.#checksumHeader = 'accepted';
+    } catch (error) {
+      if ((error as ObjectStoreError).code !== 'other' || this.#hasAcceptedChecksum()) throw error;
+      await this.#put(key, parts, undefined);
+      // Another put may have succeeded with the header meanwhile.
+      if (this.#hasAcceptedChecksum()) throw error;
+      this.#checksumHeader = 'refused';
+    }
+  }
+
+  #hasAcceptedChecksum(): boolean {
+    return this.#checksumHeader === 'accepted';
+  }
+
+  #put(key: string, parts: readonly Uint8Array[], checksum: string | undefined): Promise<void> {
     return this.#call('put', key, async ({ abortSignal, moved }) => {
       const command = new PutObjectCommand({
         ...this.#object(key),
         // The SDK neither copies nor hashes a stream.
         Body: Readable.from(piecesOf(parts, moved), { objectMode: false }),
         ContentLength: parts.reduce((sum, { length }) => sum + length, 0),
-        ChecksumCRC32C: checksum.toString('base64'),
+        ChecksumCRC32C: checksum,
       });
       const { ETag } = await this.#client.send(command, { abortSignal });
       if (ETag === undefined) throw notOfS3('it has no ETag');

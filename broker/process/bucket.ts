@@ -10,6 +10,7 @@ export const bucketSettingsOf = (config: BrokerConfig): BucketSettings => ({
   endpoint: config.caudalRemoteEndpoint,
   region: config.caudalRemoteRegion,
   credentials: config.caudalRemoteCredentials,
+  addressingStyle: config.caudalRemoteAddressingStyle,
 });
 
 /** Throws ConfigError. */

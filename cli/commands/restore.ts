@@ -15,6 +15,13 @@ const bucketCommand = (name: string, summary: string): Command =>
       .option('--bucket <url>', 'the bucket, as in caudal.remote.url: s3://BUCKET or s3://BUCKET/PREFIX')
       .option('--endpoint <url>', 'URL of an S3-compatible server; without it, the bucket is in Amazon S3')
       .option('--region <name>', 'region of the bucket')
+      .addOption(
+        new Option('--addressing-style <style>', 'as in caudal.remote.addressing.style').choices([
+          'auto',
+          'path',
+          'virtual',
+        ]),
+      )
       .option(
         '--credentials <path>',
         'as in caudal.remote.credentials; without it, they come from the environment',

@@ -6,7 +6,7 @@
 import { printable } from '../../common/base/printable.ts';
 import type { OffsetToCommit } from '../../client/groups/group-offsets.ts';
 import { CommandError } from '../terminal/failure.ts';
-import { type CsvRow, csvRows } from './csv-rows.ts';
+import { type CsvRow, csvRows } from '../../common/os/csv-rows.ts';
 
 export interface OffsetsFile {
   readonly offsets: readonly OffsetToCommit[];

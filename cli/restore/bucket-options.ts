@@ -6,6 +6,7 @@ export interface BucketOptions {
   readonly bucket?: string;
   readonly endpoint?: string;
   readonly region?: string;
+  readonly addressingStyle?: string;
   readonly credentials?: string;
   readonly config?: string;
   readonly timeout: number;
@@ -20,6 +21,7 @@ export function bucketArguments(
     'caudal.remote.url': options.bucket,
     'caudal.remote.endpoint': options.endpoint,
     'caudal.remote.region': options.region,
+    'caudal.remote.addressing.style': options.addressingStyle,
     'caudal.remote.credentials': options.credentials,
     ...more,
   });

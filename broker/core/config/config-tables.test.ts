@@ -84,6 +84,7 @@ const balanceConfigs = [
   'caudal.remote.url',
   'caudal.remote.endpoint',
   'caudal.remote.region',
+  'caudal.remote.addressing.style',
   'caudal.remote.restore',
   'caudal.remote.restore.brokers',
   'caudal.remote.credentials',

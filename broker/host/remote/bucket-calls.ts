@@ -17,6 +17,8 @@ export interface ListedRemoteObject extends RemoteObject {
 }
 
 const backOffMsMin = 200;
+/** Google Cloud Storage and Cloudflare R2 allow one change of a key in a second, and throttle further ones. */
+const throttledPauseMsMin = 1_100;
 
 export class BucketCalls {
   readonly requests: Record<Operation, number> = { put: 0, get: 0, list: 0, delete: 0 };
@@ -100,8 +102,8 @@ export class BucketCalls {
         return await work();
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || failures + 1 >= attempts || this.isClosed) throw error;
+        await this.pause((error.code === 'throttled' ? throttledPauseMsMin : 0) + this.backOffMs(failures));
       }
-      await this.pause(this.backOffMs(failures));
     }
   }
 

@@ -188,6 +188,13 @@ spec:
                       maxLength: 63
                       description: The region of the bucket.
                       minLength: 1
+                    addressingStyle:
+                      type: string
+                      enum:
+                        - Path
+                        - Virtual
+                      description: "Where requests name the bucket: in the path, or with Virtual in the host name, as Alibaba OSS and Tencent
+                        COS demand. If omitted, Path with an endpoint, and Virtual for Amazon S3."
                     secretName:
                       type: string
                       maxLength: 253

@@ -1,10 +1,11 @@
 /** The bucket of a BrokerCluster, for old records and restore points. */
-import { type Field, fields, optional, text } from '../schema.ts';
+import { type Field, fields, optional, text, word } from '../schema.ts';
 
 export interface BucketSpec {
   readonly url: string;
   readonly endpoint?: string;
   readonly region?: string;
+  readonly addressingStyle?: 'Path' | 'Virtual';
   readonly secretName?: string;
   readonly serviceAccountName?: string;
 }
@@ -26,6 +27,12 @@ export const bucketSpec: Field<BucketSpec> = fields<BucketSpec>(
       }),
     ),
     region: optional(text({ description: 'The region of the bucket.', minLength: 1, maxLength: 63 })),
+    addressingStyle: optional(
+      word(['Path', 'Virtual'], {
+        description:
+          'Where requests name the bucket: in the path, or with Virtual in the host name, as Alibaba OSS and Tencent COS demand. If omitted, Path with an endpoint, and Virtual for Amazon S3.',
+      }),
+    ),
     secretName: optional(
       text({
         description:

@@ -31,6 +31,7 @@ function bucketSettings({ spec: { bucket, restoreFromBucket } }: BrokerCluster):
     url: bucket?.url,
     endpoint: bucket?.endpoint,
     region: bucket?.region,
+    'addressing.style': bucket?.addressingStyle?.toLowerCase(),
     credentials: bucket?.secretName && bucketFolder,
     restore: restoreFromBucket,
   };

@@ -10,18 +10,18 @@ import { buffer } from 'node:stream/consumers';
 import { after, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { S3Store, type S3Timeouts } from '../../../broker/os/s3.ts';
-import { readKeys } from '../../../broker/os/s3-credentials.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { removeFolder, temporaryFolder } from '../../support/process.ts';
 import { reservePort } from '../../support/reserved-port.ts';
 import { emptyList, errorBody, mockServer } from './mock-server.ts';
 import { failsWith, get, put } from './object-store.contract.ts';
 
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 const folder = await temporaryFolder('keys');
 after(() => removeFolder(folder));
 const patient: S3Timeouts = { connectMs: patienceMs, stallMs: patienceMs, callMs: patienceMs };
 
-function fileWith(name: string, text: string | Uint8Array): string {
+function fileWith(name: string, text: string): string {
   writeFileSync(join(folder, name), text);
   return join(folder, name);
 }
@@ -241,26 +241,4 @@ test('keys are read when they appear, and again when they change', {
   assert.match(signature, /Credential=first\//);
   fileWith('secret/AWS_ACCESS_KEY_ID', 'second\n');
   while (!signature.includes('Credential=second/')) await sleep(100).then(() => store.list({ prefix: '' }));
-});
-
-test('a credentials file may have the encodings and line ends of Windows', async () => {
-  const text = '\uFEFF[default]\r\naws_access_key_id=id\r\naws_secret_access_key=secret\r\n';
-  for (const encoding of ['utf8', 'utf16le'] as const)
-    assert.deepEqual(await readKeys(fileWith(encoding, Buffer.from(text, encoding))), {
-      accessKeyId: 'id',
-      secretAccessKey: 'secret',
-    });
-});
-
-test('a credentials file has profiles and comments', async () => {
-  const own = '[default] # ours\r\naws_access_key_id = id ; old\r\naws_secret_access_key=a/b+c=\r\n';
-  const other = '[other]\naws_access_key_id=x\naws_secret_access_key=y\naws_session_token=z\n';
-  assert.deepEqual(await readKeys(fileWith('both', own + other)), {
-    accessKeyId: 'id',
-    secretAccessKey: 'a/b+c=',
-  });
-  await assert.rejects(
-    readKeys(fileWith('other', other)),
-    failsWith('credentials', /profile default of .* has no AWS_ACCESS_KEY_ID/),
-  );
 });

@@ -10,11 +10,12 @@ const bucket = { url: 's3://logs/main', endpoint: 'https://s3.example.org', secr
 test('a bucket that is added later reaches the broker, with a Secret that may be missing', async () => {
   const world = await started();
   assert.equal(world.condition('BucketReady'), 'undefined undefined');
-  world.edit(() => ({ bucket }));
+  world.edit(() => ({ bucket: { ...bucket, addressingStyle: 'Virtual' } }));
   await world.settle();
   assert.equal(world.brokers.starts, 2);
   assert.equal(world.inForce('caudal.remote.url'), bucket.url);
   assert.equal(world.inForce('caudal.remote.endpoint'), bucket.endpoint);
+  assert.equal(world.inForce('caudal.remote.addressing.style'), 'virtual');
   const { containers, volumes } = world.pod.spec!;
   const folder = world.inForce('caudal.remote.credentials');
   const mount = containers[0]!.volumeMounts!.find((one) => 'mountPath' in one && one.mountPath === folder);

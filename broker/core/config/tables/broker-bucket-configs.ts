@@ -27,6 +27,16 @@ export const brokerBucketConfigDefinitions = [
     documentation: 'Region of the bucket. Without it, the variable AWS_REGION applies, or else us-east-1.',
   },
   {
+    name: 'caudal.remote.addressing.style',
+    type: 'string',
+    default: 'auto',
+    valid: { oneOf: ['auto', 'path', 'virtual'] },
+    importance: 'low',
+    scope: 'read-only',
+    documentation:
+      'Where requests name the bucket: in the path, or with virtual in the host name, as Alibaba OSS and Tencent COS demand. With auto, it is in the host name for Amazon S3, and in the path for caudal.remote.endpoint.',
+  },
+  {
     name: 'caudal.remote.restore',
     type: 'string',
     default: '',
@@ -51,7 +61,7 @@ export const brokerBucketConfigDefinitions = [
     importance: 'medium',
     scope: 'read-only',
     documentation:
-      'A credentials file of AWS, or a folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, such as a mounted Secret. A change of the files needs no restart. Without it, credentials come from the environment, as in other programs that use S3.',
+      'A credentials file of AWS, the CSV or JSON of an access key, a file that sets the variables, or a folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, such as a mounted Secret. A change of the files needs no restart. Without it, credentials come from the environment, as in other programs that use S3.',
   },
   {
     name: 'caudal.remote.all.topics',

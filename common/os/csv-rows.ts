@@ -27,10 +27,10 @@ function split(text: string, separator: string): CsvRow[] {
   return rows;
 }
 
-/** Returns the rows with content. The separator is the one that gives most rows at least three fields. */
-export function csvRows(text: string): readonly CsvRow[] {
+/** Returns the rows with content. The separator is the one that gives most rows at least `fieldsMin` fields. */
+export function csvRows(text: string, fieldsMin = 3): readonly CsvRow[] {
   const wideRows = (rows: readonly CsvRow[]): number =>
-    rows.filter(({ fields }) => fields.length >= 3).length;
+    rows.filter(({ fields }) => fields.length >= fieldsMin).length;
   // Excel reads the separator from such a first line.
   const body = text.replace(/^sep=.$/im, (hint, at: number) => (at === 0 ? '' : hint));
   return [',', ';', '\t']
