@@ -117,6 +117,7 @@ const groupSchema = Type.Object(
         { description: 'The latest rebalance since the start of the broker.' },
       ),
     ),
+    lastResetId: Type.Optional(Type.String({ description: 'The id of the last reset that had one.' })),
     partitions: Type.Optional(Type.Array(partitionSchema)),
   },
   { $id: 'Group' },

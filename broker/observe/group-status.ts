@@ -13,6 +13,7 @@ import {
 } from '../core/group/group-overview.ts';
 import { each } from '../core/group/consumer/partitions.ts';
 import { memberAssignments } from '../core/group/member-assignments.ts';
+import { lastResetId } from '../core/group/offsets/reset-mark.ts';
 import type { ShareGroup } from '../core/group/share/share-group.ts';
 import { isRetired } from '../core/metadata/fold.ts';
 import type { CoordinatorHost } from '../host/coordinator/coordinator-host.ts';
@@ -160,6 +161,7 @@ export class GroupStatuses implements GroupStatusView {
       coordinator: this.#dependencies.brokerId,
       members: membersOf(group, counts),
       lastRebalance: this.#dependencies.rebalances.last(groupId),
+      lastResetId: isShareGroup(group) ? group.topics.lastResetId : lastResetId(machine.committed(groupId)),
       partitions: this.#partitions(machine, group, owners),
     };
   }

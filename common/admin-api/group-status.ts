@@ -112,6 +112,8 @@ export interface KnownGroup {
   readonly members: readonly GroupMember[];
   /** The last rebalance since this broker started. */
   readonly lastRebalance: GroupRebalance | undefined;
+  /** The id of the last reset that had one. Its record may not be committed yet. */
+  readonly lastResetId?: string | undefined;
   /** Every partition of the topics where the group has committed offsets, assigned partitions or share state. */
   readonly partitions: readonly GroupPartition[];
 }

@@ -57,6 +57,8 @@ export interface GroupFacts {
   readonly partitions: readonly GroupPartition[];
   /** The last rebalance since the start of the coordinator's process. */
   readonly lastRebalance?: Rebalance;
+  /** The `id` of the last ResetRequest. The reset may not be committed yet. Older brokers do not report it. */
+  readonly lastResetId?: string;
 }
 
 export interface ResetRequest {
@@ -83,6 +85,8 @@ export interface GroupSettingsChange {
   readonly set: GroupSettings;
   /** Settings that are reset to the default of the brokers. */
   readonly remove: readonly string[];
+  /** Items that are added to lists. */
+  readonly append?: GroupSettings;
 }
 
 export interface GroupAdmin {

@@ -6,16 +6,22 @@
  * - The group can never be deleted, because the cluster is deleted or can no longer be read.
  * - The deadline has passed. Until then, a cluster that is off may come back.
  */
+import { resetHistoryConfig } from '../../common/base/operator-memory.ts';
 import { BrokerRefusal, BrokersUnavailableError, type ClusterAvailability } from '../runtime/brokers.ts';
-import { confirmedAvailability } from '../runtime/cluster-lookup.ts';
+import { availabilityFor, confirmedAvailability } from '../runtime/cluster-lookup.ts';
 import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import { deletingMs, isProtected, protect, release } from '../runtime/finalizers.ts';
-import { type ConsumerGroup, consumerGroups } from '../runtime/resources.ts';
+import {
+  type BrokerCluster,
+  brokerClusters,
+  type ConsumerGroup,
+  consumerGroups,
+} from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
 import { conditionsOf, type Outcome, withStableMessages } from './conditions.ts';
 import type { GroupReconciliation } from './group-reconciliation.ts';
-import { othersFor } from './plan.ts';
+import { othersFor, wantedSettings } from './plan.ts';
 
 const retryMs = 5_000;
 
@@ -65,19 +71,20 @@ type Attempt =
 async function attemptDeletion(pass: GroupReconciliation, deadlineMs: number): Promise<Attempt> {
   const { group } = pass;
   if (group.spec.deletionPolicy === 'Retain') return { kind: 'kept' };
-  const all = pass.dependencies.stores.of<ConsumerGroup>(consumerGroups).list(group.metadata.namespace);
-  if (othersFor(group, all).length > 0)
-    return { kind: 'abandoned', why: 'another ConsumerGroup manages it too' };
-  if (group.spec.share !== undefined && (group.status?.protocol ?? 'share') !== 'share')
-    return { kind: 'abandoned', why: 'it is not a share group' };
+  const { stores } = pass.dependencies;
+  const cluster = stores.of<BrokerCluster>(brokerClusters).get(pass.cluster);
+  const others = othersFor(group, stores.of<ConsumerGroup>(consumerGroups).list());
+  const isManaged = others.some(
+    (other) => other.metadata.namespace === pass.namespace || availabilityFor(other, cluster) !== 'missing',
+  );
+  if (isManaged) return { kind: 'abandoned', why: 'another ConsumerGroup manages it too' };
   const availability = await pass.of(confirmedAvailability(pass.dependencies, pass.group));
   const permanentReason = permanentReasons[availability];
   if (permanentReason !== undefined) return { kind: 'abandoned', why: permanentReason };
-  const blocked: Outcome | undefined =
-    availability === 'off' ? { kind: 'cluster', availability } : await tryToDelete(pass);
-  if (blocked === undefined) return { kind: 'deleted' };
-  return deletingMs(group, pass.dependencies.clock.wall()) < deadlineMs
-    ? { kind: 'blocked', outcome: blocked }
+  const attempt: Attempt =
+    availability === 'off' ? blockedBy({ kind: 'cluster', availability }) : await tryToDelete(pass);
+  return attempt.kind !== 'blocked' || deletingMs(group, pass.dependencies.clock.wall()) < deadlineMs
+    ? attempt
     : { kind: 'abandoned', why: `it could not be deleted within ${deadlineMs / 1000} s` };
 }
 
@@ -87,20 +94,31 @@ const permanentReasons: Readonly<Partial<Record<ClusterAvailability, string>>> =
   deleting: 'its BrokerCluster is being deleted',
 };
 
-/** Deletes the group. Returns undefined when it no longer exists, otherwise the reason why it could not be deleted. */
-async function tryToDelete(pass: GroupReconciliation): Promise<Outcome | undefined> {
+const blockedBy = (outcome: Outcome): Attempt => ({ kind: 'blocked', outcome });
+
+/** Deletes the group with its settings and the history of its resets. */
+async function tryToDelete(pass: GroupReconciliation): Promise<Attempt> {
   const { admin } = pass.dependencies;
   const { cluster, groupId, kept } = pass;
-  if (pass.group.spec.paused) return { kind: 'deletion-paused' };
+  const { spec } = pass.group;
+  if (spec.paused) return blockedBy({ kind: 'deletion-paused' });
   try {
+    if (spec.share !== undefined) {
+      // The status may be lost or outdated, so the brokers are asked.
+      const { found, protocol } = await pass.of(admin.describe(cluster, groupId));
+      if (found && protocol !== 'share') return { kind: 'abandoned', why: 'it is not a share group' };
+    }
     const result = await pass.of(admin.delete(cluster, groupId));
-    if (result === 'occupied') return { kind: 'deletion-blocked' };
-    const remove = kept.settings ?? [];
+    if (result === 'occupied') return blockedBy({ kind: 'deletion-blocked' });
+    const owned = new Set([...(kept.settings ?? []), ...wantedSettings(spec).keys(), resetHistoryConfig]);
+    const present = await pass.of(admin.settings(cluster, groupId));
+    const remove = [...present.keys()].filter((name) => owned.has(name));
     if (remove.length > 0) await pass.of(admin.alterSettings(cluster, groupId, { set: new Map(), remove }));
-    return undefined;
+    return { kind: 'deleted' };
   } catch (error) {
-    if (error instanceof BrokersUnavailableError) return { kind: 'unavailable', why: error.message };
-    if (error instanceof BrokerRefusal) return { kind: 'deletion-refused', words: error.message };
+    if (error instanceof BrokersUnavailableError)
+      return blockedBy({ kind: 'unavailable', why: error.message });
+    if (error instanceof BrokerRefusal) return blockedBy({ kind: 'deletion-refused', words: error.message });
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Plans the actions for a ConsumerGroup from its spec, its status and the state in the brokers. Pure; the reconciler executes them.
- * Only the status shows whether a one-time request (reset, rebalance) was already executed, so the status must be up to date.
+ * The status shows whether a one-time request (reset, rebalance) was already executed. For a reset, `reset.ts` first completes the status
+ * from the brokers.
  */
 import type {
   ConsumerGroupSpec,
@@ -110,7 +111,7 @@ export function resetRequest(
   return {
     to: resetPlaces[to],
     dryRun,
-    // Another resource, or this one after it was created again, may use the same id for another reset.
+    // `reset-history.ts` recognizes the resets of resources by this form.
     id: `${group.metadata.uid ?? ''}/${spec.id}`,
     ...(timeMs === undefined ? {} : { timeMs }),
     ...(offsets === undefined ? {} : { offsets }),

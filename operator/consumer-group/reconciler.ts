@@ -32,10 +32,11 @@ import {
   type PassDependencies,
 } from './group-reconciliation.ts';
 import { actingResource, isResetWaiting } from './plan.ts';
+import { carryOutReset } from './reset.ts';
 import { losingCondition } from './retention.ts';
 import { carryOutScale, type Scaling } from './scaling.ts';
 import { statusOf, type ObservedGroup } from './status.ts';
-import { applySettings, carryOutRebalance, carryOutReset, type Refused } from './steps.ts';
+import { applySettings, carryOutRebalance, type Refused } from './steps.ts';
 
 /** Interval for groups that scale a workload. It is shorter than for groups whose lag is only displayed. */
 const scalingIntervalMs = 10_000;
@@ -164,7 +165,7 @@ async function applySpec(pass: GroupReconciliation, facts: GroupFacts): Promise<
   const refusals: Refused[] = [];
   try {
     for (const step of [applySettings, carryOutReset]) {
-      const refused = await step(pass);
+      const refused = await step(pass, facts);
       if (refused !== undefined) refusals.push(refused);
     }
     await carryOutRebalance(pass);

@@ -68,6 +68,7 @@ export function groupFacts(answer: unknown): GroupFacts | undefined {
     ...(protocol === 'classic' || protocol === 'consumer' || protocol === 'share' ? { protocol } : {}),
     ...number(answer, 'generation'),
     ...number(answer, 'coordinator'),
+    ...text(answer, 'lastResetId'),
     ...(lastRebalance === undefined ? {} : { lastRebalance }),
     members: objects(answer['members']).map(memberIn),
     partitions: objects(answer['partitions']).map(partitionIn).toSorted(byPlace),

@@ -1,12 +1,13 @@
 /** Sends the requests of the User controller. Quotas and rules are read first, so an unchanged User adds nothing to the metadata log. */
 import { certificateIdsConfig } from '../../common/base/certificate-id.ts';
+import { userOwnerConfigPrefix } from '../../common/base/operator-memory.ts';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
 import { type Acl, aclText } from '../../common/protocol/acl.ts';
 import { clusterResourceName } from '../../common/protocol/acl-codes.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { alterConfigs } from '../../client/admin/configs.ts';
+import { alterConfigs, describeConfigs } from '../../client/admin/configs.ts';
 import { ApiError } from '../../client/errors.ts';
 import { alterQuotas, describeQuotas } from '../../client/admin/quotas.ts';
 import {
@@ -17,14 +18,42 @@ import {
 import type { AccessRule, UserQuotas } from '../api/v1alpha1/user.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 import type { UserAdmin } from '../user/admin.ts';
+import { ownerText, parseOwner, type UserOwner } from '../user/owner.ts';
 import type { BrokerAccess } from './broker-access.ts';
 import { withBrokerErrors } from './failures.ts';
+
+const allBrokers = { type: 'broker', name: '' } as const;
 
 export class KafkaUserAdmin implements UserAdmin {
   readonly #access: Pick<BrokerAccess, 'of'>;
 
   constructor(access: Pick<BrokerAccess, 'of'>) {
     this.#access = access;
+  }
+
+  owner(cluster: ObjectKey, user: string): Promise<UserOwner | undefined> {
+    const name = userOwnerConfigPrefix + user;
+    return this.#ask(cluster, async (kafka) => {
+      const options = { keys: [name], rejectsErrors: true };
+      const described = await describeConfigs(kafka, allBrokers.type, [allBrokers.name], options);
+      return parseOwner(described.get(allBrokers.name)?.find((entry) => entry.name === name)?.value ?? '');
+    });
+  }
+
+  setOwner(cluster: ObjectKey, user: string, owner: UserOwner | undefined): Promise<void> {
+    const name = userOwnerConfigPrefix + user;
+    const change =
+      owner === undefined
+        ? { set: new Map(), remove: [name] }
+        : { set: new Map([[name, ownerText(owner)]]), remove: [] };
+    return this.#ask(cluster, async (kafka) => {
+      try {
+        await alterConfigs(kafka, allBrokers, change);
+      } catch (error) {
+        // Older brokers refuse the unknown name. The User works with its status until they are upgraded.
+        if (!(error instanceof ApiError && error.code === errorCode.INVALID_CONFIG)) throw error;
+      }
+    });
   }
 
   hasPassword(cluster: ObjectKey, user: string): Promise<boolean> {
@@ -48,7 +77,7 @@ export class KafkaUserAdmin implements UserAdmin {
       remove: [],
       [isValid ? 'append' : 'subtract']: new Map([[certificateIdsConfig, id]]),
     };
-    return this.#ask(cluster, (kafka) => alterConfigs(kafka, { type: 'broker', name: '' }, change));
+    return this.#ask(cluster, (kafka) => alterConfigs(kafka, allBrokers, change));
   }
 
   setAccess(cluster: ObjectKey, principal: string, rules: readonly AccessRule[]): Promise<boolean> {

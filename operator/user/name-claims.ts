@@ -1,6 +1,6 @@
 /**
  * Users of different namespaces may want the same principal in a cluster. The first one gets it, and keeps it until it is revoked. The claim
- * is `status.principal`. It is also kept in memory, for two reasons:
+ * is `status.principal`, and the brokers have a copy (`owner.ts`). It is also kept in memory, for two reasons:
  * - The store shows a new status only after a while.
  * - The owner of a User can remove its finalizer. The User then disappears without having been revoked.
  */

@@ -1,6 +1,7 @@
 /**
  * One reconciliation of a User. Its order makes each interruption safe:
  * - Finalizer and `status.principal` are written before anything in the brokers, so a deletion knows what to revoke.
+ * - The brokers get the owner first and lose it last, so a User that is applied again recognizes all that it has left there.
  * - Quotas and rules come before the credential, and a revocation removes the credential first.
  * - A status is written only on the version that was read, so a stale store cannot drop the claim.
  *
@@ -11,7 +12,8 @@ import { availabilityOf, BrokerRefusal, BrokersUnavailableError } from '../runti
 import { clusterKeyOf, confirmedCluster } from '../runtime/cluster-lookup.ts';
 import { conditionOf, mergeConditions } from '../runtime/conditions.ts';
 import { type ControllerDeps, TerminalError } from '../runtime/controller.ts';
-import { protect, release } from '../runtime/finalizers.ts';
+import { sameJson } from '../runtime/equality.ts';
+import { isProtected, protect, release } from '../runtime/finalizers.ts';
 import { keyOf, type ObjectKey } from '../runtime/kubernetes.ts';
 import { type BrokerCluster, brokerClusters, type User, users } from '../runtime/resources.ts';
 import { rfc3339 } from '../runtime/rfc3339.ts';
@@ -22,11 +24,15 @@ import type { UserAdmin } from './admin.ts';
 import { bringsPassword, type KeptSecret, keepSecret, type SecretDependencies } from './credentials.ts';
 import { certificateIdOf, principalOf, userNameOf } from './identity.ts';
 import type { NameClaims } from './name-claims.ts';
+import { certificateIdsOf, isOwner, type UserOwner } from './owner.ts';
 import { isUnlimited, noCluster, type Permission, permissionOf } from './permission.ts';
 
 export interface UserDependencies extends SecretDependencies, Pick<ControllerDeps, 'stores' | 'events'> {
   readonly admin: UserAdmin;
 }
+
+/** Limits the size of an owner. The certificates of a User that was lost more often than this are revoked, the oldest first. */
+const certificateIdsMax = 32;
 
 export class UserReconciliation {
   readonly #deps: UserDependencies;
@@ -36,6 +42,8 @@ export class UserReconciliation {
   #user: User;
   /** The status as it will be written. */
   #status: UserStatus;
+  /** The owner of the user in the brokers, after `#readOwner`. */
+  #owner: UserOwner | undefined;
 
   constructor(deps: UserDependencies, claims: NameClaims, user: User, signal: AbortSignal) {
     this.#deps = deps;
@@ -81,12 +89,28 @@ export class UserReconciliation {
     if (cluster === undefined) return noCluster(this.#user);
     const permission = permissionOf(this.#user, cluster);
     if ('reason' in permission) {
-      await this.#revoke();
+      await this.#revokeForbidden(cluster);
       return permission;
     }
     if (availabilityOf(cluster) !== 'addressed')
       return working('ClusterNotReady', `The brokers of ${cluster.metadata.name} do not serve.`);
+    await this.#readOwner();
     return (await this.#claim(cluster)) ?? this.#apply(cluster, permission);
+  }
+
+  async #readOwner(): Promise<void> {
+    this.#owner = await this.#admin.owner(this.#clusterKey, userNameOf(this.#user));
+  }
+
+  async #keepOwner(secretVersion: string | undefined): Promise<void> {
+    const user = this.#user;
+    const ids = certificateIdsOf(user, this.#owner);
+    for (const id of ids.slice(0, -certificateIdsMax))
+      await this.#admin.setCertificateId(this.#clusterKey, id, false);
+    const namespace = user.metadata.namespace ?? '';
+    const owner = { namespace, certificateIds: ids.slice(-certificateIdsMax), secretVersion };
+    if (!sameJson(owner, this.#owner)) await this.#admin.setOwner(this.#clusterKey, userNameOf(user), owner);
+    this.#owner = owner;
   }
 
   /** Returns the reason if the principal belongs to somebody else. */
@@ -100,11 +124,8 @@ export class UserReconciliation {
           'Conflict',
           `A User of another namespace is ${principal} in this cluster. Choose another name.`,
         );
-      if (await this.#isOthersPassword(cluster))
-        return stalled(
-          'Conflict',
-          `${principal} already has a password that no User manages. Choose another name, or delete that password.`,
-        );
+      const conflict = await this.#conflictInBrokers(cluster);
+      if (conflict !== undefined) return stalled('Conflict', conflict);
     }
     this.#user = await protect(kubernetes, users, user);
     this.#status = { ...this.#status, principal };
@@ -113,16 +134,25 @@ export class UserReconciliation {
     return undefined;
   }
 
-  /** Only the namespace of the cluster may adopt such a user, and only with a password of its own. */
-  async #isOthersPassword(cluster: BrokerCluster): Promise<boolean> {
-    const { metadata, spec } = this.#user;
-    if (spec.authentication.type === 'tls') return false;
-    if (!(await this.#admin.hasPassword(this.#clusterKey, metadata.name))) return false;
-    return !isUnlimited(this.#user, cluster) || !(await bringsPassword(this.#deps.kubernetes, this.#user));
+  /** Only the namespace of the cluster may adopt the user of somebody else. For a password, it must bring its own. */
+  async #conflictInBrokers(cluster: BrokerCluster): Promise<string | undefined> {
+    const user = this.#user;
+    if (isOwner(user, this.#owner)) return undefined;
+    const principal = principalOf(user);
+    const others = `${principal} belongs to a User of another namespace, which is not applied now. Choose another name, or apply and delete that User.`;
+    const mayAdopt = isUnlimited(user, cluster);
+    if (user.spec.authentication.type === 'tls')
+      return this.#owner === undefined || mayAdopt ? undefined : others;
+    if (!(await this.#admin.hasPassword(this.#clusterKey, user.metadata.name))) return undefined;
+    if (mayAdopt && (await bringsPassword(this.#deps.kubernetes, user))) return undefined;
+    return this.#owner === undefined
+      ? `${principal} already has a password that no User manages. Choose another name, or delete that password.`
+      : others;
   }
 
   async #apply(cluster: BrokerCluster, { access, quotas, withheld }: Permission): Promise<Summary> {
     const user = this.#user;
+    await this.#keepOwner(this.#owner?.secretVersion);
     await this.#admin.setQuotas(this.#clusterKey, userNameOf(user), quotas);
     const isEnforced = await this.#admin.setAccess(this.#clusterKey, principalOf(user), access);
     const secret = await keepSecret(this.#deps, user, cluster);
@@ -146,7 +176,8 @@ export class UserReconciliation {
 
   /**
    * The brokers do not reveal a password, so the version of the Secret tells if they have the right one. A new address or authority must not
-   * set it again: its new salt would fail the logins that are in progress.
+   * set it again: its new salt would fail the logins that are in progress. The owner has the version too, because restored brokers may have an
+   * older password than the status says.
    */
   async #enable({ metadata, password, formerVersion }: KeptSecret): Promise<void> {
     const { name: secretName, resourceVersion: secretVersion = '' } = metadata;
@@ -156,9 +187,11 @@ export class UserReconciliation {
     else if (
       formerVersion === undefined ||
       formerVersion !== this.#status.secretVersion ||
+      formerVersion !== (this.#owner?.secretVersion ?? formerVersion) ||
       !(await this.#admin.hasPassword(this.#clusterKey, name))
     )
       await this.#admin.setPassword(this.#clusterKey, name, password);
+    if (password !== undefined) await this.#keepOwner(secretVersion);
     this.#status = { ...this.#status, secretName, secretVersion };
   }
 
@@ -166,16 +199,30 @@ export class UserReconciliation {
   async #revoke(): Promise<void> {
     const user = this.#user;
     const { principal: claimed, secretVersion: _version, ...others } = this.#status;
-    if (claimed === undefined) return;
+    await this.#readOwner();
+    if (claimed === undefined && !(isOwner(user, this.#owner) && this.#claims.take(user))) return;
     // A forged status could name `User:*`, and so remove the rules that deny something to everybody.
     const principal = principalOf(user);
-    await (user.spec.authentication.type === 'tls'
-      ? this.#admin.setCertificateId(this.#clusterKey, certificateIdOf(user), false)
-      : this.#admin.setPassword(this.#clusterKey, user.metadata.name, undefined));
+    for (const id of certificateIdsOf(user, this.#owner))
+      await this.#admin.setCertificateId(this.#clusterKey, id, false);
+    if (user.spec.authentication.type !== 'tls')
+      await this.#admin.setPassword(this.#clusterKey, user.metadata.name, undefined);
     await this.#admin.setAccess(this.#clusterKey, principal, []);
     await this.#admin.setQuotas(this.#clusterKey, userNameOf(user), {});
+    await this.#admin.setOwner(this.#clusterKey, userNameOf(user), undefined);
     this.#status = others;
     this.#deps.events.normal(user, 'Revoked', `Revoked ${principal}`);
+  }
+
+  /** Revokes a User that the cluster does not allow. Without a claim, it learns nothing about the brokers, not even that they are down. */
+  async #revokeForbidden(cluster: BrokerCluster): Promise<void> {
+    if (this.#status.principal !== undefined) return this.#revoke();
+    if (availabilityOf(cluster) !== 'addressed') return;
+    try {
+      await this.#revoke();
+    } catch (error) {
+      if (!(error instanceof BrokersUnavailableError || error instanceof BrokerRefusal)) throw error;
+    }
   }
 
   /** Revokes a User that the store no longer has. Rejects if that must be tried again. */
@@ -188,9 +235,11 @@ export class UserReconciliation {
 
   async #revokeIfPossible(): Promise<void> {
     const { principal } = this.#status;
-    if (principal === undefined) return;
+    // A finalizer without a claim may be all that is left of a lost status.
+    if (principal === undefined && !isProtected(this.#user)) return;
     const availability = availabilityOf(await confirmedCluster(this.#deps, this.#user));
     if (availability !== 'missing' && availability !== 'deleting') return this.#revoke();
+    if (principal === undefined) return;
     const message = `${principal} stays on the volumes of the deleted BrokerCluster, if they are kept`;
     this.#deps.events.warning(this.#user, 'NotRevoked', message);
   }

@@ -1,6 +1,7 @@
 // Configurations in which the cluster and the operator keep their own state. AlterConfigs replaces all values of a resource, but its sender
 // does not know about these configurations. So they are kept unless the request names them.
 
+import { resetHistoryConfig, userOwnerConfigPrefix } from '../../../common/base/operator-memory.ts';
 import { barrierConfig, outcomeConfig } from '../../../common/base/order-barrier.ts';
 import { absenceConfig, drainConfig } from '../config/broker-marks.ts';
 import type { ConfigValues } from '../metadata/configs.ts';
@@ -14,6 +15,7 @@ const stateConfigs: ReadonlySet<string> = new Set([
   barrierConfig,
   outcomeConfig,
   ownerConfig,
+  resetHistoryConfig,
 ]);
 
 /** Returns the state among the values of one resource. */
@@ -22,7 +24,10 @@ export function stateIn(values: ConfigValues): ConfigValues {
   const hasOwner = (values.get(ownerConfig) ?? '') !== '';
   return new Map(
     [...values].filter(
-      ([name]) => stateConfigs.has(name) || (hasOwner && name === 'caudal.replication.factor'),
+      ([name]) =>
+        stateConfigs.has(name) ||
+        name.startsWith(userOwnerConfigPrefix) ||
+        (hasOwner && name === 'caudal.replication.factor'),
     ),
   );
 }

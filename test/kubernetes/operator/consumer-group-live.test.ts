@@ -294,6 +294,19 @@ describe('a ConsumerGroup with members of real clients', { skip }, () => {
     assert.deepEqual(await committedOffsets(kafka, 'orders'), before);
   });
 
+  test('a reset is not repeated when its resource is deleted and applied again', async () => {
+    const before = await committedOffsets(kafka, 'orders');
+    await cluster.kubectl('delete', 'consumergroup', 'orders');
+    await cluster.applyGroup('orders', { reset });
+    const status = await cluster.until(
+      'orders',
+      'the reset is done',
+      (shown) => shown.reset?.state === 'Done',
+    );
+    assert.match(status.reset?.message ?? '', /was done earlier/);
+    assert.deepEqual(await committedOffsets(kafka, 'orders'), before);
+  });
+
   test('a rebalance request takes effect once, and deletion of a group waits until its members leave', async () => {
     const generation = (await cluster.group('orders')).status?.generation ?? 0;
     await cluster.applyGroup('orders', { rebalanceRequest: 'noon', deletionPolicy: 'Delete' });

@@ -181,6 +181,8 @@ test('a reset with an id runs only once, also after a restart, even if its topic
   await running.client.deleteTopic('gone');
   await running.restart();
   assert.deepEqual(await reset('once', body), before);
+  const shown = await running.get<{ groups: GroupStatus[] }>('/v1/groups?group=once');
+  assert.partialDeepStrictEqual(shown.body.groups, [{ lastResetId: 'one' }]);
   assert.deepEqual(await refused('/v1/groups/once/reset', { ...body, id: 'two' }), [
     400,
     'UNKNOWN_TOPIC_OR_PARTITION',

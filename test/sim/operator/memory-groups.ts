@@ -82,7 +82,7 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
     return this.#call('describe', (): GroupFacts => {
       const group = this.groups.get(groupId);
       if (group === undefined) return { found: false, state: 'Dead', members: [], partitions: [] };
-      const { state, generation, members, offsets, backlog } = group;
+      const { state, generation, members, offsets, backlog, lastResetId } = group;
       const partitions = offsets.map(({ committed, end, known }, partition) => ({
         topic: 't',
         partition,
@@ -93,7 +93,16 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
         ...(backlog && { backlog }),
       }));
       const protocol = backlog === undefined ? 'classic' : 'share';
-      return { found: true, state, protocol, generation, coordinator: 0, members, partitions };
+      const facts = {
+        found: true,
+        state,
+        protocol,
+        generation,
+        coordinator: 0,
+        members,
+        partitions,
+      } as const;
+      return lastResetId === undefined ? facts : { ...facts, lastResetId };
     });
   }
 
@@ -101,12 +110,20 @@ export class MemoryGroups implements GroupAdmin, BrokerChanges {
     return this.#call('settings', () => new Map(this.configs.get(groupId)));
   }
 
-  alterSettings(_cluster: ObjectKey, groupId: string, { set, remove }: GroupSettingsChange): Promise<void> {
+  alterSettings(
+    _cluster: ObjectKey,
+    groupId: string,
+    { set, remove, append }: GroupSettingsChange,
+  ): Promise<void> {
     return this.#call('alterSettings', () => {
       if (this.refuseSettings !== undefined) throw new BrokerRefusal('INVALID_CONFIG', this.refuseSettings);
       const config = this.configs.get(groupId) ?? new Map<string, string>();
       for (const [key, value] of set) config.set(key, value);
       for (const key of remove) config.delete(key);
+      for (const [key, items] of append ?? []) {
+        const present = config.get(key)?.split(',') ?? [];
+        config.set(key, [...new Set([...present, ...items.split(',')])].join());
+      }
       this.configs.set(groupId, config);
     });
   }

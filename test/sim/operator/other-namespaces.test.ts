@@ -101,3 +101,24 @@ test('a ConsumerGroup of another namespace works when the cluster allows it', as
   await world.driver.settle();
   assert.notEqual(readyOf(present()), 'ClusterNotFound');
 });
+
+test('a group is not deleted while a ConsumerGroup of another allowed namespace names it', async () => {
+  for (const allowed of [[team], []]) {
+    const world = new GroupWorld();
+    const { kubernetes } = world;
+    world.createCluster();
+    allow(kubernetes, groupClusterKey, allowed);
+    world.brokers.add('payments', [[5, 10]]);
+    world.createGroup('payments', { deletionPolicy: 'Delete' });
+    kubernetes.create<KubeObject>(consumerGroups, {
+      apiVersion: consumerGroups.apiVersion,
+      kind: consumerGroups.kind,
+      metadata: { namespace: team, name: 'payments' },
+      spec: { clusterRef: groupClusterKey },
+    } as KubeObject);
+    await world.driver.settle();
+    kubernetes.remove(consumerGroups, { namespace: groupClusterKey.namespace, name: 'payments' });
+    await world.driver.settle();
+    assert.equal(world.brokers.groups.has('payments'), allowed.length > 0);
+  }
+});

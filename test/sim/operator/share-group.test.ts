@@ -146,3 +146,15 @@ test('with spec.share, a consumer group of that id is not changed, scaled or del
   assert.deepEqual([world.group('g'), world.replicas('workers')], [undefined, 3]);
   assert.deepEqual(new Set(world.brokers.calls), new Set(['describe']));
 });
+
+test('with spec.share, a consumer group of that id is not deleted although the status does not name its protocol', async () => {
+  const world = started(0);
+  world.brokers.add('g', [[5, 5]]);
+  world.brokers.down = true;
+  world.createGroup('g', { share: {}, deletionPolicy: 'Delete' });
+  await world.driver.elapse(minute);
+  world.kubernetes.remove(consumerGroups, { namespace, name: 'g' });
+  world.brokers.down = false;
+  await world.driver.elapse(minute);
+  assert.deepEqual([world.group('g'), world.brokers.groups.has('g')], [undefined, true]);
+});

@@ -127,6 +127,15 @@ export const groupConfigDefinitions = [
     synonyms: [{ name: 'group.share.session.timeout.ms', scale: 1 }],
   },
   {
+    name: 'caudal.reset.history',
+    type: 'list',
+    default: '',
+    importance: 'low',
+    documentation:
+      'Resets that a ConsumerGroup resource has asked for. The Kubernetes operator writes it, and runs none of them again.',
+    synonyms: [],
+  },
+  {
     name: 'caudal.share.backoff.ms',
     type: 'int',
     default: '0',

@@ -7,6 +7,7 @@
 //
 // Changes by version: v1 sources and synonyms · v3 types and documentation · v4 flexible
 
+import { userOwnerConfigPrefix } from '../../../../common/base/operator-memory.ts';
 import {
   brokerConfigEntries,
   configSource,
@@ -131,7 +132,7 @@ function unknownConfigs(
 
 function entriesOf(
   { metadata, configs, brokerId }: Dependencies,
-  { resourceType, resourceName }: DescribeConfigsRequestResource,
+  { resourceType, resourceName, configurationKeys }: DescribeConfigsRequestResource,
 ): readonly ConfigEntry[] | ResourceError {
   const image = metadata.image();
   const layers = configs.layers(image);
@@ -142,12 +143,15 @@ function entriesOf(
     return topicConfigEntries(topicOverridesOf(image, resourceName), layers);
   }
   if (resourceType === configResourceType.broker) {
-    if (resourceName === allBrokers) return dynamicConfigsOfAllBrokers(layers);
+    if (resourceName === allBrokers)
+      return dynamicConfigsOfAllBrokers(
+        configurationKeys?.length ? withOwners(layers, configurationKeys) : layers,
+      );
     if (!/^\d+$/.test(resourceName)) {
       const message = `Broker id must be an integer, but it is: ${resourceName}`;
       return { code: 'INVALID_REQUEST', message };
     }
-    if (Number(resourceName) === brokerId) return brokerConfigEntries(layers);
+    if (Number(resourceName) === brokerId) return brokerConfigEntries(withOwners(layers, []));
     const message = `Unexpected broker id, expected ${brokerId} or empty string, but received ${resourceName}`;
     return { code: 'INVALID_REQUEST', message };
   }
@@ -159,6 +163,15 @@ function entriesOf(
     code: 'INVALID_REQUEST',
     message: `Configurations of resource type ${resourceType} are not served.`,
   };
+}
+
+/** Keeps only the named owners of users. A cluster may have thousands, and they are no settings of a broker. */
+function withOwners(layers: BrokerConfigLayers, names: readonly string[]): BrokerConfigLayers {
+  const named = new Set(names);
+  const cluster = layers.cluster
+    .entries()
+    .filter(([name]) => !name.startsWith(userOwnerConfigPrefix) || named.has(name));
+  return { ...layers, cluster: new Map(cluster) };
 }
 
 function dynamicConfigsOfAllBrokers(layers: BrokerConfigLayers): readonly ConfigEntry[] {

@@ -1,0 +1,8 @@
+// Names of the settings in which the Kubernetes operator stores what it must not forget. They are in the metadata, so they outlast the
+// resources, and restore points have them. The brokers store them, and do not act on them.
+
+/** A setting of a group: the resets that ConsumerGroup resources have asked for, with their results. */
+export const resetHistoryConfig = 'caudal.reset.history';
+
+/** A cluster-wide setting with this prefix and the name of a user: the User resource that manages this user. */
+export const userOwnerConfigPrefix = 'caudal.user.owner.';
