@@ -27,7 +27,7 @@ export interface ShareLeaderPart extends Part {
 
 export function shareLeaderPart(
   context: BrokerContext,
-  { replicas, lookUps }: PartitionsPart,
+  { replicas, membership, lookUps }: PartitionsPart,
   { shareStates, onWaitingDeadLetters }: ShareStatePart,
   readPath: ReadPath,
 ): ShareLeaderPart {
@@ -39,7 +39,7 @@ export function shareLeaderPart(
   const load = async (): Promise<ShareRequests> => {
     const module = await import('../server/api/share/share-requests.ts');
     const peers = cluster.peers?.('dead-letters');
-    const parts = { replicas, shareStates, readPath, lookUps, deadlines, internalTopics, peers };
+    const parts = { replicas, membership, shareStates, readPath, lookUps, deadlines, internalTopics, peers };
     requests = new module.ShareRequests({ ...ports, ...parts, image, config }, traffic);
     if (isStopped) requests.leader.close();
     return requests;

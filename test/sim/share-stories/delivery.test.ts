@@ -293,3 +293,18 @@ test('the deletion of a topic answers a fetch that waits, and drops its share pa
     assert.equal((await ada.fetch()).error, 'UNKNOWN_TOPIC_ID');
     assert.deepEqual(leader.shareLeader()!.partitions.all().toArray(), []);
   }));
+
+test('a fetch with maxBytes 0 applies its acknowledgements, and acquires no records', () =>
+  QueueStage.play({}, async (stage) => {
+    await stage.produce(1);
+    const ada = await stage.member('ada');
+    const { records } = await ada.fetch();
+    await stage.produce(2);
+    const acknowledging = await ada.fetch({ maxBytes: 0 }, verdicts(records, 'accept'));
+    assert.deepEqual([acknowledging.records, acknowledging.acknowledgeError], [[], 'NONE']);
+    for (const maxBytes of [0, -1]) {
+      const fetched = await ada.fetch({ maxBytes });
+      assert.deepEqual([fetched.records, fetched.error], [[], 'NONE']);
+    }
+    assert.deepEqual(offsetsOf(await ada.fetch()), [1, 2]);
+  }));

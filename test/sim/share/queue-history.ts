@@ -18,6 +18,8 @@ export interface ShareExchange {
   readonly received: QueueMoment;
   readonly epochMin: number;
   readonly epochMax: number;
+  /** The session of the broker had ended before the request, and has not begun again. */
+  readonly isWithoutSession: boolean;
 }
 
 /** A lock that the leader must respect. */
@@ -87,8 +89,9 @@ export class GroupLife {
     if (deliveryCount > this.rules.deliveriesMax)
       throw new Violation(`${what} is delivered ${deliveryCount} times, more than the limit`);
     for (const before of record.confirmed) {
-      // A leader that was replaced delivers until it learns of it.
-      if (before.received.ms > sent.ms || before.epochMax > epochMin) continue;
+      if (before.received.ms > sent.ms) continue;
+      // The exception of docs/queues.md: the leadership has moved, and the former leader still has its session but has not learned of it.
+      if (before.epochMax > epochMin && !delivery.isWithoutSession) continue;
       if (before.type !== 'release')
         throw new Violation(`${what} is delivered again after its ${before.type} was confirmed`);
       if (deliveryCount <= before.deliveryCount)

@@ -162,17 +162,19 @@ export class QueueWorker {
     const look = ({ topicId, partition }: SharedPartition) => ({
       epoch: broker.metadata.image().topics.byId.get(topicId)!.partitions[partition]!.leaderEpoch,
       load: broker.shareLeader()?.partitions.get({ groupId, topicId, partition })?.loaded,
+      mayBeReplaced: broker.shareLeader()?.partitions.get({ groupId, topicId, partition })?.log.mayBeReplaced,
     });
     const sent = this.#scene.now;
     const before = partitions.map(look);
     for (const verdict of verdicts) this.#life.onSent(verdict, this.#memberId, sent);
     let all: ReturnType<Exchanged>[] | undefined;
     return (partition) => {
-      all ??= partitions.map(look).map(({ epoch, load }, at) => ({
+      all ??= partitions.map(look).map(({ epoch, load, mayBeReplaced }, at) => ({
         sent,
         received: this.#scene.now,
         epochMin: before[at]!.epoch,
         epochMax: epoch,
+        isWithoutSession: mayBeReplaced === true && before[at]!.mayBeReplaced === true,
         load: load === before[at]!.load ? load : undefined,
       }));
       return all[partitions.findIndex((one) => one.partition === partition)]!;

@@ -41,7 +41,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     this.#terms = terms;
     this.#budget = { records: terms.maxRecords, bytes: terms.maxBytes, isEmpty: true, isCancelled: false };
     this.#changed = new Set(partitions);
-    this.#isDue = terms.maxWaitMs <= 0 || terms.maxRecords <= 0;
+    this.#isDue = terms.maxWaitMs <= 0 || terms.maxRecords <= 0 || terms.maxBytes <= 0;
   }
 
   /** Resolves with the partitions that have records or a failed read. The caller releases their chunks. */
@@ -86,7 +86,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     const { owner, isExact } = this.#terms;
     const budget = this.#budget;
     for (const partition of partitions) {
-      if (budget.records <= 0 || (budget.bytes <= 0 && !budget.isEmpty)) return;
+      if (budget.records <= 0 || budget.bytes <= 0) return;
       const loaded = partition.loadedFor(owner);
       if (loaded === undefined) continue;
       const terms = { owner, members: partition.memberCount, recordsMax: budget.records, isExact };
@@ -100,7 +100,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   }
 
   onReady(partition: LedSharePartition): void {
-    if (partition.error !== undefined) this.#isDue = true;
+    if (partition.fetchError !== undefined) this.#isDue = true;
     this.#changed.add(partition);
     this.#wake?.();
   }

@@ -104,6 +104,11 @@ export class LedSharePartition implements FetchWaiter {
     };
   }
 
+  /** Why a fetch gets no records. Acknowledgements are still accepted without a session: the share coordinator fences a replaced leader. */
+  get fetchError(): StateResult | undefined {
+    return this.error ?? (this.log.mayBeReplaced ? notLeader : undefined);
+  }
+
   /** Undefined while the member must wait for the state. */
   loadedFor(owner: string): LoadedPartition | undefined {
     return this.#members.has(owner) && !this.#newMembers.has(owner) ? this.#loaded : undefined;

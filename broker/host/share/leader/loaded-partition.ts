@@ -188,7 +188,8 @@ export class LoadedPartition {
     const { claim, budget } = fetched;
     const { log, dependencies } = this.#options;
     fetched.hasFailed ||= read.hasFailed;
-    if (this.isClosed || budget.isCancelled || log.leader.hasEnded || read.end === read.first) {
+    const mayDeliver = !this.isClosed && !log.leader.hasEnded && !log.mayBeReplaced;
+    if (!mayDeliver || budget.isCancelled || read.end === read.first) {
       claim.isFull = true;
       return releaseChunks(read);
     }

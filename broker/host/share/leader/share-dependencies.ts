@@ -5,6 +5,7 @@ import type { MetadataImage } from '../../../core/metadata/image.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import type { InternalTopics } from '../../coordinator/internal-topics.ts';
+import type { BrokerMembership } from '../../membership/broker-membership.ts';
 import type { ReadPath } from '../../replication/read/read-path.ts';
 import type { TimestampLookups } from '../../replication/read/timestamp-lookups.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
@@ -14,6 +15,7 @@ import type { ShareStates } from '../share-states.ts';
 export interface ShareLeaderDependencies
   extends Pick<BrokerPorts, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'> {
   readonly replicas: ReplicaManager;
+  readonly membership: Pick<BrokerMembership, 'mayBeReplaced'>;
   readonly shareStates: ShareStates;
   readonly readPath: ReadPath;
   readonly lookUps: TimestampLookups;

@@ -148,8 +148,9 @@ export class ShareLeader {
     for (const one of session.partitions.values()) {
       const source = mayRead(one.key.topicId) ? session.join(one, this.partitions) : denied;
       if (source === denied) session.leave(one);
-      if (!(source instanceof LedSharePartition))
-        waitMs = Math.min(waitMs, source.errorCode === one.toldCode ? knownErrorWaitMs : 0);
+      const error = source instanceof LedSharePartition ? source.fetchError : source;
+      if (error !== undefined)
+        waitMs = Math.min(waitMs, error.errorCode === one.toldCode ? knownErrorWaitMs : 0);
       sources.set(one, source);
     }
     const partitions = [...sources.values()].filter((source) => source instanceof LedSharePartition);
@@ -165,7 +166,9 @@ export class ShareLeader {
       const isLed = source instanceof LedSharePartition;
       let fetched = isLed ? results.get(source) : undefined;
       const hasFailed = fetched?.claim.size === 0;
-      const error = (isLed ? source.error : source) ?? (hasFailed ? unreadable : undefined);
+      // Records that were acquired before the session ended are sent, because the member has their locks.
+      const refusal = isLed ? (fetched === undefined ? source.fetchError : source.error) : source;
+      const error = refusal ?? (hasFailed ? unreadable : undefined);
       if (fetched !== undefined && (error !== undefined || session.isClosed)) {
         releaseChunks(fetched);
         fetched = undefined;

@@ -65,6 +65,11 @@ export class ShareLog {
     return this.leader.stored.log.logStartOffset;
   }
 
+  /** True if the session of this broker has ended. Another replica may lead by now, and may have confirmed any record. */
+  get mayBeReplaced(): boolean {
+    return this.leader.hasFollowers && this.#dependencies.membership.mayBeReplaced;
+  }
+
   /** The end of the records that members may get. */
   get limit(): number {
     const { leader } = this;

@@ -4,7 +4,8 @@
 // - Epoch 0 opens a share session, and -1 closes it. Later requests name only the partitions that change.
 // - The acknowledgements are committed first. A request that has any does not wait for records, so that they are confirmed at once.
 // - Only the records in `acquiredRecords` belong to the member; a batch may have others too. The first batch is returned even if it is
-//   larger than `maxBytes`.
+//   larger than `maxBytes`, unless that is 0.
+// - A leader whose session has ended acquires nothing, and answers NOT_LEADER_OR_FOLLOWER.
 // - The client needs the right Read on the group, and on each topic at each request of a session.
 
 import {
