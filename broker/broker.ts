@@ -164,6 +164,11 @@ export class Broker {
     ports.logger.info('broker serves', { partitions, ...recovery });
   }
 
+  /** A broker serves before this resolves, but its process is not ready: a new cluster first needs its voters. */
+  async untilFormed(): Promise<void> {
+    await this.#context.node?.untilFormed();
+  }
+
   /** Registers the gauges of all parts. */
   observe(registry: MetricRegistry): void {
     for (const part of this.#parts) part.observe?.(registry);

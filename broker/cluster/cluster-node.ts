@@ -23,6 +23,7 @@ import { controllerOnly } from '../host/membership/broker-membership.ts';
 import { ControllerRegistrar } from '../host/controller/controller-registrar.ts';
 import { ClusterBalancer } from '../host/controller/cluster-balancer.ts';
 import { ClusterController } from '../host/controller/cluster-controller.ts';
+import { FirstVoters } from '../host/formation/first-voters.ts';
 import { Formation, type RestoreFounder } from '../host/formation/formation.ts';
 import { HeldMetadata, type MetadataPublisher } from '../host/metadata/metadata-view.ts';
 import type { ClusterLink } from '../host/cluster-link.ts';
@@ -104,6 +105,8 @@ export class ClusterNode {
   readonly endpoint: KafkaEndpoint;
   /** Identifies this process. */
   readonly #incarnationId: Uuid;
+  readonly #formation: Formation;
+  #firstVoters: FirstVoters | undefined;
   #clusterId: string | undefined;
   #isListening = false;
   /** Defined when the metadata is open. */
@@ -114,6 +117,7 @@ export class ClusterNode {
     const { ports, loaded } = options;
     this.#options = options;
     this.#networks = networks;
+    this.#formation = formation;
     this.quotas = new ClientQuotas(ports.clock, loaded.config);
     this.#incarnationId = ports.random.uuid();
     const guard = options.authorizer?.guard;
@@ -216,13 +220,7 @@ export class ClusterNode {
         })
       : undefined;
     const configs = new ConfigCache(owner);
-    const upkeep = new VoterUpkeep({
-      node,
-      ports,
-      joins: cluster.isController,
-      isLeaving: (id) => isDraining(publisher.image(), brokerId(id)),
-      votersMax: () => configs.brokerConfig(publisher.image()).quorumVotersMax,
-    });
+    const upkeep = this.#upkeepOf(quorum, configs);
     const balancer = this.#balancerOf(quorum, publisher, configs);
     const barrier = new ReadBarrier(this.#networks.toControllers, quorum);
     this.#clusterId = identity.clusterId;
@@ -253,6 +251,26 @@ export class ClusterNode {
     this.#options.onWait?.(() => undefined);
     const link = this.#linkForBroker(publisher, controller, identity);
     return { ...link, removedTopics, catchUp: (limitMs) => barrier.catchUp(limitMs), close };
+  }
+
+  #upkeepOf({ node, publisher }: QuorumMetadata, configs: ConfigCache): VoterUpkeep {
+    const { ports, cluster } = this.#options;
+    const votersMax = (): number => configs.brokerConfig(publisher.image()).quorumVotersMax;
+    const isLeaving = (id: number): boolean => isDraining(publisher.image(), brokerId(id));
+    const upkeep = new VoterUpkeep({ node, ports, joins: cluster.isController, isLeaving, votersMax });
+    const controllers = this.#formation.formingNodes;
+    this.#firstVoters = new FirstVoters({ ports, node, upkeep, controllers, votersMax });
+    return upkeep;
+  }
+
+  /** Resolves when a new cluster has its voters, and at once in any other. The metadata must be open. Rejects with StartAbandonedError. */
+  async untilFormed(): Promise<void> {
+    const firstVoters = this.#firstVoters!;
+    let isAbandoned = false;
+    void this.#options.ending.then(() => (isAbandoned = true));
+    this.#options.onWait?.(() => firstVoters.problem);
+    await firstVoters.wait(() => isAbandoned);
+    if (isAbandoned) throw new StartAbandonedError('the new cluster does not have its voters');
   }
 
   #balancerOf(

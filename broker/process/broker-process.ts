@@ -58,6 +58,7 @@ export class BrokerProcess {
   readonly #stopWatching: () => void;
   #admin: AdminListener | undefined;
   #broker: Broker | undefined;
+  #isFormed = false;
   #bucket: ObjectStore | undefined;
   #groups: GroupStatusView | undefined;
   #telemetry: Promise<Telemetry | undefined> | undefined;
@@ -109,6 +110,8 @@ export class BrokerProcess {
     this.#groups = groupStatuses(broker, ports);
     broker.observe(this.#metrics);
     traffic.forgetDeletedTopics(broker.metadata);
+    await broker.untilFormed();
+    this.#isFormed = true;
     this.#health.serves(broker.storage, await this.#clusterChecks(broker));
   }
 
@@ -173,7 +176,7 @@ export class BrokerProcess {
 
   async #safety(): Promise<SafetyView | undefined> {
     const { ClusterSafety } = await import('../observe/safety.ts');
-    return this.#broker && new ClusterSafety(this.#broker);
+    return this.#isFormed ? new ClusterSafety(this.#broker!) : undefined;
   }
 
   get nodeId(): number {

@@ -145,6 +145,10 @@ export class RaftNode {
     return this.#options.voters.latest;
   }
 
+  get committedVoters(): VoterSet {
+    return this.#options.voters.before(this.#highWatermark ?? (0 as Offset));
+  }
+
   get isVoter(): boolean {
     return this.voters.has(this.#options.self);
   }

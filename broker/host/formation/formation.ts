@@ -49,6 +49,8 @@ export class Formation {
   #onEnd: (() => void) | undefined;
   #reporting: TimerHandle | undefined;
   #isStopped = false;
+  /** The number of nodes in the list, if this process has seen all of them without data, so that their cluster is new. Otherwise 0. */
+  formingNodes = 0;
 
   constructor(options: FormationOptions) {
     this.#options = options;
@@ -125,6 +127,9 @@ export class Formation {
       ...this.#options,
       wantsRestore: this.#options.restore !== undefined,
     });
+    const answers = [...this.#answers.values()];
+    if (answers.every((node) => typeof node === 'object' && node.clusterId === undefined))
+      this.formingNodes = answers.length;
     if (this.#isOver) this.#onEnd?.();
   }
 

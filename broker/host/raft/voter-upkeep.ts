@@ -69,6 +69,11 @@ export class VoterUpkeep {
     this.#timer?.cancel();
   }
 
+  /** Does now what the next period would do. */
+  hurry(): void {
+    void this.#look();
+  }
+
   /** A node asks to become a voter by itself. Returns false if this leader leaves that to the operator. */
   offer(voter: Voter): boolean {
     if (!this.#options.joins) return false;

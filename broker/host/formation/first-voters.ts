@@ -1,0 +1,55 @@
+// A new cluster begins with its founder as the only voter, so it does not survive the loss of that node. The nodes that have formed it
+// report that they are ready only when the others have become voters.
+//
+// The wait cannot block itself: all of these nodes were running when the cluster was founded, and a node joins the voters before it is ready.
+// A node that starts later does not wait, because its cluster may have one voter for good reasons, as after `caudal quorum recover`.
+
+import { sleep } from '../../../common/port/timers.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import type { QuorumNode } from '../raft/quorum-node.ts';
+import type { VoterUpkeep } from '../raft/voter-upkeep.ts';
+
+export interface FirstVotersOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'timers' | 'logger'>;
+  readonly node: QuorumNode;
+  readonly upkeep: Pick<VoterUpkeep, 'hurry'>;
+  /** The number of controllers that have formed the cluster. */
+  readonly controllers: number;
+  /** `quorum.voters.max` */
+  readonly votersMax: () => number;
+}
+
+const pollMs = 50;
+/** A node may have died since the founding. The others must still become ready, since they can serve. */
+const waitMsMax = 30_000;
+
+export class FirstVoters {
+  readonly #options: FirstVotersOptions;
+
+  constructor(options: FirstVotersOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined when the quorum has its voters. */
+  get problem(): string | undefined {
+    const { node, controllers, votersMax } = this.#options;
+    const most = Math.min(controllers, votersMax());
+    const wanted = most % 2 === 1 ? most : most - 1;
+    const { size } = node.raft.committedVoters;
+    return wanted > 1 && size < wanted ? `the new cluster has ${size} of its ${wanted} voters` : undefined;
+  }
+
+  /** Resolves when the quorum has its voters, after the time limit, or when `isAbandoned` returns true. */
+  async wait(isAbandoned: () => boolean): Promise<void> {
+    const { ports, upkeep } = this.#options;
+    const endMs = ports.clock.monotonic() + waitMsMax;
+    while (this.problem !== undefined && !isAbandoned()) {
+      if (ports.clock.monotonic() > endMs)
+        return ports.logger.warn('this node is ready before the quorum has its voters', {
+          reason: this.problem,
+        });
+      upkeep.hurry();
+      await sleep(ports.timers, pollMs);
+    }
+  }
+}
