@@ -19,6 +19,7 @@ import { ClientQuotas } from '../server/quota/client-quotas.ts';
 import type { TrafficObserver } from '../server/traffic.ts';
 import { startRestore } from './start-restore.ts';
 import type { RestorePoints } from '../host/remote/points/restore-points.ts';
+import type { TopicRestores } from '../host/remote/topic-restore/topic-restores.ts';
 import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 
 export interface BrokerOptions {
@@ -46,7 +47,11 @@ export interface OpenedBroker extends Pick<BrokerOptions, 'ports' | 'loaded' | '
   readonly authorizer: Authorizer | undefined;
   /** Only a broker with a bucket loads it. */
   readonly remoteCode?:
-    | { readonly TieredStorage: typeof TieredStorage; readonly RestorePoints: typeof RestorePoints }
+    | {
+        readonly TieredStorage: typeof TieredStorage;
+        readonly RestorePoints: typeof RestorePoints;
+        readonly TopicRestores: typeof TopicRestores;
+      }
     | undefined;
 }
 
@@ -84,6 +89,7 @@ const never: Promise<never> = new Promise(() => undefined);
 const loadRemoteCode = async (): Promise<OpenedBroker['remoteCode']> => ({
   ...(await import('../host/remote/tiered-storage.ts')),
   ...(await import('../host/remote/points/restore-points.ts')),
+  ...(await import('../host/remote/topic-restore/topic-restores.ts')),
 });
 
 /** Joins the cluster, and opens the storage. Rejects with the typed errors of both. Everything that was opened is closed first. */

@@ -6,10 +6,13 @@ import type {
   RestoreSource,
 } from '../../common/admin-api/bucket-status.ts';
 import type { MetricDefinition, MetricRegistry, MetricSample } from '../../common/base/metrics.ts';
-import type { RestorePoints } from '../host/remote/points/restore-points.ts';
+import type { RestorePoints, RestorePointsOptions } from '../host/remote/points/restore-points.ts';
+import type { TopicRestores } from '../host/remote/topic-restore/topic-restores.ts';
 import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 import { remoteMetrics as metrics } from '../observe/tables/remote-metrics.ts';
 import { restoreStateOf } from '../core/metadata/restore-state.ts';
+import { describeSavedTopicsRoute } from '../server/api/remote/describe-saved-topics.ts';
+import { fillPartitionsRoute } from '../server/api/remote/fill-partitions.ts';
 import { savePartitionsRoute } from '../server/api/remote/save-partitions.ts';
 import { describeTiersRoute } from '../server/api/remote/describe-tiers.ts';
 import type { BrokerContext } from './context.ts';
@@ -36,7 +39,7 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
       voterIds,
       isActiveController: () => isActiveController(context),
     });
-  const points = tiered && pointsOf(context, replicas, tiered);
+  const { points, restores } = (tiered && pointsOf(context, replicas, tiered)) ?? {};
   const lastPoint = points?.lastPoint;
   const stranded = tiered
     ? undefined
@@ -48,7 +51,12 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
   };
   return {
     tiered,
-    routes: [savePartitionsRoute(points?.jobs), describeTiersRoute({ replicas, lookUps, tiered })],
+    routes: [
+      savePartitionsRoute(points?.jobs),
+      fillPartitionsRoute(restores?.jobs),
+      describeSavedTopicsRoute(points?.catalog),
+      describeTiersRoute({ replicas, lookUps, tiered }),
+    ],
     bucketStatus() {
       const totals = tiered?.totals();
       return {
@@ -65,6 +73,7 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
     onListening() {
       tiered?.start();
       void points?.run();
+      void restores?.run();
       if (problem)
         ports.logger.error('the bucket cannot be used', { problem: problem.reason, reason: problem.message });
       const idle = tiered
@@ -89,18 +98,23 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
 
 const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
 
-const pointsOf = (
+function pointsOf(
   context: BrokerContext,
   replicas: PartitionsPart['replicas'],
   tiered: TieredStorage,
-): RestorePoints =>
-  new context.remoteCode!.RestorePoints({
+): { readonly points: RestorePoints; readonly restores: TopicRestores } {
+  const code = context.remoteCode!;
+  // A request waits for the earlier ones of its connection, so each purpose has its own.
+  const optionsFor = (purpose: string): RestorePointsOptions => ({
     ...context,
     replicas,
     tiered,
-    peers: context.cluster.peers?.('restore-points'),
+    peers: context.cluster.peers?.(purpose),
     isActiveController: () => isActiveController(context),
   });
+  const points = new code.RestorePoints(optionsFor('restore-points'));
+  return { points, restores: new code.TopicRestores(optionsFor('topic-restores'), points) };
+}
 
 /** Only one node reports it, so that an alert fires once. */
 function newestPoint(context: BrokerContext): RestorePointStatus | null {

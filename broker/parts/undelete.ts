@@ -1,5 +1,6 @@
 // Deleted topics that can be undeleted: their list, and the end of their life. The commands that change them are in `admin.ts`.
 
+import { undeletableTopics } from '../core/metadata/topic-restores.ts';
 import type { TopicImage } from '../core/metadata/topics.ts';
 import { DeletedTopicPurger } from '../host/deleted-topic-purger.ts';
 import { undeleteMetrics as metrics } from '../observe/tables/undelete-metrics.ts';
@@ -23,8 +24,8 @@ export function undeletePart(context: BrokerContext, { replicas }: PartitionsPar
     onListening: watch,
     onMetadata: watch,
     observe(registry) {
-      registry.observe(metrics.topics, () => [[[], image().topics.deleted.size]]);
-      registry.observe(metrics.bytes, () => [[[], image().topics.deleted.values().reduce(add, 0)]]);
+      registry.observe(metrics.topics, () => [[[], undeletableTopics(image()).length]]);
+      registry.observe(metrics.bytes, () => [[[], undeletableTopics(image()).reduce(add, 0)]]);
       registry.observe(metrics.purgedForSpace, () => [[[], purger.purgedForSpace]]);
     },
     stop: () => purger.close(),

@@ -3,8 +3,9 @@ import { Command, Option } from 'commander';
 
 import type { BucketOptions } from '../restore/bucket-options.ts';
 import type { RunOptions } from '../restore/run.ts';
+import type { RestoreTopicOptions } from '../restore/topic.ts';
 import { addOutputOption, type ClusterVerbOptions, newClientCommand, withCluster } from './client-options.ts';
-import { collect, parseDurationMs, parseInteger } from './parsers.ts';
+import { collect, collectPairs, parseDurationMs, parseInteger } from './parsers.ts';
 
 const parseNodeId = parseInteger({ min: 0, max: 0x7fffffff });
 
@@ -37,9 +38,40 @@ const bucketCommand = (name: string, summary: string): Command =>
       ),
   );
 
+const ofRestore = ['point', 'id', 'config', 'allowMissing'];
+
+const topicVerb = (): Command =>
+  newClientCommand(
+    'topic',
+    'bring one topic back from a restore point into the running cluster, with its offsets',
+  )
+    .argument('<name>', 'name of the topic in the restore point')
+    .option(
+      '--point <number>',
+      'the restore point; default: the newest one that has the topic',
+      parseInteger({ min: 1 }),
+    )
+    .option('--as <name>', 'give the topic another name')
+    .option('--id <topic-id>', 'one of several topics that had this name')
+    .option('-c, --config <key=value>', 'replace a setting of the topic, repeatable', collectPairs)
+    .option('--allow-missing', 'restore the rest if the bucket no longer has all records')
+    .addOption(
+      new Option('--list', 'only list the restore points that have the topic').conflicts([
+        ...ofRestore,
+        'as',
+        'cancel',
+      ]),
+    )
+    .addOption(new Option('--cancel', 'end the running restore, and remove its records').conflicts(ofRestore))
+    .action(async (name: string, options: ClusterVerbOptions & RestoreTopicOptions) => {
+      const { topicCommand } = await import('../restore/topic.ts');
+      await withCluster(options, (cluster) => topicCommand(cluster, name, options));
+    });
+
 export function restoreCommand(): Command {
   return new Command('restore')
-    .description('take restore points, and bring a cluster back from its bucket')
+    .description('take restore points, and bring a topic or a cluster back from the bucket')
+    .addCommand(topicVerb())
     .addCommand(
       bucketCommand('list', 'list the clusters of a bucket with their restore points')
         .alias('ls')

@@ -39,6 +39,7 @@ export const suites: readonly Suite[] = [
       'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,remote/remote}.test.ts',
       'test/sim/{balance/random-clusters,fold/stories,undelete/stories}.test.ts',
       'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
+      'test/sim/remote/topic-restore.test.ts',
     ],
   },
   { name: 'budget', files: about('budget'), quick: 'all' },

@@ -89,6 +89,7 @@ const balanceConfigs = [
   'caudal.remote.restore.brokers',
   'caudal.remote.credentials',
   'caudal.remote.all.topics',
+  'caudal.remote.deleted.topics.ms',
   'caudal.remote.interval.ms',
   'caudal.remote.stop.wait.ms',
 ];

@@ -30,6 +30,7 @@ import type {
   PurgeTopicsRequest,
   PurgeTopicsResponseTopic,
 } from '../../../common/protocol/generated/purge-topics.ts';
+import type { RestoreTopicResponse } from '../../../common/protocol/generated/restore-topic.ts';
 import type {
   TakeRestorePointRequest,
   TakeRestorePointResponse,
@@ -104,6 +105,8 @@ import {
   type ImportTopicResult,
   type ImportTopicsCommand,
 } from './topics/topic-import.ts';
+import { decideTopicRestore, type RestoreTopicCommand } from './topics/topic-restore-request.ts';
+import { decideTopicRestoreStep, type TopicRestoreStepCommand } from './topics/topic-restore-steps.ts';
 import { decidePurge, decideUndeletion } from './topics/topic-undeletion.ts';
 
 /** Every command of the controller with its response. */
@@ -119,6 +122,8 @@ export type ControllerCommands = {
   endRemovals: { command: readonly Removal[]; response: void };
   takeRestorePoint: { command: TakeRestorePointRequest; response: TakeRestorePointResponse };
   noteRestorePoint: { command: PointNoteCommand; response: boolean };
+  restoreTopic: { command: RestoreTopicCommand; response: RestoreTopicResponse };
+  stepTopicRestore: { command: TopicRestoreStepCommand; response: void };
   alterConfigs: { command: AlterConfigsCommand; response: readonly AlterConfigsResult[] };
   alterScramCredentials: { command: AlterScramCommand; response: readonly AlterScramResult[] };
   createAcls: { command: readonly AccessControlEntryRecord[]; response: readonly ApiError[] };
@@ -163,6 +168,8 @@ const handlers: CommandHandlers = {
   endRemovals: decideRemovalEnd,
   takeRestorePoint: decidePointRequest,
   noteRestorePoint: decidePointNote,
+  restoreTopic: decideTopicRestore,
+  stepTopicRestore: decideTopicRestoreStep,
   alterConfigs: decideConfigChange,
   alterScramCredentials: decideScramChange,
   createAcls: decideAclCreation,

@@ -52,6 +52,8 @@ const topicFolder = /^([\w-]{22})\/$/;
 export class RemovedObjects {
   /** As of the last listing. Empty on other nodes than the active controller. */
   unknownPrefixes: readonly string[] = [];
+  /** The objects of a purged topic stay while a restore point has the topic. Rejects with ObjectStoreError. */
+  isInPoint: (topicId: TopicId) => Promise<boolean> = async () => false;
   readonly #options: RemovedObjectsOptions;
   readonly #sweeps = new Map<TopicId, Sweep>();
   #surveyAt: number | undefined;
@@ -117,6 +119,10 @@ export class RemovedObjects {
   async #sweep(sweep: Sweep): Promise<void> {
     const { calls, controller, metadata, ports } = this.#options;
     const { topicId, cause } = sweep;
+    if (cause === purged && (await this.isInPoint(topicId))) {
+      sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
+      return;
+    }
     let objects = 0;
     const remove = ({ key, index, leaderEpoch }: RemovedObject): Promise<void> =>
       calls.retry(3, async () => {

@@ -28,6 +28,10 @@ import type {
   ElectLeadersResponse,
 } from '../../../common/protocol/generated/elect-leaders.ts';
 import type {
+  RestoreTopicRequest,
+  RestoreTopicResponse,
+} from '../../../common/protocol/generated/restore-topic.ts';
+import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
 } from '../../../common/protocol/generated/update-features.ts';
@@ -43,6 +47,15 @@ export const clusterChange = <Request, Response extends { readonly errorCode: nu
     if (response.errorCode === errorCode.NONE && content !== undefined)
       call.onChanged(`Cluster:${clusterResourceName}`, content);
   });
+
+export const restoreTopic: Guard<RestoreTopicRequest, RestoreTopicResponse> = clusterChange(
+  ({ action, name, source }) => {
+    if (action === 'describe') return undefined;
+    return action === 'begin'
+      ? `restore of topic ${source} as ${name}`
+      : `end of the restore of topic ${name}`;
+  },
+);
 
 export const updateFeatures: Guard<UpdateFeaturesRequest, UpdateFeaturesResponse> = clusterChange(
   ({ featureUpdates, validateOnly }) =>

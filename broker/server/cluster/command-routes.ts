@@ -20,6 +20,7 @@ import { unregisterControllerRoute } from '../api/cluster/unregister-controller.
 import { updateFeaturesRoute } from '../api/cluster/update-features.ts';
 import { withMutationQuota } from '../quota/mutation-quota.ts';
 import { purgeTopicsRoute } from '../api/undelete/purge-topics.ts';
+import { restoreTopicRoute } from '../api/remote/restore-topic.ts';
 import { takeRestorePointRoute } from '../api/remote/take-restore-point.ts';
 import { undeleteTopicsRoute } from '../api/undelete/undelete-topics.ts';
 
@@ -38,6 +39,7 @@ export const commandRoutes = (dependencies: AdminDependencies): AnyRoute[] =>
     foldPartitionsRoute(dependencies),
     incrementalAlterConfigsRoute(dependencies),
     purgeTopicsRoute(dependencies),
+    restoreTopicRoute(dependencies),
     takeRestorePointRoute(dependencies),
     undeleteTopicsRoute(dependencies),
     updateFeaturesRoute(dependencies),

@@ -5,55 +5,20 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import kafkajs, { type Admin, type Kafka } from 'kafkajs';
-import { jaasLine } from '../../../common/peer/sasl/jaas.ts';
-import { caudalCommand, type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
+import { caudalCommand, type CaudalPeer } from '../../support/caudal.ts';
 import { untilReplicated } from '../../support/caudal-cluster.ts';
 import { patienceMs } from '../../support/patience.ts';
 import { type Output, removeFolder, run } from '../../support/process.ts';
 import { skipWithoutConda } from '../../support/programs/conda-package.ts';
 import { kcat } from '../../support/programs/kcat.ts';
-import { S3Server, type TestBucket } from '../../support/programs/s3/s3-server.ts';
+import { S3Server } from '../../support/programs/s3/s3-server.ts';
 import { seaweedFs } from '../../support/programs/s3/seaweedfs.ts';
-import { reservePort } from '../../support/reserved-port.ts';
 import { passwordLogin, scramArguments } from '../../support/sasl.ts';
-import { foreignClient } from '../releases/foreign-client.ts';
+import { bootstrapOf, clientOf, mechanism, newNodes } from './secured-nodes.ts';
 import { eventually } from './tiered-cluster.ts';
 
 const skip = await skipWithoutConda('SeaweedFS');
-const mechanism = 'SCRAM-SHA-256';
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
-
-const settings = {
-  'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
-  'sasl.enabled.mechanisms': mechanism,
-  'sasl.mechanism.inter.broker.protocol': mechanism,
-  'sasl.mechanism.controller.protocol': mechanism,
-  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  'super.users': 'User:node',
-  'offsets.topic.num.partitions': '2',
-  'log.wal.file.bytes': '4194304',
-};
-
-async function newNodes(bucket: TestBucket, more: readonly string[] = []): Promise<CaudalPeer[]> {
-  const controllers = await Promise.all([1, 2, 3].map(async () => `127.0.0.1:${await reservePort()}`));
-  const login = { 'sasl.jaas.config': jaasLine(mechanism, { username: 'node', password: 'node-secret' }) };
-  return Promise.all(
-    controllers.map((controller, at) => {
-      const args = ['--node-id', String(at + 1), '--controller', controller, '--peers', controllers.join()];
-      return caudalPeer({
-        args: [...args, ...scramArguments('node', 'node-secret'), ...more],
-        settings: { ...settings, ...login, ...bucket.settings },
-      });
-    }),
-  );
-}
-
-const bootstrapOf = (nodes: readonly CaudalPeer[]): string => nodes.map(({ bootstrap }) => bootstrap).join();
-
-const clientOf = (nodes: readonly CaudalPeer[], username: string): Kafka =>
-  foreignClient(bootstrapOf(nodes), {
-    sasl: { mechanism: 'scram-sha-256', username, password: `${username}-secret` },
-  });
 
 async function fill(admin: Admin, writer: Kafka): Promise<void> {
   const topic = (name: string, configs: Record<string, string>): kafkajs.ITopicConfig => ({

@@ -118,7 +118,7 @@ scenario(
 );
 
 scenario(
-  'a point from before a deletion restores that topic empty, and the others whole',
+  'a point keeps the objects of a deleted topic; without them, it restores that topic empty and the others whole',
   async (stage) => {
     const { cluster, admin } = stage;
     await cluster.create(orders, [1, 2], tiered);
@@ -128,7 +128,10 @@ scenario(
     await takePoint(stage);
     const id = idOf(stage);
     await admin.deleteTopic();
-    await cluster.until(() => keysOf(stage, id).length === 0);
+    await stage.sleep(10_000);
+    assert.equal(keysOf(stage, id).length, 1);
+    // Earlier releases have deleted them at once.
+    stage.bucket.objects.delete(keysOf(stage, id)[0]!);
     loseAll(stage);
     await restore(stage);
     assert.deepEqual([await served(stage), await served(stage, 'plain')], [[], ['a']]);
@@ -144,9 +147,10 @@ scenario(
   'a cluster from which another one was restored deletes no object of its deleted topic',
   async (stage) => {
     const { cluster, admin } = stage;
+    // A point with the topic would keep its objects anyway.
+    await takePoint(stage);
     await cluster.create(orders, [1, 2], tiered);
     await stage.writeObjects(1, 1);
-    await takePoint(stage);
     const id = idOf(stage);
     await cluster.startWith(4, [restoring, peersOf(4)]);
     // The old cluster trusts its last answer about the owner for 30 s.

@@ -69,7 +69,7 @@ export class SimBucket {
   lateMs = 120_000;
   /** A request without a response fails after this time. */
   timeoutMs = 3_000;
-  /** Called before a request takes effect. */
+  /** Called before a request takes effect. If it throws ObjectStoreError, the request fails with it. */
   onRequest: (operation: BucketOperation, key: string) => void = () => {};
   readonly #timers: Timers;
   readonly #prng: Prng;
@@ -148,8 +148,8 @@ export class SimBucket {
     const slowMs = bytes > 0 && this.#has('slowBody') ? this.slowMs : 0;
     const halfMs = (this.latencyMs * (0.5 + this.#prng.unit()) + bytes / this.bytesPerMs + slowMs) / 2;
     const execute = (): ObjectStoreError | (() => T) => {
-      this.onRequest(operation, key);
       try {
+        this.onRequest(operation, key);
         return call.effect();
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) throw error;

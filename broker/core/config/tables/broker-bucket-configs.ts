@@ -72,6 +72,16 @@ export const brokerBucketConfigDefinitions = [
     documentation: 'Default of remote.storage.enable. With true, topics that tools create are tiered too.',
   },
   {
+    name: 'caudal.remote.deleted.topics.ms',
+    type: 'long',
+    default: '86400000',
+    valid: { min: 0 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation:
+      'The last restore point that has a deleted topic stays until it has this age, and so do the objects of the topic. Until then, `caudal restore topic` can bring the topic back.',
+  },
+  {
     name: 'caudal.remote.interval.ms',
     type: 'long',
     default: '900000',

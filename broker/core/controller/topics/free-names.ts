@@ -1,6 +1,7 @@
 // Checks the names that a request gives to topics: each must be valid, and differ enough from all others.
 
 import { collisionKey, mayCollide, metadataTopicName, topicNameProblem } from '../../metadata/topic-name.ts';
+import { isRunning, topicRestoresIn } from '../../metadata/topic-restores.ts';
 import type { TopicsImage } from '../../metadata/topics.ts';
 import { apiError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
@@ -12,12 +13,20 @@ export class FreeNames {
   readonly #taken = new Map<string, string>();
   /** All names, if the disk ignores case. */
   readonly #byLowerCase: Map<string, string> | undefined;
+  /** A running restore reserves its name. Otherwise a waiting producer could create the topic before the restore ends. */
+  readonly #restoring: readonly string[];
 
-  constructor({ image: { topics }, diskIgnoresCase }: ControllerView) {
+  constructor({ image, diskIgnoresCase }: ControllerView) {
+    const { topics } = image;
     this.#topics = topics;
-    if (!diskIgnoresCase) return;
-    const names = [metadataTopicName, ...Array.from(topics.byName.values(), ({ name }) => name)];
-    this.#byLowerCase = new Map(names.map((name) => [name.toLowerCase(), name]));
+    if (diskIgnoresCase) {
+      const names = [metadataTopicName, ...Array.from(topics.byName.values(), ({ name }) => name)];
+      this.#byLowerCase = new Map(names.map((name) => [name.toLowerCase(), name]));
+    }
+    this.#restoring = topicRestoresIn(image)
+      .filter(isRunning)
+      .map(({ name }) => name);
+    for (const name of this.#restoring) this.take(name);
   }
 
   errorOf(name: string): ApiError | undefined {
@@ -26,6 +35,8 @@ export class FreeNames {
     }
     const problem = topicNameProblem(name);
     if (problem !== undefined) return apiError('INVALID_TOPIC_EXCEPTION', problem);
+    if (this.#restoring.includes(name))
+      return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' is being restored.`);
     const key = collisionKey(name);
     if (this.#topics.byName.has(name) || this.#taken.get(key) === name) {
       return apiError('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);

@@ -25,6 +25,7 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { noLeader } from '../../metadata/partition-image.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
+import { isRestoring } from '../../metadata/topic-restores.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
 import { purged, removalRecords } from '../../metadata/removals.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
@@ -65,7 +66,7 @@ export function keptDeletionRecords(
 }
 
 /** The configuration follows the topic. New leader epochs end the requests that wait under the old name. */
-function renameRecords(
+export function renameRecords(
   { configs }: MetadataImage,
   from: string,
   topic: TopicImage,
@@ -102,6 +103,7 @@ export function decideUndeletion(
     const topic = image.topics.deleted.get(topicId);
     // The client repeats a request whose response was lost.
     if (topic === undefined) return image.topics.byId.get(topicId)?.name === name ? noError : notKept;
+    if (isRestoring(topic)) return notKept;
     if (isInternalTopic(name)) return apiError('INVALID_TOPIC_EXCEPTION', `${name} is an internal topic.`);
     const error = names.errorOf(name);
     if (error !== undefined) return error;

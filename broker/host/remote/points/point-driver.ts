@@ -14,6 +14,7 @@ import {
   type RestoreState,
   restoreStateOf,
 } from '../../../core/metadata/restore-state.ts';
+import { isRunning, topicRestoresIn } from '../../../core/metadata/topic-restores.ts';
 import { storedTopics } from '../../../core/metadata/topics.ts';
 import type { RestorePoint } from '../../../core/remote/point-format.ts';
 import {
@@ -23,9 +24,11 @@ import {
   pointsToKeep,
   writerOfCopy,
 } from '../../../core/remote/point-key.ts';
+import { lastPointsOfTopics } from '../../../core/remote/saved-topics.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { type ControllerGate, ProposalError } from '../../controller/controller-gate.ts';
 import type { Ownership } from './ownership.ts';
+import type { PointCatalog } from './point-catalog.ts';
 import type { PointStore } from './point-store.ts';
 import { PointSurvey, type SurveyContext } from './point-survey.ts';
 
@@ -33,6 +36,7 @@ export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'>
   readonly controller: ControllerGate;
   readonly config: () => BrokerConfig;
   readonly store: PointStore;
+  readonly catalog: PointCatalog;
   readonly ownership: Ownership;
   readonly isActive: () => boolean;
   /** Resolves to the reason why the cluster cannot write objects, if there is one. */
@@ -133,6 +137,7 @@ export class PointDriver {
     const point = await new PointSurvey({ ...this.#options, requireActive }, id, timeMs, previous).run();
     requireActive();
     const written = await store.write(id, point);
+    this.#options.catalog.remember(written, point);
     const { failedPartitions } = written;
     await this.#note(number, {
       number,
@@ -169,6 +174,18 @@ export class PointDriver {
     );
   }
 
+  /** The last points of removed topics, for their time, and the points from which topics are being restored. */
+  async #neededForTopics(points: readonly ListedPoint[]): Promise<ListedPoint[]> {
+    const { ports, catalog, config, metadata } = this.#options;
+    const last = lastPointsOfTopics(await catalog.topicsOf(points));
+    const oldestMs = ports.clock.wall() - config().caudalRemoteDeletedTopicsMs;
+    const running = topicRestoresIn(metadata.image()).filter(isRunning);
+    // A restore without a plan may choose any point.
+    const isInUse = ({ key }: ListedPoint): boolean =>
+      running.some(({ plan }) => plan === undefined || plan.pointKey === key);
+    return [...last.filter(({ timeMs }) => timeMs > oldestMs), ...points.filter(isInUse)];
+  }
+
   /** Points go before their copies. `copies` were listed before the newest point began. */
   async #deleteOthers(
     points: readonly ListedPoint[],
@@ -178,6 +195,7 @@ export class PointDriver {
     const { store } = this.#options;
     const last = points.at(-1)!;
     const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
+    for (const listed of await this.#neededForTopics(points)) kept.add(listed);
     const needless = new Set(copies.keys().filter((key) => (writerOfCopy(key) ?? last.id) < last.id));
     for (const listed of kept)
       for (const saved of (listed === last ? newest : await store.read(listed))?.partitions ?? [])

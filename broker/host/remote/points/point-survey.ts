@@ -26,6 +26,7 @@ import {
   type RestorePoint,
 } from '../../../core/remote/point-format.ts';
 import { isAboutCluster } from '../../../core/remote/restored-metadata.ts';
+import { withoutTopicRestores } from '../../../core/remote/saved-topics.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { offsetsTopicName, shareStateTopicName } from '../../coordinator/internal-topics.ts';
 import type { MetadataView } from '../../metadata/metadata-view.ts';
@@ -90,7 +91,7 @@ export class PointSurvey {
     await this.#save(ofGroups);
     for (;;) {
       // It has every topic that the offsets name, and the logs have every offset that its folds name.
-      const image = metadata.image();
+      const image = withoutTopicRestores(metadata.image());
       const all = partitionsOf(image);
       const others = all.filter((one) => !isOfGroups(one));
       await this.#save(others.filter(isFoldSource));

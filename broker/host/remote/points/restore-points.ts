@@ -4,6 +4,7 @@
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
+import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import { BrokerCalls } from '../../protection/broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
@@ -11,6 +12,7 @@ import type { TieredStorage, TieredStorageOptions } from '../tiered-storage.ts';
 import { LastPoint } from './last-point.ts';
 import { OtherClusters } from './other-clusters.ts';
 import { Ownership } from './ownership.ts';
+import { PointCatalog } from './point-catalog.ts';
 import { PointDriver } from './point-driver.ts';
 import { PointStore } from './point-store.ts';
 import { SaveJobs } from './save-jobs.ts';
@@ -29,6 +31,8 @@ const copiesInFlight = 8;
 
 export class RestorePoints {
   readonly jobs: SaveJobs;
+  readonly store: PointStore;
+  readonly catalog: PointCatalog;
   readonly otherClusters: OtherClusters;
   /** Undefined if the broker stops without one. */
   readonly lastPoint: LastPoint | undefined;
@@ -64,6 +68,10 @@ export class RestorePoints {
       await ownership.refresh();
       if (ownership.problem !== undefined) throw new ObjectStoreError('denied', ownership.problem.message);
     };
+    this.store = store;
+    this.catalog = new PointCatalog(store);
+    tiered.removed.isInPoint = async (topicId) =>
+      restoreStateOf(options.metadata.image()).begun > 0 && (await this.catalog.has(topicId));
     this.#tiered = tiered;
     this.#ownership = ownership;
     this.#brokers = new BrokerCalls(options);
@@ -71,6 +79,7 @@ export class RestorePoints {
     this.#driver = new PointDriver({
       ...options,
       store,
+      catalog: this.catalog,
       ownership,
       isActive: () => options.isActiveController() && !calls.isClosed,
       ask: (broker, request) =>

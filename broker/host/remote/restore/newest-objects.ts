@@ -36,7 +36,7 @@ function runsOf(
 
 /** The last leader that has uploaded knows the history of the log best. Its trailer has it. */
 async function extended(
-  run: RestoreRun,
+  run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
   saved: SavedPartition,
   objects: readonly RemoteObject[],
@@ -65,7 +65,7 @@ async function extended(
 }
 
 export async function withNewestObjects(
-  run: RestoreRun,
+  run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
   inPoint: SavedPartition,
 ): Promise<FoundPartition> {

@@ -8,6 +8,7 @@ import {
 } from '../../../../common/protocol/generated/describe-deleted-topics.ts';
 import { deletionOf, oldestFirst } from '../../../core/metadata/deleted-topics.ts';
 import { targetReplicas } from '../../../core/metadata/partition-image.ts';
+import { undeletableTopics } from '../../../core/metadata/topic-restores.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import { type AnyRoute, route } from '../../route.ts';
 import type { AdminDependencies } from '../admin-dependencies.ts';
@@ -23,7 +24,7 @@ export const describeDeletedTopicsRoute = (
     handle: () => ({
       errorCode: errorCode.NONE,
       undeleteMs: configs.brokerConfig(metadata.image()).caudalTopicUndeleteMs,
-      topics: oldestFirst(metadata.image().topics.deleted.values()).map((topic) => ({
+      topics: oldestFirst(undeletableTopics(metadata.image())).map((topic) => ({
         ...deletionOf(topic),
         topicId: topic.id,
         replicationFactor: topic.partitions.reduce(

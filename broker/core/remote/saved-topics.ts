@@ -1,0 +1,63 @@
+// The topics of restore points: which ones a point has, and which points stay because they are the last ones with a topic.
+
+import { offset, type TopicId } from '../../../common/base/brand.ts';
+import { removeTopicRecord } from '../../../common/protocol/generated/record/remove-topic-record.ts';
+import { deletionOf, isDeleted, oldestFirst } from '../metadata/deleted-topics.ts';
+import { MetadataDelta } from '../metadata/delta.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import { forgottenRestoreRecords, isRestoring, topicRestoresIn } from '../metadata/topic-restores.ts';
+import type { RestorePoint } from './point-format.ts';
+import type { ListedPoint } from './point-key.ts';
+import { imageOf } from './restored-metadata.ts';
+
+export interface SavedTopic {
+  readonly topicId: TopicId;
+  /** For a deleted topic, its name before the deletion. */
+  readonly name: string;
+  readonly isDeleted: boolean;
+  readonly partitions: number;
+  /** End minus start, of all partitions together. */
+  readonly offsets: number;
+}
+
+export interface PointTopics {
+  readonly listed: ListedPoint;
+  readonly topics: readonly SavedTopic[];
+}
+
+/** Live topics come first, then the deleted ones, newest deletion first. */
+export function savedTopicsOf(point: RestorePoint): SavedTopic[] {
+  const { topics } = imageOf(point.metadata);
+  const saved = Map.groupBy(point.partitions, ({ topicId }) => topicId);
+  return [...topics.byName.values(), ...oldestFirst(topics.deleted.values()).toReversed()].map((topic) => ({
+    topicId: topic.id,
+    name: isDeleted(topic) ? deletionOf(topic).name : topic.name,
+    isDeleted: isDeleted(topic),
+    partitions: topic.partitions.length,
+    offsets: (saved.get(topic.id) ?? []).reduce((sum, one) => sum + one.endOffset - one.startOffset, 0),
+  }));
+}
+
+/** The points that have a topic which no later point has, except the newest point. `points` are sorted, oldest first. */
+export function lastPointsOfTopics(points: readonly PointTopics[]): ListedPoint[] {
+  const later = new Set(points.at(-1)?.topics.map(({ topicId }) => topicId));
+  const last: ListedPoint[] = [];
+  for (const { listed, topics } of points.toReversed()) {
+    if (topics.some(({ topicId }) => !later.has(topicId))) last.push(listed);
+    for (const { topicId } of topics) later.add(topicId);
+  }
+  return last;
+}
+
+/** A restore point has neither the notes of topic restores, nor their half-filled topics. */
+export function withoutTopicRestores(image: MetadataImage): MetadataImage {
+  const restores = topicRestoresIn(image);
+  if (restores.length === 0) return image;
+  const delta = new MetadataDelta(image);
+  const at = offset(image.lastContainedOffset + 1);
+  for (const { name } of restores)
+    for (const record of forgottenRestoreRecords(image, name)) delta.apply(record, at);
+  for (const { id: topicId } of [...image.topics.deleted.values()].filter(isRestoring))
+    delta.apply({ type: 'RemoveTopicRecord', value: removeTopicRecord({ topicId }) }, at);
+  return delta.toImage();
+}

@@ -1,0 +1,51 @@
+// Knows which topics each restore point has. A point never changes, so it is downloaded once. All calls reject with ObjectStoreError.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { RestorePoint } from '../../../core/remote/point-format.ts';
+import type { ListedPoint } from '../../../core/remote/point-key.ts';
+import { type PointTopics, type SavedTopic, savedTopicsOf } from '../../../core/remote/saved-topics.ts';
+import type { PointStore } from './point-store.ts';
+
+export class PointCatalog {
+  readonly #store: PointStore;
+  /** By the key of the point. */
+  readonly #topics = new Map<string, readonly SavedTopic[]>();
+
+  constructor(store: PointStore) {
+    this.#store = store;
+  }
+
+  remember({ key }: ListedPoint, point: RestorePoint): void {
+    this.#topics.set(key, savedTopicsOf(point));
+  }
+
+  /** `points` are all points of the bucket, oldest first. A damaged point has no topics. */
+  async topicsOf(points: readonly ListedPoint[]): Promise<PointTopics[]> {
+    const found: PointTopics[] = [];
+    for (const listed of points) {
+      const point = this.#topics.has(listed.key) ? undefined : await this.#store.read(listed);
+      if (point !== undefined) this.remember(listed, point);
+      found.push({ listed, topics: this.#topics.get(listed.key) ?? [] });
+    }
+    // A later key belongs to a point that was written since the listing.
+    const keys = new Set(points.map(({ key }) => key));
+    for (const key of this.#topics.keys())
+      if (!keys.has(key) && key < (points.at(-1)?.key ?? '')) this.#topics.delete(key);
+    return found;
+  }
+
+  /** The topics with this name, newest point first. */
+  async named(name: string): Promise<(SavedTopic & { readonly listed: ListedPoint })[]> {
+    const points = await this.topicsOf(await this.#store.list());
+    return points
+      .toReversed()
+      .flatMap(({ listed, topics }) =>
+        topics.filter((one) => one.name === name).map((one) => ({ ...one, listed })),
+      );
+  }
+
+  async has(id: TopicId): Promise<boolean> {
+    const points = await this.topicsOf(await this.#store.list());
+    return points.some(({ topics }) => topics.some(({ topicId }) => topicId === id));
+  }
+}

@@ -1,0 +1,67 @@
+// Turns the batches of a saved partition into those of a restored topic. Each record keeps its offset, its timestamp and its bytes.
+//
+// - A batch loses its producer. The producer may still run, and its next batch would count as a duplicate, or as out of order.
+// - A batch of a transaction needs a producer id, because consumers find aborted records by it. It gets an id that no producer has.
+// - An empty batch stands for offsets without records. Followers and the write-ahead log accept no gap at the end of a log.
+
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import {
+  batchHeader,
+  batchHeaderBytes,
+  batchProducerId,
+  buildBatch,
+  type BatchHeader,
+  crcStart,
+  isTransactionalBatch,
+  setBatchCrc,
+} from '../../../../common/protocol/record-batch.ts';
+import { laneSize } from '../../../core/partition/producer-lanes.ts';
+
+/** The controller assigns producer ids from 0 upwards, so it never reaches the upper half of a lane. */
+const unusedIds = laneSize / 2;
+const noProducer = { producerId: -1, producerEpoch: -1, baseSequence: -1 } as const;
+/** The offsets of a batch must fit into 31 bits. */
+const emptyOffsetsMax = 2 ** 30;
+
+/**
+ * After a second restore, a producer has the same id as its batches from before the first one. That does no harm: the first restore has
+ * ended all their transactions.
+ */
+const restoredProducerId = (id: number): number => (id % laneSize < unusedIds ? id + unusedIds : id);
+
+function sealed(header: BatchHeader, payload: Uint8Array, crc32c: Crc32c): Uint8Array {
+  const batch = buildBatch(header, payload);
+  setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
+  return batch;
+}
+
+/** `batch` must be verified, because the result has a new checksum. */
+export function restoredBatch(batch: Uint8Array, leaderEpoch: number, crc32c: Crc32c): Uint8Array {
+  const producer = isTransactionalBatch(batch, 0)
+    ? { producerId: restoredProducerId(batchProducerId(batch, 0)) }
+    : noProducer;
+  return sealed(
+    { ...batchHeader(batch, 0), ...producer, leaderEpoch },
+    batch.subarray(batchHeaderBytes),
+    crc32c,
+  );
+}
+
+export interface OffsetGap {
+  readonly from: number;
+  readonly end: number;
+  readonly leaderEpoch: number;
+  /** The time of the next batch, so that the gap does not change the age of its segment. -1 without one. */
+  readonly timestamp: number;
+}
+
+export function emptyBatches({ from, end, leaderEpoch, timestamp }: OffsetGap, crc32c: Crc32c): Uint8Array[] {
+  const batches: Uint8Array[] = [];
+  const shared = { ...noProducer, leaderEpoch, attributes: 0, recordsCount: 0 };
+  const times = { baseTimestamp: timestamp, maxTimestamp: timestamp };
+  for (let baseOffset = from; baseOffset < end; baseOffset += emptyOffsetsMax) {
+    const lastOffsetDelta = Math.min(emptyOffsetsMax, end - baseOffset) - 1;
+    batches.push(sealed({ ...shared, ...times, baseOffset, lastOffsetDelta }, new Uint8Array(0), crc32c));
+  }
+  return batches;
+}

@@ -1,0 +1,141 @@
+// Finds and reads the records of one partition of a restore point: first those in objects, then those in copies. Each download is verified.
+// All calls reject with ObjectStoreError while the bucket fails, and with RestoreError if records are missing or damaged.
+
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { decodeTrailer, isIntactBlock, type ObjectBlock } from '../../../core/remote/object-format.ts';
+import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
+import { copyKey } from '../../../core/remote/point-key.ts';
+import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
+import type { ListedRemoteObject } from '../bucket-calls.ts';
+import type { PointStore } from '../points/point-store.ts';
+import { RestoreError, type RestoreRun } from '../restore/restore-run.ts';
+
+export interface SourceBucket extends Pick<RestoreRun, 'ports' | 'calls' | 'retry'> {
+  readonly store: PointStore;
+}
+
+export interface ValidObject extends ValidOffsets {
+  readonly object: RemoteObject;
+}
+
+/** One download. Its batches from `end` on are not part of the log. */
+export interface SavedRun {
+  readonly end: number;
+  readonly download: () => Promise<Uint8Array>;
+}
+
+const runBytesMax = 8 << 20;
+
+const lost = (key: string): RestoreError => new RestoreError(`${key} is missing or damaged`);
+
+/** The objects with the records below `copiedOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
+export async function validObjects(bucket: SourceBucket, saved: SavedPartition): Promise<ValidObject[]> {
+  const { startOffset, copiedOffset } = saved;
+  if (startOffset >= copiedOffset) return [];
+  const prefix = partitionPrefix(bucket.store.clusterId, saved.topicId, saved.index);
+  const listed = await bucket.retry(async () => {
+    const all: ListedRemoteObject[] = [];
+    for await (const page of bucket.calls.objects(prefix, startOffset, 1_000)) all.push(...page);
+    return all;
+  });
+  const found = listed.flatMap((object) => {
+    const valid = object.isWhole
+      ? validOffsets(object, saved.epochs as EpochStart[], startOffset)
+      : undefined;
+    return valid === undefined || valid.from >= copiedOffset
+      ? []
+      : [{ object, from: valid.from, end: Math.min(valid.end, copiedOffset) }];
+  });
+  return found.sort((left, right) => left.from - right.from);
+}
+
+/**
+ * The offset from which the bucket has all records up to the end. Records before a gap are given up too. The gap may have held the abort
+ * marker of their transaction, and the next commit marker would then make them visible.
+ */
+export function firstWholeOffset(
+  saved: SavedPartition,
+  objects: readonly ValidOffsets[],
+  hasCopy: (copy: SavedPartition['copies'][number]) => boolean,
+): number {
+  const lastLost = saved.copies.findLast((copy) => !hasCopy(copy));
+  if (lastLost !== undefined) return lastLost.endOffset;
+  let first = saved.startOffset;
+  let covered = saved.startOffset;
+  for (const { from, end } of objects) {
+    if (from > covered) first = from;
+    covered = Math.max(covered, end);
+  }
+  return covered < saved.copiedOffset ? saved.copiedOffset : first;
+}
+
+/** The downloads that have the offsets from `from` to `end`, in order. The first one may begin earlier. */
+export async function* savedRuns(
+  bucket: SourceBucket,
+  saved: SavedPartition,
+  { from, end }: ValidOffsets,
+): AsyncGenerator<SavedRun> {
+  const { store } = bucket;
+  let next = from;
+  for (const valid of next < saved.copiedOffset ? await validObjects(bucket, saved) : []) {
+    if (valid.from > next || next >= end) break;
+    if (valid.end <= next) continue;
+    yield* objectRuns(bucket, { object: valid.object, from: next, end: Math.min(end, valid.end) });
+    next = valid.end;
+  }
+  if (next < Math.min(end, saved.copiedOffset))
+    throw new RestoreError(`no object has offset ${next} any more`);
+  for (const copy of saved.copies.filter(({ endOffset }) => endOffset > next)) {
+    const download = async (): Promise<Uint8Array> => {
+      const content = await store.readCopy(saved, copy);
+      if (content === undefined) throw lost(copyKey(store.clusterId, saved, copy));
+      return content;
+    };
+    yield { end, download };
+  }
+}
+
+async function* objectRuns(
+  bucket: SourceBucket,
+  { object, from, end }: ValidObject,
+): AsyncGenerator<SavedRun> {
+  const trailer = await bucket.store.download(object.key, [object.dataBytes, object.trailerBytes], (bytes) =>
+    decodeTrailer(bytes, object, bucket.ports.crc32c),
+  );
+  if (trailer === undefined) throw lost(object.key);
+  let position = 0;
+  let run: ObjectBlock[] = [];
+  for (const block of trailer.blocks) {
+    if (block.endOffset <= from) {
+      position += block.bytes;
+      continue;
+    }
+    run.push(block);
+    const isLast = block.endOffset >= end || block === trailer.blocks.at(-1);
+    if (!isLast && bytesOf(run) < runBytesMax) continue;
+    const range = { key: object.key, position, blocks: run };
+    yield { end, download: () => downloadBlocks(bucket, range) };
+    if (isLast) return;
+    position += bytesOf(run);
+    run = [];
+  }
+}
+
+const bytesOf = (blocks: readonly ObjectBlock[]): number => blocks.reduce((sum, { bytes }) => sum + bytes, 0);
+
+async function downloadBlocks(
+  { store, ports }: SourceBucket,
+  { key, position, blocks }: { key: string; position: number; blocks: readonly ObjectBlock[] },
+): Promise<Uint8Array> {
+  const content = await store.download(key, [position, bytesOf(blocks)], (bytes) => {
+    let at = 0;
+    for (const block of blocks) {
+      if (!isIntactBlock(bytes.subarray(at, at + block.bytes), block, ports.crc32c)) return undefined;
+      at += block.bytes;
+    }
+    return bytes;
+  });
+  if (content === undefined) throw lost(key);
+  return content;
+}

@@ -1,0 +1,52 @@
+// The restores of single topics on one broker. It fills the partitions that it leads, and drives the restores while it is the active
+// controller.
+
+import { fillPartitionsApi } from '../../../../common/protocol/generated/fill-partitions.ts';
+import { BrokerCalls } from '../../protection/broker-calls.ts';
+import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
+import type { RestorePoints, RestorePointsOptions } from '../points/restore-points.ts';
+import { FillJobs } from './fill-jobs.ts';
+import { TopicRestoreDriver } from './restore-driver.ts';
+import type { SourceBucket } from './saved-records.ts';
+
+const tickMs = 1_000;
+const attempts = 6;
+const downloadsInFlight = 4;
+
+export class TopicRestores {
+  readonly jobs: FillJobs;
+  readonly #bucket: SourceBucket;
+  readonly #brokers: BrokerCalls;
+  readonly #driver: TopicRestoreDriver;
+
+  constructor(options: RestorePointsOptions, { store, catalog }: RestorePoints) {
+    const { ports, metadata, controller, replicas, tiered } = options;
+    const { calls } = tiered;
+    const bucket: SourceBucket = { ports, calls, store, retry: (work) => calls.retry(attempts, work) };
+    this.#bucket = bucket;
+    this.#brokers = new BrokerCalls(options);
+    this.jobs = new FillJobs(
+      { bucket, replicas, tiered, filling: new ConcurrencyLimit(downloadsInFlight) },
+      metadata,
+    );
+    this.#driver = new TopicRestoreDriver({
+      bucket,
+      catalog,
+      metadata,
+      controller,
+      isActive: () => options.isActiveController() && !calls.isClosed,
+      ask: (broker, request) =>
+        this.#brokers.ask(broker, fillPartitionsApi, request, (own) => this.jobs.answer(own)),
+    });
+  }
+
+  /** Resolves when the calls to the bucket are closed. */
+  async run(): Promise<void> {
+    const { calls } = this.#bucket;
+    while (!calls.isClosed) {
+      await calls.pause(tickMs);
+      this.#driver.tick();
+    }
+    this.#brokers.close();
+  }
+}

@@ -1,0 +1,148 @@
+/** `caudal restore topic`: restores one topic, lists the points that have it, or cancels its restore. */
+import {
+  cancelTopicRestore,
+  type MissingOffsets,
+  MissingRecordsError,
+  type RestoredTopic,
+  restoreTopic,
+  savedTopics,
+  TopicRestoreError,
+  type TopicRestoreProgress,
+} from '../../client/admin/topic-restore.ts';
+import type { Cluster } from '../../client/cluster.ts';
+import { ApiError } from '../../client/errors.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { CommandError, printMessage } from '../terminal/failure.ts';
+import { countText } from '../terminal/progress.ts';
+import { type OutputForm, render } from '../terminal/render.ts';
+import { table } from '../terminal/table.ts';
+import { withProgress } from './progress.ts';
+
+export interface RestoreTopicOptions {
+  readonly point?: number;
+  readonly as?: string;
+  readonly id?: string;
+  readonly config?: ReadonlyMap<string, string>;
+  readonly allowMissing?: boolean;
+  readonly list?: boolean;
+  readonly cancel?: boolean;
+  readonly output: OutputForm;
+}
+
+const isoTime = (ms: number): string => new Date(ms).toISOString();
+
+const missingLine = ({ partition, from, end }: MissingOffsets): string =>
+  `partition ${partition}: offsets ${from} to ${end - 1}`;
+
+function progressText({ plan, restoredOffsets, totalOffsets, problem }: TopicRestoreProgress): string {
+  if (plan === undefined) return 'looking for the records in the bucket';
+  const counts = `${countText(restoredOffsets)} of ${countText(totalOffsets)} offsets`;
+  return `restoring ${plan.name} from point ${plan.point}: ${counts}${problem === '' ? '' : `; ${problem}`}`;
+}
+
+function resultText(restored: RestoredTopic): string {
+  const { name, source, point, timeMs, replicationFactor, wasFolding, partitions, missing } = restored;
+  const rows = partitions.map((one) => [
+    one.partition,
+    one.startOffset,
+    one.endOffset,
+    one.timeMs === 0 ? 'never' : isoTime(one.timeMs),
+  ]);
+  const notes = [
+    ...missing.map((one) => `Not restored: ${missingLine(one)}.`),
+    ...(wasFolding
+      ? ['The point was written during a fold, so a key may have records in two partitions.']
+      : []),
+    `No group has offsets in ${name}. Set them with \`caudal group reset\`, or consumers start by auto.offset.reset.`,
+  ];
+  return [
+    `Restored ${source}${name === source ? '' : ` as ${name}`} from restore point ${point} of ${isoTime(timeMs)}.`,
+    ` Replication factor: ${replicationFactor}.\n`,
+    table(['PARTITION', 'START', 'END', 'SAVED'], rows),
+    ...notes.map((line) => `${line}\n`),
+  ].join('');
+}
+
+function explained(error: unknown): unknown {
+  if (error instanceof MissingRecordsError) {
+    for (const one of error.missing) printMessage(`cannot be restored: ${missingLine(one)}`);
+    return new CommandError(
+      `${error.message}; nothing was created; pass --allow-missing to restore the rest`,
+    );
+  }
+  if (error instanceof TopicRestoreError) return new CommandError(error.message);
+  if (error instanceof ApiError && error.code === errorCode.TOPIC_ALREADY_EXISTS)
+    return new CommandError(
+      `${error.detail} A restore never overwrites a topic; choose another name with --as.`,
+    );
+  return error;
+}
+
+async function restoreCommand(cluster: Cluster, topic: string, options: RestoreTopicOptions): Promise<void> {
+  const { as, point, id: topicId, allowMissing: allowsMissing, config: configs } = options;
+  const restored = await withProgress((show) =>
+    restoreTopic(cluster, { topic, as, point, topicId, allowsMissing, configs }, (progress) =>
+      show(() => progressText(progress)),
+    ),
+  ).catch((error: unknown) => {
+    throw explained(error);
+  });
+  const { timeMs, partitions, ...rest } = restored;
+  const value = {
+    ...rest,
+    time: isoTime(timeMs),
+    partitions: partitions.map(({ timeMs: savedMs, ...one }) => ({
+      ...one,
+      time: savedMs === 0 ? null : isoTime(savedMs),
+    })),
+  };
+  process.stdout.write(
+    await render(options.output, { value, names: () => [restored.name], text: () => resultText(restored) }),
+  );
+}
+
+async function listCommand(cluster: Cluster, topic: string, output: OutputForm): Promise<void> {
+  const points = (await savedTopics(cluster, topic)).map(
+    ({ point, timeMs, topicId, isDeleted, partitions, offsets }) => ({
+      point,
+      time: isoTime(timeMs),
+      topicId,
+      isDeleted,
+      partitions,
+      offsets,
+    }),
+  );
+  const rows = points.map((one) => [
+    one.point,
+    one.time,
+    one.partitions,
+    one.offsets,
+    one.isDeleted ? 'deleted' : 'live',
+    one.topicId,
+  ]);
+  process.stdout.write(
+    await render(output, {
+      value: points,
+      names: () => points.map(({ point }) => String(point)),
+      text: () =>
+        rows.length === 0
+          ? 'No restore point has a topic of this name.\n'
+          : table(['POINT', 'TIME', 'PARTITIONS', 'OFFSETS', 'STATE', 'TOPIC-ID'], rows),
+    }),
+  );
+}
+
+async function cancelCommand(cluster: Cluster, name: string, output: OutputForm): Promise<void> {
+  if (!(await cancelTopicRestore(cluster, name)))
+    throw new CommandError(`no restore to the name ${name} is running`);
+  const text = (): string => `Cancelled the restore of ${name}.\n`;
+  process.stdout.write(
+    await render(output, { value: { name, isCancelled: true }, names: () => [name], text }),
+  );
+}
+
+export function topicCommand(cluster: Cluster, topic: string, options: RestoreTopicOptions): Promise<void> {
+  if (options.list === true) return listCommand(cluster, topic, options.output);
+  if (options.cancel === true) return cancelCommand(cluster, options.as ?? topic, options.output);
+  return restoreCommand(cluster, topic, options);
+}

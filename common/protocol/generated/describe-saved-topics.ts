@@ -1,0 +1,154 @@
+// Generated from common/protocol/schema/own/describe-saved-topics.schema. Do not edit: change the schema, then `make generate`.
+// Asks which restore points have a topic of this name. Kafka does not have this API.
+
+import type { Uuid } from '../../base/brand.ts';
+import { zeroUuid } from '../../base/uuid.ts';
+import type { Api } from '../schema.ts';
+import type { Reader, UnknownTag } from '../reader.ts';
+import type { Writer } from '../writer.ts';
+
+export interface DescribeSavedTopicsRequest {
+  name: string;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeSavedTopicsRequest(fields: Partial<DescribeSavedTopicsRequest> = {}): DescribeSavedTopicsRequest {
+  return { name: '', ...fields };
+}
+
+export function readDescribeSavedTopicsRequest(reader: Reader, _version: number): DescribeSavedTopicsRequest {
+  const name: string = reader.compactString();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeSavedTopicsRequest = { name };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeSavedTopicsRequest(writer: Writer, value: DescribeSavedTopicsRequest, _version: number): void {
+  writer.compactString(value.name);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeSavedTopicsResponseTopic {
+  point: number;
+  timeMs: number;
+  topicId: Uuid;
+  /** At the time of the point, it was deleted and could be undeleted. */
+  isDeleted: boolean;
+  partitions: number;
+  /** End minus start, of all partitions together. */
+  offsets: number;
+  unknownTags?: UnknownTag[];
+}
+
+export function describeSavedTopicsResponseTopic(fields: Partial<DescribeSavedTopicsResponseTopic> = {}): DescribeSavedTopicsResponseTopic {
+  return { point: 0, timeMs: 0, topicId: zeroUuid, isDeleted: false, partitions: 0, offsets: 0, ...fields };
+}
+
+export function readDescribeSavedTopicsResponseTopic(reader: Reader, _version: number): DescribeSavedTopicsResponseTopic {
+  const point: number = reader.int64();
+  const timeMs: number = reader.int64();
+  const topicId: Uuid = reader.uuid();
+  const isDeleted: boolean = reader.bool();
+  const partitions: number = reader.int32();
+  const offsets: number = reader.int64();
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeSavedTopicsResponseTopic = { point, timeMs, topicId, isDeleted, partitions, offsets };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeSavedTopicsResponseTopic(writer: Writer, value: DescribeSavedTopicsResponseTopic, _version: number): void {
+  writer.int64(value.point);
+  writer.int64(value.timeMs);
+  writer.uuid(value.topicId);
+  writer.bool(value.isDeleted);
+  writer.int32(value.partitions);
+  writer.int64(value.offsets);
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export interface DescribeSavedTopicsResponse {
+  errorCode: number;
+  errorMessage: string | null;
+  /** Newest point first. */
+  topics: DescribeSavedTopicsResponseTopic[];
+  unknownTags?: UnknownTag[];
+}
+
+export function describeSavedTopicsResponse(fields: Partial<DescribeSavedTopicsResponse> = {}): DescribeSavedTopicsResponse {
+  return { errorCode: 0, errorMessage: null, topics: [], ...fields };
+}
+
+export function readDescribeSavedTopicsResponse(reader: Reader, version: number): DescribeSavedTopicsResponse {
+  const errorCode: number = reader.int16();
+  const errorMessage: string | null = reader.compactStringOrNull();
+  let topics: DescribeSavedTopicsResponseTopic[] = [];
+  {
+    const count = reader.compactArrayLength();
+    const items: DescribeSavedTopicsResponseTopic[] = [];
+    for (let index = 0; index < count; index++) items.push(readDescribeSavedTopicsResponseTopic(reader, version));
+    topics = items;
+  }
+  let unknownTags: UnknownTag[] | undefined;
+  {
+    for (let left = reader.tagCount(); left > 0; left--) {
+      const tag = reader.uvarint();
+      const size = reader.uvarint();
+      unknownTags ??= [];
+      unknownTags.push(reader.unknownTag(tag, size));
+    }
+  }
+  const value: DescribeSavedTopicsResponse = { errorCode, errorMessage, topics };
+  if (unknownTags !== undefined) value.unknownTags = unknownTags;
+  return value;
+}
+
+export function writeDescribeSavedTopicsResponse(writer: Writer, value: DescribeSavedTopicsResponse, version: number): void {
+  writer.int16(value.errorCode);
+  writer.compactStringOrNull(value.errorMessage);
+  {
+    const items = value.topics;
+    writer.compactArrayLength(items.length);
+    for (const item of items) writeDescribeSavedTopicsResponseTopic(writer, item, version);
+  }
+  {
+    writer.uvarint((value.unknownTags?.length ?? 0));
+    writer.unknownTags(value.unknownTags, 0, Infinity);
+  }
+}
+
+export const describeSavedTopicsApi: Api<DescribeSavedTopicsRequest, DescribeSavedTopicsResponse> = {
+  key: 1077,
+  name: 'DescribeSavedTopics',
+  minVersion: 0,
+  maxVersion: 0,
+  stableVersion: 0,
+  flexibleVersion: 0,
+  readRequest: readDescribeSavedTopicsRequest,
+  writeRequest: writeDescribeSavedTopicsRequest,
+  readResponse: readDescribeSavedTopicsResponse,
+  writeResponse: writeDescribeSavedTopicsResponse,
+};
