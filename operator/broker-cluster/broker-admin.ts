@@ -4,6 +4,7 @@
  */
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
+import type { IntegerMap } from '../api/schema.ts';
 import type { KeyPair } from '../runtime/cryptography.ts';
 import type { ObjectKey } from '../runtime/kubernetes.ts';
 
@@ -88,6 +89,8 @@ export interface BrokerAdmin {
    * nothing would. For a single broker, partitions with too few replicas do not count, since waiting does not help them.
    */
   avoidableLosses(address: BrokerAddress, brokerIds: readonly number[]): Promise<string>;
+  /** The level of each feature that the broker knows. */
+  features(address: BrokerAddress): Promise<IntegerMap>;
   /** Sets the level of a feature for the whole cluster. Returns false if it has this level already. */
   setFeatureLevel(address: BrokerAddress, name: string, level: number): Promise<boolean>;
   /** Resolves with true if the broker and a client with this identity trust each other. Never rejects. */

@@ -12,11 +12,16 @@ import { isSecuritySetting } from './security/security-settings.ts';
 import { type SettingsPlan, settingsPlan } from './plan/settings-plan.ts';
 import type { Step } from './plan/steps.ts';
 
-/** Settings from the environment of the pod, which change only with the template, and marks that the cluster keeps for itself. */
+/**
+ * Settings from the environment of the pod, which change only with the template, and marks that the cluster keeps for itself. The source of
+ * a restore has no effect on a broker that serves.
+ */
 const otherSettings: ReadonlySet<string> = new Set([
   'admin.token.file',
   'advertised.listeners',
   'broker.rack',
+  'caudal.remote.restore',
+  'caudal.remote.stop.wait.ms',
   'controller.quorum.bootstrap.servers',
   'node.id',
   'broker.drain',
@@ -69,13 +74,11 @@ export function identitySteps({ brokers }: ClusterFacts, { clusterId, peers }: D
 /** A higher level may close the way back to the former image. So levels wait until an update has reached all brokers. */
 export function featureSteps(
   { spec }: BrokerCluster,
-  { brokers, members }: ClusterFacts,
+  { brokers, members, featureLevels }: ClusterFacts,
   { outdated }: RestartPlan,
 ): Step[] {
   if (outdated.length > 0 || brokers.filter(serves).length < members.length) return [];
-  return Object.entries(spec.featureLevels ?? {}).map(([name, level]) => ({
-    do: 'set-feature',
-    name,
-    level,
-  }));
+  return Object.entries(spec.featureLevels ?? {})
+    .filter(([name, level]) => featureLevels?.[name] !== level)
+    .map(([name, level]) => ({ do: 'set-feature', name, level }));
 }

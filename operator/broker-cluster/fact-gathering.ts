@@ -3,6 +3,7 @@
  * is a fact too, and does not fail the reconciliation. Settings are only read from a ready broker. The settings of the spec are
  * validated by a broker until the StatefulSet uses them.
  */
+import type { IntegerMap } from '../api/schema.ts';
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
 import { keyOf, type KubeObject, type ResourceType } from '../runtime/kubernetes.ts';
 import {
@@ -36,6 +37,7 @@ import {
 } from './facts.ts';
 import { isOfFirstOperator, keepsImage } from './settings/first-release.ts';
 import { membersOf } from './plan/members.ts';
+import { withRestoreSource } from './plan/recovery.ts';
 import * as names from './objects/names.ts';
 import { nodeTlsIn, openListenerOf, wantedNodeTls, withOpenListener } from './security/node-tls.ts';
 import {
@@ -125,7 +127,7 @@ export class FactGatherer {
     const members = membersOf(cluster, present);
     const nodeTls = wantedNodeTls(cluster, { ...present, members });
     const settings = settingsOf(
-      withOpenListener(cluster, { ...present, nodeTls }),
+      withRestoreSource(withOpenListener(cluster, { ...present, nodeTls }), present),
       lastingCount(members),
       nodeTls,
     );
@@ -138,6 +140,7 @@ export class FactGatherer {
       backup: this.#stores
         .of<BrokerBackup>(brokerBackups)
         .get({ namespace, name: cluster.spec.restoreFrom ?? '' }),
+      featureLevels: await this.#featureLevels(cluster, brokers),
       now: this.#clock.wall(),
       serviceAccount: named<ServiceAccount>(serviceAccounts),
       disruptionBudget,
@@ -233,6 +236,15 @@ export class FactGatherer {
       if (overview !== undefined) return overview;
     }
     return undefined;
+  }
+
+  async #featureLevels(
+    cluster: BrokerCluster,
+    brokers: readonly BrokerFacts[],
+  ): Promise<IntegerMap | undefined> {
+    const responding = soundFirst(brokers).filter(({ settings }) => settings !== undefined);
+    const [address] = servingAddresses(cluster, responding);
+    return address && responseOf(this.#admin.features(address));
   }
 
   async #mayStop(

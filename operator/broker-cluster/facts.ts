@@ -3,6 +3,7 @@
  * them. Nothing is kept between reconciliations.
  */
 import type { WallMs } from '../../common/base/brand.ts';
+import type { IntegerMap } from '../api/schema.ts';
 import type { NodeTls, SecurityStatus } from '../api/v1alpha1/security.ts';
 import type { KubeObject } from '../runtime/kubernetes.ts';
 import type { BrokerBackup, BrokerPool } from '../runtime/resources.ts';
@@ -117,6 +118,8 @@ export interface GatheredFacts {
   readonly volumes: ReadonlyMap<string, PersistentVolume>;
   /** The brokers as the cluster knows them. Undefined if none was asked, or none responds. */
   readonly overview: ClusterOverview | undefined;
+  /** Undefined if no broker responds. */
+  readonly featureLevels?: IntegerMap | undefined;
   readonly evictionHold: EvictionHold | undefined;
   readonly verdict: SettingsVerdict;
   /** The step for new pods (node-tls.ts). */

@@ -109,6 +109,8 @@ function requeueMs(
   // A watch reports changes in Kubernetes, but not changed settings of a broker.
   const altered = plan.steps.some((step) => step.do === 'alter');
   if (altered && outcome.settingRefused === undefined) return alteredMs;
+  // Nor does it report a feature level that was just set.
+  if (plan.steps.some((step) => step.do === 'set-feature')) return workingMs;
   const isIdle = conditionOf(conditions, 'Reconciling')?.status === 'False';
   // No watch reports the deletion of a foreign object whose name the cluster needs.
   if (!isIdle || plan.taken.length > 0) return workingMs;

@@ -27,6 +27,7 @@ import { describeFeatures, setFeatureLevel } from '../../client/admin/features.t
 import { describeLogDirsApi } from '../../common/protocol/generated/describe-log-dirs.ts';
 import type { BucketStatus } from '../../common/admin-api/bucket-status.ts';
 import type { ClusterOverview } from '../../common/admin-api/cluster-overview.ts';
+import type { IntegerMap } from '../api/schema.ts';
 import type {
   BrokerAddress,
   BrokerAdmin,
@@ -80,6 +81,11 @@ const settingOf = ({
 
 const urlOf = ({ host, adminPort: port, usesTls }: BrokerAddress): string =>
   `${usesTls ? 'https' : 'http'}://${addressOf({ host, port })}`;
+
+const asCluster = (connection: Connection): Parameters<typeof describeFeatures>[0] => ({
+  any: async () => connection,
+  askAdmin: connection.request.bind(connection),
+});
 
 export class KafkaBrokerAdmin implements BrokerAdmin {
   readonly #ports = systemClientPorts();
@@ -190,9 +196,14 @@ export class KafkaBrokerAdmin implements BrokerAdmin {
     return words.length === 0 ? 'an answer of another broker' : words.join(' and ');
   }
 
+  async features(address: BrokerAddress): Promise<IntegerMap> {
+    const features = await this.#connected(address, (connection) => describeFeatures(asCluster(connection)));
+    return Object.fromEntries(features.map(({ name, level }) => [name, level]));
+  }
+
   setFeatureLevel(address: BrokerAddress, name: string, level: number): Promise<boolean> {
     return this.#connected(address, async (connection) => {
-      const broker = { any: async () => connection, askAdmin: connection.request.bind(connection) };
+      const broker = asCluster(connection);
       if ((await describeFeatures(broker)).some((each) => each.name === name && each.level === level))
         return false;
       await setFeatureLevel(broker, { name, level, validateOnly: false });

@@ -223,9 +223,10 @@ spec:
                 restoreFromBucket:
                   type: string
                   maxLength: 253
-                  description: The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. A new
-                    cluster with empty volumes starts from its newest point, or from an older one with CLUSTER@NUMBER.
-                    It has no effect on a cluster that has started.
+                  description: A new cluster with empty volumes starts from the newest restore point in the bucket. The value is auto,
+                    latest or the id of a cluster; CLUSTER@NUMBER names an older point. The values auto and latest need
+                    a bucket with only one cluster, and auto begins empty if the bucket has none. The field has no
+                    effect on a cluster that has started.
                   pattern: ^[-_A-Za-z0-9]{1,63}(@[0-9]{1,15})?$
                 zones:
                   type: array
@@ -901,10 +902,38 @@ spec:
                   type: string
                   maxLength: 63
                   description: The version of the operator that last reconciled the cluster completely.
+                featureLevels:
+                  type: object
+                  additionalProperties:
+                    type: integer
+                    minimum: 0
+                    maximum: 32767
+                  maxProperties: 64
+                  description: The level of each feature that the brokers know. A feature with level 0 is off.
                 restorePointTime:
                   type: string
                   format: date-time
                   description: Time of the newest restore point in the bucket.
+                restore:
+                  type: object
+                  properties:
+                    point:
+                      type: string
+                      maxLength: 128
+                      description: The restore point, as CLUSTER@NUMBER.
+                    reachesUpTo:
+                      type: string
+                      format: date-time
+                      description: The restore has brought back the records and offsets that were committed before this time.
+                    olderPartitions:
+                      type: integer
+                      format: int32
+                      description: The number of partitions that the point could not save. Their data ends earlier.
+                  required:
+                    - point
+                    - reachesUpTo
+                    - olderPartitions
+                  description: The last restore of this cluster from its bucket.
                 work:
                   type: object
                   properties:

@@ -28,7 +28,7 @@ import {
   type TemplateSpec,
   zones,
 } from './broker-spec.ts';
-import { type BucketSpec, bucketSpec } from './bucket.ts';
+import { type BucketSpec, bucketSpec, type RestoreStatus, restoreStatus } from './bucket.ts';
 import { type DeletionPolicy, deletionPolicy, observedGeneration, paused } from './common.ts';
 import { type UserNamespace, userNamespaces } from './user.ts';
 import { type WorkStatus, workStatus } from './work.ts';
@@ -112,7 +112,9 @@ export interface BrokerClusterStatus extends BrokerCounts {
   readonly clusterId?: string;
   readonly version?: string;
   readonly operatorVersion?: string;
+  readonly featureLevels?: IntegerMap;
   readonly restorePointTime?: string;
+  readonly restore?: RestoreStatus;
   readonly work?: WorkStatus;
   readonly brokers?: readonly BrokerStatus[];
   readonly listeners?: readonly ListenerStatus[];
@@ -260,7 +262,7 @@ export const brokerClusterSpec: Field<BrokerClusterSpec> = fields<BrokerClusterS
     restoreFromBucket: optional(
       text({
         description:
-          'The id of a cluster with restore points in the bucket, or latest if the bucket has only one cluster. A new cluster with empty volumes starts from its newest point, or from an older one with CLUSTER@NUMBER. It has no effect on a cluster that has started.',
+          'A new cluster with empty volumes starts from the newest restore point in the bucket. The value is auto, latest or the id of a cluster; CLUSTER@NUMBER names an older point. The values auto and latest need a bucket with only one cluster, and auto begins empty if the bucket has none. The field has no effect on a cluster that has started.',
         pattern: '^[-_A-Za-z0-9]{1,63}(@[0-9]{1,15})?$',
       }),
     ),
@@ -387,7 +389,13 @@ export const brokerClusterStatus: Field<BrokerClusterStatus> = fields<BrokerClus
         maxLength: 63,
       }),
     ),
+    featureLevels: optional(
+      integerMap(32_767, {
+        description: 'The level of each feature that the brokers know. A feature with level 0 is off.',
+      }),
+    ),
     restorePointTime: optional(time({ description: 'Time of the newest restore point in the bucket.' })),
+    restore: optional(restoreStatus),
     work: optional(workStatus),
     brokers: optional(keyedList(broker, { description: 'The brokers.', maxItems: 1000, keys: ['pod'] })),
     listeners: optional(

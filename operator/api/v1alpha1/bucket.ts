@@ -1,5 +1,5 @@
-/** The bucket of a BrokerCluster, for old records and restore points. */
-import { type Field, fields, optional, text, word } from '../schema.ts';
+/** The bucket of a BrokerCluster, for old records and restore points, and the status of a restore from it. */
+import { type Field, fields, int32, optional, text, time, word } from '../schema.ts';
 
 export interface BucketSpec {
   readonly url: string;
@@ -58,4 +58,24 @@ export const bucketSpec: Field<BucketSpec> = fields<BucketSpec>(
       },
     ],
   },
+);
+
+export interface RestoreStatus {
+  readonly point: string;
+  readonly reachesUpTo: string;
+  readonly olderPartitions: number;
+}
+
+export const restoreStatus: Field<RestoreStatus> = fields<RestoreStatus>(
+  {
+    point: text({ description: 'The restore point, as CLUSTER@NUMBER.', maxLength: 128 }),
+    reachesUpTo: time({
+      description:
+        'The restore has brought back the records and offsets that were committed before this time.',
+    }),
+    olderPartitions: int32({
+      description: 'The number of partitions that the point could not save. Their data ends earlier.',
+    }),
+  },
+  { description: 'The last restore of this cluster from its bucket.' },
 );

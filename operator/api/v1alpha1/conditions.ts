@@ -10,8 +10,8 @@ import { type Field, fields, int64, keyedList, optional, text, time, word } from
  * - `Reconciling`: work is in progress.
  * - `Stalled`: nothing changes until somebody acts.
  *
- * Types of some kinds: `Paused`; `StorageMatches`, `BucketReady` and `ConsoleReady` (BrokerCluster); `Lagging`, `LosingRecords` and
- * `ScaleActive` (ConsumerGroup).
+ * Types of some kinds: `Paused`; `StorageMatches`, `BucketReady`, `BucketShared` and `ConsoleReady` (BrokerCluster); `Lagging`,
+ * `LosingRecords` and `ScaleActive` (ConsumerGroup).
  */
 export type ConditionType =
   | 'Ready'
@@ -20,6 +20,7 @@ export type ConditionType =
   | 'Paused'
   | 'StorageMatches'
   | 'BucketReady'
+  | 'BucketShared'
   | 'ConsoleReady'
   | 'Lagging'
   | 'LosingRecords'

@@ -22,6 +22,8 @@ export const namespacesAnnotation = 'caudal.dev/namespaces';
 export const approveAnnotation = 'caudal.dev/approve';
 /** Annotation on a BrokerCluster: the id of the cluster whose data are lost, and which may start again without data. */
 export const beginAnewAnnotation = 'caudal.dev/begin-anew';
+/** Annotation on a BrokerCluster whose volumes are lost: it is restored from its bucket. The condition Ready has the value to set. */
+export const restoreAnnotation = 'caudal.dev/restore-from-bucket';
 /** Annotation on a BrokerCluster: each new value restarts all brokers, one after the other. */
 export const restartAnnotation = 'caudal.dev/restart';
 /** Annotation on a BrokerCluster: each new value replaces its certificate authorities. */

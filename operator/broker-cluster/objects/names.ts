@@ -29,6 +29,8 @@ export const peersVariable = 'CAUDAL_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS';
 export const clusterIdVariable = 'CAUDAL_EXPECTED_CLUSTER_ID';
 /** Sets `admin.token.file`. An older image ignores this variable, but would not start with an unknown one that begins with CAUDAL_. */
 export const tokensVariable = 'BROKER_ADMIN_TOKEN_FILE';
+/** Sets `caudal.remote.stop.wait.ms`. An older image ignores it too. */
+export const stopWaitVariable = 'BROKER_REMOTE_STOP_WAIT_MS';
 
 /** Labels of a Kubernetes node. */
 export const zoneLabel = 'topology.kubernetes.io/zone';
@@ -60,7 +62,7 @@ export const operatorSubject = 'operator';
 export const templateAnnotation = 'caudal.dev/template';
 /** Annotation of pods: fingerprint of the settings that the broker uses, from its start or from later dynamic changes. */
 export const settingsAnnotation = 'caudal.dev/settings';
-/** Annotation of pods: the cluster id that the volume must have. */
+/** Annotation of pods: the cluster id that the volume must have. A claim gets it when its volume has data of that cluster. */
 export const clusterIdAnnotation = 'caudal.dev/cluster-id';
 /** Annotation of pods: the addresses of all controllers of the cluster. */
 export const peersAnnotation = 'caudal.dev/peers';
@@ -74,6 +76,8 @@ export const securityAnnotation = 'caudal.dev/security';
 export const authorizationAnnotation = 'caudal.dev/authorization';
 /** Annotation of pods: the time of the last change of their Secrets. */
 export const secretsAnnotation = 'caudal.dev/secrets-changed';
+/** Annotation of StatefulSets: the last request for a restore from the bucket that is finished (recovery.ts). */
+export const restoredAnnotation = 'caudal.dev/restored';
 /** Annotation of the StatefulSet of a broker that is drained because the cluster shrinks. */
 export const leavingAnnotation = 'caudal.dev/leaving';
 /** Annotation of the StatefulSet of a broker that the operator has stopped, until it serves again (restart-marks.ts). */

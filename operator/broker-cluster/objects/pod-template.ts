@@ -91,6 +91,12 @@ const fromAnnotation = (name: string, annotation: string): JsonObject => ({
   valueFrom: { fieldRef: { fieldPath: `metadata.annotations['${annotation}']` } },
 });
 
+/** Pods may be deleted without the operator, as with their namespace. So the broker itself writes a last restore point, in half of its grace period. */
+const lastPointVariables = ({ spec }: BrokerCluster): JsonObject[] =>
+  spec.bucket === undefined
+    ? []
+    : [{ name: names.stopWaitVariable, value: String((spec.terminationGracePeriodSeconds * 1000) / 2) }];
+
 function brokerContainer(cluster: BrokerCluster, member: Member, options: TemplateOptions): JsonObject {
   const { defaultImage, advertisedOf } = options;
   const { image = defaultImage, imagePullPolicy, resources, listeners } = cluster.spec;
@@ -109,6 +115,7 @@ function brokerContainer(cluster: BrokerCluster, member: Member, options: Templa
       fromAnnotation(names.peersVariable, names.peersAnnotation),
       fromAnnotation(names.clusterIdVariable, names.clusterIdAnnotation),
       { name: names.tokensVariable, value: `${names.tokensFolder}/${names.tokensFile}` },
+      ...lastPointVariables(cluster),
     ],
     ports: [
       ...listeners.map((listener) => ({

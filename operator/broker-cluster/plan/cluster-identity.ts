@@ -1,51 +1,102 @@
 /**
- * Detects lost data by the cluster id. The status keeps the first id that a broker reports, and pods get it as an annotation. A single
- * broker that finds an empty volume or data of another cluster then refuses to start, instead of starting without data. One of several
- * brokers copies its data from the others again. If none of them has data, all of them wait.
+ * Detects lost data by the cluster id. Pods get the first id that a broker reports as an annotation. A single broker that finds an empty
+ * volume or data of another cluster then refuses to start, instead of starting without data. One of several brokers copies its data from
+ * the others again. If none of them has data, all of them wait. recovery.ts has the ways out.
  *
- * The user accepts the loss with an annotation on the BrokerCluster that contains the lost id. After that, the cluster id on the
- * volume is used.
+ * The status keeps the id. A status goes with its resource, and backups leave it out. So the StatefulSets and the claims keep the id too.
  */
 import { beginAnewAnnotation } from '../../api/v1alpha1/group.ts';
-import type { BrokerCluster } from '../../runtime/resources.ts';
+import { type BrokerCluster, volumeClaims } from '../../runtime/resources.ts';
 import {
   annotationOf,
   type BrokerFacts,
+  brokerContainerOf,
+  claimsOf,
   type ClusterFacts,
   type Failure,
   failureOf,
   isTerminating,
 } from '../facts.ts';
 import * as names from '../objects/names.ts';
+import type { StatefulSet } from '../objects/objects.ts';
+import { hasLabels } from '../ownership.ts';
+import type { Step } from './steps.ts';
 
-type Pods = Pick<ClusterFacts, 'statefulSets' | 'brokers'>;
+export type Pods = Pick<ClusterFacts, 'statefulSets' | 'brokers'>;
 
 /**
- * Returns the brokers whose data belongs to this cluster. After `kubectl delete` and `kubectl apply`, Kubernetes may still delete the
- * StatefulSets of the former cluster with their pods and volumes. While it has not decided, that cluster is named as an owner.
+ * After `kubectl delete` and `kubectl apply`, Kubernetes may still delete the StatefulSets of the former cluster with their pods and
+ * volumes. While it has not decided, that cluster is named as an owner.
  */
-function brokersOfCluster(
-  { metadata }: BrokerCluster,
-  { statefulSets, brokers }: Pods,
-): readonly BrokerFacts[] {
+const isOfCluster = ({ metadata }: StatefulSet, cluster: BrokerCluster): boolean =>
+  metadata.deletionTimestamp === undefined &&
+  metadata.ownerReferences?.some(({ uid }) => uid !== cluster.metadata.uid) !== true;
+
+export const setsOfCluster = (cluster: BrokerCluster, { statefulSets }: Pods): readonly StatefulSet[] =>
+  [...statefulSets.values()].filter((set) => isOfCluster(set, cluster));
+
+/** Returns the brokers whose data belongs to this cluster. */
+function brokersOfCluster(cluster: BrokerCluster, { statefulSets, brokers }: Pods): readonly BrokerFacts[] {
   return brokers.filter(({ id, pod }) => {
     const statefulSet = statefulSets.get(id);
-    if (statefulSet === undefined || statefulSet.metadata.deletionTimestamp !== undefined) return false;
-    if (statefulSet.metadata.ownerReferences?.some(({ uid }) => uid !== metadata.uid) === true) return false;
-    if (isTerminating(pod)) return false;
+    if (statefulSet === undefined || !isOfCluster(statefulSet, cluster) || isTerminating(pod)) return false;
     const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller === true);
     return controller === undefined || controller.uid === statefulSet.metadata.uid;
   });
 }
 
-/** Returns the expected cluster id. Undefined before the first start, and after an accepted loss until the next start. */
+const firstId = (ids: readonly (string | undefined)[]): string | undefined =>
+  ids.find((id) => id !== undefined && id !== '');
+
+/** The id that a running broker has found on its volume. */
+export const reportedIdOf = (cluster: BrokerCluster, facts: Pods): string | undefined =>
+  firstId(brokersOfCluster(cluster, facts).map(({ identity }) => identity?.clusterId));
+
+/** The id that the cluster has had so far, also if its loss is accepted. */
+export const recordedIdOf = (cluster: BrokerCluster, facts: Pods): string | undefined =>
+  cluster.status?.clusterId ??
+  firstId(
+    setsOfCluster(cluster, facts).map(
+      ({ spec }) => spec.template.metadata.annotations[names.clusterIdAnnotation],
+    ),
+  );
+
+export const isLossAccepted = ({ metadata }: BrokerCluster, clusterId: string): boolean =>
+  metadata.annotations?.[beginAnewAnnotation] === clusterId;
+
+/** Returns the id of the cluster. Undefined before the first start, and after an accepted loss until the next start. */
 export function clusterIdOf(cluster: BrokerCluster, facts: Pods): string | undefined {
-  const { metadata, status } = cluster;
-  const known = status?.clusterId;
-  if (known !== undefined && metadata.annotations?.[beginAnewAnnotation] !== known) return known;
-  return brokersOfCluster(cluster, facts)
-    .map(({ identity }) => identity?.clusterId ?? '')
-    .find((id) => id !== '');
+  const recorded = recordedIdOf(cluster, facts);
+  return recorded === undefined || isLossAccepted(cluster, recorded)
+    ? reportedIdOf(cluster, facts)
+    : recorded;
+}
+
+/** The id on the claims that a former BrokerCluster has left. Claims with an owner are deleted with it. */
+export function idOfKeptClaims(
+  cluster: BrokerCluster,
+  facts: Pick<ClusterFacts, 'members' | 'claims'>,
+): string | undefined {
+  const kept = claimsOf(facts).filter(
+    ({ metadata }) =>
+      metadata.deletionTimestamp === undefined && (metadata.ownerReferences ?? []).length === 0,
+  );
+  const id = firstId(kept.map(({ metadata }) => metadata.annotations?.[names.clusterIdAnnotation]));
+  return id === undefined || isLossAccepted(cluster, id) ? undefined : id;
+}
+
+/** Writes the id on the claim of each broker that has data of the cluster. The stores keep no annotations of claims without our labels. */
+export function claimIdSteps(cluster: BrokerCluster, facts: Pods & Pick<ClusterFacts, 'claims'>): Step[] {
+  const clusterId = clusterIdOf(cluster, facts);
+  if (clusterId === undefined) return [];
+  return brokersOfCluster(cluster, facts).flatMap(({ id, identity }): Step[] => {
+    const object = facts.claims.get(id);
+    if (identity?.clusterId !== clusterId || object === undefined || !hasLabels(object, cluster)) return [];
+    const { deletionTimestamp, annotations } = object.metadata;
+    return deletionTimestamp !== undefined || annotations?.[names.clusterIdAnnotation] === clusterId
+      ? []
+      : [{ do: 'mark', type: volumeClaims, object, annotations: { [names.clusterIdAnnotation]: clusterId } }];
+  });
 }
 
 /** The start of the error message of a broker that found the wrong data (`broker/log/files/log-dir.ts`). */
@@ -61,6 +112,15 @@ function lossMessage({ pod, identity }: BrokerFacts): string | undefined {
   const failure = failureOf(pod);
   return isLoss(failure) ? failure.message : commonLossPattern.exec(identity?.health ?? '')?.[0];
 }
+
+/** Returns true if a broker has last ended because its volume belongs to another cluster. It stays true while the container starts again. */
+export const hasForeignVolume = (cluster: BrokerCluster, facts: Pods): boolean =>
+  brokersOfCluster(cluster, facts).some(({ pod }) => {
+    const { state, lastState } = brokerContainerOf(pod) ?? {};
+    return /log directory \S+ belongs to cluster /.test(
+      (state?.terminated ?? lastState?.terminated)?.message ?? '',
+    );
+  });
 
 export interface Loss {
   readonly pod: string;

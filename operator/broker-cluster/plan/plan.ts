@@ -25,7 +25,7 @@ import type { Summary } from '../../runtime/summary.ts';
 import { absenceSteps, emptyVolumeSteps } from './absences.ts';
 import { advertisedListeners, hasPorts } from '../objects/addresses.ts';
 import { brokerSteps, featureSteps, identitySteps, settingsOfBroker } from '../broker-steps.ts';
-import { clusterIdOf } from './cluster-identity.ts';
+import { claimIdSteps } from './cluster-identity.ts';
 import { type Desired, desiredFor, type ClusterDefaults } from '../objects/desired.ts';
 import { brokerCount } from '../objects/disruption-budget.ts';
 import { differs } from './drift.ts';
@@ -49,6 +49,7 @@ import type { PodSpec, StatefulSet } from '../objects/objects.ts';
 import { isOwned, kindAndName } from '../ownership.ts';
 import { allMistakenClaims, allVolumeChanges } from './pool-volumes.ts';
 import { needsPreflight, noPreflight, type Preflight, preflightFor } from './preflight.ts';
+import { expectedIdOf, restoreEndSteps, withRestoreSource } from './recovery.ts';
 import { restartMarkSteps } from './restart-marks.ts';
 import { type PodMarks, type RestartPlan, restartPlan, type RestartWish } from './restart-plan.ts';
 import { restorePlan } from './restore-plan.ts';
@@ -285,14 +286,14 @@ export function desiredObjects(
 ): Desired {
   const keepSettings = keptSettings(cluster, facts);
   const inUse = keepSettings === undefined ? facts.nodeTls : nodeTlsIn(keepSettings);
-  return desiredFor(cluster, {
+  return desiredFor(withRestoreSource(cluster, facts), {
     defaultImage,
     hasFixedUser,
     adminClients,
     members: facts.members,
     brokerCount: brokerCount(facts),
     evictionHold: facts.evictionHold,
-    clusterId: clusterIdOf(cluster, facts),
+    clusterId: expectedIdOf(cluster, facts, keepSettings !== undefined),
     advertisedOf: (member) =>
       (keepSettings === undefined ? undefined : advertisedInUse(facts, member)) ??
       advertisedListeners(cluster, { services: facts.services, nodeTls: inUse }, member),
@@ -345,6 +346,8 @@ function brokersPlan(
     ...claimMarks(cluster, [...facts.claims.values()]).map(
       (mark): Step => ({ do: 'mark', type: volumeClaims, ...mark }),
     ),
+    ...claimIdSteps(cluster, facts),
+    ...restoreEndSteps(cluster, facts),
     ...allVolumeChanges(cluster, facts).map((change): Step => ({ do: 'change-volume', change })),
     ...setSteps,
     ...(isUpToDate ? allMistakenClaims(cluster, facts) : []).map(

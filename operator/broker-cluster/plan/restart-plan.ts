@@ -81,10 +81,15 @@ const unreadyMsMin = 60_000;
 
 /** Reasons of `/readyz`: the broker finds no other nodes, no leader of the quorum, or no controller that takes it. */
 const waitingPattern = /no answer from |no leader of the metadata quorum|active controller/;
+/** The broker has no data yet. It waits for the founder of the cluster, for a founder that restores, or for the bucket of a restore. */
+const foundingPattern = /founds the cluster|would found an empty cluster|; the bucket fails: /;
 const catchingUpPattern = /replicas are not in sync yet/;
 
 const isHindered = ({ pod, identity }: BrokerFacts, { now }: RestartInput, by: RegExp): boolean =>
   unreadyMs(pod, now) >= unreadyMsMin && by.test(identity?.health ?? '');
+
+const waitsLong = (broker: BrokerFacts, input: RestartInput): boolean =>
+  isHindered(broker, input, waitingPattern) || isHindered(broker, input, foundingPattern);
 
 /** Returns true if clients may depend on the broker. One that catches up can already lead partitions. */
 export const isInUse = (broker: BrokerFacts): boolean =>
@@ -99,7 +104,7 @@ export const isInUse = (broker: BrokerFacts): boolean =>
 function whyMistaken({ pod, identity }: BrokerFacts, { clusterId, peers }: PodMarks): string {
   if (isReady(pod)) return '';
   const expected = annotationOf(pod, names.clusterIdAnnotation);
-  if (expected !== '' && expected !== clusterId) return 'the loss of its data was accepted';
+  if (expected !== '' && expected !== clusterId) return 'its data is lost, and a way to go on was chosen';
   const hasCluster = clusterId !== '' || (identity?.clusterId ?? '') !== '';
   return hasCluster || annotationOf(pod, names.peersAnnotation) === peers
     ? ''
@@ -129,7 +134,7 @@ function whyOutdated(broker: BrokerFacts, input: RestartInput): string {
   if (settings.length > 0) return `a change of ${settings.join(', ')} needs a restart`;
   // A broker that does not run cannot change its settings. A new pod starts with the new ones.
   if (failureOf(pod) !== undefined) return 'it cannot run with its old settings';
-  if (isHindered(broker, input, waitingPattern) || isHindered(broker, input, catchingUpPattern))
+  if (waitsLong(broker, input) || isHindered(broker, input, catchingUpPattern))
     return 'it does not become ready with its old settings';
   return hasBegun(pod) ? '' : 'its settings changed before it started';
 }
@@ -139,7 +144,7 @@ function isStuck(broker: BrokerFacts, input: RestartInput): boolean {
   const { pod, identity } = broker;
   if (failureOf(pod) !== undefined || !hasBegun(pod)) return true;
   if (whyMistaken(broker, input.marksOf(broker)) !== '') return true;
-  return isHindered(broker, input, waitingPattern) || (!isReady(pod) && identity?.serving === true);
+  return waitsLong(broker, input) || (!isReady(pod) && identity?.serving === true);
 }
 
 function waitingFor({ brokers, replicas }: RestartInput, except: BrokerFacts | undefined): string {

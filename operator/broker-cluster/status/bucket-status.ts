@@ -1,9 +1,13 @@
-/** The condition BucketReady, and the time of the newest restore point. Brokers serve without their bucket, so Ready does not depend on it. */
+/**
+ * The conditions BucketReady and BucketShared, the newest restore point, and the last restore. Brokers serve without their bucket, so Ready
+ * does not depend on it.
+ */
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
 import type { BrokerClusterStatus } from '../../api/v1alpha1/broker-cluster.ts';
-import type { BucketSpec } from '../../api/v1alpha1/bucket.ts';
+import type { BucketSpec, RestoreStatus } from '../../api/v1alpha1/bucket.ts';
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
+import { conditionOf } from '../../runtime/conditions.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
 import { rfc3339 } from '../../runtime/rfc3339.ts';
 import { withoutFinalPeriod } from '../../runtime/words.ts';
@@ -53,13 +57,61 @@ export function bucketCondition(
     : { type, status: 'True', reason: 'Reachable', message: `The brokers can use ${spec.url}.` };
 }
 
-/** Only the active controller knows the point, so the status keeps it while that broker is away. */
-export function restorePointOf(
+/** A message names this many other clusters. */
+const namedMax = 3;
+
+/** Only the active controller knows the other clusters, so the condition stays while that broker is away. */
+export function sharingCondition(
   { spec, status }: BrokerCluster,
   brokers: readonly BrokerFacts[],
-): Pick<BrokerClusterStatus, 'restorePointTime'> {
+): NewCondition | undefined {
+  if (spec.bucket === undefined) return undefined;
+  const type = 'BucketShared';
+  const { url } = spec.bucket;
+  const others = brokers.find(({ bucket }) => bucket?.url === url && bucket.otherClusters)?.bucket
+    ?.otherClusters;
+  if (!others) {
+    const before = conditionOf(status?.conditions, type);
+    return before && { type, status: before.status, reason: before.reason, message: before.message };
+  }
+  if (others.length === 0)
+    return {
+      type,
+      status: 'False',
+      reason: 'OnlyCluster',
+      message: `No other cluster has restore points in ${url}.`,
+    };
+  const named = others
+    .slice(0, namedMax)
+    .map(({ clusterId, time }) => `${clusterId} (${rfc3339(time as WallMs)})`);
+  const more = others.length > namedMax ? ', and more' : '';
+  const message =
+    `${url} has restore points of other clusters: ${named.join(', ')}${more}. ` +
+    'If this cluster should have their data, delete it with its claims, and apply it again with that id in spec.restoreFromBucket. ' +
+    'Otherwise give each cluster a prefix of its own, or delete the objects of the others: auto and latest cannot choose between clusters.';
+  return { type, status: 'True', reason: 'OtherClusters', message };
+}
+
+function restoreOf(brokers: readonly BrokerFacts[]): RestoreStatus | undefined {
+  for (const { identity, bucket } of brokers) {
+    if (identity === undefined || !bucket?.restoredFrom) continue;
+    const { number, time, failedPartitions } = bucket.restoredFrom;
+    const point = `${identity.clusterId}@${number}`;
+    return { point, reachesUpTo: rfc3339(time as WallMs), olderPartitions: failedPartitions };
+  }
+  return undefined;
+}
+
+/** The status keeps these fields while no broker knows them, but not for a cluster that has begun anew with another `clusterId`. */
+export function restoreFieldsOf(
+  { spec, status }: BrokerCluster,
+  brokers: readonly BrokerFacts[],
+  clusterId: string | undefined,
+): Pick<BrokerClusterStatus, 'restorePointTime' | 'restore'> {
   if (spec.bucket === undefined) return {};
+  const before = status?.clusterId === clusterId ? status : undefined;
   const times = brokers.flatMap(({ bucket }) => bucket?.restorePoint?.time ?? []);
-  const time = times.length === 0 ? status?.restorePointTime : rfc3339(Math.max(...times) as WallMs);
-  return time === undefined ? {} : { restorePointTime: time };
+  const time = times.length === 0 ? before?.restorePointTime : rfc3339(Math.max(...times) as WallMs);
+  const restore = restoreOf(brokers) ?? before?.restore;
+  return { ...(time !== undefined && { restorePointTime: time }), ...(restore && { restore }) };
 }

@@ -2,7 +2,7 @@
  * Summarizes the state of a cluster as one kind, reason and message for its conditions. If there are several problems, the most
  * important one is reported. Messages of brokers, nodes and the API server are included.
  */
-import { beginAnewAnnotation, clusterLabel } from '../../api/v1alpha1/group.ts';
+import { clusterLabel } from '../../api/v1alpha1/group.ts';
 import type { WallMs } from '../../../common/base/brand.ts';
 import { type BrokerCluster, disruptionBudgets } from '../../runtime/resources.ts';
 import { parseRfc3339, rfc3339 } from '../../runtime/rfc3339.ts';
@@ -10,7 +10,6 @@ import { ready, stalled, type Summary, working } from '../../runtime/summary.ts'
 import { withoutFinalPeriod } from '../../runtime/words.ts';
 import { listenerStatuses } from '../objects/addresses.ts';
 import type { Refusal } from '../applying.ts';
-import { lossOf } from '../plan/cluster-identity.ts';
 import {
   type BrokerFacts,
   claimsOf,
@@ -28,6 +27,7 @@ import type { Pod } from '../objects/objects.ts';
 import type { ClusterPlan } from '../plan/plan.ts';
 import { allMigrationWords } from '../plan/pool-volumes.ts';
 import { classWords, deletedClaimWords, isUnbound, type RefusedVolumeChange } from '../plan/storage-plan.ts';
+import { lossSummary, restoreSummary } from './recovery-summary.ts';
 import { wrongRackWords, zoneSummary } from './zone-summary.ts';
 
 /** Problems of the executed steps. */
@@ -166,19 +166,6 @@ function conflictSummary({ outcome: { contested } }: SummaryInput): Summary | un
   );
 }
 
-/** A volume that has lost its data. */
-function lossSummary({ cluster, facts }: SummaryInput): Summary | undefined {
-  const loss = lossOf(cluster, facts);
-  if (loss === undefined) return undefined;
-  const { pod, clusterId, message } = loss;
-  const { name } = cluster.metadata;
-  return stalled(
-    'DataLost',
-    `Pod ${pod}: ${withoutFinalPeriod(message)}. Attach the volume of cluster ${clusterId} again, or restore it from a backup. ` +
-      `To accept the loss and continue with the current volume, even if it is empty: kubectl annotate brokercluster ${name} ${beginAnewAnnotation}=${clusterId} --overwrite.`,
-  );
-}
-
 /** A volume that was on a node that no longer exists. */
 function lostVolumeSummary({ cluster, facts, plan: { lost } }: SummaryInput): Summary | undefined {
   if (lost === undefined) return undefined;
@@ -186,7 +173,7 @@ function lostVolumeSummary({ cluster, facts, plan: { lost } }: SummaryInput): Su
   if (facts.members.length < 2)
     return stalled(
       'DataLost',
-      `${what}. Add this node again, or delete the claim and the pod, and restore the data from a backup.`,
+      `${what}. Add this node again, or delete the claim and the pod, and restore the data from ${cluster.spec.bucket?.url ?? 'a backup'}.`,
     );
   const seconds = cluster.spec.replaceLostAfterSeconds;
   return working(
@@ -379,10 +366,11 @@ function foundSummary(input: SummaryInput): Summary | undefined {
     refusalSummary(input) ??
     input.plan.prerequisite ??
     admissionSummary(input) ??
-    lossSummary(input) ??
+    lossSummary(cluster, facts) ??
     lostVolumeSummary(input) ??
     surroundingsSummary(input) ??
     zoneSummary(cluster, facts) ??
+    restoreSummary(cluster, facts) ??
     serviceSummary(input) ??
     settingsSummary(input) ??
     conflictSummary(input) ??

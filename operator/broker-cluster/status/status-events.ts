@@ -1,8 +1,23 @@
-/** Records Events for changes of the conditions Ready, Stalled, StorageMatches, BucketReady and ConsoleReady. */
+/** Records Events for changes of the conditions, and for the beginning and the end of a restore. */
 import type { BrokerClusterStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import { conditionOf } from '../../runtime/conditions.ts';
 import type { EventRecorder } from '../../runtime/kubernetes.ts';
 import type { BrokerCluster } from '../../runtime/resources.ts';
+
+function recordRestore(
+  events: EventRecorder,
+  cluster: BrokerCluster,
+  { conditions, restore }: BrokerClusterStatus,
+): void {
+  const now = conditionOf(conditions, 'Ready');
+  if (now?.reason === 'Restoring' && conditionOf(cluster.status?.conditions, 'Ready')?.reason !== 'Restoring')
+    events.normal(cluster, 'Restoring', now.message);
+  if (restore === undefined || restore.point === cluster.status?.restore?.point) return;
+  const { point, reachesUpTo, olderPartitions } = restore;
+  const message = `The cluster is restored from point ${point}. Its data reaches up to ${reachesUpTo}`;
+  if (olderPartitions === 0) events.normal(cluster, 'Restored', message);
+  else events.warning(cluster, 'Restored', `${message}, except in ${olderPartitions} older partitions`);
+}
 
 /** `cluster` has the former status. */
 export function recordStatusEvents(
@@ -10,14 +25,18 @@ export function recordStatusEvents(
   cluster: BrokerCluster,
   status: BrokerClusterStatus,
 ): void {
+  recordRestore(events, cluster, status);
   for (const [type, isBad] of [
     ['Ready', false],
     ['Stalled', true],
+    ['BucketShared', true],
   ] as const) {
     const now = conditionOf(status.conditions, type);
     const before = conditionOf(cluster.status?.conditions, type);
     if (now?.status !== 'True') continue;
-    if (before?.status === 'True' && before.reason === now.reason && before.message === now.message) continue;
+    // The message about another cluster changes with each of its restore points.
+    const isSame = before?.message === now.message || type === 'BucketShared';
+    if (before?.status === 'True' && before.reason === now.reason && isSame) continue;
     if (isBad) events.warning(cluster, now.reason, now.message);
     else if (before?.status !== 'True') events.normal(cluster, 'Ready', now.message);
   }

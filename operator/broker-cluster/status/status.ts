@@ -5,7 +5,8 @@
  * - `Ready`: all brokers are ready and match the spec, or `spec.replicas` is 0.
  * - `Reconciling`: the operator is working, or waits for something that will happen.
  * - `Stalled`: the user must act.
- * - `Paused`, `StorageMatches`, `BucketReady` and `ConsoleReady` do not affect the others. The last two only exist with a bucket or a console.
+ * - `Paused`, `StorageMatches`, `BucketReady`, `BucketShared` and `ConsoleReady` do not affect the others. The last three only exist with a
+ *   bucket or a console.
  */
 import type { BrokerClusterStatus, BrokerState, BrokerStatus } from '../../api/v1alpha1/broker-cluster.ts';
 import type { NewCondition } from '../../api/v1alpha1/conditions.ts';
@@ -19,7 +20,7 @@ import { type BrokerFacts, type ClusterFacts, isTerminating, serves } from '../f
 import * as names from '../objects/names.ts';
 import { nodeTlsIn, reachedNodeTls, runningAnnotations } from '../security/node-tls.ts';
 import type { ClusterPlan } from '../plan/plan.ts';
-import { bucketCondition, restorePointOf } from './bucket-status.ts';
+import { bucketCondition, restoreFieldsOf, sharingCondition } from './bucket-status.ts';
 import { type StepProblems, summaryOf } from './cluster-summary.ts';
 import { commonStorageCondition } from '../plan/pool-volumes.ts';
 import { sizeOf } from '../plan/storage-plan.ts';
@@ -99,7 +100,11 @@ function conditionsOf({ cluster, facts, plan, outcome, consoleState }: ClusterSt
         })
       : judge('Paused', 'False', { reason: 'NotAsked', message: 'The operator applies the spec.' }),
     commonStorageCondition(cluster, facts, outcome.refusedVolumeChange),
-    ...[bucketCondition(cluster, facts.brokers), consoleState.condition].filter((one) => one !== undefined),
+    ...[
+      bucketCondition(cluster, facts.brokers),
+      sharingCondition(cluster, facts.brokers),
+      consoleState.condition,
+    ].filter((one) => one !== undefined),
   ];
 }
 
@@ -140,6 +145,7 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
   const ready = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
   const clusterId = clusterIdOf(cluster, facts) ?? before?.clusterId;
   const reconciledBy = ready ? operatorVersion : before?.operatorVersion;
+  const featureLevels = facts.featureLevels ?? before?.featureLevels;
   const work = workOf(input, now);
   const selector = Object.entries(names.selectorLabels(metadata.name)).map(
     ([name, value]) => `${name}=${value}`,
@@ -153,7 +159,8 @@ export function statusOf(input: ClusterStatusInput): BrokerClusterStatus {
     ...(clusterId === undefined ? {} : { clusterId }),
     version: commonVersion(brokers),
     ...(reconciledBy === undefined ? {} : { operatorVersion: reconciledBy }),
-    ...restorePointOf(cluster, facts.brokers),
+    ...(featureLevels && { featureLevels }),
+    ...restoreFieldsOf(cluster, facts.brokers, clusterId),
     ...(work === undefined ? {} : { work }),
     brokers,
     listeners: listenerStatuses(cluster, facts),

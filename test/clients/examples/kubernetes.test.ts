@@ -44,7 +44,10 @@ function manifestsOf(file: string): Manifest[] {
   });
 }
 
-const manifests = files.flatMap((file) => manifestsOf(file).map((manifest) => ({ file, manifest })));
+const fromGit = readdirSync(join(folder, 'from-git')).map((name) => `from-git/${name}`);
+const manifests = [...files, ...fromGit].flatMap((file) =>
+  manifestsOf(file).map((manifest) => ({ file, manifest })),
+);
 
 test('quickstart.yaml and topic.yaml have five lines, and README.md links to every file', () => {
   for (const file of ['quickstart.yaml', 'topic.yaml'])

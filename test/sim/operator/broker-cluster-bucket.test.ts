@@ -30,11 +30,11 @@ test('a bucket that is added later reaches the broker, with a Secret that may be
 test('with a service account, the brokers run with it and take their credentials from the environment', async () => {
   const world = await started({
     bucket: { url: bucket.url, serviceAccountName: 'writers' },
-    restoreFromBucket: 'latest',
+    restoreFromBucket: 'auto',
   });
   assert.partialDeepStrictEqual(world.pod.spec, { serviceAccountName: 'writers' });
   assert.equal(world.inForce('caudal.remote.credentials'), '');
-  assert.equal(world.inForce('caudal.remote.restore'), 'latest');
+  assert.equal(world.inForce('caudal.remote.restore'), 'auto');
 });
 
 test('the problem of one broker becomes a condition and one event, and the cluster stays ready', async () => {

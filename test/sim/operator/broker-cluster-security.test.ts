@@ -139,6 +139,19 @@ test('a new cluster waits for the deletion of a former Secret, and uses an orpha
   assert.equal(world.kubernetes.find(secrets, named('admin-tokens'))?.metadata.ownerReferences, undefined);
 });
 
+test('after the loss of the namespace, clients keep their trust only if a copy of the authorities is applied', async () => {
+  const lost = await started({ listeners: [secure] });
+  const trustOf = ({ cluster }: ClusterWorld) => cluster.status?.security?.trustedCertificates;
+  assert.notEqual(trustOf(await started({ listeners: [secure] })), trustOf(lost));
+  const former = lost.kubernetes.find<Secret>(secrets, named('authorities'))!;
+  const world = new ClusterWorld();
+  const metadata = { ...named('authorities'), labels: former.metadata.labels! };
+  world.kubernetes.create(secrets, secretWith(metadata, textsOf(former)));
+  world.create({ listeners: [secure] });
+  await world.settle();
+  assert.deepEqual([world.condition('Ready'), trustOf(world)], ['True Serving', trustOf(lost)]);
+});
+
 test('a foreign Secret with a needed name is not changed, and no broker starts', async () => {
   const world = new ClusterWorld();
   world.kubernetes.create(secrets, secretWith(named('authorities'), { mine: 'x' }));

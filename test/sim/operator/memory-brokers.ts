@@ -87,6 +87,8 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
   unreplicatedTopics: readonly string[] = [];
   /** What the broker with this id reports about the bucket of its settings. */
   bucketOf: (id: number) => Partial<BucketStatus> = () => ({});
+  /** Ids of the clusters that have restore points in the bucket. */
+  readonly savedClusters: Set<string> = new Set();
   /** Ids of the brokers that the cluster knows. */
   readonly registered: Set<number> = new Set();
   /** Called before each request. It may throw to simulate a broker that does not answer. */
@@ -113,7 +115,13 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
     if (clusterId !== '' && found !== undefined && found !== clusterId)
       return `log directory /var/lib/caudal belongs to cluster ${found}, not to ${clusterId}`;
     if (known === undefined) {
-      known = { id: brokerId, altered: new Map(), clusterId: this.nextClusterId };
+      const source = clusterId === '' ? (started.get('caudal.remote.restore') ?? '') : '';
+      const restored = [...this.savedClusters].find((id) =>
+        ['auto', 'latest', id].includes(source.split('@')[0]!),
+      );
+      if (restored === undefined && source !== '' && source !== 'auto')
+        return 'cannot restore: the bucket has no restore point; check its URL, also the prefix';
+      known = { id: brokerId, altered: new Map(), clusterId: restored ?? this.nextClusterId };
       this.volumes.set(volume, known);
     }
     this.#brokers.set(ip, { ...known, started });
@@ -228,6 +236,11 @@ export class MemoryBrokers implements BrokerModel, BrokerAdmin {
     this.#at(host);
     if (brokerIds.length > 1) return this.lossesOfSeveral;
     return this.outOfSync.has(brokerIds[0]!) ? '' : this.losses;
+  }
+
+  async features({ host }: BrokerAddress): Promise<Record<string, number>> {
+    this.#at(host);
+    return Object.fromEntries(this.featureLevels);
   }
 
   async setFeatureLevel({ host }: BrokerAddress, name: string, level: number): Promise<boolean> {

@@ -1,0 +1,78 @@
+/** The states of a cluster that has lost its data, or restores it from the bucket. Each message names the next step. */
+import { beginAnewAnnotation, restoreAnnotation } from '../../api/v1alpha1/group.ts';
+import type { BrokerCluster } from '../../runtime/resources.ts';
+import { stalled, type Summary, working } from '../../runtime/summary.ts';
+import { withoutFinalPeriod } from '../../runtime/words.ts';
+import { type ClusterFacts, failureOf, isTerminating } from '../facts.ts';
+import { hasForeignVolume, lossOf } from '../plan/cluster-identity.ts';
+import { nextRestoreRequest, recoveryOf } from '../plan/recovery.ts';
+
+/** The error of a broker whose restore has failed (`broker/host/remote/restore/node-restore.ts`). Older images have no prefix. */
+const failurePattern = /^cannot restore: |^(?=the bucket has |the restore cannot use the bucket )/;
+/** The steps that a restoring broker reports in `/readyz`. */
+const progressPattern = /(?:checking the objects: |writing the plan|restoring the logs: ).*/;
+
+const annotate = ({ metadata }: BrokerCluster, name: string, value: string): string =>
+  `kubectl annotate brokercluster ${metadata.name} ${name}=${value} --overwrite`;
+
+function restoreWords(cluster: BrokerCluster, facts: ClusterFacts): string {
+  const { spec, status } = cluster;
+  if (spec.bucket === undefined) return ', or restore it from a backup';
+  const time = status?.restorePointTime;
+  const point = time === undefined ? 'if there is one' : `which reaches at least up to ${time}`;
+  const first = hasForeignVolume(cluster, facts) ? 'delete the claim and the pod, and then run ' : '';
+  const command = annotate(cluster, restoreAnnotation, nextRestoreRequest(cluster, facts));
+  return `. Or restore the cluster from its newest restore point in ${spec.bucket.url}, ${point}: ${first}${command}`;
+}
+
+/** A volume that has lost its data. */
+export function lossSummary(cluster: BrokerCluster, facts: ClusterFacts): Summary | undefined {
+  const loss = lossOf(cluster, facts);
+  if (loss === undefined) return undefined;
+  const { pod, clusterId, message } = loss;
+  if (recoveryOf(cluster, facts)?.kind === 'restore')
+    return working(
+      'Restoring',
+      `Pod ${pod} is replaced, and cluster ${clusterId} is then restored from the bucket.`,
+    );
+  return stalled(
+    'DataLost',
+    `Pod ${pod}: ${withoutFinalPeriod(message)}. Attach the volume of cluster ${clusterId} again${restoreWords(cluster, facts)}. ` +
+      `To accept the loss and continue with the current volume, even if it is empty: ${annotate(cluster, beginAnewAnnotation, clusterId)}.`,
+  );
+}
+
+function adviceFor(problem: string, cluster: BrokerCluster, facts: ClusterFacts): string {
+  if (/cannot use the bucket/.test(problem)) return 'Correct spec.bucket, or its credentials';
+  const recovery = recoveryOf(cluster, facts);
+  if (recovery !== undefined)
+    return `Correct spec.bucket, or name another point in spec.restoreFromBucket. To accept the loss: ${annotate(cluster, beginAnewAnnotation, recovery.lostId)}`;
+  return /has no restore point;/.test(problem)
+    ? 'If this is the first start of the cluster, set spec.restoreFromBucket to auto'
+    : 'Name the cluster or the point in spec.restoreFromBucket';
+}
+
+/** A restore from the bucket that has failed, or that is in progress. */
+export function restoreSummary(cluster: BrokerCluster, facts: ClusterFacts): Summary | undefined {
+  const brokers = facts.brokers.filter(({ pod }) => !isTerminating(pod));
+  const failed = brokers.filter(({ pod }) => failureOf(pod) !== undefined);
+  for (const { pod } of failed) {
+    const { message } = failureOf(pod)!;
+    if (!failurePattern.test(message)) continue;
+    const problem = withoutFinalPeriod(message.replace(failurePattern, ''));
+    return stalled(
+      'CannotRestore',
+      `Pod ${pod.metadata.name}: ${problem}. ${adviceFor(problem, cluster, facts)}.`,
+    );
+  }
+  // Another failure is more important than the progress.
+  for (const { pod, identity } of failed.length === 0 ? brokers : []) {
+    const [progress] = progressPattern.exec(identity?.health ?? '') ?? [];
+    if (progress !== undefined)
+      return working(
+        'Restoring',
+        `Pod ${pod.metadata.name} restores from the bucket: ${withoutFinalPeriod(progress)}.`,
+      );
+  }
+  return undefined;
+}
