@@ -115,7 +115,7 @@ conformance-cluster: build
 
 ## conformance-security: connects each client by TLS, mutual TLS and each SASL mechanism
 conformance-security: build
-	CAUDAL_SECURITY=. node --test test/clients/conformance/security.test.ts
+	CAUDAL_TITLES=. node --test test/clients/conformance/security.test.ts
 
 ## logins: sends 300,000 damaged logins, and measures the latency of a client beside 10,000 failing logins a minute
 logins: build

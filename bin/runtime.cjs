@@ -76,8 +76,6 @@ const installNode = () => presentNode() || downloadedNode(() => installedNode);
 
 function environment() {
   const env = { ...process.env };
-  // A broker takes it for a misspelled setting.
-  delete env.CAUDAL_NODE;
   env.UV_THREADPOOL_SIZE = env.UV_THREADPOOL_SIZE || '12';
   env.MALLOC_ARENA_MAX = env.MALLOC_ARENA_MAX || '2';
   if (mayUseNodeInternals() && !env.NODE_COMPILE_CACHE) {

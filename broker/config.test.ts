@@ -102,6 +102,29 @@ test('ignores the variables that Kubernetes sets for a Service named caudal', ()
   assert.equal(environmentName('log.retention.hours'), 'CAUDAL_LOG_RETENTION_HOURS');
 });
 
+test('the variables of other commands neither stop a broker nor cause a warning', () => {
+  const names =
+    'SCHEMA_REGISTRY_URL SCHEMA_REGISTRY_TOKEN CONSOLE_READ_ONLY CONSOLE_PORT BROKER_IMAGE ADMIN_CLIENTS NODE';
+  const environment = Object.fromEntries(names.split(' ').map((name) => [`CAUDAL_${name}`, 'a']));
+  const loaded = load({ environment });
+  assert.deepEqual([loaded.static.size, loaded.unusedKeys], [0, []]);
+});
+
+test('an unknown variable stops a broker only if it resembles a setting or is about security', () => {
+  assert.deepEqual(load({ environment: { CAUDAL_OF_MY_APP: '1' } }).unusedKeys, ['CAUDAL_OF_MY_APP']);
+  for (const [variable, hint] of [
+    ['CAUDAL_LISTENER', ' Did you mean CAUDAL_LISTENERS?'],
+    ['CAUDAL_RETENTION_MS', ' Did you mean CAUDAL_LOG_RETENTION_MS?'],
+    ['CAUDAL_REMOTE_URL', ' Did you mean CAUDAL_CAUDAL_REMOTE_URL?'],
+    ['CAUDAL_DATA_DIR', ' Did you mean CAUDAL_LOG_DIR?'],
+    ['CAUDAL_ADD_SCRAMS', ' Did you mean CAUDAL_ADD_SCRAM?'],
+    ['CAUDAL_TLS', ''],
+  ] as const)
+    assert.deepEqual(problems({ environment: { [variable]: 'a' } }), [
+      `environment ${variable}: no such setting.${hint}`,
+    ]);
+});
+
 test('parses several listeners with names and IPv6 addresses, and their advertised addresses', () => {
   const loaded = load({
     flags: [

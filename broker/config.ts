@@ -60,7 +60,7 @@ export interface LoadedConfig {
   readonly dataDirectories: readonly string[];
   /** The folders of `log.dirs` after the first one. */
   readonly unusedDirectories?: readonly string[];
-  /** Keys that were given, but are no settings. */
+  /** Keys and `CAUDAL_` variables that were given, but are no settings. */
   readonly unusedKeys?: readonly string[];
   /** Undefined when the admin listener is disabled. */
   readonly admin: HostPort | undefined;
@@ -69,18 +69,20 @@ export interface LoadedConfig {
 }
 
 const environmentPrefix = 'CAUDAL_';
-/** Variables of the `caudal` command. They are not broker settings. */
-const commandVariables = new Set([
+/** The process of a broker reads these variables itself. They are not settings. */
+const processVariables = new Set([
   'CAUDAL_ADD_SCRAM',
   'CAUDAL_CONFIG',
   'CAUDAL_EXPECTED_CLUSTER_ID',
   'CAUDAL_NEW_NODE_ID',
   'CAUDAL_LOG_LEVEL',
   'CAUDAL_NODE_INTERNALS',
-  'CAUDAL_BOOTSTRAP_SERVERS',
   'CAUDAL_QUICKSTART',
   'CAUDAL_KAFKA_START_LINES',
 ]);
+/** Variables of the client commands, the console, the operator, the completion and the entry of the package. */
+const otherCommandVariable =
+  /^CAUDAL_((SCHEMA_REGISTRY|CONSOLE|COMPLETE)_.+|BOOTSTRAP_SERVERS|ADMIN_CLIENTS|BROKER_(IMAGE|PULL_SECRETS|FIXED_USER)|NODE|ENTRY_FD)$/;
 /** Kubernetes sets these variables in every pod for a Service named `caudal` (or `caudal-...`). They are not settings. */
 const serviceVariable =
   /^CAUDAL_(.*_)?(SERVICE_(HOST|PORT)(_.*)?|PORT(_\d+_(TCP|UDP|SCTP)(_(ADDR|PORT|PROTO))?)?)$/;
@@ -118,6 +120,7 @@ export interface Setting {
 interface Collected {
   readonly settings: Setting[];
   readonly problems: string[];
+  readonly unusedVariables: string[];
 }
 
 function collectFlags(flags: readonly string[], into: Collected): void {
@@ -131,17 +134,42 @@ function collectFlags(flags: readonly string[], into: Collected): void {
   }
 }
 
+/** Users also name a variable after a flag of `caudal broker`. */
+const keyByFlagName: ReadonlyMap<string, string> = new Map([
+  ['data.dir', 'log.dir'],
+  ['peers', 'controller.quorum.bootstrap.servers'],
+]);
+
+/** Returns the variable that the user has probably meant. `key` is the name of an unknown variable, in the form of a key. */
+function intendedVariable(key: string): string | undefined {
+  const ofProcess = [...processVariables].map((name) => keyOfVariable(name.slice(environmentPrefix.length)));
+  const known = [...brokerConfigs.keys(), ...ofProcess];
+  // The first word is easy to forget, as in `remote.url` for `caudal.remote.url`.
+  const longer = key.includes('.') ? known.find((name) => name.replace(/^\w+\./, '') === key) : undefined;
+  const intended =
+    keyByFlagName.get(key) ?? longer ?? nearestBrokerConfigName(key) ?? nearestName(key, ofProcess);
+  return intended === undefined ? undefined : environmentName(intended);
+}
+
+/** Other programs use the prefix too. So an unknown variable stops the start only if it looks like a mistake in a setting. */
+function collectUnknownVariable(variable: string, text: string, into: Collected): void {
+  const key = keyOfVariable(variable.slice(environmentPrefix.length));
+  const intended = intendedVariable(key);
+  const problem = `environment ${variable}: no such setting.`;
+  if (intended !== undefined) into.problems.push(`${problem} Did you mean ${intended}?`);
+  else if (asksForProtection(key, text) || isAboutSecurity(key, text)) into.problems.push(problem);
+  else into.unusedVariables.push(variable);
+}
+
 function collectEnvironment(environment: ConfigInput['environment'], into: Collected): void {
   for (const [variable, text] of Object.entries(environment)) {
-    if (text === undefined || !variable.startsWith(environmentPrefix) || commandVariables.has(variable))
+    if (text === undefined || !variable.startsWith(environmentPrefix) || processVariables.has(variable))
       continue;
     const key = keyByEnvironmentName.get(variable) ?? namedKey(variable);
     if (key !== undefined) {
       into.settings.push({ key, text, source: `environment ${variable}` });
-    } else if (!serviceVariable.test(variable)) {
-      const nearest = nearestName(variable, [...keyByEnvironmentName.keys(), ...commandVariables]);
-      const hint = nearest === undefined ? '' : ` Did you mean ${nearest}?`;
-      into.problems.push(`environment ${variable}: no such setting.${hint}`);
+    } else if (!serviceVariable.test(variable) && !otherCommandVariable.test(variable)) {
+      collectUnknownVariable(variable, text, into);
     }
   }
 }
@@ -173,11 +201,11 @@ function collectFile(tree: unknown, path: readonly string[], into: Collected): v
 }
 
 function collect({ flags, fallbacks = [], environment, file, isKafkaFile }: ConfigInput): Collected {
-  const into: Collected = { settings: [...fallbacks], problems: [] };
+  const into: Collected = { settings: [...fallbacks], problems: [], unusedVariables: [] };
   if (file !== null && file !== undefined && (typeof file !== 'object' || Array.isArray(file))) {
     into.problems.push('file: it must hold settings by name, in YAML or as Java properties');
   } else {
-    const ofFile: Collected = { settings: [], problems: into.problems };
+    const ofFile: Collected = { ...into, settings: [] };
     collectFile(file, [], ofFile);
     for (const setting of ofFile.settings)
       into.settings.push(isKafkaFile ? { ...setting, isForKafka: true } : setting);
@@ -329,6 +357,6 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
     ...addresses,
     dataDirectories: folders.slice(0, 1),
     unusedDirectories: folders.slice(1),
-    unusedKeys,
+    unusedKeys: [...unusedKeys, ...collected.unusedVariables],
   };
 }

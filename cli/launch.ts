@@ -18,7 +18,7 @@ function storeAtExit(exitCode: number): void {
   if (mayStore && exitCode === 0 && !(isBroker && process.argv.includes('--help'))) loader.storeCode();
 }
 
-/** On Node 20, or without Node's internals, bin/caudal.js stays as the parent. Its pipe closes only if it is killed, and that kill was meant for this process. */
+/** On Node 20, under npx, or without Node's internals, bin/caudal.js stays as the parent. Its pipe closes only if it is killed, and that kill was meant for this process. */
 function endWithEntry(fd: number): void {
   const { Socket } = process.getBuiltinModule('node:net');
   const end = (): void => void process.kill(process.pid, 'SIGKILL');

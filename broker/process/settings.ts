@@ -139,7 +139,7 @@ export async function loadSettings(
     // The operator uses these second names, since it also runs older images. These refuse unknown variables that begin with CAUDAL_.
     environment: {
       CAUDAL_ADMIN_TOKEN_FILE: process.env['BROKER_ADMIN_TOKEN_FILE'],
-      CAUDAL_REMOTE_STOP_WAIT_MS: process.env['BROKER_REMOTE_STOP_WAIT_MS'],
+      CAUDAL_CAUDAL_REMOTE_STOP_WAIT_MS: process.env['BROKER_REMOTE_STOP_WAIT_MS'],
       ...process.env,
     },
     ...file,

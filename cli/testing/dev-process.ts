@@ -62,6 +62,12 @@ const brokerError = (message: string): Error => Object.assign(new Error(message)
 const foreignVariable =
   /^(CAUDAL_(?!LOG_LEVEL$|NODE_INTERNALS$)|KAFKA_|OTEL_|ALLOW_PLAINTEXT_LISTENER$|NODE_OPTIONS$|NODE_TEST_)/;
 
+/** Yarn keeps packages in zip files by default. Node can read them only with the hooks that Yarn adds to NODE_OPTIONS. */
+function yarnHooksIn(nodeOptions = ''): string {
+  const options = nodeOptions.match(/--[\w-]+[ =](?!-)(?:"(?:\\.|[^"\\])*"|\S+)/g) ?? [];
+  return options.filter((option) => /\/\.pnp\.(?:c?js|loader\.mjs)"?$/.test(option)).join(' ');
+}
+
 function spawnDev(flags: readonly string[]): ChildProcess {
   // The path is relative to the bundle in dist/.
   const runtime = createRequire(import.meta.url)('../bin/runtime.cjs') as Runtime;
@@ -73,6 +79,8 @@ function spawnDev(flags: readonly string[]): ChildProcess {
     ...flags,
   ]);
   const own = Object.entries(env).filter(([name]) => !foreignVariable.test(name));
+  const hooks = yarnHooksIn(env['NODE_OPTIONS']);
+  if (hooks !== '') own.push(['NODE_OPTIONS', hooks]);
   // Node passes NODE_V8_COVERAGE on unless it is set. In a session of its own, the child does not get the Ctrl-C of the terminal.
   return spawn(file, args, { detached: true, env: { ...Object.fromEntries(own), NODE_V8_COVERAGE: '' } });
 }

@@ -2,7 +2,7 @@
  * Each client connects by TLS, mutual TLS and the SASL mechanisms: it writes a record, and reads it in a group. So do the official
  * tools, with `--command-config`.
  *
- * Without `CAUDAL_SECURITY`, each client runs in one way. It is a pattern for titles: `CAUDAL_SECURITY=.` runs all of them.
+ * Without `CAUDAL_TITLES`, each client runs in one way. It is a pattern for titles: `CAUDAL_TITLES=.` runs all of them.
  */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
@@ -128,7 +128,7 @@ async function writeAndRead(kind: ClientKind, way: Way): Promise<void> {
   }
 }
 
-const chosen = process.env['CAUDAL_SECURITY'];
+const chosen = process.env['CAUDAL_TITLES'];
 for (const [at, { kind, skip }] of (await clientsWithSkips()).entries()) {
   for (const way of ways) {
     const title = `${kind.name} writes and reads by ${way.name}`;

@@ -5,6 +5,7 @@ import { chmod, chown, cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 
+import { patienceMs } from '../../support/patience.ts';
 import { mustRun, type Output } from '../../support/process.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import { brokerArguments, folderFor, runCaudal, started, systemProgram } from './user.ts';
@@ -83,6 +84,32 @@ test('both entries give Node the same flags, arguments and variables', async (co
     }
     assert.deepEqual(starts[1], starts[0]);
   }
+});
+
+test('a command ends with its shell only if it is the last step of a script of npm, and not in the background', async (context) => {
+  const cwd = await withPrintingBundle(context);
+  // The command kills its shell, and prints if SIGTERM follows within some checks of the entry.
+  const bundle = `process.on('SIGTERM', () => { console.log('ended'); process.exit(); });
+    process.kill(Number(process.argv[2]), 'SIGKILL');
+    setTimeout(() => console.log('runs'), Number(process.argv[3]));`;
+  await writeFile(join(cwd, 'dist/caudal.js'), bundle);
+  const cases = [
+    ['caudal', 'ended'],
+    ['npm run build && A=1 "caudal" broker 2>&1', 'ended'],
+    ['caudal dev &', 'runs'],
+    ['node start-caudal.js', 'runs'],
+    ['', 'runs'],
+  ] as const;
+  const outcome = async (script: string, expected: string): Promise<string> => {
+    const shell = `"$0" bin/caudal.js $$ ${expected === 'ended' ? patienceMs : 1500}; true`;
+    const env = { npm_lifecycle_script: script };
+    return String((await runCaudal({ words: ['sh', '-c', shell, process.execPath], cwd, env }, [])).stdout);
+  };
+  await Promise.all(
+    cases.map(async ([script, expected]) =>
+      assert.equal(await outcome(script, expected), `${expected}\n`, script),
+    ),
+  );
 });
 
 test('compiled code is kept only in a folder that no other user can write to', async (context) => {

@@ -1,4 +1,5 @@
 /** Installs the checkout from a git URL with the system's Node. PATH has no make and no compiler. */
+import { readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { mustRun } from '../../support/process.ts';
@@ -15,8 +16,12 @@ const gitSettings = [
   'core.compression=1',
 ];
 
-/** Runs `npm install` with `flags` in `cwd`. Returns the variables for later commands. */
-export async function installFromGit(cwd: string, flags: readonly string[]): Promise<{ PATH: string }> {
+/** Runs `npm install` with `flags` in `cwd`. Returns the variables for later commands. `replaced` has paths for some of the programs. */
+export async function installFromGit(
+  cwd: string,
+  flags: readonly string[],
+  replaced: Readonly<Record<string, string>> = {},
+): Promise<{ PATH: string }> {
   // A repository of one commit, so that changes that are not committed yet are tested too.
   const repository = join(cwd, 'caudal.git');
   await mustRun('git', ['init', '--quiet', '--bare', repository]);
@@ -28,7 +33,11 @@ export async function installFromGit(cwd: string, flags: readonly string[]): Pro
   const options = { cwd: root, timeoutMs: 600_000 };
   await mustRun('git', [...before, 'add', '--all'], options);
   await mustRun('git', [...before, 'commit', '--quiet', '--no-verify', '--message=checkout'], options);
-  const env = { PATH: await pathWithOnly(join(cwd, 'path'), programs) };
-  await npm(cwd, ['install', ...flags, `git+file://${repository}`], env);
+  const ofSystem = programs.filter((name) => !Object.hasOwn(replaced, name));
+  const env = { PATH: await pathWithOnly(join(cwd, 'path'), ofSystem) };
+  for (const [name, file] of Object.entries(replaced)) await symlink(file, join(env.PATH, name));
+  const page = await readFile(join(root, 'docs/install.md'), 'utf8');
+  const documented = /^npm (install.*?) git\+file:/m.exec(page)![1]!.split(' ');
+  await npm(cwd, [...documented, ...flags, `git+file://${repository}`], env);
   return env;
 }

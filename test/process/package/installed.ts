@@ -56,3 +56,14 @@ export async function installedPackage(): Promise<InstalledPackage> {
     tarball: join(folder, 'caudal.tgz'),
   };
 }
+
+const managers = { npm: 'npm@12.2.3', pnpm: 'pnpm@12.31.0', yarn: '@yarnpkg/cli-dist@4.19.0' } as const;
+
+/** Returns the path of a recent package manager. */
+export async function packageManager(name: keyof typeof managers): Promise<string> {
+  const folder = await cached(`manager-${name}`, managers[name], async (empty) => {
+    await writeFile(join(empty, 'package.json'), '{ "private": true }\n');
+    await npm(empty, ['install', managers[name]]);
+  });
+  return join(folder, 'node_modules/.bin', name);
+}

@@ -1,7 +1,7 @@
 // `make installs`: `npm install -g` from git and from the tarball, and real Nodes at the limits of what the package accepts.
 import assert from 'node:assert/strict';
 import { existsSync, lstatSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
@@ -9,7 +9,7 @@ import { cached } from '../../support/cache.ts';
 import { mustRun } from '../../support/process.ts';
 import { root } from '../../rules/tidy/repository.ts';
 import { installFromGit } from './git-install.ts';
-import { installedPackage, npm } from './installed.ts';
+import { installedPackage, npm, packageManager } from './installed.ts';
 import { assertWorks, folderFor, runCaudal } from './user.ts';
 
 const entry = join(root, 'bin/caudal.js');
@@ -50,6 +50,13 @@ test('`npm install -g GIT_URL` gives a working `caudal`, and no link to the remo
   assert.ok(lstatSync(join(prefix, 'lib/node_modules/caudal')).isDirectory());
   assert.ok(!existsSync(join(prefix, 'lib/node_modules/caudal/node_modules/rolldown')));
   await assertWorks(context, { words: [join(prefix, 'bin/caudal')], cwd, env });
+});
+
+test('npm 12 installs from git with the documented command', async (context) => {
+  const cwd = await folderFor(context);
+  await writeFile(join(cwd, 'package.json'), '{}\n');
+  const env = await installFromGit(cwd, [], { node: process.execPath, npm: await packageManager('npm') });
+  await assertWorks(context, { words: [join(cwd, 'node_modules/.bin/caudal')], cwd, env });
 });
 
 test('`npm install -g --ignore-scripts` gives a working `caudal`, which needs npm only at its first start', async (context) => {

@@ -7,8 +7,10 @@ import { createRequire, isBuiltin } from 'node:module';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { assertServesPage } from '../../support/console/page.ts';
+import { patienceMs } from '../../support/patience.ts';
 import { mustRun } from '../../support/process.ts';
 import { root, trackedFiles } from '../../rules/tidy/repository.ts';
 import { installedPackage, npm, userEnv } from './installed.ts';
@@ -82,6 +84,16 @@ test('`npx caudal` carries a record, and writes nothing into the package', async
   await assertWorks(context, { words: [installed.command], cwd, env }, npx);
   assert.deepEqual(changeTimes(installed.packageFolder), before);
   assert.notDeepEqual(globSync('caudal/runtime/code-cache/*/broker.*.code', { cwd }), []);
+});
+
+test('SIGTERM to npx stops `caudal dev`, although the shell of npx does not pass it on', async (context) => {
+  const env = { XDG_CACHE_HOME: await folderFor(context) };
+  const npx = { words: ['npx', '--no', '--', 'caudal'], cwd: installed.folder, env } as const;
+  const dev = await started(context, npx, ['dev', '--port=0', '--no-console']);
+  dev.child.kill('SIGTERM');
+  // The output closes only when no process has it any more.
+  const late = sleep(patienceMs, 'it still runs', { ref: false });
+  assert.equal(await Promise.race([dev.ended.then(() => 'ended'), late]), 'ended');
 });
 
 test('a user without a home runs a package that it cannot write to', {

@@ -1,0 +1,31 @@
+// A shell or a pod often has the variables of several commands and tests at once. None of them may stop a broker.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { ConfigError, loadConfig } from '../../broker/config.ts';
+import { trackedFiles } from './tidy/repository.ts';
+
+/** Returns the problems that the name of the variable causes. Its value may be wrong for a setting. */
+function problemsOf(variable: string): readonly string[] {
+  try {
+    loadConfig({ flags: [], environment: { [variable]: '1' }, file: undefined });
+    return [];
+  } catch (error) {
+    assert.ok(error instanceof ConfigError);
+    return error.problems.filter((problem) => problem.includes('no such setting'));
+  }
+}
+
+test('no variable that a command, a script or a test reads is taken for a mistyped setting', () => {
+  const variables = new Set<string>();
+  for (const { path, text } of trackedFiles()) {
+    // Tests also have names that are wrong on purpose, but they do not read those.
+    const isTest = /^test\/|\.test\.ts$/.test(path);
+    if (!/\.(?:ts|c?js|sh|yaml)$|^Makefile$/.test(path)) continue;
+    const pattern = isTest ? /(?<=env\[')CAUDAL_\w+/g : /\bCAUDAL_\w*[A-Z]\b/g;
+    for (const [variable] of text.matchAll(pattern)) variables.add(variable);
+  }
+  for (const known of ['CAUDAL_SCHEMA_REGISTRY_URL', 'CAUDAL_CONSOLE_LISTEN', 'CAUDAL_SEEDS'])
+    assert.ok(variables.has(known), known);
+  assert.deepEqual([...variables].flatMap(problemsOf), []);
+});
