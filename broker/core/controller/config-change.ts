@@ -29,6 +29,11 @@ import { apiError, noError, type ApiError } from './api-error.ts';
 import type { ControllerView } from './controller-view.ts';
 import { PartitionChanges } from './partition-changes.ts';
 import { stateIn } from './state-configs.ts';
+import {
+  formerlyTieredRecords,
+  type ResourceValues,
+  tieredCompactionProblem,
+} from './topics/tiered-compaction.ts';
 import { storedTopics } from '../metadata/topics.ts';
 
 export type ConfigOperation = 'set' | 'delete' | 'append' | 'subtract';
@@ -77,9 +82,16 @@ export function decideConfigChange(
     }
     const before = configValuesOf(view.image.configs, resource.type, resource.name);
     const after = changedValues(resource, command.replace ? stateIn(before) : before, changes);
-    const refused = 'errorCode' in after ? after : valuesError(view, { resource, before, after });
+    if ('errorCode' in after) {
+      response.push({ resource, ...after });
+      continue;
+    }
+    const values = { resource, before, after };
+    const refused = valuesError(view, values) ?? compactionError(view, values);
     response.push({ resource, ...(refused ?? noError) });
-    if (refused === undefined) pushDifference(records, { resource, before, after: after as ConfigValues });
+    if (refused !== undefined) continue;
+    pushDifference(records, values);
+    for (const note of formerlyTieredRecords(view, values)) records.push(note);
   }
   return { records: command.validateOnly ? [] : withPartitionChanges(view, records), response };
 }
@@ -215,10 +227,9 @@ const listOf = (text: string): string[] =>
     .map((item) => item.trim())
     .filter((item) => item !== '');
 
-interface ResourceValues {
-  readonly resource: ConfigResource;
-  readonly before: ConfigValues;
-  readonly after: ConfigValues;
+function compactionError(view: ControllerView, values: ResourceValues): ApiError | undefined {
+  const problem = tieredCompactionProblem(view, values);
+  return problem === undefined ? undefined : apiError('INVALID_CONFIG', problem);
 }
 
 /**

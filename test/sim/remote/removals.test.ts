@@ -9,6 +9,7 @@ import { FoldingTopic } from '../fold/folding-topic.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { loseAll, peersOf, restore, restoring, served, takePoint } from './restore-stage.ts';
+import { compactByRestart } from './compacted-by-default.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 
 const { lateRequestMs } = bucketLimits;
@@ -212,7 +213,7 @@ scenario(
 );
 
 scenario('the fold of a topic that has become compacted copies its keys from the bucket', async (stage) => {
-  const { admin, bucket, client, cluster } = stage;
+  const { bucket, client, cluster } = stage;
   const replicas = [
     [1, 2],
     [2, 3],
@@ -220,7 +221,7 @@ scenario('the fold of a topic that has become compacted copies its keys from the
   const topic = await FoldingTopic.create(stage, replicas, tiered);
   for (const [key, value] of ['a1', 'b1', 'a2']) await topic.send({ partition: 1, key: key!, value: value! });
   await untilRemote(stage, 2, 1);
-  await admin.set('topic', 'cleanup.policy', 'compact');
+  await compactByRestart(stage);
   bucket.refusal = 'unavailable';
   await topic.change(1, 'drain');
   await stage.sleep(20_000);

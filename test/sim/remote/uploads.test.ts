@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { remoteVersion } from '../../../broker/core/metadata/features.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { compactByRestart } from './compacted-by-default.ts';
 import { scenario, tiered } from './tiered-stage.ts';
 
 scenario(
@@ -131,10 +132,10 @@ scenario('uploads obey the copy lag and the copy rate', async (stage) => {
 scenario(
   'caudal.remote.all.topics makes topics tiered, but compacted ones stay on the disks',
   async (stage) => {
-    const { cluster, admin } = stage;
+    const { cluster } = stage;
     await cluster.create(orders, [1, 2]);
     await stage.writeObjects(1, 1, 2);
-    await admin.set('topic', 'cleanup.policy', 'compact');
+    await compactByRestart(stage);
     await stage.write(2);
     await stage.sleep(5_000);
     assert.deepEqual([stage.keys.length, cluster.log(1).localStartOffset], [1, 2]);

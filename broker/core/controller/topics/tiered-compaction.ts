@@ -1,0 +1,115 @@
+// Keeps a topic from becoming compacted while it may have records in the bucket. Objects never change, so compaction could not remove a
+// deleted value from them.
+//
+// A topic also keeps its objects when its tiering ends without `remote.log.delete.on.disable`, and its settings then no longer show that.
+// So the end of tiering leaves a note in the metadata. KRaft has no record for this: the notes are configurations of a resource type that no
+// request can name. They are written only in a cluster that has used a bucket.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';
+import { allBrokers, topicOverridesOf } from '../../config/config-layers.ts';
+import type { TopicConfig } from '../../config/config-tables.ts';
+import { effectiveTopicConfig, overrideTopicConfig, topicDefaults } from '../../config/effective-config.ts';
+import {
+  type ConfigResource,
+  configResourceType,
+  type ConfigValues,
+  configValuesOf,
+} from '../../metadata/configs.ts';
+import { remoteVersion } from '../../metadata/features.ts';
+import type { MetadataRecord } from '../../metadata/metadata-record.ts';
+import { isInternalTopic } from '../../metadata/topic-name.ts';
+import { storedTopic, storedTopics, type TopicImage } from '../../metadata/topics.ts';
+import type { ControllerView } from '../controller-view.ts';
+
+export interface ResourceValues {
+  readonly resource: ConfigResource;
+  readonly before: ConfigValues;
+  readonly after: ConfigValues;
+}
+
+interface TopicChange {
+  readonly topic: TopicImage;
+  readonly before: TopicConfig;
+  readonly after: TopicConfig;
+}
+
+const noteResourceType = 102;
+const decisiveDefaults = ['log.cleanup.policy', 'caudal.remote.all.topics'];
+
+const isCompacted = ({ cleanupPolicy }: TopicConfig): boolean => cleanupPolicy.includes('compact');
+const uploads = (config: TopicConfig): boolean => config.remoteStorageEnable && !isCompacted(config);
+const notesIn = ({ image }: ControllerView): ConfigValues =>
+  configValuesOf(image.configs, noteResourceType, '');
+
+const noteOf = (topicId: string, value: string | null): MetadataRecord => ({
+  type: 'ConfigRecord',
+  value: configRecord({ resourceType: noteResourceType, resourceName: '', name: topicId, value }),
+});
+
+/** Returns the effective settings of the topics whose tiering or cleanup policy the change may affect. */
+function topicChanges(
+  { image, configs }: ControllerView,
+  { resource, before, after }: ResourceValues,
+): TopicChange[] {
+  if (!image.features.has(remoteVersion)) return [];
+  const layers = configs.layers(image);
+  if (resource.type === configResourceType.topic) {
+    const topic = image.topics.byName.get(resource.name);
+    if (topic === undefined || isInternalTopic(topic.name)) return [];
+    return [
+      { topic, before: effectiveTopicConfig(before, layers), after: effectiveTopicConfig(after, layers) },
+    ];
+  }
+  if (resource.type !== configResourceType.broker) return [];
+  if (decisiveDefaults.every((name) => before.get(name) === after.get(name))) return [];
+  const defaultsWith = (values: ConfigValues): TopicConfig =>
+    topicDefaults(
+      resource.name === allBrokers
+        ? { ...layers, cluster: values, broker: new Map() }
+        : { ...layers, broker: values },
+    );
+  const oldDefaults = defaultsWith(before);
+  const newDefaults = defaultsWith(after);
+  return [...storedTopics(image.topics)]
+    .filter(({ name }) => !isInternalTopic(name))
+    .map((topic) => {
+      const overrides = topicOverridesOf(image, topic.name);
+      return {
+        topic,
+        before: overrideTopicConfig(oldDefaults, overrides),
+        after: overrideTopicConfig(newDefaults, overrides),
+      };
+    });
+}
+
+/** Returns the message for INVALID_CONFIG, with the ways out. */
+export function tieredCompactionProblem(view: ControllerView, values: ResourceValues): string | undefined {
+  const refused = topicChanges(view, values).find(({ topic, before, after }) => {
+    const mayHaveObjects = uploads(before) || notesIn(view).has(topic.id);
+    const deletesObjects = !after.remoteStorageEnable && after.remoteLogDeleteOnDisable;
+    return !isCompacted(before) && isCompacted(after) && mayHaveObjects && !deletesObjects;
+  });
+  if (refused === undefined) return undefined;
+  const isDefault = values.resource.type === configResourceType.broker;
+  return [
+    `Topic ${refused.topic.name} may have records in the bucket, where compaction cannot remove deleted values.`,
+    isDefault
+      ? 'To change the default for the other topics, first set cleanup.policy=delete on this one.'
+      : 'To keep all records, copy them into a new compacted topic.',
+    'To delete the records that only the bucket has, set remote.storage.enable=false and remote.log.delete.on.disable=true on the topic. It can then be compacted.',
+  ].join(' ');
+}
+
+/** Notes the topics whose tiering ends. With these notes, those of purged topics are removed. */
+export function formerlyTieredRecords(view: ControllerView, values: ResourceValues): MetadataRecord[] {
+  const ended = topicChanges(view, values).filter(({ before, after }) => uploads(before) && !uploads(after));
+  if (ended.length === 0) return [];
+  const purged = [...notesIn(view).keys()].filter(
+    (id) => storedTopic(view.image.topics, id as TopicId) === undefined,
+  );
+  return [
+    ...purged.map((id) => noteOf(id, null)),
+    ...ended.map(({ topic }) => noteOf(topic.id, 'was-tiered')),
+  ];
+}
