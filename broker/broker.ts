@@ -30,6 +30,7 @@ import { type DataPart, dataPart } from './parts/data.ts';
 import { type EndpointPart, endpointPart } from './parts/endpoint.ts';
 import { foldsPart } from './parts/folds.ts';
 import { type GroupsPart, groupsPart } from './parts/groups.ts';
+import { newLeadersPart } from './parts/new-leaders.ts';
 import type { Part } from './parts/part.ts';
 import { type PartitionsPart, partitionsPart } from './parts/partitions.ts';
 import { type ProtectionPart, protectionPart } from './parts/protection.ts';
@@ -89,6 +90,7 @@ export class Broker {
       shareLeaderPart(context, partitions, shareState, readPath),
     );
     this.#add(queueWatchPart(context, partitions, groups, describeHere));
+    this.#add(newLeadersPart(context, partitions, protection, describeHere));
     const { absences } = this.#add(adminPart(context, partitions, protection));
     // It serves the routes of the parts before it, so it is the last one.
     const { endpoint, served } = this.#add(endpointPart(context, partitions, this.#parts));

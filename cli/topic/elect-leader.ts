@@ -59,6 +59,7 @@ function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
   const lines = [
     `${name}: broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`,
     ...candidates.map(candidateLine),
+    ...bucketLines(leader),
     ...stopped.map((id) => `  Broker ${id} does not run. It may have more records, and would lose them.`),
     ...(loss === undefined ? [] : groupLines(loss, 'planned')),
   ];
@@ -66,7 +67,16 @@ function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
   return { name, text: lines.join('\n'), value };
 }
 
-function plannedLossText({ endOffset, sizeBytes }: Candidate): string {
+const bucketLines = ({ continuation }: Candidate): string[] =>
+  continuation.kind === 'bucket-unavailable'
+    ? [
+        '  The bucket does not respond, so the loss may be smaller. The leader serves nothing until it has listed the bucket, and then continues after the newest object.',
+      ]
+    : [];
+
+function plannedLossText({ endOffset, sizeBytes, continuation }: Candidate): string {
+  if (continuation.kind === 'after-objects')
+    return `the offsets ${continuation.startOffset} to ${continuation.endOffset - 1} from the bucket. All records from offset ${continuation.endOffset} on would be lost`;
   if (endOffset === undefined)
     return `a log of ${sizeBytes} bytes on its disk. All records after its end would be lost`;
   if (endOffset === 0) return 'an empty log. All records of the partition would be lost';
@@ -84,6 +94,7 @@ function electedOutcome(topic: string, plan: ElectionPlan, loss: ElectionLoss): 
   const name = `${topic}-${plan.partition}`;
   const lines = [
     `${name}: broker ${plan.leader.broker} leads. All former records from offset ${loss.fromOffset} on are lost.`,
+    ...bucketLines(plan.leader),
     ...groupLines(loss, 'elected'),
   ];
   return { name, text: lines.join('\n'), value: { ...valueOf(plan, loss), elected: true } };
@@ -120,11 +131,12 @@ function valueOf(
     partition,
     leader: leader.broker,
     endOffset: loss?.fromOffset ?? null,
-    candidates: candidates.map(({ broker, leaderEpoch, endOffset, sizeBytes }) => ({
+    candidates: candidates.map(({ broker, leaderEpoch, endOffset, sizeBytes, continuation }) => ({
       broker,
       leaderEpoch: leaderEpoch ?? null,
       endOffset: endOffset ?? null,
       sizeBytes,
+      continuation,
     })),
     stoppedBrokers: stopped,
     groupsBeyondEnd: loss?.consumerGroups ?? null,

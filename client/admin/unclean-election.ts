@@ -16,7 +16,7 @@ import {
 import type { Cluster } from '../cluster.ts';
 import { ApiError, KafkaClientError, PartitionError } from '../errors.ts';
 import { latestTimestamp, listOffsets } from '../offsets.ts';
-import { type Candidate, rankCandidates, runningReplicas } from './election/candidates.ts';
+import { type Candidate, rankCandidates, reachOf, runningReplicas } from './election/candidates.ts';
 import { type ElectionLoss, lossOf, positionsIn, type TopicPositions } from './election/loss.ts';
 import { listReassignments } from './moves.ts';
 import { describeTopics, type PartitionDescription } from './topics.ts';
@@ -108,7 +108,8 @@ async function planOf(
     throw new ElectionRefusal(
       `${name}: broker ${elr.join(' or ')} has all records; start it, or give --partition ${partition} if its disk is lost`,
     );
-  const loss = leader.endOffset === undefined ? undefined : lossOf(positions, partition, leader.endOffset);
+  const { endOffset } = reachOf(leader);
+  const loss = endOffset === undefined ? undefined : lossOf(positions, partition, endOffset);
   return { partition, leader, candidates, stopped, loss };
 }
 
@@ -126,6 +127,8 @@ async function execute(
   const response = await cluster.askAdmin(electLeadersApi, request);
   const results = response.replicaElectionResults.flatMap(({ partitionResult }) => partitionResult);
   throwFirstError(`${topic}-${partition}`, [response, ...results]);
+  // This leader serves nothing until it has listed the bucket. Its own end is the most that can be lost.
+  if (leader.continuation.kind === 'bucket-unavailable' && loss !== undefined) return loss;
   try {
     return lossOf(positions, partition, await cutOffset(cluster, topic, described));
   } catch (error) {

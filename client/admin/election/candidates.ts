@@ -11,6 +11,7 @@ import { describeReplicaApi } from '../../../common/protocol/generated/describe-
 import type { Cluster } from '../../cluster.ts';
 import type { Connection } from '../../connection.ts';
 import { ApiError } from '../../errors.ts';
+import { continuationOn, type LogContinuation } from '../log-continuation.ts';
 import type { PartitionDescription } from '../topics.ts';
 
 export interface Candidate {
@@ -19,7 +20,19 @@ export interface Candidate {
   readonly leaderEpoch: number | undefined;
   readonly endOffset: number | undefined;
   readonly sizeBytes: number;
+  /** As the leader, a replica with less than the bucket would continue after the newest object. */
+  readonly continuation: LogContinuation;
 }
+
+/** The last leader epoch and the end offset that the partition would have under this leader. */
+export function reachOf(candidate: Candidate): Pick<Candidate, 'leaderEpoch' | 'endOffset'> {
+  return candidate.continuation.kind === 'after-objects' ? candidate.continuation : candidate;
+}
+
+type Reach = ReturnType<typeof reachOf>;
+
+const furthestFirst = (left: Reach, right: Reach): number =>
+  right.leaderEpoch! - left.leaderEpoch! || right.endOffset! - left.endOffset!;
 
 export const runningReplicas = ({ replicas, offline }: PartitionDescription): readonly number[] =>
   replicas.filter((id) => !offline.includes(id));
@@ -46,12 +59,19 @@ async function candidateOn(
   const connection = await cluster.node(broker);
   if (!connection.serves(describeReplicaApi)) {
     const sizeBytes = await sizeOn(connection, broker, topic, partition);
-    return { broker, leaderEpoch: undefined, endOffset: undefined, sizeBytes };
+    return {
+      broker,
+      leaderEpoch: undefined,
+      endOffset: undefined,
+      sizeBytes,
+      continuation: { kind: 'own-log' },
+    };
   }
   const response = await connection.request(describeReplicaApi, { topic, partition });
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, `broker ${broker}`);
   const { leaderEpoch, endOffset, sizeBytes } = response;
-  return { broker, leaderEpoch, endOffset, sizeBytes };
+  const continuation = await continuationOn(cluster, broker, topic, partition);
+  return { broker, leaderEpoch, endOffset, sizeBytes, continuation };
 }
 
 /** Returns the running replicas, the best one first. Rejects with a KafkaClientError if one of them does not respond. */
@@ -65,7 +85,7 @@ export async function rankCandidates(
   );
   if (candidates.every(({ endOffset }) => endOffset !== undefined))
     return candidates.toSorted(
-      (left, right) => right.leaderEpoch! - left.leaderEpoch! || right.endOffset! - left.endOffset!,
+      (left, right) => furthestFirst(reachOf(left), reachOf(right)) || furthestFirst(left, right),
     );
   // The controller of such a cluster elects the last leader if that runs, whatever the request says.
   const wasLeader = ({ broker }: Candidate): number => Number(described.lastKnownElr?.[0] === broker);

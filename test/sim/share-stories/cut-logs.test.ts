@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { electionResults } from '../../../cli/topic/elect-leader.ts';
-import { resetShareOffsets } from '../../../client/share/share-offsets.ts';
+import { resetShareOffsets, shareOffsets } from '../../../client/share/share-offsets.ts';
 import { verdicts } from '../world/sim-share-session.ts';
 import { groupId, offsetsOf, QueueStage, type QueueSetup, span, topic } from './queue-stage.ts';
 
@@ -51,6 +51,8 @@ test('after the loss of the only replica, a share group gets all new records, an
       /Share group workers was at offset 10\. It continues at offset 0\./,
     );
     await stage.produce(12);
+    const [position] = await shareOffsets(stage.three.client.cluster, groupId);
+    assert.deepEqual([position!.startOffset, position!.lag], [0, 12], 'before a member returns');
     assert.deepEqual(await work(stage), span(0, 12));
     assert.deepEqual(await work(stage), []);
   }));

@@ -1,0 +1,87 @@
+// Finds the groups that are beyond the end of a log which has lost records, by an unclean election or a restore. New records get the lost
+// offsets. A share group goes back when its leader loads it, so that happens now, and its lag is right at once. A consumer group would skip
+// the new records, so the log of the broker names it.
+
+import type { TopicId } from '../../../common/base/brand.ts';
+import { sleep } from '../../../common/port/timers.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import type { DescribeTopicReadersResponseGroup as TopicReader } from '../../../common/protocol/generated/describe-topic-readers.ts';
+import type { SharePartitionKey } from '../../core/share/state/share-state.ts';
+import type { BrokerPorts } from '../../ports.ts';
+import { shareStateTopicName } from '../coordinator/internal-topics.ts';
+import type { ReaderDependencies } from './reader-dependencies.ts';
+import { describeTopicReaders } from './reader-lookup.ts';
+
+export interface CutPartition {
+  readonly partition: number;
+  /** The end of the log when its leader began. */
+  readonly endOffset: number;
+}
+
+export interface GroupsAheadOptions {
+  readonly ports: Pick<BrokerPorts, 'timers' | 'logger'>;
+  readonly readers: ReaderDependencies;
+  /** Resolves to false if there is no such share partition. */
+  readonly loadShares: (key: SharePartitionKey) => Promise<boolean>;
+}
+
+const retryMs = 1_000;
+
+export class GroupsAhead {
+  readonly #options: GroupsAheadOptions;
+  readonly #pending = new Map<TopicId, CutPartition[]>();
+  #isRunning = false;
+  #isStopped = false;
+
+  constructor(options: GroupsAheadOptions) {
+    this.#options = options;
+  }
+
+  check(topicId: TopicId, cut: CutPartition): void {
+    const others = (this.#pending.get(topicId) ?? []).filter(({ partition }) => partition !== cut.partition);
+    this.#pending.set(topicId, [...others, cut]);
+    if (!this.#isRunning) void this.#run();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Checks one topic at a time, and waits while a coordinator is away. */
+  async #run(): Promise<void> {
+    const { ports, readers } = this.#options;
+    this.#isRunning = true;
+    // The coordinators of this broker learn of the same change of the metadata first.
+    await sleep(ports.timers, 0);
+    while (!this.#isStopped && this.#pending.size > 0) {
+      const topicId = this.#pending.keys().next().value!;
+      const topic = readers.metadata.image().topics.byId.get(topicId)?.name ?? '';
+      const { errorCode: code, groups } = await describeTopicReaders(readers, { topic, shards: [] });
+      if (this.#isStopped) break;
+      if (code === errorCode.COORDINATOR_NOT_AVAILABLE) {
+        await sleep(ports.timers, retryMs);
+        continue;
+      }
+      const cuts = this.#pending.get(topicId)!;
+      this.#pending.delete(topicId);
+      for (const cut of cuts) for (const group of groups) await this.#report({ topicId, topic }, cut, group);
+    }
+    this.#isRunning = false;
+  }
+
+  async #report(
+    { topicId, topic }: { readonly topicId: TopicId; readonly topic: string },
+    { partition, endOffset }: CutPartition,
+    { groupId, offsets }: TopicReader,
+  ): Promise<void> {
+    const { ports, readers, loadShares } = this.#options;
+    const offset = offsets[partition] ?? -1;
+    if (offset <= endOffset || this.#isStopped) return;
+    const hasShareGroups = readers.metadata.image().topics.byName.has(shareStateTopicName);
+    const message =
+      hasShareGroups && (await loadShares({ groupId, topicId, partition }))
+        ? 'a share group was beyond the end of a log that has lost records, and continues at that end'
+        : 'a group is beyond the end of a log that has lost records: reset it to that end, or it may skip new records';
+    ports.logger.warn(message, { group: groupId, topic, partition, offset, endOffset });
+  }
+}
