@@ -48,7 +48,7 @@ export interface RestoreResult extends RestoreReport {
   readonly brokers: readonly number[];
 }
 
-async function withBucket<T>(
+export async function withBucket<T>(
   given: BucketArguments,
   work: (run: RestoreRun, loaded: LoadedConfig) => Promise<T>,
 ): Promise<T> {

@@ -31,7 +31,15 @@ function parseFormatOption(text: string): RecordFormat {
   throw new InvalidArgumentError("It must be value, json, or a format string such as '%k: %s\\n'.");
 }
 
-const collectPartition = (text: string, before: readonly number[] | undefined): readonly number[] => [
+export const formatOption = (): Option =>
+  new Option(
+    '-f, --format <form>',
+    'value, json, or a string of %t topic, %p partition, %o offset, %k key, %s value, %T timestamp, %h headers',
+  )
+    .default(valueFormat, 'value')
+    .argParser(parseFormatOption);
+
+export const collectPartition = (text: string, before: readonly number[] | undefined): readonly number[] => [
   ...(before ?? []),
   ...text.split(',').map(parseInteger({ min: 0, max: partitionMax })),
 ];
@@ -78,14 +86,7 @@ export function consumeCommand(): Command {
     .option('-p, --partition <number,...>', 'partitions to read (default: all)', collectPartition)
     .option('-n, --max <count>', 'stop after this number of records', parseInteger({ min: 1 }))
     .option('-e, --exit', 'stop at the current end of the log instead of waiting for new records', false)
-    .addOption(
-      new Option(
-        '-f, --format <form>',
-        'value, json, or a string of %t topic, %p partition, %o offset, %k key, %s value, %T timestamp, %h headers',
-      )
-        .default(valueFormat, 'value')
-        .argParser(parseFormatOption),
-    )
+    .addOption(formatOption())
     .addOption(
       new Option('-o, --output <form>', 'json is the same as --format json').choices(['text', 'json']),
     )

@@ -1,42 +1,65 @@
 /** `caudal restore`: its commands with their options. Each command loads its code when it runs. */
 import { Command, Option } from 'commander';
 
-import type { BucketOptions } from '../restore/bucket-options.ts';
+import type { ExportOptions } from '../restore/export.ts';
+import type { ListOptions } from '../restore/list.ts';
 import type { RunOptions } from '../restore/run.ts';
 import type { RestoreTopicOptions } from '../restore/topic.ts';
 import { addOutputOption, type ClusterVerbOptions, newClientCommand, withCluster } from './client-options.ts';
+import { collectPartition, formatOption } from './consume.ts';
 import { collect, collectPairs, parseDurationMs, parseInteger } from './parsers.ts';
 
 const parseNodeId = parseInteger({ min: 0, max: 0x7fffffff });
 
+const commandWithBucket = (name: string, summary: string): Command =>
+  new Command(name)
+    .description(summary)
+    .option('--bucket <url>', 'the bucket, as in caudal.remote.url: s3://BUCKET or s3://BUCKET/PREFIX')
+    .option('--endpoint <url>', 'URL of an S3-compatible server; without it, the bucket is in Amazon S3')
+    .option('--region <name>', 'region of the bucket')
+    .addOption(
+      new Option('--addressing-style <style>', 'as in caudal.remote.addressing.style').choices([
+        'auto',
+        'path',
+        'virtual',
+      ]),
+    )
+    .option(
+      '--credentials <path>',
+      'as in caudal.remote.credentials; without it, they come from the environment',
+    )
+    .option('--config <file>', 'the settings of a broker, for the options that are not given')
+    .addOption(
+      new Option(
+        '--timeout <duration>',
+        'time for which a request is repeated while the bucket does not answer',
+      )
+        .default(30_000, '30s')
+        .argParser(parseDurationMs),
+    );
+
 const bucketCommand = (name: string, summary: string): Command =>
-  addOutputOption(
-    new Command(name)
-      .description(summary)
-      .option('--bucket <url>', 'the bucket, as in caudal.remote.url: s3://BUCKET or s3://BUCKET/PREFIX')
-      .option('--endpoint <url>', 'URL of an S3-compatible server; without it, the bucket is in Amazon S3')
-      .option('--region <name>', 'region of the bucket')
-      .addOption(
-        new Option('--addressing-style <style>', 'as in caudal.remote.addressing.style').choices([
-          'auto',
-          'path',
-          'virtual',
-        ]),
-      )
-      .option(
-        '--credentials <path>',
-        'as in caudal.remote.credentials; without it, they come from the environment',
-      )
-      .option('--config <file>', 'the settings of a broker, for the options that are not given')
-      .addOption(
-        new Option(
-          '--timeout <duration>',
-          'time for which a request is repeated while the bucket does not answer',
-        )
-          .default(30_000, '30s')
-          .argParser(parseDurationMs),
-      ),
-  );
+  addOutputOption(commandWithBucket(name, summary));
+
+const exportCommand = (): Command =>
+  commandWithBucket(
+    'export',
+    'print the records that an unclean election or a restore has removed from a topic',
+  )
+    .argument('<topic>', 'name or ID of the topic, as in `caudal restore list`')
+    .option('--cluster <id>', 'ID of the cluster, if several have such records')
+    .option('-p, --partition <number,...>', 'partitions to export (default: all)', collectPartition)
+    .option(
+      '--leader-epoch <number>',
+      'export only the records of this leader epoch',
+      parseInteger({ min: 0, max: 0x7fffffff }),
+    )
+    .addOption(formatOption())
+    .option('--raw', 'do not escape control characters of records on a terminal', false)
+    .option('--read-uncommitted', 'also print the records of aborted and open transactions', false)
+    .action(async (topic: string, options: ExportOptions) =>
+      (await import('../restore/export.ts')).exportCommand(topic, options),
+    );
 
 const ofRestore = ['point', 'id', 'config', 'allowMissing'];
 
@@ -73,10 +96,15 @@ export function restoreCommand(): Command {
     .description('take restore points, and bring a topic or a cluster back from the bucket')
     .addCommand(topicVerb())
     .addCommand(
-      bucketCommand('list', 'list the clusters of a bucket with their restore points')
+      bucketCommand('list', 'list the clusters of a bucket with their restore points, and invalid objects')
         .alias('ls')
-        .action(async (options: BucketOptions) => (await import('../restore/list.ts')).listCommand(options)),
+        .option(
+          '--invalid',
+          'list only the objects with records that have left their logs; JSON and YAML need it for them',
+        )
+        .action(async (options: ListOptions) => (await import('../restore/list.ts')).listCommand(options)),
     )
+    .addCommand(exportCommand())
     .addCommand(
       bucketCommand(
         'run',

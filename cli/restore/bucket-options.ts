@@ -14,7 +14,7 @@ export interface BucketOptions {
 }
 
 export function bucketArguments(
-  options: BucketOptions,
+  options: Omit<BucketOptions, 'output'>,
   more: Readonly<Record<string, string | undefined>> = {},
 ): BucketArguments {
   const given = Object.entries({

@@ -1,13 +1,19 @@
-/** `caudal restore list` */
-import { listPoints } from '../../broker/offline/restore.ts';
+/** Lists the restore points of a bucket, and its invalid objects. JSON, YAML and names have only one of the two lists. */
+import { listInvalidObjects } from '../../broker/offline/invalid-objects.ts';
+import { listPoints, type PointRow } from '../../broker/offline/restore.ts';
 import { sizeText } from '../../common/base/text/size-text.ts';
 import { render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
 import { bucketArguments, type BucketOptions } from './bucket-options.ts';
+import { invalidTable, wideInvalidTable } from './invalid-table.ts';
 import { withProgress } from './progress.ts';
 
-export async function listCommand(options: BucketOptions): Promise<void> {
-  const points = await withProgress((onProgress) => listPoints({ ...bucketArguments(options), onProgress }));
+export interface ListOptions extends BucketOptions {
+  readonly invalid?: boolean;
+}
+
+function pointTable(points: readonly PointRow[]): string {
+  if (points.length === 0) return 'The bucket has no restore point. Check its URL, also the prefix.\n';
   const rows = points.map(({ clusterId, number, time, failedPartitions, clusterBytes }) => [
     clusterId,
     number,
@@ -15,14 +21,33 @@ export async function listCommand(options: BucketOptions): Promise<void> {
     failedPartitions,
     sizeText(clusterBytes),
   ]);
+  return table(['CLUSTER', 'POINT', 'TIME', 'FAILED PARTITIONS', 'CLUSTER SIZE'], rows);
+}
+
+async function renderInvalid(options: ListOptions): Promise<string> {
+  const objects = await withProgress((onProgress) =>
+    listInvalidObjects({ ...bucketArguments(options), onProgress }),
+  );
+  const none = options.invalid === true ? 'The bucket has no invalid object.\n' : '';
+  return render(options.output, {
+    value: objects,
+    names: () => [...new Set(objects.map(({ key }) => key))],
+    text: () => (objects.length === 0 ? none : invalidTable(objects)),
+    wide: () => (objects.length === 0 ? none : wideInvalidTable(objects)),
+  });
+}
+
+export async function listCommand(options: ListOptions): Promise<void> {
+  if (options.invalid === true) return void process.stdout.write(await renderInvalid(options));
+  const points = await withProgress((onProgress) => listPoints({ ...bucketArguments(options), onProgress }));
   process.stdout.write(
     await render(options.output, {
       value: points,
       names: () => points.map(({ clusterId, number }) => `${clusterId}@${number}`),
-      text: () =>
-        rows.length === 0
-          ? 'The bucket has no restore point. Check its URL, also the prefix.\n'
-          : table(['CLUSTER', 'POINT', 'TIME', 'FAILED PARTITIONS', 'CLUSTER SIZE'], rows),
+      text: () => pointTable(points),
     }),
   );
+  if (options.output !== 'text' && options.output !== 'wide') return;
+  const invalid = await renderInvalid(options);
+  if (invalid !== '') process.stdout.write(`\n${invalid}`);
 }

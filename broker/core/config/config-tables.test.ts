@@ -92,6 +92,8 @@ const balanceConfigs = [
   'caudal.remote.deleted.topics.ms',
   'caudal.remote.interval.ms',
   'caudal.remote.stop.wait.ms',
+  'caudal.remote.invalid.keep.ms',
+  'caudal.remote.election.wait.ms',
 ];
 /** In Kafka, these are system properties of Java. */
 const javaProperties = ['java.security.auth.login.config', 'org.apache.kafka.sasl.oauthbearer.allowed.urls'];

@@ -55,6 +55,14 @@ export function restoreStateOf({ configs }: Pick<MetadataImage, 'configs'>): Res
   };
 }
 
+/** The old cluster may have gone on after its last point. Each restore skips more leader epochs than a partition can have used since. */
+export const leaderEpochJump = 100_000;
+
+/** The number of restores that this cluster, or any other one from its points, has had before and with its own restore. */
+export function generationOf(image: Pick<MetadataImage, 'configs'>): number {
+  return Number(/^owner-(\d+)-/.exec(restoreStateOf(image).owner)?.[1] ?? 0);
+}
+
 export const restoreStateRecords = (changes: Partial<RestoreState>): MetadataRecord[] =>
   Object.entries(changes).map(([name, value]) => ({
     type: 'ConfigRecord',

@@ -11,8 +11,7 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { noLeader } from '../metadata/partition-image.ts';
 import { bucketDirectoryId, restoreResourceType } from '../metadata/restore-state.ts';
 
-/** The old cluster may have gone on after its last point. Each restore skips more leader epochs and producer ids than it can have used. */
-export const leaderEpochJump = 100_000;
+/** The old cluster may have gone on after its last point. Each restore skips more producer ids than it can have used. */
 export const producerIdJump = 100_000_000;
 
 /** False for registrations and settings of single nodes, and for the state of restore points. */

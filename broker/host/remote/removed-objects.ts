@@ -2,6 +2,8 @@
 // a note in the metadata names (`core/metadata/removals.ts`). A note stays until a listing finds nothing, an hour after the one before it. So
 // late puts go too. A new controller begins these times again.
 //
+// Invalid objects stay for their whole period, also in a purged topic.
+//
 // The prefix of a topic that the metadata does not know is only reported: the metadata may be older than the bucket.
 
 import { assert } from '../../../common/base/assert.ts';
@@ -10,6 +12,7 @@ import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import type { BrokerConfig } from '../../core/config/config-tables.ts';
 import { firstLeaderEpochOf } from '../../core/metadata/fold.ts';
 import { storedTopic } from '../../core/metadata/topics.ts';
+import { invalidationOf } from '../../core/remote/invalidation.ts';
 import {
   clusterPrefix,
   parseObjectKey,
@@ -23,6 +26,7 @@ import type { BrokerPorts } from '../../ports.ts';
 import { type ControllerGate, ProposalError } from '../controller/controller-gate.ts';
 import type { MetadataView } from '../metadata/metadata-view.ts';
 import type { BucketCalls } from './bucket-calls.ts';
+import type { InvalidationStore } from './invalid/invalidation-store.ts';
 
 export interface RemovedObjectsOptions {
   readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
@@ -30,6 +34,7 @@ export interface RemovedObjectsOptions {
   readonly controller: ControllerGate;
   readonly config: () => BrokerConfig;
   readonly calls: BucketCalls;
+  readonly invalidations: InvalidationStore;
   readonly clusterId: string;
   /** This node is the active controller, and may change objects. */
   readonly isActive: () => boolean;
@@ -123,7 +128,9 @@ export class RemovedObjects {
       sweep.dueAt = this.#now + this.#options.config().caudalRemoteIntervalMs;
       return;
     }
+    const isKept = await this.#keptObjects(topicId);
     let objects = 0;
+    let keepsObjects = false;
     const remove = ({ key, index, leaderEpoch }: RemovedObject): Promise<void> =>
       calls.retry(3, async () => {
         this.#requireActive();
@@ -135,12 +142,27 @@ export class RemovedObjects {
         await calls.delete(key);
       });
     for await (const page of this.#removedObjects(sweep)) {
-      await processInParallel(page, () => deletionsInFlight, remove);
-      objects += page.length;
+      const due = page.filter((object) => !isKept(object));
+      await processInParallel(due, () => deletionsInFlight, remove);
+      objects += due.length;
+      keepsObjects ||= due.length < page.length;
     }
     if (objects > 0) ports.logger.info('the objects of removed partitions are deleted', { topicId, objects });
-    else if (sweep.isRepeated) await controller.propose('endRemovals', [{ topicId, cause }]);
+    else if (sweep.isRepeated && !keepsObjects) await controller.propose('endRemovals', [{ topicId, cause }]);
     [sweep.isRepeated, sweep.dueAt] = [true, this.#now + bucketLimits.lateRequestMs];
+  }
+
+  /** Returns the test for invalid objects whose period has not ended. */
+  async #keptObjects(topicId: TopicId): Promise<(object: RemovedObject) => boolean> {
+    const { invalidations, config, ports } = this.#options;
+    const invalidationsByIndex = Map.groupBy(await invalidations.list(topicId), ({ index }) => index);
+    return (object) => {
+      const invalidation = invalidationOf(object, invalidationsByIndex.get(object.index) ?? []);
+      return (
+        invalidation !== undefined &&
+        ports.clock.wall() < invalidation.sinceMs + config().caudalRemoteInvalidKeepMs
+      );
+    };
   }
 
   /** A growth may have added the index of a folded partition again. Its new objects have later leader epochs. */

@@ -21,11 +21,15 @@ import { ConcurrencyLimit } from '../replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../replication/partition-leader.ts';
 import { positionProblem } from '../replication/read/reader-position.ts';
 import type { HostedTopic, ReplicaManager } from '../replication/replica-manager.ts';
+import type { Replica } from '../replication/replica.ts';
 import type { RemoteRetention, TieredLookup, Tiering } from '../replication/tiering.ts';
 import type { Storage } from '../storage.ts';
 import { BucketCalls } from './bucket-calls.ts';
 import { BucketCheck } from './bucket-check.ts';
 import { BucketFeature, type BucketFeatureOptions } from './bucket-feature.ts';
+import { InvalidationStore } from './invalid/invalidation-store.ts';
+import { InvalidReview } from './invalid/invalid-review.ts';
+import { UncleanRecoveries } from './invalid/unclean-recoveries.ts';
 import { LocalRetention, type TieredReplica } from './local-retention.ts';
 import { ObjectDamages } from './object-damages.ts';
 import { ReadBuffers } from './read/read-buffers.ts';
@@ -36,7 +40,7 @@ import { TransferRate } from './transfer-rate.ts';
 import { FollowerResumptions } from './upload/follower-resumptions.ts';
 import { LedObjects, type LedObjectsContext } from './upload/led-objects.ts';
 import { ObjectUploads } from './upload/object-uploads.ts';
-import { remoteRetention } from './upload/remote-retention.ts';
+import { remoteRetention, unlistedRetention } from './upload/remote-retention.ts';
 
 export interface TieredStorageOptions extends BucketFeatureOptions {
   readonly ports: BrokerPorts;
@@ -58,6 +62,7 @@ export interface BucketTotals {
 const tickMs = 1_000;
 const listingsMax = 16;
 const lookupsMax = 32;
+const invalidationAttempts = 3;
 
 export class TieredStorage implements Tiering {
   readonly calls: BucketCalls;
@@ -65,6 +70,8 @@ export class TieredStorage implements Tiering {
   readonly feature: BucketFeature;
   readonly buffers: ReadBuffers;
   readonly removed: RemovedObjects;
+  readonly review: InvalidReview;
+  readonly recoveries: UncleanRecoveries;
   readonly copyRate: TransferRate;
   /** While it is set, this broker neither uploads nor deletes objects, and drops no segment. */
   ownerProblem: BucketProblem | undefined;
@@ -95,6 +102,19 @@ export class TieredStorage implements Tiering {
     const rate = new TransferRate(calls, ports.clock, () => config().remoteLogManagerCopyMaxBytesPerSecond);
     const mayWrite = (): boolean =>
       this.feature.isRaised && this.knowsOwner && this.ownerProblem === undefined;
+    const { clusterId } = identity;
+    const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(invalidationAttempts, work);
+    const invalidations = new InvalidationStore({ calls, crc32c: ports.crc32c, clusterId, retry });
+    const uploads = new ObjectUploads({ ports, calls, check, rate, pool, store });
+    const shared = {
+      ...options,
+      calls,
+      check,
+      invalidations,
+      uploads,
+      clusterId,
+      track: (work: Promise<void>) => this.track(work),
+    };
     this.#options = options;
     this.calls = calls;
     this.check = check;
@@ -103,10 +123,15 @@ export class TieredStorage implements Tiering {
     this.feature = new BucketFeature(options);
     this.#local = new LocalRetention(store);
     this.removed = new RemovedObjects({
-      ...options,
-      calls,
-      clusterId: identity.clusterId,
+      ...shared,
       isActive: () => options.isActiveController() && mayWrite() && !calls.isClosed,
+    });
+    this.review = new InvalidReview(shared);
+    this.recoveries = new UncleanRecoveries({
+      ...shared,
+      hasObjects: () => this.feature.isRaised,
+      knowsOwner: () => this.knowsOwner,
+      ownerProblem: () => this.ownerProblem,
     });
     this.#fetchRate = new TransferRate(
       calls,
@@ -115,15 +140,11 @@ export class TieredStorage implements Tiering {
     );
     this.#resumptions = new FollowerResumptions(ports, () => mayWrite() && check.problem === undefined);
     this.#context = {
-      ports,
-      config,
-      calls,
-      check,
-      uploads: new ObjectUploads({ ports, calls, check, rate, pool, store }),
+      ...shared,
       listings: new ConcurrencyLimit(listingsMax),
       mayWrite,
       isDiskFilling: () => this.#local.isDiskFilling,
-      track: (work) => this.track(work),
+      awaitsInvalidations: (log) => this.recoveries.awaitsInvalidations(log),
     };
     replicas.tiering = this;
     store.onAdded = (log) => this.#attach(log);
@@ -192,6 +213,7 @@ export class TieredStorage implements Tiering {
       if (leader.hasEnded) this.#led.delete(leader);
     }
     this.buffers.evictIdle();
+    this.recoveries.tick();
     const removal = this.removed.tick();
     if (removal !== undefined) this.#context.track(removal);
     if (this.check.checksChecksums !== undefined) this.feature.check(() => this.#uploadingTopics());
@@ -230,13 +252,24 @@ export class TieredStorage implements Tiering {
     return maySkip ? this.#resumptions.answer(led, id, position) : undefined;
   }
 
+  mayLeadUncleanly(replica: Replica, epoch: number): boolean {
+    return this.recoveries.mayLead(replica, epoch);
+  }
+
+  /** Only the active controller reports them, so that an alert fires once. */
+  get invalidObjects(): number {
+    return this.#options.isActiveController() ? this.review.count : 0;
+  }
+
   uploadedOffset(leader: PartitionLeader): number | undefined {
     return this.objectsOf(leader)?.uploaded?.end;
   }
 
   retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined {
     const led = this.objectsOf(leader);
-    return led && remoteRetention(led, local, this.#context.mayWrite());
+    if (led === undefined) return undefined;
+    if (led.summary !== undefined) return remoteRetention(led, local, this.#context.mayWrite());
+    return this.check.problem === undefined ? undefined : unlistedRetention(leader.stored.log, local);
   }
 
   lookUp(lookup: TieredLookup): Promise<TimestampedOffset | undefined> {

@@ -400,6 +400,11 @@ export class PartitionLeader {
     );
   }
 
+  /** Tells the controller that this leader has recovered from its unclean election. Each proposal does that, so it proposes the same ISR. */
+  reportRecovery(): void {
+    if (this.isr.proposed === undefined) this.#propose([...this.isr.committed]);
+  }
+
   #propose(isr: readonly BrokerId[] | undefined): void {
     if (isr === undefined) return;
     this.isr.propose(isr);

@@ -109,6 +109,7 @@ export class ReplicaManager {
       timers,
       peers,
       logger,
+      tiering: () => this.tiering,
       scheduleFlush: () => this.scheduleFlush(),
       onStartMoved: (stored) => this.onStartFollowed(stored),
     });

@@ -5,7 +5,7 @@ import { DiskError } from '../../../common/port/disk.ts';
 import { sleep, type Timers } from '../../../common/port/timers.ts';
 import { type BrokersImage, emptyBrokers } from '../../core/metadata/brokers.ts';
 import { startOffsetOf } from '../../core/metadata/fold.ts';
-import { noLeader } from '../../core/metadata/partition-image.ts';
+import { noLeader, type PartitionImage } from '../../core/metadata/partition-image.ts';
 import type { TopicImage } from '../../core/metadata/topics.ts';
 import type { StoredPartition } from '../../log/stored-partition.ts';
 import type { FollowerFetchers } from './follower/follower-fetchers.ts';
@@ -13,6 +13,7 @@ import type { FollowerContext } from './follower/partition-follower.ts';
 import type { ConfiguredTopic, IsrProposals, LeaderContext } from './partition-leader.ts';
 import type { Replica } from './replica.ts';
 import { StaleLogs } from './stale-logs.ts';
+import type { Tiering } from './tiering.ts';
 
 /** The parts that connect leaders and followers with other brokers. */
 export interface RolePeers {
@@ -31,6 +32,8 @@ export interface ReplicaRolesOptions extends Omit<FollowerContext, 'crc32c'> {
   readonly timers: Timers;
   /** Undefined if the cluster has only this broker. */
   readonly peers: RolePeers | undefined;
+  /** Undefined without a bucket. */
+  readonly tiering: () => Tiering | undefined;
 }
 
 interface AssignedTopic extends ConfiguredTopic {
@@ -44,6 +47,9 @@ const noProposals: IsrProposals = {
   forget: () => undefined,
   propose: () => undefined,
 };
+
+const beginsUncleanly = ({ leader }: Replica, image: PartitionImage): boolean =>
+  image.leaderRecoveryState === 1 && leader?.leaderEpoch !== image.leaderEpoch;
 
 export class ReplicaRoles {
   readonly #options: ReplicaRolesOptions;
@@ -79,14 +85,22 @@ export class ReplicaRoles {
     else if (image.leader !== brokerId) {
       const started = replica.follow(image, this.#followerContext);
       if (started !== undefined) peers?.fetchers.start(started);
-    } else if (replica.isRewriting) replica.resign();
+    } else if (replica.isRewriting || this.#awaitsBucket(replica, image)) replica.resign();
     else {
       if (replica.stored.acksAfter === 'checkpoint') store.endCopy(replica.stored);
-      if (image.leaderRecoveryState === 1 && replica.leader?.leaderEpoch !== image.leaderEpoch)
-        this.#warnOfUncleanElection(replica.stored);
-      replica.lead(image, topic, this.#leaderContext).onProgress();
+      const isUnclean = beginsUncleanly(replica, image);
+      if (isUnclean) this.#warnOfUncleanElection(replica.stored);
+      const leader = replica.lead(image, topic, this.#leaderContext);
+      leader.onProgress();
+      // Otherwise a partition without followers would count as recovering for ever, and wait for the bucket after each start.
+      if (isUnclean && this.#options.tiering() !== undefined) leader.reportRecovery();
     }
     if (follower?.hasEnded === true) peers?.fetchers.stop(follower);
+  }
+
+  #awaitsBucket(replica: Replica, image: PartitionImage): boolean {
+    if (!beginsUncleanly(replica, image)) return false;
+    return this.#options.tiering()?.mayLeadUncleanly(replica, image.leaderEpoch) === false;
   }
 
   /** Empties the log. A partition that a fold had removed continues at its old end offset. The replica has no role until then. */

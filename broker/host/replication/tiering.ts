@@ -7,6 +7,7 @@ import type { UnknownTag } from '../../../common/protocol/reader.ts';
 import type { LookupTarget, TimestampedOffset } from '../../log/read/offset-lookup.ts';
 import type { RetainedSegment, RetentionFacts } from '../../log/retention.ts';
 import type { PartitionLeader } from './partition-leader.ts';
+import type { Replica } from './replica.ts';
 
 export interface RemoteRetention {
   /** Stand for the records below the local start, oldest first. */
@@ -33,9 +34,14 @@ export interface Tiering {
     id: BrokerId,
     position: FetchRequestPartition,
   ): UnknownTag[] | undefined;
+  /**
+   * False while a replica that an unclean election has chosen compares its log with the bucket. The first call for an epoch begins that
+   * work, and `Replica.onRewritten` is called at its end.
+   */
+  mayLeadUncleanly(replica: Replica, epoch: number): boolean;
   /** The first offset that waits for its upload. Undefined until the objects are listed. */
   uploadedOffset(leader: PartitionLeader): number | undefined;
-  /** Undefined until the objects are listed. `local` describes the segments. */
+  /** Undefined until the objects are listed, unless the bucket is down. `local` describes the segments. */
   retentionOf(leader: PartitionLeader, local: RetentionFacts): RemoteRetention | undefined;
   /** Rejects like a lookup in the segments. */
   lookUp(lookup: TieredLookup): Promise<TimestampedOffset | undefined>;

@@ -12,6 +12,7 @@ type Name =
   | 'errors'
   | 'bytes'
   | 'damaged'
+  | 'invalid'
   | 'unknownPrefixes'
   | 'readBuffer'
   | 'pointTime'
@@ -49,6 +50,10 @@ export const remoteMetrics: Readonly<Record<Name, MetricDefinition>> = {
   damaged: gauge(
     'caudal_remote_damaged_objects',
     'Objects that are missing or have wrong bytes, and whose records this disk lacks.',
+  ),
+  invalid: gauge(
+    'caudal_remote_invalid_objects',
+    'Objects with records that an unclean election or a restore has removed from their log. The active controller counts them after each restore point. caudal restore list names them.',
   ),
   unknownPrefixes: gauge(
     'caudal_remote_unknown_prefixes',

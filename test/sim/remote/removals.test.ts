@@ -154,6 +154,9 @@ scenario(
     await stage.writeObjects(1, 1);
     const id = idOf(stage);
     await cluster.startWith(4, [restoring, peersOf(4)]);
+    // The invalidations of the restore would keep the objects too.
+    for (const key of stage.bucket.keys())
+      if (key.includes('/invalidations/')) stage.bucket.objects.delete(key);
     // The old cluster trusts its last answer about the owner for 30 s.
     await stage.sleep(30_000);
     await admin.deleteTopic();

@@ -129,17 +129,21 @@ scenario('a lost segment above the local start is damage, and the replica is rep
 scenario(
   'after an unclean election, the objects of the lost records are not served, and are deleted',
   async (stage) => {
-    const { cluster, admin } = stage;
+    const { cluster, admin, bucket } = stage;
+    await admin.set('broker', 'caudal.remote.election.wait.ms', 0);
+    await admin.set('broker', 'caudal.remote.invalid.keep.ms', 0);
     await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
     await stage.writeObjects(1, 2, 3);
     await cluster.stop(3);
     await stage.writeObjects(2, 2);
     const lost = stage.keys.slice(1);
     cluster.kill(2);
+    bucket.refusal = 'throttled';
     await cluster.start([3]);
     await cluster.until(() => stage.leader === -1 && !cluster.isFenced(3));
     await admin.elect('unclean');
     await stage.untilLeads(3);
+    bucket.heal();
     stage.values.length = 2;
     await stage.writeObjects(3, 3);
     await stage.sleep(15_000);
@@ -159,6 +163,7 @@ scenario(
   'objects of lost records do not count as uploaded when a full disk rejects the first record of an unclean leader',
   async (stage) => {
     const { cluster, admin, bucket } = stage;
+    await admin.set('broker', 'caudal.remote.election.wait.ms', 0);
     await cluster.create(orders, [2, 3], { ...tiered, 'min.insync.replicas': '1' });
     await stage.writeObjects(1, 2, 3);
     await cluster.stop(3);

@@ -45,7 +45,7 @@ scenario(
     await stage.sleep(2_000);
     const keys: string[] = [];
     bucket.onRequest = (operation, key) =>
-      void (/\/(points|copies)\/$|\/points\//.test(key) || keys.push(`${operation} ${key}`));
+      void (/\/(points|copies|invalidations)\/$|\/points\//.test(key) || keys.push(`${operation} ${key}`));
     await takePoint(stage);
     assert.deepEqual(keys, []);
     await stage.write(1);

@@ -18,7 +18,12 @@ import { restoring } from './restore-stage.ts';
 import { change, usualSettings } from './tiered-faults.ts';
 import { TieredTraffic } from './tiered-traffic.ts';
 
-const settings = ['log.retention.check.interval.ms=1000', 'log.flush.offset.checkpoint.interval.ms=5000'];
+const settings = [
+  'log.retention.check.interval.ms=1000',
+  'log.flush.offset.checkpoint.interval.ms=5000',
+  'caudal.remote.election.wait.ms=4000',
+  'caudal.remote.invalid.keep.ms=5000',
+];
 const lateMs = 6_000;
 const patienceMs = 60_000;
 const partitions = Array.from({ length: orders.partitions }, (_, at) => at);

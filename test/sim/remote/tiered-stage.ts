@@ -51,7 +51,7 @@ export class TieredStage implements Actors {
 
   /** The keys of the objects with records. */
   get keys(): string[] {
-    return this.bucket.keys().filter((key) => !/\/(tests|points|copies)\//.test(key));
+    return this.bucket.keys().filter((key) => !/\/(tests|points|copies|invalidations)\//.test(key));
   }
 
   sleep(ms: number): Promise<void> {

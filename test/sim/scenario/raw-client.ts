@@ -53,6 +53,8 @@ interface RawWrite {
   readonly key?: string;
   /** With a sequence number, the write is idempotent. */
   readonly sequence?: number;
+  /** Default: the clock of the broker. */
+  readonly timestamp?: number;
   readonly timeoutMs?: number;
 }
 
@@ -102,7 +104,7 @@ export class RawClient {
     } = options;
     const producer =
       sequence === undefined ? {} : { producerId: 999_999, producerEpoch: 0, baseSequence: sequence };
-    const timestamp = this.#cluster.machine(id).clock.wall();
+    const timestamp = options.timestamp ?? this.#cluster.machine(id).clock.wall();
     const records = batchOf([record(value, { key: Buffer.from(key), timestamp })], producer);
     const topicData = [
       produceRequestTopicData({ name: orders, partitionData: [{ index: partition, records }] }),

@@ -1,5 +1,8 @@
 // Broker configurations of the bucket for old records and restore points.
 
+/** Seven days. A restore uses it, because it runs without the settings of the cluster. */
+export const invalidKeepMsDefault = 604_800_000;
+
 export const brokerBucketConfigDefinitions = [
   {
     name: 'caudal.remote.url',
@@ -100,6 +103,26 @@ export const brokerBucketConfigDefinitions = [
     scope: 'read-only',
     documentation:
       'Above 0, a broker that stops first asks for a restore point, and serves for at most this time until the point is written. On Kubernetes, it is half of terminationGracePeriodSeconds.',
+  },
+  {
+    name: 'caudal.remote.invalid.keep.ms',
+    type: 'long',
+    default: '604800000',
+    valid: { min: 0 },
+    importance: 'medium',
+    scope: 'cluster-wide',
+    documentation:
+      'Time for which the bucket keeps records that an unclean election or a restore has removed from their log. It counts from that event, and also holds for deleted topics. caudal restore export reads these records.',
+  },
+  {
+    name: 'caudal.remote.election.wait.ms',
+    type: 'long',
+    default: '-1',
+    valid: { min: -1 },
+    importance: 'low',
+    scope: 'cluster-wide',
+    documentation:
+      'Longest time for which a replica of a tiered topic waits for the bucket after an unclean election; -1 for no limit. After this time it leads with its own log, and newer records in the bucket become invalid.',
   },
   {
     name: 'log.local.retention.bytes',

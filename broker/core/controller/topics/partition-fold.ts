@@ -15,6 +15,7 @@ import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic } from '../../metadata/topic-name.ts';
 import { recordOfTopic, type TopicImage } from '../../metadata/topics.ts';
 import { removalRecords } from '../../metadata/removals.ts';
+import { generationOf } from '../../metadata/restore-state.ts';
 import { apiError, type ApiError, noError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
 import { supportProblem } from '../feature-update.ts';
@@ -31,6 +32,9 @@ export interface FoldStepCommand {
   /** The new state. Its `revision` is still that of the state that it replaces. */
   readonly next: Fold;
 }
+
+/** A fold uses one lane for each partition of its topic, and a topic with more partitions than this cannot fold. */
+const foldIdJump = partitionsPerRequestMax;
 
 const removes = (before: Fold | undefined, next: Fold): boolean =>
   before?.phase === 'gone' && next.phase === 'done';
@@ -128,7 +132,8 @@ function begun(
     { length: Math.max(from, last?.history.length ?? 0) },
     (_, index) => last?.history[index] ?? topicFoldIndexHistory(),
   );
-  const id = last === undefined ? 0 : last.id + last.from;
+  // A lost cluster may have folded after its last restore point. The objects of the targets then have batches in the lanes of that fold.
+  const id = Math.max(last === undefined ? 0 : last.id + last.from, generationOf(image) * foldIdJump);
   const copies = configs.topicConfig(image, name).cleanupPolicy.includes('compact');
   return { ...topicFold({ id, from, to, copies, inherits: true, drainUntilMs, history }), phase: 'prepare' };
 }

@@ -12,6 +12,7 @@ import { recordOfPartition, targetReplicas } from '../../metadata/partition-imag
 import type { TopicImage } from '../../metadata/topics.ts';
 import { apiError, noError, type ApiError } from '../api-error.ts';
 import type { ControllerView } from '../controller-view.ts';
+import { generationOf, leaderEpochJump } from '../../metadata/restore-state.ts';
 import { startOrderBarrier } from './order-barrier-start.ts';
 import { foldRunningError, foldRecords, undone } from './partition-fold.ts';
 import { PartitionLimit } from './partition-limit.ts';
@@ -116,7 +117,9 @@ function grow(
   const records = partitions.map((partition, index): MetadataRecord => {
     const value = recordOfPartition(topic.id, partitionId(before + index), partition);
     // A partition that a fold has removed continues after its last leader epoch.
-    value.leaderEpoch = (fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
+    const afterFold = (fold?.history[before + index]?.leaderEpoch ?? -1) + 1;
+    // A lost cluster may have added this index after its last restore point. Its objects must not have the epochs of the new partition.
+    value.leaderEpoch = Math.max(afterFold, generationOf(view.image) * leaderEpochJump);
     return { type: 'PartitionRecord', value };
   });
   return [...(reopens ? foldRecords(topic, undone(fold), now) : []), ...records, ...barrier];

@@ -27,6 +27,8 @@ import {
 import { lastPointsOfTopics } from '../../../core/remote/saved-topics.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
 import { type ControllerGate, ProposalError } from '../../controller/controller-gate.ts';
+import { readPoints } from '../invalid/invalid-objects.ts';
+import type { InvalidReview } from '../invalid/invalid-review.ts';
 import type { Ownership } from './ownership.ts';
 import type { PointCatalog } from './point-catalog.ts';
 import type { PointStore } from './point-store.ts';
@@ -38,6 +40,7 @@ export interface PointDriverOptions extends Omit<SurveyContext, 'requireActive'>
   readonly store: PointStore;
   readonly catalog: PointCatalog;
   readonly ownership: Ownership;
+  readonly review: InvalidReview;
   readonly isActive: () => boolean;
   /** Resolves to the reason why the cluster cannot write objects, if there is one. */
   readonly featureProblem: () => Promise<string | undefined>;
@@ -192,13 +195,15 @@ export class PointDriver {
     newest: RestorePoint,
     copies: ReadonlyMap<string, number>,
   ): Promise<void> {
-    const { store } = this.#options;
+    const { store, review } = this.#options;
     const last = points.at(-1)!;
+    const intact = [...(await readPoints(store, points.slice(0, -1))), { listed: last, point: newest }];
     const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
+    for (const listed of await review.run(intact)) kept.add(listed);
     const needless = new Set(copies.keys().filter((key) => (writerOfCopy(key) ?? last.id) < last.id));
-    for (const listed of kept)
-      for (const saved of (listed === last ? newest : await store.read(listed))?.partitions ?? [])
+    for (const { point } of intact.filter(({ listed }) => kept.has(listed)))
+      for (const saved of point.partitions)
         for (const copy of saved.copies) needless.delete(copyKey(store.clusterId, saved, copy));
     assert(kept.has(last), 'the newest restore point is never deleted');
     assert(

@@ -81,6 +81,7 @@ export class RestorePoints {
       store,
       catalog: this.catalog,
       ownership,
+      review: tiered.review,
       isActive: () => options.isActiveController() && !calls.isClosed,
       ask: (broker, request) =>
         this.#brokers.ask(broker, savePartitionsApi, request, (own) => this.jobs.answer(own)),

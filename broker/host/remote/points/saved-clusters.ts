@@ -31,16 +31,21 @@ function clusterIdOf(folder: string): string | undefined {
 
 export const newestTimeOf = ({ points }: SavedCluster): number => points.at(-1)!.timeMs;
 
-/** Sorted by id. The points of the cluster `exceptId` are not listed. */
-export async function savedClusters(reader: BucketReader, exceptId?: string): Promise<SavedCluster[]> {
+/** Sorted. It includes clusters without a restore point. */
+export async function clusterIdsIn(reader: BucketReader): Promise<string[]> {
   const folders = await reader.retry(async () => {
     const found: string[] = [];
     for await (const page of reader.calls.pages({ prefix: '', groupsFolders: true }))
       found.push(...page.folders);
     return found;
   });
+  return folders.flatMap((folder) => clusterIdOf(folder) ?? []);
+}
+
+/** Sorted by id. The points of the cluster `exceptId` are not listed. */
+export async function savedClusters(reader: BucketReader, exceptId?: string): Promise<SavedCluster[]> {
   const clusters: SavedCluster[] = [];
-  for (const clusterId of folders.flatMap((folder) => clusterIdOf(folder) ?? []))
+  for (const clusterId of await clusterIdsIn(reader))
     if (clusterId !== exceptId) clusters.push({ clusterId, points: await reader.pointsOf(clusterId).list() });
   return clusters.filter(({ points }) => points.length > 0);
 }

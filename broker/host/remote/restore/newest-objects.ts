@@ -3,10 +3,14 @@
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { leaderEpochJump } from '../../../core/metadata/restore-state.ts';
+import { affects, lastRecordEpoch, type Invalidation } from '../../../core/remote/invalidation.ts';
 import { decodeTrailer } from '../../../core/remote/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
-import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
+import { runsOf, startAfterInvalid } from '../../../core/remote/object-runs.ts';
+import type { ValidOffsets } from '../../../core/remote/valid-offsets.ts';
 import type { ListedRemoteObject } from '../bucket-calls.ts';
+import { InvalidationStore } from '../invalid/invalidation-store.ts';
 import type { PointStore } from '../points/point-store.ts';
 import type { RestoreRun } from './restore-run.ts';
 
@@ -18,20 +22,29 @@ export interface FoundPartition {
   readonly missing: readonly ValidOffsets[];
 }
 
-/** The longest runs of offsets that valid objects cover, in order. */
-function runsOf(
-  objects: readonly RemoteObject[],
-  history: readonly EpochStart[],
-  start: number,
-): ValidOffsets[] {
-  const runs: ValidOffsets[] = [];
-  const parts = objects.flatMap((object) => validOffsets(object, history, start) ?? []);
-  for (const { from, end } of parts.sort((left, right) => left.from - right.from)) {
-    const last = runs.at(-1);
-    if (last === undefined || last.end < from) runs.push({ from, end });
-    else runs[runs.length - 1] = { from: last.from, end: Math.max(last.end, end) };
-  }
-  return runs;
+const generationOfEpoch = (epoch: number): number => Math.floor(epoch / leaderEpochJump);
+
+/**
+ * True if the object is of a cluster that was restored from another point, and has other records at offsets of this one. Its trailer may
+ * have forgotten those offsets, but the invalidations of that restore have not.
+ */
+function isOfOtherHistory(
+  saved: SavedPartition,
+  object: RemoteObject,
+  {
+    epochs,
+    invalidations,
+  }: { readonly epochs: readonly EpochStart[]; readonly invalidations: readonly Invalidation[] },
+): boolean {
+  const leaderEpoch = lastRecordEpoch(saved);
+  if (leaderEpoch < 0 || generationOfEpoch(object.leaderEpoch) === generationOfEpoch(leaderEpoch))
+    return false;
+  const last = { leaderEpoch, baseOffset: saved.endOffset - 1, endOffset: saved.endOffset };
+  const epochThere = epochs.findLast(({ startOffset }) => startOffset < saved.endOffset)?.epoch;
+  if (epochThere !== undefined) return epochThere !== leaderEpoch;
+  return invalidations.some(
+    (invalidation) => invalidation.endEpoch <= object.leaderEpoch && affects(invalidation, last),
+  );
 }
 
 /** The last leader that has uploaded knows the history of the log best. Its trailer has it. */
@@ -39,12 +52,18 @@ async function extended(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
   saved: SavedPartition,
-  objects: readonly RemoteObject[],
+  {
+    objects,
+    invalidations,
+  }: { readonly objects: readonly RemoteObject[]; readonly invalidations: readonly Invalidation[] },
 ): Promise<SavedPartition> {
   const lastEpoch = saved.epochs.at(-1)?.epoch ?? -1;
-  const newer = objects.filter(
-    ({ leaderEpoch, endOffset }) => leaderEpoch >= lastEpoch && endOffset > saved.endOffset,
-  );
+  const newer = objects
+    .filter(({ leaderEpoch, endOffset }) => leaderEpoch >= lastEpoch && endOffset > saved.endOffset)
+    // A partition that was never saved has no leader epochs that could tell its objects from those of a lost cluster.
+    .filter(
+      (object) => lastEpoch >= 0 || !invalidations.some((invalidation) => affects(invalidation, object)),
+    );
   newer.sort((left, right) => right.leaderEpoch - left.leaderEpoch || right.endOffset - left.endOffset);
   for (const object of newer) {
     const trailer = await store.download(object.key, [object.dataBytes, object.trailerBytes], (bytes) =>
@@ -54,20 +73,34 @@ async function extended(
       run.ports.logger.error('an object after the restore point is damaged', { key: object.key });
       continue;
     }
+    if (isOfOtherHistory(saved, object, { epochs: trailer.epochs, invalidations })) continue;
     const usable = objects.filter(
       ({ endOffset, leaderEpoch }) => leaderEpoch < object.leaderEpoch || endOffset <= object.endOffset,
     );
-    const end = runsOf(usable, trailer.epochs, saved.startOffset).at(-1)?.end ?? 0;
+    const startOffset = Math.max(
+      saved.startOffset,
+      startAfterInvalid(objects, trailer.epochs, invalidations),
+    );
+    const end = runsOf(usable, trailer.epochs, startOffset).at(-1)?.end ?? 0;
     if (end > saved.endOffset)
-      return { ...saved, copiedOffset: end, endOffset: end, epochs: [...trailer.epochs], copies: [] };
+      return {
+        ...saved,
+        startOffset,
+        copiedOffset: end,
+        endOffset: end,
+        epochs: [...trailer.epochs],
+        copies: [],
+      };
   }
   return saved;
 }
 
+/** Without `knownInvalidations`, it lists the invalidations of the partition. */
 export async function withNewestObjects(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
   inPoint: SavedPartition,
+  knownInvalidations?: readonly Invalidation[],
 ): Promise<FoundPartition> {
   const prefix = partitionPrefix(store.clusterId, inPoint.topicId, inPoint.index);
   const listed = await run.retry(async () => {
@@ -76,13 +109,22 @@ export async function withNewestObjects(
     return all;
   });
   const objects = listed.filter(({ isWhole }) => isWhole);
-  const saved = await extended(run, store, inPoint, objects);
+  const { calls, ports } = run;
+  const retry = <T>(work: () => Promise<T>): Promise<T> => run.retry(work);
+  const invalidationStore = new InvalidationStore({
+    calls,
+    crc32c: ports.crc32c,
+    clusterId: store.clusterId,
+    retry,
+  });
+  const invalidations = knownInvalidations ?? (await invalidationStore.list(inPoint.topicId, inPoint.index));
+  const saved = await extended(run, store, inPoint, { objects, invalidations });
   const { startOffset, copiedOffset } = saved;
   const runs = runsOf(objects, saved.epochs as EpochStart[], startOffset).filter(
     ({ from }) => from < copiedOffset,
   );
   const missing = [...runs, { from: copiedOffset }]
-    .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? startOffset, end: from }))
+    .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? inPoint.startOffset, end: from }))
     .filter(({ from, end }) => from < end);
   const highestEpoch = listed.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), -1);
   return { saved: { ...saved, startOffset: runs[0]?.from ?? copiedOffset }, highestEpoch, missing };

@@ -4,19 +4,18 @@
 
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { leaderEpochJump } from '../../../core/metadata/restore-state.ts';
 import { storedTopic } from '../../../core/metadata/topics.ts';
+import type { ListedInvalidation } from '../../../core/remote/invalidation.ts';
 import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
 import { type ListedPoint, ownerName, pointId } from '../../../core/remote/point-key.ts';
-import {
-  imageOf,
-  leaderEpochJump,
-  producerIdJump,
-  withJumps,
-} from '../../../core/remote/restored-metadata.ts';
+import { imageOf, producerIdJump, withJumps } from '../../../core/remote/restored-metadata.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
+import { readPoints } from '../invalid/invalid-objects.ts';
 import type { PointStore } from '../points/point-store.ts';
 import { type FoundPartition, withNewestObjects } from './newest-objects.ts';
 import type { ChosenPoint } from './point-choice.ts';
+import { writeRestoreInvalidations } from './restore-invalidations.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
 export interface RestorePlan {
@@ -63,9 +62,13 @@ async function findRecords(
   run: RestoreRun,
   store: PointStore,
   partitions: readonly SavedPartition[],
-  image: MetadataImage,
+  {
+    image,
+    invalidations,
+  }: { readonly image: MetadataImage; readonly invalidations: readonly ListedInvalidation[] },
 ): Promise<Map<string, FoundPartition>> {
   const copies = await store.listCopies();
+  const invalidationsByPartition = Map.groupBy(invalidations, partitionKey);
   const found = new Map<string, FoundPartition>();
   run.step = () => `checking the objects: ${found.size} of ${partitions.length} partitions`;
   await processInParallel(
@@ -74,7 +77,7 @@ async function findRecords(
     async (saved) => {
       const hasObjects = saved.isTiered || saved.startOffset < saved.copiedOffset;
       const one = hasObjects
-        ? await withNewestObjects(run, store, saved)
+        ? await withNewestObjects(run, store, saved, invalidationsByPartition.get(partitionKey(saved)) ?? [])
         : { saved, highestEpoch: -1, missing: [] };
       const [key] = store.missingCopies(one.saved, copies);
       if (key !== undefined) throw damagedCopy(key, nameIn(image, saved));
@@ -101,15 +104,18 @@ export async function writePlan(
   const wanted = source.partitions.map((saved) =>
     emptyIds.includes(saved.topicId) ? emptied(saved) : saved,
   );
-  const found = await findRecords(run, store, wanted, image);
+  const knownInvalidations = await run.invalidationsOf(chosen.clusterId).list();
+  const found = await findRecords(run, store, wanted, { image, invalidations: knownInvalidations });
   const generation = chosen.points.at(-1)!.generation + 1;
   // Restores in between have used the next epochs and ids.
   const jumps = generation - chosen.point.generation;
+  // Partitions that are added to the restored cluster begin here too.
+  const firstEpoch = generation * leaderEpochJump;
   const epochs = new Map<string, number>();
   const partitions = wanted.map((one) => {
     const { saved, highestEpoch } = found.get(partitionKey(one))!;
     const { leaderEpoch } = storedTopic(image.topics, one.topicId)!.partitions[one.index]!;
-    const epoch = Math.max(leaderEpoch + jumps * leaderEpochJump, highestEpoch + leaderEpochJump);
+    const epoch = Math.max(leaderEpoch + jumps * leaderEpochJump, highestEpoch + leaderEpochJump, firstEpoch);
     epochs.set(partitionKey(one), epoch);
     const older = saved.epochs.filter(({ startOffset }) => startOffset < saved.endOffset);
     return { ...saved, epochs: [...older, { epoch, startOffset: saved.endOffset }] };
@@ -125,6 +131,17 @@ export async function writePlan(
   const missing = [...found.values()].flatMap((one) =>
     one.missing.map((range) => ({ partition: nameIn(image, one.saved), ...range })),
   );
+  const points = await readPoints(store, chosen.points);
   run.step = () => 'writing the plan';
-  return { owner, point, missing, listed: await store.write(pointId(owner, number), point) };
+  const listed = await store.write(pointId(owner, number), point);
+  run.step = () => 'noting the records that the restore leaves out';
+  await writeRestoreInvalidations(run, {
+    clusterId: chosen.clusterId,
+    plan: point,
+    firstEpoch,
+    points,
+    knownInvalidations,
+    found,
+  });
+  return { owner, point, missing, listed };
 }

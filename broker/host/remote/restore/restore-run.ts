@@ -3,6 +3,7 @@
 import { type ObjectStore, ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import { BucketCalls } from '../bucket-calls.ts';
+import { InvalidationStore } from '../invalid/invalidation-store.ts';
 import { PointStore } from '../points/point-store.ts';
 
 /** The restore cannot go on. The message is one line for the administrator. */
@@ -85,6 +86,11 @@ export class RestoreRun {
       }
       await this.calls.pause(this.calls.backOffMs(failures));
     }
+  }
+
+  invalidationsOf(clusterId: string): InvalidationStore {
+    const retry = <T>(work: () => Promise<T>): Promise<T> => this.retry(work);
+    return new InvalidationStore({ calls: this.calls, crc32c: this.ports.crc32c, clusterId, retry });
   }
 
   pointsOf(clusterId: string): PointStore {

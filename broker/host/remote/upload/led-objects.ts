@@ -1,10 +1,12 @@
-// The objects of a partition that this broker leads, for one leader epoch. It runs one job at a time: list, delete or upload. A failed job is
-// repeated for ever, after a pause with jitter. A partition without new records and without expired objects makes no request.
+// The objects of a partition that this broker leads, for one leader epoch. It runs one job at a time: list, correct invalidations,
+// delete or upload. A failed job is repeated for ever, after a pause with jitter. A partition without new records and without expired
+// objects makes no request.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import { leaderEpochJump } from '../../../core/metadata/restore-state.ts';
 import { uploadedTags } from '../../../core/remote/fetch-tags.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import { type ObjectSummary, spanOf } from '../../../core/remote/object-summary.ts';
@@ -13,6 +15,7 @@ import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offs
 import { bucketLimits } from '../../../limits.ts';
 import { CorruptLogError } from '../../../log/corrupt-log.ts';
 import { processInParallel } from '../../../log/parallel-work.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
 import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import { expiredSegments } from '../../../log/retention.ts';
 import { sealedSegments } from '../../../log/segment/sealed-segments.ts';
@@ -22,6 +25,8 @@ import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketCheck } from '../bucket-check.ts';
+import type { InvalidationStore } from '../invalid/invalidation-store.ts';
+import { KeptObjects } from '../invalid/kept-objects.ts';
 import type { ObjectDamages } from '../object-damages.ts';
 import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
 import type { ObjectUploads } from './object-uploads.ts';
@@ -33,6 +38,9 @@ export interface LedObjectsContext {
   readonly calls: BucketCalls;
   readonly check: BucketCheck;
   readonly uploads: ObjectUploads;
+  readonly invalidations: InvalidationStore;
+  /** True while the invalidations of an unclean election are not in the bucket. */
+  readonly awaitsInvalidations: (log: PartitionLog) => boolean;
   readonly listings: ConcurrencyLimit;
   /** False stops all uploads and deletions. */
   readonly mayWrite: () => boolean;
@@ -51,6 +59,7 @@ export interface LedPlace {
 type Job = () => Promise<void>;
 
 const listingRestMs = 10_000;
+const gapListingMs = 30_000;
 const deletionRetryMs = 60_000;
 const deletionsInFlight = 4;
 
@@ -70,6 +79,8 @@ export class LedObjects {
   #listed = { at: -Infinity, damages: 0, firstEnd: Infinity, hasInvalid: false };
   #listAgainAt = Infinity;
   #garbage: RemoteObject[] = [];
+  /** As of the last listing. */
+  #kept: KeptObjects | undefined;
   #verifiedKey: string | undefined;
   readonly #corruptKeys = new Set<string>();
   #isBusy = false;
@@ -152,6 +163,7 @@ export class LedObjects {
   }
 
   get #deletableBelow(): number {
+    if (this.#context.awaitsInvalidations(this.place.leader.stored.log)) return 0;
     return Math.min(this.#agedStart, this.#confirmedStart);
   }
 
@@ -250,9 +262,18 @@ export class LedObjects {
 
   #nextJob(pendingEnd: number | undefined): Job | undefined {
     const { check, listings, mayWrite, config, isDiskFilling } = this.#context;
-    const { log } = this.place.leader.stored;
-    if (this.#hasEnded || check.checksChecksums === undefined || log.logEndOffset === 0) return undefined;
+    const {
+      stored: { log },
+      leaderEpoch,
+    } = this.place.leader;
+    // After a restore, the prefix of an empty log may have objects of the lost cluster.
+    const mayHaveObjects = log.logEndOffset > 0 || (this.isTiered && leaderEpoch >= leaderEpochJump);
+    if (this.#hasEnded || check.checksChecksums === undefined || !mayHaveObjects) return undefined;
     if (!mayWrite() && !log.hasRemoteRecords) return undefined;
+    // Once the start has passed an invalid object, only its invalidation protects it. So the invalidations come before any deletion or listing.
+    const kept = this.#kept;
+    if (kept?.hasWrongInvalidations === true && mayWrite())
+      return () => kept.correctInvalidations(this.place.topic.name);
     if (this.#garbage.length > 0) return () => this.#delete();
     if (this.#needsListing()) return () => listings.run(() => this.#list());
     if (pendingEnd === undefined || !this.#mayUpload) return undefined;
@@ -273,10 +294,14 @@ export class LedObjects {
     if (this.summary === undefined) return true;
     if (this.#now - at < listingRestMs) return false;
     if (this.#now >= this.#listAgainAt || damages !== this.place.damages.version) return true;
+    // An administrator may put a missing object back.
+    if (this.#now - at >= gapListingMs && this.gaps.length > 0) return true;
     const below = this.#deletableBelow;
     return (
       this.#context.mayWrite() &&
-      (firstEnd <= below || (hasInvalid && mayDeleteInvalid(this.place.leader, below)))
+      (firstEnd <= below ||
+        this.#kept?.hasExpired === true ||
+        (hasInvalid && mayDeleteInvalid(this.place.leader, below)))
     );
   }
 
@@ -285,7 +310,8 @@ export class LedObjects {
     const { leader, prefix, damages } = this.place;
     const { version } = damages;
     const isDamaged = (key: string): boolean => damages.has(key) || this.#corruptKeys.has(key);
-    const order = { leader, prefix, confirmedStart: this.#deletableBelow, isDamaged };
+    const kept = new KeptObjects(this.#context, leader);
+    const order = { leader, prefix, confirmedStart: this.#deletableBelow, isDamaged, kept };
     const survey = await surveyObjects(this.#context.calls, order);
     if (this.#hasEnded) return;
     if (survey.foreign !== undefined) {
@@ -294,9 +320,11 @@ export class LedObjects {
     }
     if (!(await this.#isVerified(survey))) return this.#list();
     const { summary, garbage, firstEnd, hasInvalid } = survey;
-    const mayBeLate = this.summary === undefined && (this.isTiered || firstEnd < Infinity);
+    const mayBeLate = this.summary === undefined && (this.isTiered || firstEnd < Infinity || kept.count > 0);
     if (this.#now >= this.#listAgainAt) this.#listAgainAt = Infinity;
     if (mayBeLate) this.#listAgainAt = this.#now + bucketLimits.lateRequestMs;
+    if (kept.count > (this.#kept?.count ?? 0)) kept.log(this.place.topic.name);
+    this.#kept = kept;
     const gapsBefore = this.gaps.length;
     [this.summary, this.#garbage] = [summary, garbage];
     this.#listed = { at: this.#now, damages: version, firstEnd, hasInvalid };

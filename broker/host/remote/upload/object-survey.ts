@@ -1,5 +1,6 @@
 // Lists all objects of a partition, page by page. It sums up the valid ones, and finds those that the leader may delete: objects that end at
-// or below a confirmed log start, and invalid ones of earlier epochs. An object of a later epoch is never among them.
+// or below a confirmed log start, and invalid ones of earlier epochs. An object of a later epoch is never among them,
+// nor one with invalid records whose period has not ended.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
@@ -9,6 +10,7 @@ import { ObjectSummary, spanOf } from '../../../core/remote/object-summary.ts';
 import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { BucketCalls } from '../bucket-calls.ts';
+import type { KeptObjects } from '../invalid/kept-objects.ts';
 
 export interface SurveyOrder {
   readonly leader: PartitionLeader;
@@ -16,6 +18,8 @@ export interface SurveyOrder {
   /** No replica that can become the leader has a lower log start. */
   readonly confirmedStart: number;
   readonly isDamaged: (key: string) => boolean;
+  /** It is new for each survey. */
+  readonly kept: KeptObjects;
 }
 
 export interface ObjectSurvey {
@@ -24,9 +28,9 @@ export interface ObjectSurvey {
   readonly garbage: RemoteObject[];
   /** The valid object that reaches furthest. */
   newest: (RemoteObject & { readonly validEnd: number }) | undefined;
-  /** The lowest end of the objects that are no garbage; Infinity without one. */
+  /** The lowest end of the objects that are neither garbage nor kept; Infinity without one. */
   firstEnd: number;
-  /** Invalid objects remain. */
+  /** Invalid objects remain whose period has ended. */
   hasInvalid: boolean;
   /** An object that this log cannot have supplied. Another leader has taken over, or the disks are older than the bucket. */
   foreign: string | undefined;
@@ -76,7 +80,7 @@ export function assertValid(
 
 /** Rejects with ObjectStoreError. */
 export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Promise<ObjectSurvey> {
-  const { leader, prefix, confirmedStart } = order;
+  const { leader, prefix, confirmedStart, kept } = order;
   const { log } = leader.stored;
   const { logStartOffset } = log;
   const history = historyOf(leader);
@@ -91,6 +95,7 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
     foreign: undefined,
   };
   for await (const page of calls.objects(prefix, 0, 1_000)) {
+    await kept.prepare(page, history, confirmedStart);
     if (leader.hasEnded || log.closed) break;
     for (const object of page) {
       const { key, leaderEpoch, endOffset } = object;
@@ -101,14 +106,15 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
         survey.foreign = key;
         continue;
       }
-      if (endOffset <= confirmedStart && survey.garbage.length < garbageMax) {
+      const isKept = kept.judge(object, history);
+      if (endOffset <= confirmedStart && !isKept && survey.garbage.length < garbageMax) {
         survey.garbage.push(object);
         continue;
       }
-      survey.firstEnd = Math.min(survey.firstEnd, endOffset);
+      if (!isKept) survey.firstEnd = Math.min(survey.firstEnd, endOffset);
       const valid = validOffsets(object, history, logStartOffset);
       if (valid === undefined) {
-        if (endOffset > logStartOffset && invalid.length <= garbageMax) invalid.push(object);
+        if (!isKept && endOffset > logStartOffset && invalid.length <= garbageMax) invalid.push(object);
       } else if (object.isWhole && !order.isDamaged(key)) {
         assertValid(leader, object, valid);
         survey.summary.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));

@@ -1,9 +1,33 @@
 // Shows the objects of a partition to retention, as its oldest segments. So holds and the reports of lost records cover the bucket.
 
 import { partOf } from '../../../core/remote/object-summary.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
 import type { RetainedSegment, RetentionFacts } from '../../../log/retention.ts';
 import type { RemoteRetention } from '../../replication/tiering.ts';
 import type { LedObjects } from './led-objects.ts';
+
+/**
+ * For a leader that cannot list its objects. Expired segments can leave the disk only after the records before them, which are in the bucket.
+ * Those were written before the first segment. So they expire with it, but never before the time of its last write has expired too: its
+ * records may have old timestamps.
+ */
+export function unlistedRetention(log: PartitionLog, local: RetentionFacts): RemoteRetention | undefined {
+  const { logStartOffset, localStartOffset } = log;
+  const first = local.sealed.find(
+    ({ nextBaseOffset, bytes }) => nextBaseOffset > localStartOffset && bytes > 0,
+  );
+  const segment = log.segments.find(({ baseOffset }) => baseOffset === first?.baseOffset);
+  if (first?.maxTimestamp === undefined || segment === undefined) return undefined;
+  const unlisted = {
+    baseOffset: logStartOffset,
+    nextBaseOffset: localStartOffset,
+    dataEndOffset: localStartOffset,
+    bytes: 0,
+    // The facts about the segment have read this time already.
+    maxTimestamp: Math.max(first.maxTimestamp, segment.lastWriteTime),
+  };
+  return { segments: [unlisted], abandonedBelow: 0 };
+}
 
 export function remoteRetention(
   led: LedObjects,

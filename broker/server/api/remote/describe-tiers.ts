@@ -1,7 +1,11 @@
 // DescribeTiers (key 1060), version 0. Caudal's own API. Says which records of a partition are on the disk, and which in the bucket.
 // It answers from the leader's listing and its segments, and never asks the bucket. So pages can poll it, also during an outage.
 // A partition that is named twice is answered once.
+//
+// With `asksContinuation`, any replica of a partition without a leader says where its log would continue after an unclean election. Only
+// this question lists objects.
 
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import {
   describeTiersApi,
@@ -14,7 +18,8 @@ import {
 import type { TieredStorage } from '../../../host/remote/tiered-storage.ts';
 import type { PartitionLeader } from '../../../host/replication/partition-leader.ts';
 import type { TimestampLookups } from '../../../host/replication/read/timestamp-lookups.ts';
-import type { ReplicaManager } from '../../../host/replication/replica-manager.ts';
+import { noLeader } from '../../../core/metadata/partition-image.ts';
+import type { HostedTopic, ReplicaManager } from '../../../host/replication/replica-manager.ts';
 import { type AnyRoute, route } from '../../route.ts';
 
 export interface DescribeTiersDependencies {
@@ -57,6 +62,46 @@ async function tiersOf(
   });
 }
 
+async function continuationOf(
+  { tiered }: DescribeTiersDependencies,
+  topic: HostedTopic | undefined,
+  partitionIndex: number,
+): Promise<DescribeTiersResponsePartition | undefined> {
+  const replica = topic?.replicas[partitionIndex];
+  if (tiered === undefined || topic === undefined || replica === undefined) return undefined;
+  if (topic.image.partitions[partitionIndex]!.leader !== noLeader) return undefined;
+  try {
+    const continuation = await tiered.recoveries.continuationOf(topic, replica);
+    if (continuation === undefined) return undefined;
+    return describeTiersResponsePartition({
+      partitionIndex,
+      continuedStartOffset: continuation.startOffset,
+      continuedEndOffset: continuation.endOffset,
+      continuedLeaderEpoch: continuation.epochs.at(-1)?.epoch ?? -1,
+    });
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error;
+    if (!tiered.recoveries.needsBucket(topic, replica)) return undefined;
+    return describeTiersResponsePartition({ partitionIndex, errorCode: errorCode.KAFKA_STORAGE_ERROR });
+  }
+}
+
+async function describeContinuations(
+  dependencies: DescribeTiersDependencies,
+  { topics }: DescribeTiersRequest,
+): Promise<DescribeTiersResponse> {
+  const response = describeTiersResponse();
+  for (const [name, asked] of Map.groupBy(topics, (topic) => topic.name)) {
+    const partitions: DescribeTiersResponsePartition[] = [];
+    for (const number of new Set(asked.flatMap((topic) => topic.partitions))) {
+      const answer = await continuationOf(dependencies, dependencies.replicas.topicByName(name), number);
+      if (answer !== undefined) partitions.push(answer);
+    }
+    response.topics.push({ name, errorCode: errorCode.NONE, partitions });
+  }
+  return response;
+}
+
 async function describeTiers(
   dependencies: DescribeTiersDependencies,
   request: DescribeTiersRequest,
@@ -84,7 +129,8 @@ export const describeTiersRoute = (dependencies: DescribeTiersDependencies): Any
     guard: (guards) => guards.describeTiers,
     quota: { kind: 'request' },
     isWrite: false,
-    handle: (request) => describeTiers(dependencies, request),
+    handle: (request) =>
+      (request.asksContinuation ? describeContinuations : describeTiers)(dependencies, request),
     failure: ({ topics }, code) =>
       describeTiersResponse({
         topics: topics.map(({ name }) => ({ name, errorCode: code, partitions: [] })),

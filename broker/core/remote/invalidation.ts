@@ -1,0 +1,171 @@
+// An invalidation notes in the bucket that records have left the history of a log, by an unclean election or a restore. Objects and copies with such
+// records are invalid, and stay for `caudal.remote.invalid.keep.ms` from the time of the invalidation. They may be the last copy of those records.
+//
+//   CLUSTER/invalidations/TOPIC-ID/PARTITION/firstEpoch-endEpoch-offset-since-until-crc        content: the name of the topic
+//
+// The leader epochs of a log cannot replace the invalidations. They have no time, and the log forgets them when its start moves.
+
+import type { TopicId } from '../../../common/base/brand.ts';
+import type { SavedPartition } from '../../../common/protocol/generated/record/saved-partition.ts';
+import { clusterPrefix, type ObjectFacts } from './object-key.ts';
+
+/** The records of the leader epochs from `firstEpoch` to `endEpoch - 1` are invalid from `offset` on. */
+export interface Invalidation {
+  readonly firstEpoch: number;
+  readonly endEpoch: number;
+  readonly offset: number;
+}
+
+export interface InvalidatedPartition {
+  readonly topicId: TopicId;
+  readonly index: number;
+}
+
+export interface InvalidationFacts extends Invalidation, InvalidatedPartition {
+  readonly sinceMs: number;
+  /** For commands that read only the bucket. Brokers add the present value of the setting to `sinceMs`. */
+  readonly untilMs: number;
+  /** CRC-32C of the content. */
+  readonly crc: number;
+}
+
+export interface ListedInvalidation extends InvalidationFacts {
+  readonly key: string;
+  readonly bytes: number;
+}
+
+/** Records of one leader epoch: an object, or a part of a copy. */
+export type EpochRange = Pick<ObjectFacts, 'baseOffset' | 'endOffset' | 'leaderEpoch'>;
+
+/** The leader epochs of a log, and its offsets. A partition of a restore point has this form too. */
+export type LogHistory = Pick<SavedPartition, 'startOffset' | 'endOffset'> & {
+  readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[];
+};
+
+const keyForm =
+  /^([\w-]{22})\/(\d{1,10})\/(\d{1,10})-(\d{1,10})-(\d{1,16})-(\d{1,15})-(\d{1,15})-([0-9a-f]{8})$/;
+
+/** The end of the year 9999. Later times cannot be printed. */
+const untilMsMax = 253_402_300_799_000;
+
+export const invalidationsPrefix = (clusterId: string): string => `${clusterPrefix(clusterId)}invalidations/`;
+
+export function invalidationKey(clusterId: string, invalidation: InvalidationFacts): string {
+  const crc = invalidation.crc.toString(16).padStart(8, '0');
+  const fields = [
+    invalidation.firstEpoch,
+    invalidation.endEpoch,
+    invalidation.offset,
+    invalidation.sinceMs,
+    invalidation.untilMs,
+    crc,
+  ];
+  return `${invalidationsPrefix(clusterId)}${invalidation.topicId}/${invalidation.index}/${fields.join('-')}`;
+}
+
+/** Undefined for a key of another form. */
+export function parseInvalidationKey(
+  clusterId: string,
+  key: string,
+  bytes: number,
+): ListedInvalidation | undefined {
+  const fields = keyForm.exec(key.slice(invalidationsPrefix(clusterId).length));
+  if (fields === null) return undefined;
+  const at = (index: number): number => Number(fields[index]);
+  return {
+    key,
+    bytes,
+    topicId: fields[1] as TopicId,
+    index: at(2),
+    firstEpoch: at(3),
+    endEpoch: at(4),
+    offset: at(5),
+    sinceMs: at(6),
+    untilMs: Math.min(untilMsMax, at(7)),
+    crc: Number.parseInt(fields[8]!, 16),
+  };
+}
+
+export const keptUntil = (sinceMs: number, keepMs: number): number => Math.min(untilMsMax, sinceMs + keepMs);
+
+export const affects = (invalidation: Invalidation, { leaderEpoch, endOffset }: EpochRange): boolean =>
+  invalidation.firstEpoch <= leaderEpoch &&
+  leaderEpoch < invalidation.endEpoch &&
+  invalidation.offset < endOffset;
+
+/** The first invalid offset of a range that the invalidation affects. */
+export const invalidFrom = (invalidation: Invalidation, range: EpochRange): number =>
+  Math.max(invalidation.offset, range.baseOffset);
+
+/**
+ * The invalidation from whose time the range is kept. It is the one that takes the most records, and the earliest among equals. So a later invalidation
+ * begins the period again only if it makes more records of the range invalid.
+ */
+export function invalidationOf(
+  range: EpochRange,
+  invalidations: readonly ListedInvalidation[],
+): ListedInvalidation | undefined {
+  return invalidations
+    .filter((invalidation) => affects(invalidation, range))
+    .sort(
+      (left, right) => invalidFrom(left, range) - invalidFrom(right, range) || left.sinceMs - right.sinceMs,
+    )[0];
+}
+
+/** -1 for a log without records. */
+export function lastRecordEpoch({ epochs, startOffset, endOffset }: LogHistory): number {
+  if (startOffset >= endOffset) return -1;
+  return epochs.findLast((start) => start.startOffset < endOffset)?.epoch ?? -1;
+}
+
+export interface InvalidationsOfNewEpoch {
+  /** The records of all earlier epochs after the end of the log. */
+  readonly tail: Invalidation;
+  /** The records of the epochs that the log has missed, also below its end. Undefined if there can be none. */
+  readonly missedEpochs: Invalidation | undefined;
+}
+
+/** The records that a log loses when `epoch` begins at its end. */
+export function invalidationsOfNewEpoch(log: LogHistory, epoch: number): InvalidationsOfNewEpoch {
+  const lastEpoch = lastRecordEpoch(log);
+  const hasMissed = lastEpoch >= 0 && lastEpoch + 1 < epoch;
+  return {
+    tail: { firstEpoch: 0, endEpoch: epoch, offset: log.endOffset },
+    missedEpochs: hasMissed
+      ? { firstEpoch: lastEpoch + 1, endEpoch: epoch, offset: log.startOffset }
+      : undefined,
+  };
+}
+
+/**
+ * The invalidation for a range that reaches beyond the start of a later epoch of the log. Compaction can only delay the start of an epoch, so the
+ * result is right for compacted logs too.
+ */
+export function overlapInvalidation(
+  range: EpochRange,
+  { epochs }: Pick<LogHistory, 'epochs'>,
+): Invalidation | undefined {
+  const { leaderEpoch, endOffset } = range;
+  const next = epochs.find(({ epoch }) => epoch > leaderEpoch);
+  if (next === undefined || next.startOffset >= endOffset) return undefined;
+  return { firstEpoch: leaderEpoch, endEpoch: leaderEpoch + 1, offset: next.startOffset };
+}
+
+/** Of several invalidations for the same epochs, only the one with the lowest offset is needed. */
+export function lowestInvalidations(invalidations: readonly Invalidation[]): Invalidation[] {
+  const byEpochs = Map.groupBy(invalidations, ({ firstEpoch, endEpoch }) => `${firstEpoch}-${endEpoch}`);
+  return Array.from(byEpochs.values(), (same) =>
+    same.reduce((lowest, invalidation) => (invalidation.offset < lowest.offset ? invalidation : lowest)),
+  );
+}
+
+/** True if the log has records that the invalidation calls invalid. A later election or restore has then brought them back. */
+export function isUndone(invalidation: Invalidation, { epochs, endOffset }: LogHistory): boolean {
+  return epochs.some(({ epoch, startOffset }, at) => {
+    const end = Math.min(endOffset, epochs[at + 1]?.startOffset ?? Infinity);
+    return (
+      startOffset < end &&
+      affects(invalidation, { leaderEpoch: epoch, baseOffset: startOffset, endOffset: end })
+    );
+  });
+}

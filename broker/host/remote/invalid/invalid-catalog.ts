@@ -1,0 +1,34 @@
+// The invalid objects of a bucket with the names of their topics, for `caudal restore list` and `caudal restore export`. It needs no cluster.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { RestoreRun } from '../restore/restore-run.ts';
+import { findInvalidObjects, type InvalidObject, readPoints } from './invalid-objects.ts';
+
+export interface NamedInvalidObject extends InvalidObject {
+  readonly clusterId: string;
+  /** The name at the time of the newest invalidation. */
+  readonly topic: string;
+}
+
+/** `topic` is a name or an id. Without it, the result has all topics. Rejects with ObjectStoreError. */
+export async function invalidObjectsIn(
+  run: RestoreRun,
+  clusterId: string,
+  topic?: string,
+): Promise<NamedInvalidObject[]> {
+  run.step = () => 'looking for invalid objects';
+  const invalidationStore = run.invalidationsOf(clusterId);
+  const allInvalidations = await invalidationStore.list();
+  const names = new Map<TopicId, string>();
+  for (const [topicId, own] of Map.groupBy(allInvalidations, (invalidation) => invalidation.topicId))
+    names.set(topicId, await invalidationStore.topicName(topicId, own));
+  const invalidations = allInvalidations.filter(({ topicId }) =>
+    [undefined, topicId, names.get(topicId)].includes(topic),
+  );
+  if (invalidations.length === 0) return [];
+  const store = run.pointsOf(clusterId);
+  const points = await readPoints(store, await store.list());
+  const retry = <T>(work: () => Promise<T>): Promise<T> => run.retry(work);
+  const found = await findInvalidObjects({ calls: run.calls, clusterId, retry, invalidations, points });
+  return found.map((one) => ({ ...one, clusterId, topic: names.get(one.invalidation.topicId)! }));
+}

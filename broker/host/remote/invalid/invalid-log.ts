@@ -1,0 +1,31 @@
+// The log line about invalid objects. The leader of their partition writes it when it finds them, and the active controller after a restore point.
+
+import type { Logger } from '../../../../common/port/logger.ts';
+import { isoTime } from '../restore/iso-time.ts';
+
+export interface InvalidOffsets {
+  readonly leaderEpoch: number;
+  readonly from: number;
+  readonly end: number;
+}
+
+/** `objects` have one leader epoch. */
+export function logInvalid(
+  logger: Logger,
+  {
+    topic,
+    partition,
+    untilMs,
+  }: { readonly topic: string; readonly partition: number; readonly untilMs: number },
+  objects: readonly InvalidOffsets[],
+): void {
+  logger.warn('the bucket has records that the log has lost; save them with caudal restore export', {
+    topic,
+    partition,
+    leaderEpoch: objects[0]!.leaderEpoch,
+    firstOffset: objects.reduce((lowest, { from }) => Math.min(lowest, from), Infinity),
+    lastOffset: objects.reduce((highest, { end }) => Math.max(highest, end), 0) - 1,
+    objects: objects.length,
+    keptUntil: isoTime(untilMs),
+  });
+}

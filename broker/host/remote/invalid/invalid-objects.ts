@@ -1,0 +1,156 @@
+// Finds the objects and the copies that invalidations have made invalid. It needs only the bucket, so commands use it without a cluster.
+
+import type {
+  SavedPartition,
+  SavedPartitionCopy,
+} from '../../../../common/protocol/generated/record/saved-partition.ts';
+import {
+  invalidationOf,
+  type EpochRange,
+  invalidFrom,
+  type ListedInvalidation,
+} from '../../../core/remote/invalidation.ts';
+import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
+import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
+import { copyKey, type ListedPoint } from '../../../core/remote/point-key.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { PointStore } from '../points/point-store.ts';
+
+export interface PointWithContent {
+  readonly listed: ListedPoint;
+  readonly point: RestorePoint;
+}
+
+/** The records of one leader epoch in a copy. */
+export interface CopyRange extends EpochRange {
+  readonly copy: SavedPartitionCopy;
+}
+
+/** The invalid records of one leader epoch in an object or a copy. */
+export interface InvalidObject {
+  readonly key: string;
+  /** It names the partition and the time. */
+  readonly invalidation: ListedInvalidation;
+  readonly leaderEpoch: number;
+  readonly from: number;
+  readonly end: number;
+  readonly source:
+    | { readonly kind: 'object'; readonly object: RemoteObject }
+    /** `point` is the newest one that names the copy. */
+    | { readonly kind: 'copy'; readonly copy: SavedPartitionCopy; readonly point: ListedPoint };
+}
+
+export interface InvalidSearch {
+  readonly calls: BucketCalls;
+  readonly clusterId: string;
+  readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
+  readonly invalidations: readonly ListedInvalidation[];
+  /** Oldest first. */
+  readonly points: readonly PointWithContent[];
+}
+
+const listingsInFlight = 16;
+
+/** Damaged points are left out. */
+export async function readPoints(
+  store: PointStore,
+  points: readonly ListedPoint[],
+): Promise<PointWithContent[]> {
+  const intact: PointWithContent[] = [];
+  for (const listed of points) {
+    const point = await store.read(listed);
+    if (point !== undefined) intact.push({ listed, point });
+  }
+  return intact;
+}
+
+/** A copy may have several leader epochs. Its records below the start of the log were deleted, and do not count. */
+export function copyRanges({ copies, epochs, startOffset }: SavedPartition): CopyRange[] {
+  return copies.flatMap((copy) => {
+    const first = Math.max(copy.baseOffset, startOffset);
+    const starts = epochs.map((start) => start.startOffset).filter((at) => first < at && at < copy.endOffset);
+    return [first, ...starts].map((baseOffset, at) => ({
+      copy,
+      baseOffset,
+      endOffset: starts[at] ?? copy.endOffset,
+      leaderEpoch: epochs.findLast((start) => start.startOffset <= baseOffset)?.epoch ?? 0,
+    }));
+  });
+}
+
+function invalidPart(
+  range: EpochRange,
+  invalidations: readonly ListedInvalidation[],
+): Omit<InvalidObject, 'key' | 'source'> | undefined {
+  const invalidation = invalidationOf(range, invalidations);
+  return (
+    invalidation && {
+      invalidation,
+      leaderEpoch: range.leaderEpoch,
+      from: invalidFrom(invalidation, range),
+      end: range.endOffset,
+    }
+  );
+}
+
+function invalidCopies(
+  { clusterId, points }: InvalidSearch,
+  invalidationsByPartition: ReadonlyMap<string, readonly ListedInvalidation[]>,
+): InvalidObject[] {
+  const found = new Map<string, InvalidObject>();
+  for (const { listed, point } of points)
+    for (const saved of point.partitions) {
+      const invalidations = invalidationsByPartition.get(partitionKey(saved));
+      if (invalidations === undefined) continue;
+      for (const range of copyRanges(saved)) {
+        const part = invalidPart(range, invalidations);
+        if (part === undefined) continue;
+        const key = copyKey(clusterId, saved, range.copy);
+        const source = { kind: 'copy', copy: range.copy, point: listed } as const;
+        found.set(`${key} ${range.leaderEpoch}`, { ...part, key, source });
+      }
+    }
+  return [...found.values()];
+}
+
+/** `invalidations` belong to one partition. */
+async function invalidObjectsOf(
+  { calls, clusterId }: InvalidSearch,
+  invalidations: readonly ListedInvalidation[],
+): Promise<InvalidObject[]> {
+  const prefix = partitionPrefix(clusterId, invalidations[0]!.topicId, invalidations[0]!.index);
+  const found: InvalidObject[] = [];
+  for await (const page of calls.objects(
+    prefix,
+    Math.min(...invalidations.map(({ offset }) => offset)),
+    1_000,
+  ))
+    for (const object of page) {
+      const part = invalidPart(object, invalidations);
+      if (part !== undefined) found.push({ ...part, key: object.key, source: { kind: 'object', object } });
+    }
+  return found;
+}
+
+/** Sorted by topic id, partition, leader epoch and offset. Rejects with ObjectStoreError. */
+export async function findInvalidObjects(search: InvalidSearch): Promise<InvalidObject[]> {
+  const invalidationsByPartition = Map.groupBy(search.invalidations, partitionKey);
+  const found = invalidCopies(search, invalidationsByPartition);
+  await processInParallel(
+    invalidationsByPartition.values(),
+    () => listingsInFlight,
+    async (invalidations) => {
+      for (const one of await search.retry(() => invalidObjectsOf(search, invalidations))) found.push(one);
+    },
+  );
+  const byText = (left: string, right: string): number => Number(left > right) - Number(left < right);
+  return found.sort(
+    (left, right) =>
+      byText(left.invalidation.topicId, right.invalidation.topicId) ||
+      left.invalidation.index - right.invalidation.index ||
+      left.leaderEpoch - right.leaderEpoch ||
+      left.from - right.from ||
+      byText(left.key, right.key),
+  );
+}

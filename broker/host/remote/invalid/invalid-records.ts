@@ -1,0 +1,165 @@
+// Reads the batches of the invalid objects of one partition, for an export. Objects and copies may overlap, but each record is read once.
+
+import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchHeader,
+  batchLastOffset,
+  isControlBatch,
+  isTransactionalBatch,
+} from '../../../../common/protocol/record-batch.ts';
+import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
+import { decodeTrailer, isIntactBlock } from '../../../core/remote/object-format.ts';
+import type { RemoteObject } from '../../../core/remote/object-key.ts';
+import type { PointStore } from '../points/point-store.ts';
+import type { RestoreRun } from '../restore/restore-run.ts';
+import type { InvalidObject } from './invalid-objects.ts';
+
+/** A batch with records of producers. Its records below `from` are valid, or were read before. */
+export interface InvalidBatch {
+  readonly kind: 'batch';
+  readonly bytes: Uint8Array;
+  readonly from: number;
+  /** False in an aborted transaction, and in one whose end the bucket does not have. */
+  readonly isCommitted: boolean;
+}
+
+/** No intact object has these offsets. */
+export interface DamagedOffsets {
+  readonly kind: 'damaged';
+  readonly key: string;
+  readonly from: number;
+  readonly end: number;
+}
+
+interface Marker {
+  readonly leaderEpoch: number;
+  readonly offset: number;
+  readonly commits: boolean;
+}
+
+/** Verified batches. `aborted` is undefined for a copy, which has no list of its aborted transactions. */
+interface Batches {
+  readonly bytes: Uint8Array;
+  readonly aborted: readonly AbortedTxn[] | undefined;
+}
+
+const producerOf = (batch: Uint8Array): number => Number(batchHeader(batch, 0).producerId);
+
+function* split(bytes: Uint8Array): Generator<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += batchBytes(bytes, at))
+    yield bytes.subarray(at, at + batchBytes(bytes, at));
+}
+
+export class InvalidRecords {
+  readonly #run: RestoreRun;
+  readonly #store: PointStore;
+  /** Sorted by leader epoch and offset. */
+  readonly #objects: readonly InvalidObject[];
+  /** By producer id, in the order of the objects. */
+  #markers: Map<number, Marker[]> | undefined;
+
+  constructor(run: RestoreRun, clusterId: string, objects: readonly InvalidObject[]) {
+    this.#run = run;
+    this.#store = run.pointsOf(clusterId);
+    this.#objects = objects;
+  }
+
+  /** In the order of leader epochs and offsets. Rejects with ObjectStoreError. */
+  async *read(): AsyncGenerator<InvalidBatch | DamagedOffsets> {
+    for (const objects of Map.groupBy(this.#objects, ({ leaderEpoch }) => leaderEpoch).values())
+      yield* this.#readEpoch(objects);
+  }
+
+  async *#readEpoch(objects: readonly InvalidObject[]): AsyncGenerator<InvalidBatch | DamagedOffsets> {
+    let next = 0;
+    // A damaged object counts only for the offsets that no later one has.
+    let damaged: InvalidObject | undefined;
+    const lostBelow = (offset: number): DamagedOffsets[] => {
+      if (damaged === undefined) return [];
+      const end = Math.min(offset, damaged.end);
+      return next < end ? [{ kind: 'damaged', key: damaged.key, from: next, end }] : [];
+    };
+    for (const one of objects) {
+      yield* lostBelow(one.from);
+      next = Math.max(next, one.from);
+      if (next >= one.end) continue;
+      let isIntact = true;
+      for await (const batches of this.#download(one, next)) {
+        isIntact = batches !== undefined;
+        if (batches === undefined) break;
+        for (const bytes of split(batches.bytes)) {
+          const end = batchLastOffset(bytes, 0) + 1;
+          if (end <= next || end > one.end) continue;
+          if (!isControlBatch(bytes, 0)) {
+            const isCommitted = await this.#isCommitted(bytes, one.leaderEpoch, batches.aborted);
+            yield { kind: 'batch', bytes, from: next, isCommitted };
+          }
+          next = end;
+        }
+      }
+      if (isIntact) next = one.end;
+      else if (one.end > (damaged?.end ?? 0)) damaged = one;
+    }
+    yield* lostBelow(Infinity);
+  }
+
+  /** Yields undefined for a part that is missing or damaged. */
+  async *#download(
+    { source, invalidation }: InvalidObject,
+    from: number,
+  ): AsyncGenerator<Batches | undefined> {
+    if (source.kind === 'object') return yield* this.#downloadObject(source.object, from);
+    const bytes = await this.#store.readCopy(invalidation, source.copy);
+    yield bytes && { bytes, aborted: undefined };
+  }
+
+  async *#downloadObject(object: RemoteObject, from: number): AsyncGenerator<Batches | undefined> {
+    const { crc32c } = this.#run.ports;
+    const { key, dataBytes, trailerBytes } = object;
+    const trailer = await this.#store.download(key, [dataBytes, trailerBytes], (bytes) =>
+      decodeTrailer(bytes, object, crc32c),
+    );
+    if (trailer === undefined) return yield undefined;
+    let position = 0;
+    for (const block of trailer.blocks) {
+      if (block.endOffset > from)
+        yield await this.#store.download(key, [position, block.bytes], (bytes) =>
+          isIntactBlock(bytes, block, crc32c) ? { bytes, aborted: trailer.aborted } : undefined,
+        );
+      position += block.bytes;
+    }
+  }
+
+  /** An object ends at or below the last stable offset. So each of its transactions that is not aborted is committed. */
+  async #isCommitted(batch: Uint8Array, leaderEpoch: number, aborted: Batches['aborted']): Promise<boolean> {
+    if (!isTransactionalBatch(batch, 0)) return true;
+    const producerId = producerOf(batch);
+    const offset = batchBaseOffset(batch, 0);
+    if (aborted !== undefined)
+      return !aborted.some(
+        (one) =>
+          Number(one.producerId) === producerId && one.firstOffset <= offset && offset <= one.lastOffset,
+      );
+    this.#markers ??= await this.#readMarkers();
+    const markers = this.#markers.get(producerId) ?? [];
+    const end = markers.find((marker) => marker.leaderEpoch >= leaderEpoch && marker.offset > offset);
+    return end?.commits === true;
+  }
+
+  /** Downloads everything once more. Only a transaction in a copy needs that. */
+  async #readMarkers(): Promise<Map<number, Marker[]>> {
+    const markers = new Map<number, Marker[]>();
+    for (const one of this.#objects)
+      for await (const batches of this.#download(one, one.from))
+        for (const batch of split(batches?.bytes ?? new Uint8Array(0))) {
+          const offset = batchBaseOffset(batch, 0);
+          if (!isControlBatch(batch, 0) || offset < one.from || offset >= one.end) continue;
+          const own = markers.get(producerOf(batch)) ?? [];
+          own.push({ leaderEpoch: one.leaderEpoch, offset, commits: markerIn(batch, 0)?.kind === 'commit' });
+          markers.set(producerOf(batch), own);
+        }
+    return markers;
+  }
+}

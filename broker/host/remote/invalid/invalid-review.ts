@@ -1,0 +1,184 @@
+// The active controller reviews the invalid objects after each restore point, before it deletes older points. It reports them in the log
+// and in a metric, names the points that must stay for their invalid copies, and deletes the invalidations that no object needs any more.
+//
+// Leaders delete the invalid objects of their partitions. The review deletes only those of partitions that a restore has left out.
+
+import { assert } from '../../../../common/base/assert.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import type { MetadataImage } from '../../../core/metadata/image.ts';
+import { storedTopic } from '../../../core/metadata/topics.ts';
+import {
+  invalidationOf,
+  keptUntil,
+  lowestInvalidations,
+  type ListedInvalidation,
+  overlapInvalidation,
+} from '../../../core/remote/invalidation.ts';
+import { partitionKey } from '../../../core/remote/point-format.ts';
+import type { ListedPoint } from '../../../core/remote/point-key.ts';
+import { imageOf } from '../../../core/remote/restored-metadata.ts';
+import { bucketLimits } from '../../../limits.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { MetadataView } from '../../metadata/metadata-view.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import { logInvalid } from './invalid-log.ts';
+import type { InvalidationStore } from './invalidation-store.ts';
+import {
+  copyRanges,
+  findInvalidObjects,
+  type InvalidObject,
+  type PointWithContent,
+} from './invalid-objects.ts';
+
+export interface InvalidReviewOptions {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
+  readonly config: () => BrokerConfig;
+  readonly calls: BucketCalls;
+  readonly invalidations: InvalidationStore;
+  readonly clusterId: string;
+}
+
+const attempts = 4;
+const changesInFlight = 8;
+/** Further groups of objects are logged by later reviews. */
+const loggedMax = 100;
+
+export class InvalidReview {
+  /** The number of invalid objects and copies at the last review. */
+  count = 0;
+  readonly #options: InvalidReviewOptions;
+  #logged: ReadonlySet<string> = new Set();
+
+  constructor(options: InvalidReviewOptions) {
+    this.#options = options;
+  }
+
+  get #keepMs(): number {
+    return this.#options.config().caudalRemoteInvalidKeepMs;
+  }
+
+  /** `points` are all intact points, oldest first. Resolves to those that must stay. Rejects with ObjectStoreError. */
+  async run(points: readonly PointWithContent[]): Promise<ListedPoint[]> {
+    const { calls, clusterId, ports } = this.#options;
+    const listed = await this.#options.invalidations.list();
+    const invalidations = await this.#withPresentPeriod([
+      ...listed,
+      ...(await this.#invalidationCopies(points, listed)),
+    ]);
+    const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
+    const invalid = await findInvalidObjects({ calls, clusterId, retry, invalidations, points });
+    this.count = new Set(invalid.map(({ key }) => key)).size;
+    await this.#log(invalid, invalidations);
+    const now = ports.clock.wall();
+    const expired = invalid.filter(({ invalidation }) => invalidation.untilMs <= now);
+    await processInParallel(
+      expired,
+      () => changesInFlight,
+      (one) => retry(() => this.#deleteIfLeftOut(one)),
+    );
+    // A late put of the former leader can still bring an object for a young invalidation.
+    const isOld = (invalidation: ListedInvalidation): boolean =>
+      now >= Math.max(invalidation.untilMs, invalidation.sinceMs + bucketLimits.lateRequestMs);
+    const needed = new Set(invalid.map(({ invalidation }) => invalidation));
+    await processInParallel(
+      invalidations.filter((invalidation) => isOld(invalidation) && !needed.has(invalidation)),
+      () => changesInFlight,
+      (invalidation) => this.#options.invalidations.delete(invalidation),
+    );
+    return invalid.flatMap(({ invalidation, source }) =>
+      source.kind === 'copy' && now < invalidation.untilMs ? source.point : [],
+    );
+  }
+
+  /** Writes the invalidations for copies that the newest point contradicts. A leader may have ended before it could write its invalidation. */
+  async #invalidationCopies(
+    points: readonly PointWithContent[],
+    listed: readonly ListedInvalidation[],
+  ): Promise<ListedInvalidation[]> {
+    const { invalidations, ports } = this.#options;
+    const newest = points.at(-1)!.point;
+    const invalidationsByPartition = Map.groupBy(listed, partitionKey);
+    const olderByPartition = Map.groupBy(
+      points.slice(0, -1).flatMap(({ point }) => point.partitions),
+      partitionKey,
+    );
+    const written: ListedInvalidation[] = [];
+    let image: MetadataImage | undefined;
+    for (const saved of newest.partitions.filter(({ timeMs }) => timeMs === newest.timeMs)) {
+      const known = invalidationsByPartition.get(partitionKey(saved)) ?? [];
+      const missing = (olderByPartition.get(partitionKey(saved)) ?? [])
+        .flatMap(copyRanges)
+        .filter((range) => invalidationOf(range, known) === undefined)
+        .flatMap((range) => overlapInvalidation(range, saved) ?? []);
+      for (const invalidation of lowestInvalidations(missing)) {
+        const { topicId, index } = saved;
+        image ??= imageOf(newest.metadata);
+        const topic = storedTopic(image.topics, topicId)!.name;
+        written.push(
+          await invalidations.write(
+            { ...invalidation, topicId, index, topic, sinceMs: ports.clock.wall() },
+            this.#keepMs,
+          ),
+        );
+      }
+    }
+    return written;
+  }
+
+  /** Replaces the invalidations that were written with another value of the setting, so that commands print the right end of the period. */
+  async #withPresentPeriod(listed: readonly ListedInvalidation[]): Promise<ListedInvalidation[]> {
+    const { invalidations } = this.#options;
+    const keepMs = this.#keepMs;
+    const present = new Map<string, ListedInvalidation>();
+    await processInParallel(
+      listed,
+      () => changesInFlight,
+      async (invalidation) => {
+        if (invalidation.untilMs === keptUntil(invalidation.sinceMs, keepMs))
+          return void present.set(invalidation.key, invalidation);
+        const topic = await invalidations.topicName(invalidation.topicId, [invalidation]);
+        const written = await invalidations.write({ ...invalidation, topic }, keepMs);
+        present.set(written.key, written);
+        await invalidations.delete(invalidation);
+      },
+    );
+    return [...present.values()];
+  }
+
+  /** One line for the objects of each invalidation and leader epoch. A later review repeats it only if they have changed. */
+  async #log(invalid: readonly InvalidObject[], invalidations: readonly ListedInvalidation[]): Promise<void> {
+    const groups = Map.groupBy(
+      invalid,
+      ({ invalidation, leaderEpoch }) => `${invalidation.key} ${leaderEpoch}`,
+    );
+    const logged = new Set<string>();
+    let lines = 0;
+    for (const [name, objects] of groups) {
+      const state = `${name} ${objects.length}`;
+      if (!this.#logged.has(state)) {
+        if (++lines > loggedMax) continue;
+        const { invalidation } = objects[0]!;
+        const topic = await this.#options.invalidations.topicName(invalidation.topicId, invalidations);
+        logInvalid(
+          this.#options.ports.logger,
+          { topic, partition: invalidation.index, untilMs: invalidation.untilMs },
+          objects,
+        );
+      }
+      logged.add(state);
+    }
+    this.#logged = logged;
+  }
+
+  /** The objects of a topic that the metadata does not know are never deleted. */
+  async #deleteIfLeftOut({ invalidation, source, key, leaderEpoch }: InvalidObject): Promise<void> {
+    const { calls, metadata, ports } = this.#options;
+    const topic = storedTopic(metadata.image().topics, invalidation.topicId);
+    if (source.kind !== 'object' || topic === undefined || invalidation.index < topic.partitions.length)
+      return;
+    assert(leaderEpoch < invalidation.endEpoch, 'no object of a later leader epoch is deleted');
+    if (keptUntil(invalidation.sinceMs, this.#keepMs) <= ports.clock.wall()) await calls.delete(key);
+  }
+}

@@ -1,0 +1,100 @@
+// Reads and writes the invalidations of one cluster (`core/remote/invalidation.ts`). All calls reject with ObjectStoreError.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { Crc32c } from '../../../../common/port/checksum.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import {
+  type InvalidatedPartition,
+  invalidationKey,
+  invalidationsPrefix,
+  keptUntil,
+  type Invalidation,
+  type ListedInvalidation,
+  parseInvalidationKey,
+} from '../../../core/remote/invalidation.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+
+export interface InvalidationStoreOptions {
+  readonly calls: BucketCalls;
+  readonly crc32c: Crc32c;
+  readonly clusterId: string;
+  /** Repeats a call that has failed. */
+  readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
+}
+
+export interface NewInvalidation extends Invalidation, InvalidatedPartition {
+  /** The name of the topic. The metadata may forget it before the objects are deleted. */
+  readonly topic: string;
+  readonly sinceMs: number;
+}
+
+/** Limits the memory that a foreign object can claim. */
+const nameBytesMax = 1_000;
+
+export class InvalidationStore {
+  readonly #options: InvalidationStoreOptions;
+
+  constructor(options: InvalidationStoreOptions) {
+    this.#options = options;
+  }
+
+  /** The invalidations of the cluster, of one topic, or of one partition. */
+  list(topicId?: TopicId, index?: number): Promise<ListedInvalidation[]> {
+    const { calls, clusterId, retry } = this.#options;
+    const folders = [topicId, index].filter((folder) => folder !== undefined).map((folder) => `${folder}/`);
+    const prefix = invalidationsPrefix(clusterId) + folders.join('');
+    return retry(async () => {
+      const invalidations: ListedInvalidation[] = [];
+      for await (const { objects } of calls.pages({ prefix }))
+        invalidations.push(
+          ...objects.flatMap(({ key, bytes }) => parseInvalidationKey(clusterId, key, bytes) ?? []),
+        );
+      return invalidations;
+    });
+  }
+
+  /** The key has all facts that protect objects. So an invalidation is not read back. */
+  async write(invalidation: NewInvalidation, keepMs: number): Promise<ListedInvalidation> {
+    const { calls, crc32c, clusterId, retry } = this.#options;
+    // Names of topics have only ASCII characters.
+    const content = Uint8Array.from(invalidation.topic, (character) => character.charCodeAt(0));
+    const crc = crc32c(content, 0, content.length);
+    const sinceMs = Math.ceil(invalidation.sinceMs);
+    const key = invalidationKey(clusterId, {
+      ...invalidation,
+      sinceMs,
+      untilMs: keptUntil(sinceMs, keepMs),
+      crc,
+    });
+    await retry(() => calls.put(key, [content], crc));
+    return parseInvalidationKey(clusterId, key, content.length)!;
+  }
+
+  delete({ key }: ListedInvalidation): Promise<void> {
+    return this.#options.retry(() => this.#options.calls.delete(key));
+  }
+
+  /** The name of a topic, from the newest intact one of its invalidations. Without any, the id stands for the name. */
+  async topicName(topicId: TopicId, invalidations: readonly ListedInvalidation[]): Promise<string> {
+    const { calls, crc32c, retry } = this.#options;
+    const own = invalidations.filter(
+      (invalidation) =>
+        invalidation.topicId === topicId && invalidation.bytes > 0 && invalidation.bytes <= nameBytesMax,
+    );
+    for (const { key, bytes, crc } of own.sort((left, right) => right.sinceMs - left.sinceMs)) {
+      const content = new Uint8Array(bytes);
+      const isRead = await retry(async () => {
+        try {
+          await calls.get(key, 0, content);
+          return true;
+        } catch (error) {
+          if (error instanceof ObjectStoreError && (error.code === 'not-found' || error.code === 'short'))
+            return false;
+          throw error;
+        }
+      });
+      if (isRead && crc32c(content, 0, bytes) === crc) return String.fromCharCode(...content);
+    }
+    return topicId;
+  }
+}

@@ -1,0 +1,135 @@
+// Decides during one listing of a leader which objects must stay for their invalid records. An object stays for the period of its invalidation.
+// If the log contradicts an object that has no invalidation, the leader writes one, and the period begins then.
+
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import {
+  invalidationOf,
+  invalidFrom,
+  isUndone,
+  keptUntil,
+  type Invalidation,
+  lowestInvalidations,
+  type ListedInvalidation,
+} from '../../../core/remote/invalidation.ts';
+import type { RemoteObject } from '../../../core/remote/object-key.ts';
+import { validOffsets } from '../../../core/remote/valid-offsets.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import type { PartitionLeader } from '../../replication/partition-leader.ts';
+import type { InvalidationStore } from './invalidation-store.ts';
+import { type InvalidOffsets, logInvalid } from './invalid-log.ts';
+import { historyOfLog } from './log-continuation.ts';
+
+export interface KeptObjectsContext {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+  readonly config: () => BrokerConfig;
+  readonly invalidations: InvalidationStore;
+}
+
+interface KeptObject extends InvalidOffsets {
+  readonly sinceMs: number;
+}
+
+/** The invalidation that the leader epochs of the log demand for an object. Undefined if they contradict none of its records. */
+function invalidationByHistory(
+  object: RemoteObject,
+  history: readonly EpochStart[],
+): Invalidation | undefined {
+  const offset = validOffsets(object, history, 0)?.end ?? object.baseOffset;
+  const { leaderEpoch, endOffset } = object;
+  return offset < endOffset ? { firstEpoch: leaderEpoch, endEpoch: leaderEpoch + 1, offset } : undefined;
+}
+
+export class KeptObjects {
+  readonly #context: KeptObjectsContext;
+  readonly #leader: PartitionLeader;
+  readonly #beganMs: number;
+  readonly #kept: KeptObject[] = [];
+  /** Undefined until an object needs them. */
+  #invalidations: readonly ListedInvalidation[] | undefined;
+  #missingInvalidations: Invalidation[] = [];
+  #undoneInvalidations: ListedInvalidation[] = [];
+  #earliestMs = Infinity;
+
+  constructor(context: KeptObjectsContext, leader: PartitionLeader) {
+    this.#context = context;
+    this.#leader = leader;
+    this.#beganMs = Math.ceil(context.ports.clock.wall());
+  }
+
+  get count(): number {
+    return this.#kept.length;
+  }
+
+  /** True if the period of a kept object has ended since the listing. */
+  get hasExpired(): boolean {
+    return this.#isOver(this.#earliestMs);
+  }
+
+  /** True until `correctInvalidations` has succeeded. */
+  get hasWrongInvalidations(): boolean {
+    return this.#missingInvalidations.length > 0 || this.#undoneInvalidations.length > 0;
+  }
+
+  #isOver(sinceMs: number): boolean {
+    const { ports, config } = this.#context;
+    return ports.clock.wall() >= sinceMs + config().caudalRemoteInvalidKeepMs;
+  }
+
+  /** Lists the invalidations if one of the objects may be deleted or is invalid. Most listings need none. Rejects with ObjectStoreError. */
+  async prepare(
+    page: readonly RemoteObject[],
+    history: readonly EpochStart[],
+    confirmedStart: number,
+  ): Promise<void> {
+    const isInQuestion = (object: RemoteObject): boolean =>
+      object.endOffset <= confirmedStart || invalidationByHistory(object, history) !== undefined;
+    if (this.#invalidations !== undefined || !page.some(isInQuestion)) return;
+    const { log } = this.#leader.stored;
+    const invalidations = await this.#context.invalidations.list(log.topicId, log.partition);
+    // The invalidation of a former leader may arrive after a later election has brought its records back.
+    const present = historyOfLog(log);
+    this.#undoneInvalidations = invalidations.filter(
+      (invalidation) => invalidation.endEpoch < this.#leader.leaderEpoch && isUndone(invalidation, present),
+    );
+    this.#invalidations = invalidations.filter(
+      (invalidation) => !this.#undoneInvalidations.includes(invalidation),
+    );
+  }
+
+  /** Returns true if the object must stay. Call it once for each object, after `prepare` for its page. */
+  judge(object: RemoteObject, history: readonly EpochStart[]): boolean {
+    const noted = invalidationOf(object, this.#invalidations ?? []);
+    const demanded = invalidationByHistory(object, history);
+    const invalidation = noted ?? demanded;
+    if (invalidation === undefined) return false;
+    if (noted === undefined) this.#missingInvalidations.push(invalidation);
+    const sinceMs = noted?.sinceMs ?? this.#beganMs;
+    if (noted !== undefined && this.#isOver(sinceMs)) return false;
+    const { leaderEpoch, endOffset } = object;
+    this.#kept.push({ leaderEpoch, from: invalidFrom(invalidation, object), end: endOffset, sinceMs });
+    this.#earliestMs = Math.min(this.#earliestMs, sinceMs);
+    return true;
+  }
+
+  /** Writes the missing invalidations, and deletes the undone ones. Rejects with ObjectStoreError. */
+  async correctInvalidations(topic: string): Promise<void> {
+    const { invalidations, config } = this.#context;
+    const { topicId, partition: index } = this.#leader.stored.log;
+    const keepMs = config().caudalRemoteInvalidKeepMs;
+    for (const invalidation of lowestInvalidations(this.#missingInvalidations))
+      await invalidations.write({ ...invalidation, topicId, index, topic, sinceMs: this.#beganMs }, keepMs);
+    this.#missingInvalidations = [];
+    for (const invalidation of this.#undoneInvalidations) await invalidations.delete(invalidation);
+    this.#undoneInvalidations = [];
+  }
+
+  log(topic: string): void {
+    const { ports, config } = this.#context;
+    const groups = Map.groupBy(this.#kept, ({ leaderEpoch, sinceMs }) => `${leaderEpoch} ${sinceMs}`);
+    for (const objects of groups.values()) {
+      const untilMs = keptUntil(objects[0]!.sinceMs, config().caudalRemoteInvalidKeepMs);
+      logInvalid(ports.logger, { topic, partition: this.#leader.partition, untilMs }, objects);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+// Compares the log of a replica with the objects of its partition. Objects have only committed records. So a replica that lacks the newest
+// object must continue after it, or an unclean election would give up records that the bucket still has.
+
+import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
+import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import {
+  invalidationOf,
+  invalidFrom,
+  lastRecordEpoch,
+  type LogHistory,
+  type ListedInvalidation,
+} from '../../../core/remote/invalidation.ts';
+import { decodeTrailer, type ObjectTrailer } from '../../../core/remote/object-format.ts';
+import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
+import { runsOf, startAfterInvalid } from '../../../core/remote/object-runs.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import type { BucketCalls } from '../bucket-calls.ts';
+import type { BucketCheck } from '../bucket-check.ts';
+import type { ObjectUploads } from '../upload/object-uploads.ts';
+import type { InvalidationStore } from './invalidation-store.ts';
+
+export interface ContinuationContext {
+  readonly ports: Pick<BrokerPorts, 'crc32c' | 'logger'>;
+  readonly calls: BucketCalls;
+  readonly check: BucketCheck;
+  readonly uploads: ObjectUploads;
+  readonly invalidations: InvalidationStore;
+  readonly clusterId: string;
+}
+
+/** Only the objects of the epochs from `firstEpoch` to `endEpoch - 1` belong to the partition. */
+export interface ContinuedLog {
+  readonly log: PartitionLog;
+  readonly firstEpoch: number;
+  readonly endEpoch: number;
+}
+
+/** The bucket has the records of the continued log. */
+export interface Continuation {
+  readonly startOffset: Offset;
+  readonly endOffset: Offset;
+  readonly epochs: readonly EpochStart[];
+}
+
+/** Wrong bytes may come from the transfer. So an object counts as damaged only after this number of downloads. */
+const downloads = 4;
+
+export const historyOfLog = (log: PartitionLog): LogHistory => ({
+  epochs: [...log.epochs.starts],
+  startOffset: log.logStartOffset,
+  endOffset: log.logEndOffset,
+});
+
+/** The objects with the end of their records that no invalidation has taken, newest first. */
+function newestFirst(
+  objects: readonly RemoteObject[],
+  invalidations: readonly ListedInvalidation[],
+): { readonly object: RemoteObject; readonly end: number }[] {
+  return objects
+    .map((object) => {
+      const invalidation = invalidationOf(object, invalidations);
+      return {
+        object,
+        end: invalidation === undefined ? object.endOffset : invalidFrom(invalidation, object),
+      };
+    })
+    .filter(({ object, end }) => end > object.baseOffset)
+    .sort((left, right) => right.object.leaderEpoch - left.object.leaderEpoch || right.end - left.end);
+}
+
+/** False also if the log has records of a later epoch. Its leader then had everything that was valid. */
+function lacks(log: PartitionLog, { leaderEpoch }: RemoteObject, end: number): boolean {
+  if (end <= log.logStartOffset) return false;
+  const lastEpoch = lastRecordEpoch(historyOfLog(log));
+  // An imported log may have records without leader epochs.
+  const hasOtherEpoch = lastEpoch >= 0 && lastEpoch < leaderEpoch;
+  return hasOtherEpoch || (lastEpoch <= leaderEpoch && log.logEndOffset < end);
+}
+
+/** Undefined if the object is damaged. Its leader may have ended before it could verify the upload. */
+async function trailerOfIntact(
+  { calls, check, uploads, ports }: ContinuationContext,
+  object: RemoteObject,
+): Promise<ObjectTrailer | undefined> {
+  for (let attempt = 0; attempt < downloads; attempt++) {
+    const bytes = new Uint8Array(object.trailerBytes);
+    await calls.get(object.key, object.dataBytes, bytes);
+    const trailer = decodeTrailer(bytes, object, ports.crc32c);
+    if (trailer !== undefined && (check.checksChecksums === true || (await uploads.isIntact(object))))
+      return trailer;
+  }
+  ports.logger.error('an object after the end of the log is damaged', { key: object.key });
+  return undefined;
+}
+
+/** Undefined if the log stays as it is. Rejects with ObjectStoreError. */
+export async function findContinuation(
+  context: ContinuationContext,
+  { log, firstEpoch, endEpoch }: ContinuedLog,
+): Promise<Continuation | undefined> {
+  const prefix = partitionPrefix(context.clusterId, log.topicId, log.partition);
+  const objects: RemoteObject[] = [];
+  for await (const page of context.calls.objects(prefix, log.logStartOffset, 1_000))
+    objects.push(
+      ...page.filter(
+        ({ isWhole, leaderEpoch }) => isWhole && firstEpoch <= leaderEpoch && leaderEpoch < endEpoch,
+      ),
+    );
+  if (objects.length === 0) return undefined;
+  const invalidations = await context.invalidations.list(log.topicId, log.partition);
+  for (const { object, end } of newestFirst(objects, invalidations)) {
+    if (!lacks(log, object, end)) return undefined;
+    const trailer = await trailerOfIntact(context, object);
+    if (trailer === undefined) continue;
+    const epochs = trailer.epochs.filter(({ startOffset }) => startOffset < end);
+    const history = [...epochs, { epoch: endEpoch as LeaderEpoch, startOffset: end as Offset }];
+    const start = Math.max(log.logStartOffset, startAfterInvalid(objects, history, invalidations));
+    // The former leader has deleted the objects before the first run.
+    const runs = runsOf(objects, history, start);
+    if (runs.length === 0) continue;
+    // The bucket has lost records that this disk has. The log stays, so the later objects become invalid and can be exported.
+    const hasLastCopy = runs
+      .slice(1)
+      .some(
+        ({ from }, at) => Math.max(runs[at]!.end, log.localStartOffset) < Math.min(from, log.logEndOffset),
+      );
+    if (hasLastCopy) return undefined;
+    return { startOffset: runs[0]!.from as Offset, endOffset: end as Offset, epochs };
+  }
+  return undefined;
+}

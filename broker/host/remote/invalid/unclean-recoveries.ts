@@ -1,0 +1,236 @@
+// Prepares the replicas of this broker that an unclean election has made leaders. A replica serves nothing until it has done these steps:
+//
+//   compare the log with the objects -> continue after the newest object -> wait for a checkpoint -> write the invalidations
+//
+// A replica of a tiered topic waits for the bucket, up to `caudal.remote.election.wait.ms`. New records would otherwise take the offsets of
+// records that are still in the bucket. The metadata marks the partition as recovering until its leader serves, so a crash repeats the steps.
+
+import { DiskError } from '../../../../common/port/disk.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
+import type { BrokerConfig } from '../../../core/config/config-tables.ts';
+import { firstLeaderEpochOf } from '../../../core/metadata/fold.ts';
+import { isInternalTopic } from '../../../core/metadata/topic-name.ts';
+import { invalidationsOfNewEpoch, isUndone, type LogHistory } from '../../../core/remote/invalidation.ts';
+import type { PartitionLog } from '../../../log/partition-log.ts';
+import type { BrokerPorts } from '../../../ports.ts';
+import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
+import type { HostedTopic, ReplicaManager } from '../../replication/replica-manager.ts';
+import type { Replica } from '../../replication/replica.ts';
+import {
+  type Continuation,
+  type ContinuationContext,
+  findContinuation,
+  historyOfLog,
+} from './log-continuation.ts';
+
+export interface UncleanRecoveriesOptions extends ContinuationContext {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
+  readonly config: () => BrokerConfig;
+  readonly replicas: ReplicaManager;
+  /** False while the cluster has never used its bucket. */
+  readonly hasObjects: () => boolean;
+  readonly knowsOwner: () => boolean;
+  readonly ownerProblem: () => BucketProblem | undefined;
+  /** A stop of the broker waits for the work. */
+  readonly track: (work: Promise<void>) => void;
+}
+
+interface Recovery {
+  readonly topic: HostedTopic;
+  readonly replica: Replica;
+  readonly epoch: number;
+  readonly beganAt: number;
+  /** Set when the end of the log is final. It resolves after the first attempt to write the invalidations. */
+  invalidationAttempt: Promise<void> | undefined;
+  mayLead: boolean;
+}
+
+/** A topic that is not tiered seldom has objects, so its election waits only this long. */
+const untieredWaitMs = 5_000;
+const pollMs = 50;
+const retryMsMax = 2_000;
+const comparisonsMax = 16;
+
+export class UncleanRecoveries {
+  readonly #options: UncleanRecoveriesOptions;
+  /** The last recovery of each replica. */
+  readonly #recoveries = new WeakMap<Replica, Recovery>();
+  readonly #waiting = new Set<Recovery>();
+  /** Replicas whose continued log no checkpoint has stored. A start after a crash would find it empty. */
+  readonly #unsaved = new WeakSet<Replica>();
+  readonly #unwrittenInvalidations = new Set<Recovery>();
+  readonly #comparisons = new ConcurrencyLimit(comparisonsMax);
+
+  constructor(options: UncleanRecoveriesOptions) {
+    this.#options = options;
+  }
+
+  /** See `Tiering.mayLeadUncleanly`. */
+  mayLead(replica: Replica, epoch: number): boolean {
+    const { ports, replicas, hasObjects, track } = this.#options;
+    const known = this.#recoveries.get(replica);
+    if (known?.epoch === epoch) return known.mayLead;
+    if (!hasObjects()) return true;
+    const topic = replicas.storedTopic(replica.stored.log.topicId)!;
+    const beganAt = ports.clock.monotonic();
+    const recovery = { topic, replica, epoch, beganAt, invalidationAttempt: undefined, mayLead: false };
+    this.#recoveries.set(replica, recovery);
+    this.#waiting.add(recovery);
+    track(this.#run(recovery));
+    return false;
+  }
+
+  /** True while the invalidations of an election are not in the bucket. The leader must not delete objects then. */
+  awaitsInvalidations(log: PartitionLog): boolean {
+    return this.#unwrittenInvalidations.values().some(({ replica }) => replica.stored.log === log);
+  }
+
+  /** Called once a second. It ends the waits that have reached their limit, also during a request to the bucket. */
+  tick(): void {
+    const { ports, config } = this.#options;
+    for (const recovery of this.#waiting) {
+      const { topic, replica, beganAt } = recovery;
+      const limitMs = this.needsBucket(topic, replica) ? config().caudalRemoteElectionWaitMs : untieredWaitMs;
+      if (!this.#isCurrent(recovery)) this.#waiting.delete(recovery);
+      else if (limitMs >= 0 && ports.clock.monotonic() - beganAt >= limitMs && this.#isSaved(replica))
+        this.#release(recovery);
+    }
+  }
+
+  /** Where the log would continue after an unclean election. Undefined if it would stay as it is. Rejects with ObjectStoreError. */
+  async continuationOf(topic: HostedTopic, replica: Replica): Promise<Continuation | undefined> {
+    const { hasObjects, knowsOwner, ownerProblem } = this.#options;
+    const { remoteStorageEnable, remoteLogDeleteOnDisable } = topic.config;
+    const isGivenUp = !remoteStorageEnable && remoteLogDeleteOnDisable;
+    const problem = ownerProblem();
+    // The leader epochs of a superseded cluster may collide with those of newer objects.
+    if (!hasObjects() || isInternalTopic(topic.name) || isGivenUp || problem?.reason === 'superseded')
+      return undefined;
+    if (!knowsOwner() || problem !== undefined)
+      throw new ObjectStoreError('unavailable', problem?.message ?? 'the bucket has not answered yet');
+    const { log } = replica.stored;
+    const firstEpoch = firstLeaderEpochOf(topic.image, log.partition);
+    const endEpoch = topic.image.partitions[log.partition]!.leaderEpoch;
+    return this.#comparisons.run(() => findContinuation(this.#options, { log, firstEpoch, endEpoch }));
+  }
+
+  /** True if the bucket may have the only copy of records of this partition. */
+  needsBucket({ name, config }: HostedTopic, { stored }: Replica): boolean {
+    return !isInternalTopic(name) && (config.remoteStorageEnable || stored.log.hasRemoteRecords);
+  }
+
+  #isCurrent({ topic, replica, epoch }: Recovery): boolean {
+    const { partition, closed } = replica.stored.log;
+    const isHosted = topic.replicas[partition] === replica && !closed && !this.#options.calls.isClosed;
+    return isHosted && topic.image.partitions[partition]?.leaderEpoch === epoch;
+  }
+
+  #isWaiting(recovery: Recovery): boolean {
+    return !recovery.mayLead && this.#isCurrent(recovery);
+  }
+
+  /** A replica whose disk has failed takes no records, so it need not wait. */
+  #isSaved(replica: Replica): boolean {
+    const { durableOffset, log } = replica.stored;
+    if (replica.isRewriting) return false;
+    if (durableOffset >= log.localStartOffset) this.#unsaved.delete(replica);
+    return replica.offline || !this.#unsaved.has(replica);
+  }
+
+  async #run(recovery: Recovery): Promise<void> {
+    const { calls, ports } = this.#options;
+    const { topic, replica } = recovery;
+    for (let failures = 0; this.#isWaiting(recovery); failures++) {
+      try {
+        const continuation = await this.continuationOf(topic, replica);
+        // The comparison is outdated if other work has begun to shorten the log.
+        if (replica.isRewriting) {
+          await calls.pause(pollMs);
+          continue;
+        }
+        if (continuation !== undefined && this.#isWaiting(recovery))
+          await this.#continue(replica, continuation);
+        break;
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError || error instanceof DiskError)) throw error;
+        if (failures === 3 && this.needsBucket(topic, replica))
+          ports.logger.error('an elected replica waits for the bucket; see caudal.remote.election.wait.ms', {
+            partition: replica.stored.log.name,
+            reason: error.message,
+          });
+        await calls.pause(calls.backOffMs(failures, retryMsMax));
+      }
+    }
+    while (this.#isWaiting(recovery) && !this.#isSaved(replica)) await calls.pause(pollMs);
+    if (this.#isWaiting(recovery)) await this.#beginInvalidations(recovery);
+    if (this.#isWaiting(recovery)) this.#release(recovery);
+  }
+
+  /** Objects end at or below the last stable offset, so no transaction is open at their end. They have no state of producers. */
+  async #continue(replica: Replica, { startOffset, endOffset, epochs }: Continuation): Promise<void> {
+    const { ports, replicas } = this.#options;
+    const { stored } = replica;
+    const { name: partition, logEndOffset } = stored.log;
+    this.#unsaved.add(replica);
+    await replica.rewrite(async () => {
+      await replicas.store.truncator.restartAt(stored, startOffset, {
+        offset: endOffset,
+        epochs,
+        producers: [],
+      });
+      if (!stored.log.closed) replica.advanceHighWatermark(endOffset);
+    });
+    ports.logger.warn('an elected replica continues after the objects in the bucket', {
+      partition,
+      from: logEndOffset,
+      to: endOffset,
+    });
+  }
+
+  #release(recovery: Recovery): void {
+    void this.#beginInvalidations(recovery);
+    this.#waiting.delete(recovery);
+    recovery.mayLead = true;
+    recovery.replica.onRewritten();
+  }
+
+  #beginInvalidations(recovery: Recovery): Promise<void> {
+    recovery.invalidationAttempt ??= new Promise((onAttempt) =>
+      this.#options.track(
+        this.#writeInvalidations(recovery, historyOfLog(recovery.replica.stored.log), onAttempt),
+      ),
+    );
+    return recovery.invalidationAttempt;
+  }
+
+  /** Goes on until the bucket has the invalidations, also when another broker leads by then. */
+  async #writeInvalidations(recovery: Recovery, history: LogHistory, onAttempt: () => void): Promise<void> {
+    const { calls, invalidations, config, ports, ownerProblem } = this.#options;
+    const { topic, replica, epoch } = recovery;
+    const place = {
+      topicId: topic.id,
+      index: replica.partition,
+      topic: topic.name,
+      sinceMs: ports.clock.wall(),
+    };
+    const { tail, missedEpochs } = invalidationsOfNewEpoch(history, epoch);
+    this.#unwrittenInvalidations.add(recovery);
+    for (let failures = 0; !calls.isClosed && ownerProblem()?.reason !== 'superseded'; failures++) {
+      try {
+        for (const invalidation of [tail, missedEpochs].filter((one) => one !== undefined))
+          await invalidations.write({ ...invalidation, ...place }, config().caudalRemoteInvalidKeepMs);
+        for (const invalidation of await invalidations.list(topic.id, replica.partition))
+          if (invalidation.endEpoch < epoch && isUndone(invalidation, history))
+            await invalidations.delete(invalidation);
+        break;
+      } catch (error) {
+        if (!(error instanceof ObjectStoreError)) throw error;
+        onAttempt();
+        await calls.pause(calls.backOffMs(failures));
+      }
+    }
+    this.#unwrittenInvalidations.delete(recovery);
+    onAttempt();
+  }
+}

@@ -1,0 +1,146 @@
+// Writes the invalidations of a restore. All records of the lost cluster that the plan does not have are invalid from now on: those after the end of
+// a log, and all of a partition that the point does not have. Newer restore points may have their only copies.
+//
+// The invalidations follow the plan. Before it, the old cluster still owns the bucket, and its records are valid.
+
+import type { TopicId } from '../../../../common/base/brand.ts';
+import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import { invalidKeepMsDefault } from '../../../core/config/tables/broker-bucket-configs.ts';
+import { startOffsetOf } from '../../../core/metadata/fold.ts';
+import { purged, removalsIn } from '../../../core/metadata/removals.ts';
+import { storedTopic, storedTopics } from '../../../core/metadata/topics.ts';
+import {
+  affects,
+  type InvalidatedPartition,
+  invalidationsOfNewEpoch,
+  type EpochRange,
+  isUndone,
+  lastRecordEpoch,
+  type Invalidation,
+  type ListedInvalidation,
+} from '../../../core/remote/invalidation.ts';
+import { clusterPrefix } from '../../../core/remote/object-key.ts';
+import { partitionKey, type RestorePoint } from '../../../core/remote/point-format.ts';
+import { imageOf } from '../../../core/remote/restored-metadata.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
+import { copyRanges, type PointWithContent } from '../invalid/invalid-objects.ts';
+import type { FoundPartition } from './newest-objects.ts';
+import type { RestoreRun } from './restore-run.ts';
+
+export interface RestoreInvalidationsOrder {
+  readonly clusterId: string;
+  readonly plan: RestorePoint;
+  /** No partition of the restored cluster has a lower leader epoch. */
+  readonly firstEpoch: number;
+  /** The points from before the plan, oldest first. */
+  readonly points: readonly PointWithContent[];
+  readonly knownInvalidations: readonly ListedInvalidation[];
+  /** By `partitionKey`. */
+  readonly found: ReadonlyMap<string, FoundPartition>;
+}
+
+/** What the bucket has of one partition. */
+interface StoredRecords extends InvalidatedPartition {
+  readonly copies: EpochRange[];
+  mayHaveObjects: boolean;
+}
+
+const requestsInFlight = 32;
+
+/** The names of the folders below a prefix. */
+function foldersIn(run: RestoreRun, prefix: string): Promise<string[]> {
+  return run.retry(async () => {
+    const names: string[] = [];
+    for await (const { folders } of run.calls.pages({ prefix, groupsFolders: true }))
+      names.push(...folders.map((folder) => folder.slice(prefix.length, -1)));
+    return names;
+  });
+}
+
+async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Promise<StoredRecords[]> {
+  const stored = new Map<string, StoredRecords>();
+  const recordsOf = ({ topicId, index }: InvalidatedPartition): StoredRecords => {
+    const key = partitionKey({ topicId, index });
+    if (!stored.has(key)) stored.set(key, { topicId, index, copies: [], mayHaveObjects: false });
+    return stored.get(key)!;
+  };
+  // The first upload of a tiered partition may still be on its way.
+  for (const saved of order.plan.partitions) recordsOf(saved).mayHaveObjects = saved.isTiered;
+  // Older points may have topics that were deleted before the point of the plan. The restore has not made those invalid.
+  for (const { point } of order.points.filter((one) => one.point.timeMs >= order.plan.timeMs))
+    for (const saved of point.partitions)
+      for (const range of copyRanges(saved)) recordsOf(saved).copies.push(range);
+  const prefix = clusterPrefix(order.clusterId);
+  const topicIds = (await foldersIn(run, prefix)).filter((name) => /^[\w-]{22}$/.test(name)) as TopicId[];
+  await processInParallel(
+    topicIds,
+    () => requestsInFlight,
+    async (topicId) => {
+      for (const name of await foldersIn(run, `${prefix}${topicId}/`))
+        if (/^\d{1,9}$/.test(name)) recordsOf({ topicId, index: Number(name) }).mayHaveObjects = true;
+    },
+  );
+  return [...stored.values()];
+}
+
+/** `highestEpoch` is that of the objects. The restore has listed them only if the partition was tiered at the time of the point. */
+function invalidationsOfPlanned(
+  stored: StoredRecords,
+  saved: SavedPartition,
+  highestEpoch: number,
+): Invalidation[] {
+  const { tail, missedEpochs } = invalidationsOfNewEpoch(saved, saved.epochs.at(-1)!.epoch);
+  const affectsCopy = (invalidation: Invalidation): boolean =>
+    stored.copies.some((range) => affects(invalidation, range));
+  const invalidations = stored.mayHaveObjects || affectsCopy(tail) ? [tail] : [];
+  const mayHaveLaterObjects = saved.isTiered ? highestEpoch > lastRecordEpoch(saved) : stored.mayHaveObjects;
+  if (missedEpochs !== undefined && (mayHaveLaterObjects || affectsCopy(missedEpochs)))
+    invalidations.push(missedEpochs);
+  return invalidations;
+}
+
+/** Rejects with ObjectStoreError. */
+export async function writeRestoreInvalidations(
+  run: RestoreRun,
+  order: RestoreInvalidationsOrder,
+): Promise<void> {
+  const { plan, points, found, firstEpoch } = order;
+  const store = run.invalidationsOf(order.clusterId);
+  const planned = new Map(plan.partitions.map((saved) => [partitionKey(saved), saved]));
+  const image = imageOf(plan.metadata);
+  const invalidationsFor = (stored: StoredRecords): Invalidation[] => {
+    const saved = planned.get(partitionKey(stored));
+    if (saved !== undefined)
+      return invalidationsOfPlanned(stored, saved, found.get(partitionKey(stored))!.highestEpoch);
+    // A purge or a fold may have removed records before the point. Their objects are deleted as usual.
+    if (removalsIn(image).get(stored.topicId) === purged) return [];
+    const topic = storedTopic(image.topics, stored.topicId);
+    const offset = topic === undefined ? 0 : startOffsetOf(topic, stored.index);
+    return [{ firstEpoch: 0, endEpoch: firstEpoch, offset }];
+  };
+  const names = new Map<TopicId, string>();
+  for (const { metadata } of [...points.map(({ point }) => point), plan])
+    for (const { id, name } of storedTopics(imageOf(metadata).topics)) names.set(id, name);
+  const sinceMs = run.ports.clock.wall();
+  await processInParallel(
+    await findStored(run, order),
+    () => requestsInFlight,
+    async (stored) => {
+      const { topicId, index } = stored;
+      for (const invalidation of invalidationsFor(stored)) {
+        const topic = names.get(topicId) ?? (await store.topicName(topicId, order.knownInvalidations));
+        await store.write({ ...invalidation, topicId, index, topic, sinceMs }, invalidKeepMsDefault);
+      }
+    },
+  );
+  // A newer point brings back records that a restore of an older one has made invalid.
+  const undone = order.knownInvalidations.filter((invalidation) => {
+    const saved = planned.get(partitionKey(invalidation));
+    return saved !== undefined && isUndone(invalidation, saved);
+  });
+  await processInParallel(
+    undone,
+    () => requestsInFlight,
+    (invalidation) => store.delete(invalidation),
+  );
+}

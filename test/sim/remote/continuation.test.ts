@@ -1,0 +1,207 @@
+/** After an unclean election of a replica that has less than the bucket, the log continues after its newest object. */
+import assert from 'node:assert/strict';
+import { continuationOn } from '../../../client/admin/log-continuation.ts';
+import { assertWithin } from '../scenario/scenario.ts';
+import { orders } from '../scenario/scripted-cluster.ts';
+import { SimProducer } from '../transactions/sim-producer.ts';
+import { eraseAndElect, startLeaderless } from './election-stage.ts';
+import { exported, invalidObjects } from './invalid-stage.ts';
+import { takePoint } from './restore-stage.ts';
+import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
+
+const twoReplicas = { ...tiered, 'min.insync.replicas': '1' };
+
+/** Broker 3 has the first object on its disk or in the bucket, and lacks the other two. Broker 2 is down. */
+async function leaveBehind(stage: TieredStage): Promise<void> {
+  const { cluster } = stage;
+  await cluster.create(orders, [2, 3], twoReplicas);
+  await stage.writeObjects(1, 2, 3);
+  await cluster.stop(3);
+  await stage.writeObjects(2, 2);
+  cluster.kill(2);
+  await startLeaderless(stage, 3);
+}
+
+scenario('the only replica loses its disk, continues after the objects, and deletes none', async (stage) => {
+  const { cluster, admin } = stage;
+  await cluster.create(orders, [3], tiered);
+  await stage.writeObjects(2, 3);
+  await takePoint(stage);
+  const keys = stage.keys;
+  cluster.erase(3);
+  await startLeaderless(stage, 3);
+  await cluster.until(() => cluster.broker(3).tiered!.knowsOwner);
+  const announced = await continuationOn(admin.client, 3, orders, 0);
+  await admin.elect('unclean');
+  await stage.untilLeads(3);
+  await stage.writeObjects(1, 3);
+  await stage.sleep(30_000);
+  assert.equal(stage.values.length, 6);
+  await stage.assertWhole(3);
+  assert.deepEqual(stage.keys.slice(0, 2), keys);
+  assert.deepEqual(announced, { kind: 'after-objects', startOffset: 0, endOffset: 4, leaderEpoch: 0 });
+  assert.deepEqual(await invalidObjects(stage), []);
+
+  // The election is over, so a later start does not wait for the bucket.
+  stage.bucket.refusal = 'unavailable';
+  await cluster.stop(3);
+  await cluster.start([3]);
+  await assertWithin(cluster, 5_000, stage.untilLeads(3));
+});
+
+scenario(
+  'a follower that was behind continues after the objects, and the former leader follows it',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, [2, 3], twoReplicas);
+    await stage.writeObjects(1, 2, 3);
+    await cluster.stop(3);
+    await stage.writeObjects(2, 2);
+    stage.bucket.refusal = 'throttled';
+    assert.equal(await stage.client.write(2, 'never uploaded'), 6);
+    cluster.kill(2);
+    stage.bucket.heal();
+    await startLeaderless(stage, 3);
+    await admin.elect('unclean');
+    await stage.untilLeads(3);
+    await stage.write(2);
+    assert.equal(stage.values.length, 8);
+    await cluster.start([2]);
+    await cluster.untilWhole();
+    await cluster.until(() => cluster.replica(2).highWatermark === 8);
+    for (const id of [2, 3]) await stage.assertWhole(id);
+  },
+);
+
+scenario('a replica whose uncommitted records differ from the objects gives them up', async (stage) => {
+  const { cluster, admin, client } = stage;
+  await cluster.create(orders, [3, 2], twoReplicas);
+  await stage.write(2);
+  cluster.cut(3, 2);
+  for (const value of ['a', 'b', 'c', 'd', 'e']) await client.write(3, value, { acks: 1 });
+  cluster.kill(3);
+  cluster.heal();
+  await stage.untilLeads(2);
+  await stage.writeObjects(1, 2);
+  cluster.kill(2);
+  await startLeaderless(stage, 3);
+  assert.equal(cluster.log(3).logEndOffset, 7);
+  await admin.elect('unclean');
+  await stage.untilLeads(3);
+  await stage.assertWhole(3);
+});
+
+scenario('a replica that has more than the bucket keeps its log', async (stage) => {
+  const { cluster, admin, bucket } = stage;
+  await cluster.create(orders, [2, 3], twoReplicas);
+  await stage.writeObjects(1, 2, 3);
+  bucket.refusal = 'throttled';
+  await stage.write(2);
+  await cluster.stop(3);
+  await stage.client.write(2, 'lost');
+  cluster.kill(2);
+  bucket.heal();
+  await startLeaderless(stage, 3);
+  await cluster.until(() => cluster.broker(3).tiered!.knowsOwner);
+  assert.deepEqual(await continuationOn(admin.client, 3, orders, 0), { kind: 'own-log' });
+  await admin.elect('unclean');
+  await stage.untilLeads(3);
+  await stage.assertWhole(3);
+});
+
+scenario('during an outage, the elected replica takes no record until the bucket answers', async (stage) => {
+  const { cluster, admin, bucket, client } = stage;
+  await leaveBehind(stage);
+  bucket.refusal = 'unavailable';
+  const announced = await continuationOn(admin.client, 3, orders, 0);
+  await admin.elect('unclean');
+  await stage.sleep(60_000);
+  assert.equal(await client.write(3, 'too early'), 'NOT_LEADER_OR_FOLLOWER');
+  assert.deepEqual(announced, { kind: 'bucket-unavailable' });
+  assert.ok(cluster.warnings.some((line) => line.startsWith('3: an elected replica waits for the bucket')));
+  cluster.cutPower(3);
+  await cluster.start([3]);
+  bucket.heal();
+  await stage.untilLeads(3);
+  await stage.writeObjects(1, 3);
+  assert.equal(stage.values.length, 8);
+  await stage.assertWhole(3);
+});
+
+scenario('during an outage, the election of a topic that is not tiered takes seconds', async (stage) => {
+  const { cluster, bucket } = stage;
+  await cluster.create(orders, [3]);
+  await stage.write(1);
+  await takePoint(stage);
+  bucket.refusal = 'unavailable';
+  await eraseAndElect(stage, 3);
+  await assertWithin(cluster, 8_000, stage.untilLeads(3));
+});
+
+scenario('a power cut at any write of the continuation loses no record', async (stage) => {
+  const { cluster } = stage;
+  await cluster.create(orders, [3], tiered);
+  await stage.writeObjects(1, 3);
+  for (let effects = 0; effects < 16; effects += 2) {
+    await eraseAndElect(stage, 3);
+    const { disk } = cluster.machine(3);
+    await cluster.until(() => cluster.log(3).logEndOffset > 0);
+    const last = disk.effectCount + effects;
+    await cluster.until(() => disk.effectCount >= last || cluster.partition().leaderRecoveryState === 0);
+    cluster.cutPower(3);
+    await cluster.start([3]);
+    await stage.untilLeads(3);
+    assert.equal(cluster.log(3).logEndOffset, 2);
+  }
+  await stage.assertWhole(3);
+});
+
+scenario('transactions in the objects keep their outcome, and their producer goes on', async (stage) => {
+  const { cluster, admin } = stage;
+  await cluster.create(orders, [3], tiered);
+  const producer = new SimProducer(admin.client, 'payments');
+  let identity = await producer.init(600_000);
+  for (const value of ['committed', 'aborted', 'open']) {
+    await producer.write(identity, { topic: orders, key: value, value });
+    if (value !== 'open') identity = await producer.end(identity, value === 'committed');
+  }
+  await cluster.until(() => stage.keys.some((key) => /\/0+4-/.test(key)));
+  await eraseAndElect(stage, 3);
+  await stage.untilLeads(3);
+  identity = await producer.end(identity, false);
+  await producer.write(identity, { topic: orders, key: 'new', value: 'new' });
+  await producer.end(identity, true);
+  await stage.sleep(1_000);
+  assert.deepEqual(await stage.read(3), ['committed', 'new']);
+});
+
+scenario(
+  'a second election does not bring back the records that the first one has given up',
+  async (stage) => {
+    const { cluster, admin, bucket } = stage;
+    await admin.set('broker', 'caudal.remote.election.wait.ms', 2_000);
+    await cluster.create(orders, [3], tiered);
+    await stage.writeObjects(2, 3);
+    const lost = stage.values.splice(0);
+    bucket.refusal = 'unavailable';
+    await eraseAndElect(stage, 3);
+    await stage.untilLeads(3);
+    bucket.heal();
+    await admin.set('broker', 'caudal.remote.election.wait.ms', -1);
+    await cluster.until(() => bucket.keys().some((key) => key.includes('/invalidations/')));
+    await eraseAndElect(stage, 3);
+    await stage.untilLeads(3);
+    assert.equal(cluster.log(3).logEndOffset, 0);
+
+    // The trailers of later objects do not know the leader epochs below the log start offset.
+    await stage.writeObjects(3, 3);
+    await stage.deleteBefore(6);
+    await stage.writeObjects(1, 3);
+    await cluster.until(() => stage.keys.length === 3);
+    await eraseAndElect(stage, 3);
+    await stage.untilLeads(3);
+    assert.equal(cluster.log(3).logStartOffset, 6);
+    await stage.assertWhole(3, 6);
+    assert.deepEqual(await exported(stage), lost);
+  },
+);

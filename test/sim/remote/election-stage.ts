@@ -1,0 +1,20 @@
+/** Steps of the stories about unclean elections in a cluster with a bucket. */
+import { orders } from '../scenario/scripted-cluster.ts';
+import type { TieredStage } from './tiered-stage.ts';
+
+/** Starts the broker, and resolves when it runs and the partition has no leader. */
+export async function startLeaderless(
+  { cluster }: TieredStage,
+  id: number,
+  topic: string = orders,
+): Promise<void> {
+  await cluster.start([id]);
+  await cluster.until(() => cluster.partition(topic).leader === -1 && !cluster.isFenced(id));
+}
+
+/** The only replica loses its disk, and is elected. It may not serve yet. */
+export async function eraseAndElect(stage: TieredStage, id: number, topic: string = orders): Promise<void> {
+  stage.cluster.erase(id);
+  await startLeaderless(stage, id, topic);
+  await stage.admin.client.retry(() => stage.admin.elect('unclean', topic));
+}
