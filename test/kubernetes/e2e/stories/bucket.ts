@@ -1,13 +1,15 @@
 /**
- * A BrokerCluster with a bucket on SeaweedFS, which runs in the network of the test cluster. Mistakes become conditions. Then the cluster
- * loses its volume, and returns from the bucket.
+ * Clusters with a bucket on SeaweedFS, which runs in the network of the test cluster. Mistakes of one cluster become conditions. Then it
+ * loses its volume, and returns from the bucket. At the same time, another cluster loses its whole namespace (from-git.ts).
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { CreateBucketCommand } from '@aws-sdk/client-s3';
 
+import type { ConditionType } from '../../../../operator/api/v1alpha1/conditions.ts';
 import { conditionOf } from '../../../../operator/runtime/conditions.ts';
 import { type BrokerCluster, brokerClusters } from '../../../../operator/runtime/resources.ts';
+import { secretWith } from '../../../../operator/runtime/secrets.ts';
 import { S3Server, testRegion } from '../../../support/programs/s3/s3-server.ts';
 import { seaweedFs, skipWithoutSeaweedFs } from '../../../support/programs/s3/seaweedfs.ts';
 import type { Kube } from '../kube.ts';
@@ -16,6 +18,7 @@ import { OutsideClient } from '../outside-client.ts';
 import { skipOnOtherClusters } from '../platform.ts';
 import { bootstrapOf, brokerCluster, clusterName, topic } from '../resources.ts';
 import type { StoryPlatform } from '../story-platform.ts';
+import { describeFromGit } from './from-git.ts';
 
 const skip =
   (await skipOnOtherClusters('the S3 server runs in the network of a cluster on this machine')) ||
@@ -23,28 +26,8 @@ const skip =
 const count = 30;
 
 export function describeBucket(shared: StoryPlatform): void {
-  describe('a cluster with a bucket', { concurrency: false, skip }, () => {
-    let kube: Kube;
+  describe('clusters with a bucket', { concurrency: true, skip }, () => {
     let server: S3Server;
-
-    const clusterWith = (secretName: string, others: object = {}): object =>
-      brokerCluster(
-        { 'caudal.remote.interval.ms': 5000 },
-        {
-          bucket: { url: 's3://logs/main', endpoint: server.endpoint, region: testRegion, secretName },
-          ...others,
-        },
-      );
-    const until = (
-      holds: (status: NonNullable<BrokerCluster['status']>) => boolean,
-    ): Promise<BrokerCluster> =>
-      kube.until<BrokerCluster>(brokerClusters, clusterName, ({ status = {} }) => holds(status));
-    const untilReason = async (reason: string): Promise<string | undefined> => {
-      const found = await until(
-        ({ conditions }) => conditionOf(conditions, 'BucketReady')?.reason === reason,
-      );
-      return conditionOf(found.status?.conditions, 'BucketReady')?.message;
-    };
 
     before(async () => {
       const { address, within } = shared.environment.cluster!.network;
@@ -55,40 +38,62 @@ export function describeBucket(shared: StoryPlatform): void {
         },
         { host: address },
       );
+    });
+    after(() => server?.remove());
+
+    describeOneBroker(shared, () => server);
+    describeFromGit(shared, () => server);
+  });
+}
+
+function describeOneBroker(shared: StoryPlatform, serverOf: () => S3Server): void {
+  describe('one broker', { concurrency: false }, () => {
+    let kube: Kube;
+
+    const clusterWith = (secretName: string): object =>
+      brokerCluster(
+        { 'caudal.remote.interval.ms': 5000 },
+        { bucket: { url: 's3://logs/main', endpoint: serverOf().endpoint, region: testRegion, secretName } },
+      );
+    const until = (
+      holds: (status: NonNullable<BrokerCluster['status']>) => boolean,
+    ): Promise<BrokerCluster> =>
+      kube.until<BrokerCluster>(brokerClusters, clusterName, ({ status = {} }) => holds(status));
+    const untilReason = async (reason: string, type: ConditionType = 'BucketReady'): Promise<string> => {
+      const found = await until(({ conditions }) => conditionOf(conditions, type)?.reason === reason);
+      return conditionOf(found.status?.conditions, type)?.message ?? '';
+    };
+
+    before(async () => {
       kube = shared.kube('caudal-e2e-bucket');
       await kube.createNamespace();
-      const secret = (name: string, stringData: object): object => ({
-        apiVersion: 'v1',
-        kind: 'Secret',
-        metadata: { name },
-        stringData,
-      });
+      const { secret } = serverOf();
       await kube.apply(
-        secret('keys', server.secret),
-        secret('old-keys', { ...server.secret, AWS_SECRET_ACCESS_KEY: 'replaced' }),
+        secretWith({ name: 'keys' }, secret),
+        secretWith({ name: 'old-keys' }, { ...secret, AWS_SECRET_ACCESS_KEY: 'replaced' }),
       );
     });
-    after(async () => {
-      await kube?.kubectl(['delete', brokers, '--wait=false', '--ignore-not-found']);
-      await server?.remove();
-    });
+    after(() => kube?.kubectl(['delete', brokers, '--wait=false', '--ignore-not-found']));
 
     test('wrong credentials and a missing bucket become conditions, and the broker serves', async () => {
       await kube.apply(clusterWith('old-keys'), topic('history', 3, { 'remote.storage.enable': 'true' }));
       await kube.wait('condition=Ready', brokers, 'topic/history');
-      assert.match((await untilReason('WrongCredentials')) ?? '', /^Broker 1: .* Check Secret old-keys\.$/);
+      assert.match(await untilReason('WrongCredentials'), /^Broker 1: .* Check Secret old-keys\.$/);
       await new OutsideClient(await bootstrapOf(kube, 'outside')).produce('history', count, 3);
       await kube.apply(clusterWith('keys'));
       await untilReason('BucketMissing');
-      await server.client.send(new CreateBucketCommand({ Bucket: 'logs' }));
+      await serverOf().client.send(new CreateBucketCommand({ Bucket: 'logs' }));
       await untilReason('Reachable');
     });
 
-    test('after the loss of its volume, the cluster returns from the bucket with its records', async () => {
+    test('after the loss of its volume, the command in the condition brings the records back', async () => {
       const { status } = await until(({ restorePointTime }) => restorePointTime !== undefined);
-      await kube.kubectl(['delete', brokers, '--cascade=foreground']);
-      await kube.kubectl(['delete', 'pvc', '--selector', `caudal.dev/cluster=${clusterName}`]);
-      await kube.apply(clusterWith('keys', { restoreFromBucket: 'latest' }));
+      await kube.kubectl(['delete', 'pvc,pod', '--selector', `caudal.dev/cluster=${clusterName}`]);
+      const message = await untilReason('DataLost', 'Ready');
+      const [, command] =
+        /in s3:\/\/logs\/main, which reaches .*?: kubectl (.*? --overwrite)/.exec(message) ?? [];
+      assert.ok(command, message);
+      await kube.kubectl(command.split(' '));
       await kube.wait('condition=Ready', brokers);
       assert.equal((await kube.get<BrokerCluster>(brokers)).status?.clusterId, status?.clusterId);
       const read = await kube.runPod(
