@@ -3,9 +3,17 @@
 import assert from 'node:assert/strict';
 import { topicRestoresIn } from '../../../broker/core/metadata/topic-restores.ts';
 import { listDeletedTopics, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
-import { cancelTopicRestore, type RestoredTopic, restoreTopic } from '../../../client/admin/topic-restore.ts';
+import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
+import {
+  cancelTopicRestore,
+  type RestoredTopic,
+  restoreTopic,
+  type TopicRestoreProgress,
+} from '../../../client/admin/topic-restore.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
+import { startBroker } from '../world/sim-broker.ts';
+import { SimClient } from '../world/sim-client.ts';
 import { clientOf, keysIn, loseAll, restore, takePoint } from './restore-stage.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 import { hiddenTopic, type PlacedRecord, recordsOf, restoreOrders } from './topic-restore-stage.ts';
@@ -197,3 +205,55 @@ scenario(
     assert.deepEqual(await recordsOf(stage), before);
   },
 );
+
+scenario('a restore that would fill a disk fails, and the other topics take writes again', async (stage) => {
+  const { cluster } = stage;
+  await cluster.create(orders, 1);
+  await stage.write(40, 100_000);
+  await takePoint(stage);
+  const { disk } = cluster.machine(2);
+  // That is room for one more file of the write-ahead log, but not for the topic.
+  disk.capacityBytes = disk.usedBytes + 3_500_000;
+  await assert.rejects(restoreOrders(stage, { as: 'copy' }), {
+    name: 'TopicRestoreError',
+    message: /disk is nearly full/,
+  });
+  await cluster.until(() => !disk.list('/data').some(({ name }) => name.startsWith('copy')));
+  await cluster.client.produce(orders, ['next']);
+  await cluster.until(() => cluster.replica(2).highWatermark === 41);
+});
+
+scenario('a partition that loses its only replica during the restore is filled again', async (stage) => {
+  const { cluster, admin } = stage;
+  await cluster.create(orders, [1], { ...tiered, 'unclean.leader.election.enable': 'true' });
+  await stage.writeObjects(4, 1);
+  await takePoint(stage);
+  const before = await recordsOf(stage);
+  await admin.deleteTopic();
+  const { ended } = await begin(stage);
+  const { leader } = hiddenTopic(stage)!.partitions[0]!;
+  cluster.erase(leader);
+  await cluster.start([leader]);
+  await ended;
+  await stage.untilRemote(leader);
+  assert.deepEqual(await recordsOf(stage), before);
+});
+
+scenario('a single broker without a quorum restores a topic across a power cut', async (stage) => {
+  const { cluster, bucket } = stage;
+  loseAll(stage);
+  const machine = cluster.machine(1);
+  await startBroker(machine);
+  const client = new SimClient(cluster.machine(2), machine);
+  await client.produce(orders, ['a', 'b']);
+  await takeRestorePoint(client.cluster);
+  withhold(stage, keysIn(stage, 'copies')[0]!);
+  const reports: TopicRestoreProgress[] = [];
+  const ended = restoreTopic(client.cluster, { topic: orders, as: 'copy' }, (report) => reports.push(report));
+  await cluster.until(() => reports.some(({ plan }) => plan !== undefined));
+  cluster.cutPower(1);
+  bucket.onRequest = () => {};
+  await startBroker(machine);
+  await ended;
+  assert.deepEqual(await client.read('copy'), ['a', 'b']);
+});
