@@ -138,6 +138,15 @@ test('produce gives each record its result, and an invalid request writes nothin
   );
 });
 
+test('records are produced, shown and searched with the context that has the subject of their topic', async () => {
+  await wire.createTopic('european');
+  registry.register('text', { schema: '"string"' });
+  const id = registry.register(':.eu:european-value', { schema: '"boolean"' });
+  await post('/topics/european/records', { valueSchema: { id }, records: [{ value: { text: 'true' } }] });
+  assert.deepEqual(texts((await read('european', '')).records), ['true']);
+  assert.deepEqual(await search('european', { text: 'true' }), ['true']);
+});
+
 test('filters compare texts, headers and numbers as written, also in records with a schema', async () => {
   await wire.createTopic('filtered');
   const [odd, even, avro] = [
