@@ -27,3 +27,23 @@ scenario('elect-leader ranks replicas by leader epoch and end offset, and shows 
   await cluster.untilWhole();
   await stage.assertWhole(2);
 });
+
+scenario(
+  'the plan for an empty replica counts the records that it would take over from the bucket',
+  async (stage) => {
+    const { cluster, admin } = stage;
+    await cluster.create(orders, [2], tiered);
+    await stage.writeObjects(2, 2);
+    cluster.erase(2);
+    await cluster.start([2]);
+    await stage.sleep(3_000);
+    const [plan] = (await electionResults(admin.client, orders, { acceptLoss: false })).outcomes;
+    assert.match(
+      plan!.text,
+      /with the offsets 0 to 3 from the bucket\. All records from offset 4 on would be lost/,
+    );
+    const [elected] = (await electionResults(admin.client, orders, { acceptLoss: true })).outcomes;
+    assert.equal(elected!.text, 'orders-0: broker 2 leads. All former records from offset 4 on are lost.');
+    await stage.assertWhole(2);
+  },
+);
