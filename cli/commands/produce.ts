@@ -5,6 +5,7 @@ import { compressionCodec } from '../../common/port/compression.ts';
 import type { RecordHeader } from '../../common/protocol/record.ts';
 import type { Acks } from '../../client/produce-request.ts';
 import type { ProduceOptions } from '../produce/produce.ts';
+import { UsageError } from '../terminal/failure.ts';
 import { addClientOptions, type ClientOptions, withCluster } from './client-options.ts';
 import { parseInteger } from './parsers.ts';
 import { addRegistryOptions, openRegistry, type RegistryOptions } from './registry-options.ts';
@@ -57,12 +58,30 @@ function addSchemaOptions(command: Command): void {
   command.option('--no-validate', 'write JSON also if it violates its JSON Schema');
 }
 
+/** A line of JSON has its own key and value, so the options that make them from a line cannot apply. */
+function rejectLineOptions(command: Command): void {
+  const given = command.options.find(
+    (option) =>
+      /^--(key|value-|tombstone)/.test(option.long ?? '') &&
+      command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (given !== undefined) throw new UsageError(`--format json does not work with ${given.long}`);
+}
+
 export function produceCommand(): Command {
   const codecs = Object.keys(compressionCodec);
   const command = new Command('produce')
     .description('write the lines of stdin or a file to a topic, one record per line')
     .argument('<topic>', 'name of the topic')
     .option('-f, --file <path>', 'read lines from a file')
+    .addOption(
+      new Option(
+        '--format <form>',
+        'json: each line is a record with key, headers and timestamp, as from `consume --format json`',
+      )
+        .choices(['value', 'json'])
+        .default('value'),
+    )
     .option('--raw', 'keep byte order marks, carriage returns and UTF-16 of text from Windows', false)
     .option('-k, --key <key>', 'key of every record')
     .option('-K, --key-delimiter <text>', 'separator of key and value in a line', parseDelimiter)
@@ -97,6 +116,7 @@ export function produceCommand(): Command {
   addSchemaOptions(addRegistryOptions(command));
   return addClientOptions(command).action(
     async (topic: string, options: ClientOptions & RegistryOptions & ProduceOptions) => {
+      if (options.format === 'json') rejectLineOptions(command);
       const { runProduce } = await import('../produce/produce.ts');
       await withCluster(options, (cluster, settings) =>
         runProduce(cluster, topic, { ...options, openRegistry: () => openRegistry(options, settings) }),

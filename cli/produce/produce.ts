@@ -16,6 +16,7 @@ import { Producer } from '../../client/producer.ts';
 import { CommandError } from '../terminal/failure.ts';
 import { interruption } from '../terminal/interruption.ts';
 import { bytesText, countText, startProgress } from '../terminal/progress.ts';
+import { JsonLineError, jsonRecordReader } from './json-record.ts';
 import { LineCutter } from './lines.ts';
 import { Partitioner } from './partitioner.ts';
 import { type EncodingOptions, type RecordEncoder, recordEncoder } from './record-encoder.ts';
@@ -27,6 +28,8 @@ export interface ProduceOptions extends EncodingOptions {
   readonly openRegistry: () => Promise<SchemaRegistry | undefined>;
   /** Undefined: reads stdin. */
   readonly file?: string;
+  /** `json`: each line describes a whole record. */
+  readonly format: 'value' | 'json';
   readonly key?: string;
   readonly keyDelimiter?: string;
   readonly tombstone: boolean;
@@ -46,7 +49,10 @@ export async function runProduce(cluster: Cluster, topic: string, options: Produ
   const { acks, compression: codec, autoCreate, partition, file } = options;
   // Open the file before any request to the cluster. If the file does not exist, the topic must not be created.
   const input = file === undefined ? process.stdin : (await open(file)).createReadStream();
-  const encode = await recordEncoder(options.openRegistry, topic, options);
+  const encode =
+    options.format === 'json'
+      ? jsonRecordReader()
+      : await recordEncoder(options.openRegistry, topic, options);
   const compression =
     codec === 'none' ? undefined : (await import('../../common/os/compression.ts')).nodeCompression;
   const producer = await Producer.open(cluster, topic, {
@@ -119,7 +125,7 @@ async function writeLines(
     await producer.flush();
   } catch (error) {
     // The lines before an invalid one are delivered, so that the user can continue at that line.
-    if (error instanceof SchemaError) await producer.flush();
+    if (error instanceof SchemaError || error instanceof JsonLineError) await producer.flush();
     throw error;
   } finally {
     progress.end();

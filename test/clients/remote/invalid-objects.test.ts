@@ -127,7 +127,8 @@ test('records that an election or a restore has removed stay in the bucket, and 
   const listed = await caudal(['restore', 'list', ...access]);
   assert.match(listed, new RegExp(`notes +0 +0 +0-1 +${keptUntil} +1\n`));
   assert.match(listed, /orders +1 +0 +0-0 +\S+Z +1\n/);
-  const json = JSON.parse(await caudal(['restore', 'export', 'orders', '--format', 'json', ...access])) as {
+  const line = await caudal(['restore', 'export', 'orders', '--format', 'json', ...access]);
+  const json = JSON.parse(line) as {
     timestamp: number;
   };
   const headers = [{ key: 'trace', value: '7' }];
@@ -141,8 +142,13 @@ test('records that an election or a restore has removed stay in the bucket, and 
     headers,
   });
   await commands.produce('notes', await caudal(['restore', 'export', 'notes', ...withKeys, ...access]));
+  await caudal(
+    ['produce', 'orders', '--format', 'json', '--partition', '1', '--bootstrap-server', restored.bootstrap],
+    line,
+  );
+  assert.equal(await commands.consume('orders', '--partition', '1', '--format', 'json'), line);
   assert.equal(await commands.consume('notes'), 'x\tfirst\ny\tsecond\n');
-  assert.equal(await commands.consume('orders'), 'a\t1\nb\t2\nc\t3\n');
+  assert.equal(await commands.consume('orders', '--partition', '0'), 'a\t1\nb\t2\nc\t3\n');
   const unknown = await run(caudalCommand, ['restore', 'export', 'absent', ...access], {
     timeoutMs: patienceMs,
   });
