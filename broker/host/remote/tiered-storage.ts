@@ -141,6 +141,7 @@ export class TieredStorage implements Tiering {
     this.#resumptions = new FollowerResumptions(ports, () => mayWrite() && check.problem === undefined);
     this.#context = {
       ...shared,
+      pool,
       listings: new ConcurrencyLimit(listingsMax),
       mayWrite,
       isDiskFilling: () => this.#local.isDiskFilling,

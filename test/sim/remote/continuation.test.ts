@@ -205,3 +205,21 @@ scenario(
     assert.deepEqual(await exported(stage), lost);
   },
 );
+
+scenario(
+  'the start of an only replica does not pass an object that is missing after its election',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    await cluster.create(orders, [3], tiered);
+    await stage.writeObjects(2, 3);
+    await eraseAndElect(stage, 3);
+    await stage.untilLeads(3);
+    const [key] = stage.keys as [string];
+    const bytes = bucket.objects.get(key)!;
+    bucket.objects.delete(key);
+    await stage.sleep(10_000);
+    assert.deepEqual([cluster.log(3).logStartOffset, stage.problem(3)], [0, 'damaged']);
+    bucket.objects.set(key, bytes);
+    await stage.assertWhole(3);
+  },
+);

@@ -141,3 +141,30 @@ scenario(
     assert.deepEqual([...new Set(used)], used);
   },
 );
+
+scenario(
+  'a log that an older release has begun at the leader epoch of lost objects keeps its own records',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    const idOf = (): string => cluster.image.topics.byName.get(orders)!.id;
+    await takePoint(stage);
+    await cluster.create(orders, [1], tiered);
+    await stage.writeObjects(1, 1);
+    const [lostKey] = stage.keys as [string];
+    const lostId = idOf();
+    await loseAndRestore(stage);
+    // A new topic begins at epoch 0, as an added partition did in that release. It gets the lost object under its prefix.
+    await stage.admin.client.retry(() => cluster.create(orders, [1], tiered));
+    const key = lostKey.replace(lostId, idOf());
+    bucket.objects.set(key, bucket.objects.get(lostKey)!);
+    bucket.refusal = 'throttled';
+    await stage.write(3);
+    bucket.heal();
+    await stage.sleep(40_000);
+    await stage.assertWhole(1);
+    assert.ok(cluster.warnings.includes('1: a partition cannot use the bucket'));
+    bucket.objects.delete(key);
+    await stage.untilRemote(1);
+    await stage.assertWhole(1);
+  },
+);

@@ -6,7 +6,7 @@ import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { DiskError } from '../../../../common/port/disk.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
-import { leaderEpochJump } from '../../../core/metadata/restore-state.ts';
+import { generationOf, leaderEpochJump } from '../../../core/metadata/restore-state.ts';
 import { uploadedTags } from '../../../core/remote/fetch-tags.ts';
 import type { RemoteObject } from '../../../core/remote/object-key.ts';
 import { type ObjectSummary, spanOf } from '../../../core/remote/object-summary.ts';
@@ -20,24 +20,23 @@ import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import { expiredSegments } from '../../../log/retention.ts';
 import { sealedSegments } from '../../../log/segment/sealed-segments.ts';
 import type { BrokerPorts } from '../../../ports.ts';
+import type { MetadataView } from '../../metadata/metadata-view.ts';
 import type { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic } from '../../replication/replica-manager.ts';
-import type { BucketCalls } from '../bucket-calls.ts';
 import type { BucketCheck } from '../bucket-check.ts';
 import type { InvalidationStore } from '../invalid/invalidation-store.ts';
 import { KeptObjects } from '../invalid/kept-objects.ts';
 import type { ObjectDamages } from '../object-damages.ts';
+import { hasOtherRecords, type ObjectMatchContext } from './object-match.ts';
 import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
-import type { ObjectUploads } from './object-uploads.ts';
 
 /** What all led partitions share. */
-export interface LedObjectsContext {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'logger'>;
+export interface LedObjectsContext extends ObjectMatchContext {
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
+  readonly metadata: Pick<MetadataView, 'image'>;
   readonly config: () => BrokerConfig;
-  readonly calls: BucketCalls;
   readonly check: BucketCheck;
-  readonly uploads: ObjectUploads;
   readonly invalidations: InvalidationStore;
   /** True while the invalidations of an unclean election are not in the bucket. */
   readonly awaitsInvalidations: (log: PartitionLog) => boolean;
@@ -319,6 +318,7 @@ export class LedObjects {
       throw new ObjectStoreError('other', `the object ${survey.foreign} is newer than the log`);
     }
     if (!(await this.#isVerified(survey))) return this.#list();
+    if (this.summary === undefined) await this.#requireOwn(survey);
     const { summary, garbage, firstEnd, hasInvalid } = survey;
     const mayBeLate = this.summary === undefined && (this.isTiered || firstEnd < Infinity || kept.count > 0);
     if (this.#now >= this.#listAgainAt) this.#listAgainAt = Infinity;
@@ -333,6 +333,14 @@ export class LedObjects {
         log: leader.stored.log.name,
         ...this.gaps[0],
       });
+  }
+
+  /** Rejects if the objects are of a lost cluster, although their leader epochs fit this log. */
+  async #requireOwn({ oldestOnDisk: object }: ObjectSurvey): Promise<void> {
+    const firstOwnEpoch = generationOf(this.#context.metadata.image()) * leaderEpochJump;
+    if (object === undefined || object.leaderEpoch >= firstOwnEpoch) return;
+    if (await hasOtherRecords(this.#context, this.place.leader.stored.log, object))
+      throw new ObjectStoreError('other', `the object ${object.key} has other records than the log`);
   }
 
   /** A leader uploads the next object only when the last one is verified. So only the newest one can have wrong bytes. */

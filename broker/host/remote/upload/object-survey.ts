@@ -28,6 +28,8 @@ export interface ObjectSurvey {
   readonly garbage: RemoteObject[];
   /** The valid object that reaches furthest. */
   newest: (RemoteObject & { readonly validEnd: number }) | undefined;
+  /** The valid object that was uploaded first, among those that begin on this disk. */
+  oldestOnDisk: RemoteObject | undefined;
   /** The lowest end of the objects that are neither garbage nor kept; Infinity without one. */
   firstEnd: number;
   /** Invalid objects remain whose period has ended. */
@@ -90,6 +92,7 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
     summary: new ObjectSummary(),
     garbage: [],
     newest: undefined,
+    oldestOnDisk: undefined,
     firstEnd: Infinity,
     hasInvalid: false,
     foreign: undefined,
@@ -118,6 +121,8 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
       } else if (object.isWhole && !order.isDamaged(key)) {
         assertValid(leader, object, valid);
         survey.summary.add(spanOf(object, valid, log.config.messageTimestampAfterMaxMs));
+        const isOlder = object.uploadTime < (survey.oldestOnDisk?.uploadTime ?? Infinity);
+        if (isOlder && object.baseOffset >= log.localStartOffset) survey.oldestOnDisk = object;
         if (valid.end > (survey.newest?.validEnd ?? 0)) survey.newest = { ...object, validEnd: valid.end };
       }
     }

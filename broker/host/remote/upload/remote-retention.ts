@@ -59,8 +59,11 @@ export function remoteRetention(
   const segments = [...stored, ...missing].sort((left, right) => left.baseOffset - right.baseOffset);
   const { remoteStorageEnable, remoteLogDeleteOnDisable } = place.topic.config;
   if (!remoteStorageEnable && remoteLogDeleteOnDisable) return { segments, abandonedBelow: localStartOffset };
-  // This replica may have missed a deletion at the start of the log. A gap in a wrong bucket is no proof of that.
+  // This replica may have missed a deletion at the start of the log. A gap in a wrong bucket is no proof of that, and an only replica
+  // has missed nothing.
   const first =
-    ownsObjects && place.leader.isUnclean && gaps[0]?.from === logStartOffset ? gaps[0] : undefined;
+    ownsObjects && place.leader.isUnclean && place.leader.hasFollowers && gaps[0]?.from === logStartOffset
+      ? gaps[0]
+      : undefined;
   return { segments, abandonedBelow: first?.end ?? 0 };
 }
