@@ -14,6 +14,7 @@ import {
 import { createPartitions, createTopics } from '../../client/admin/admin.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { alterTopicConfigs } from '../../client/admin/configs.ts';
+import { undeleteTopic } from '../../client/admin/deleted-topics.ts';
 import { ApiError } from '../../client/errors.ts';
 import { affectedGroups, forecastDrain } from '../../client/admin/fold-plan.ts';
 import { foldPartitions } from '../../client/admin/folds.ts';
@@ -135,6 +136,10 @@ export class KafkaTopicAdmin implements TopicAdmin {
       if (code === errorCode.NONE || code === errorCode.UNKNOWN_TOPIC_ID) return;
       throw new ApiError(code, `topic ${topicId}`, answer?.errorMessage);
     });
+  }
+
+  undelete(cluster: ObjectKey, topicId: string, name: string): Promise<void> {
+    return withBrokerErrors(() => undeleteTopic(this.#kafka(cluster), topicId, name));
   }
 
   groupsOn(cluster: ObjectKey, name: string): Promise<readonly string[]> {

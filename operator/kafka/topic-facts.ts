@@ -1,6 +1,7 @@
 /**
- * Reads the state of many topics with few requests: Metadata, DescribeConfigs, DescribeFolds, and for each leader ListOffsets (start and end),
- * DescribeLogDirs and DescribeTiers. Unknown numbers are -1, never 0: the leader is unavailable, or does not support the API.
+ * Reads the state of many topics with few requests: Metadata, DescribeConfigs, DescribeFolds, DescribeDeletedTopics, and for each leader
+ * ListOffsets (start and end), DescribeLogDirs and DescribeTiers. Unknown numbers are -1, never 0: the leader is unavailable, or does not
+ * support the API.
  */
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import type { Fold } from '../../common/protocol/fold.ts';
@@ -20,6 +21,7 @@ import type { Cluster } from '../../client/cluster.ts';
 import { type ConfigEntry, describeTopicConfigs } from '../../client/admin/configs.ts';
 import type { Connection } from '../../client/connection.ts';
 import { KafkaClientError } from '../../client/errors.ts';
+import { deletedTopicsOn } from '../../client/admin/deleted-topics.ts';
 import { describeFolds } from '../../client/admin/folds.ts';
 import { tiersOn } from '../../client/admin/tiers.ts';
 import { earliestTimestamp, latestTimestamp } from '../../client/offsets.ts';
@@ -57,7 +59,17 @@ export async function topicFacts(
     const observed = observedTopic(topic, entries, numbers);
     found.set(name, { brokers, topic: { ...observed, ...(fold && { fold: observedFold(fold) }) } });
   }
-  return withOutageDetails(kafka, found);
+  return withDeletedTopics(kafka, await withOutageDetails(kafka, found));
+}
+
+async function withDeletedTopics(kafka: Cluster, found: Map<string, Observation>): Promise<Map<string, Observation>> {
+  const { topics = [], undeleteMs = 0 } = (await deletedTopicsOn(await kafka.any())) ?? {};
+  for (const [name, kept] of Map.groupBy(topics.toReversed(), (topic) => topic.name)) {
+    const observation = found.get(name);
+    if (observation !== undefined)
+      found.set(name, { ...observation, deleted: { topics: kept, keepsDeletions: undeleteMs > 0 } });
+  }
+  return found;
 }
 
 const phases = {

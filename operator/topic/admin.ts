@@ -76,11 +76,24 @@ export interface ObservedTopic {
   readonly adding?: ReadonlyMap<number, number>;
 }
 
+export interface ObservedDeletion {
+  readonly topicId: string;
+  readonly deletedAtMs: number;
+  readonly expiresAtMs: number;
+}
+
 export interface Observation {
   /** Number of brokers. */
   readonly brokers: number;
   /** Undefined if the topic does not exist. */
   readonly topic: ObservedTopic | undefined;
+  /** Missing if the brokers keep no deleted topic with this name. */
+  readonly deleted?: {
+    /** The newest deletion first. */
+    readonly topics: readonly ObservedDeletion[];
+    /** True if a topic that is deleted now is kept too. */
+    readonly keepsDeletions: boolean;
+  };
 }
 
 export interface TopicToCreate {
@@ -114,6 +127,8 @@ export interface TopicAdmin {
   own(cluster: ObjectKey, name: string, owner: string): Promise<void>;
   /** Deletes the topic with this id. Resolves also if it does not exist. */
   delete(cluster: ObjectKey, topicId: string): Promise<void>;
+  /** Brings a deleted topic back. Rejects with TOPIC_ALREADY_EXISTS if another topic has the name. */
+  undelete(cluster: ObjectKey, topicId: string, name: string): Promise<void>;
   /** Returns the names of consumer groups that have members or committed offsets on the topic. */
   groupsOn(cluster: ObjectKey, name: string): Promise<readonly string[]>;
 }

@@ -5,10 +5,11 @@
  * Invariants:
  * - A topic is deleted by its id, and only with policy Delete.
  * - The resource must own the topic by its uid, and the guards `deleteIfEmpty` and `deleteIfUnused` must allow the deletion.
+ * - A topic that another resource names is not deleted. It passes to that resource.
  * - The finalizer is removed if the cluster is deleted, and at the deadline if the brokers do not respond.
  */
 import { BrokerRefusal, BrokersUnavailableError } from '../runtime/brokers.ts';
-import { clusterKeyOf, confirmedAvailability } from '../runtime/cluster-lookup.ts';
+import { availabilityFor, clusterKeyOf, confirmedAvailability, usersOf } from '../runtime/cluster-lookup.ts';
 import { done, type Result } from '../runtime/controller.ts';
 import {
   deletingMs,
@@ -18,7 +19,7 @@ import {
   release,
 } from '../runtime/finalizers.ts';
 import type { Kubernetes } from '../runtime/kubernetes.ts';
-import { type Topic, topics } from '../runtime/resources.ts';
+import { type BrokerCluster, brokerClusters, type Topic, topics } from '../runtime/resources.ts';
 import { withoutFinalPeriod } from '../runtime/words.ts';
 import type { ObservedTopic } from './admin.ts';
 import { ownerText, ownerWords } from './owner.ts';
@@ -101,8 +102,15 @@ async function tryToDelete(
   }
   try {
     const guard = await guardOf(dependencies, topic, observed);
-    if (guard !== undefined) return { message: guard, guarded: true };
     signal.throwIfAborted();
+    const successor = successorOf(dependencies, topic);
+    if (successor !== undefined) {
+      await admin.own(cluster, name, ownerText(successor));
+      const message = `Topic ${name} is not deleted: it passes to ${ownerWords(ownerText(successor))}, which names it too.`;
+      events.normal(topic, 'TopicKept', message);
+      return undefined;
+    }
+    if (guard !== undefined) return { message: guard, guarded: true };
     await admin.delete(cluster, observed.topicId);
   } catch (error) {
     if (!(error instanceof BrokerRefusal)) throw error;
@@ -114,6 +122,19 @@ async function tryToDelete(
   }
   events.normal(topic, 'TopicDeleted', `Deleted topic ${name} with its records.`);
   return undefined;
+}
+
+/** Returns another resource that names the topic and may use the cluster. One of the same namespace comes first. */
+function successorOf({ stores }: TopicControllerDependencies, topic: Topic): Topic | undefined {
+  const key = clusterKeyOf(topic);
+  const cluster = stores.of<BrokerCluster>(brokerClusters).get(key);
+  const others = usersOf(stores.of<Topic>(topics), key).filter(
+    (other) => topicNameOf(other) === topicNameOf(topic) && other.metadata.deletionTimestamp === undefined,
+  );
+  return (
+    others.find(({ metadata }) => metadata.namespace === topic.metadata.namespace) ??
+    others.find((other) => availabilityFor(other, cluster) !== 'missing')
+  );
 }
 
 /**

@@ -16,6 +16,7 @@ import type { Stores } from '../runtime/store.ts';
 import type { TopicAdmin } from './admin.ts';
 import { brokersWithDiskProblem, spareReplicaWarning } from './availability.ts';
 import { type Finding, statusOf } from './status.ts';
+import { undeleteAdvice } from './undelete.ts';
 
 export interface TopicControllerDependencies {
   readonly kubernetes: Kubernetes;
@@ -46,6 +47,7 @@ export async function writeTopicStatus(
   const written = await writeStatus(kubernetes, topics, { object: topic, status });
   if (written.kind !== 'written') return topic;
   recordProblem(events, topic, status);
+  recordDeletedTopic(events, topic, status);
   recordLostOrder(events, topic, status);
   recordNoSpareReplica(events, topic, status);
   return written.object;
@@ -58,6 +60,11 @@ function recordProblem(events: EventRecorder, topic: Topic, status: TopicStatus)
   if (before?.status === 'True' && before.reason === stalled.reason) return;
   if (stalled.reason === 'WaitingForApproval') events.normal(topic, stalled.reason, stalled.message);
   else events.warning(topic, stalled.reason, stalled.message);
+}
+
+function recordDeletedTopic(events: EventRecorder, topic: Topic, { deletedTopic }: TopicStatus): void {
+  if (deletedTopic !== undefined && deletedTopic.id !== topic.status?.deletedTopic?.id)
+    events.warning(topic, 'DeletedTopicKept', undeleteAdvice(topic, deletedTopic));
 }
 
 function recordLostOrder(events: EventRecorder, topic: Topic, { ordering }: TopicStatus): void {

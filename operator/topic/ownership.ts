@@ -6,8 +6,9 @@
  */
 import type { Topic } from '../runtime/resources.ts';
 import type { ObservedTopic } from './admin.ts';
-import { ownerText, ownerWords, parseOwner } from './owner.ts';
+import { isFormerSelf, ownerText, ownerWords } from './owner.ts';
 import type { Problem } from './reasons.ts';
+import { asksFor } from './undelete.ts';
 
 export type Ownership =
   | { readonly kind: 'ours' }
@@ -28,7 +29,7 @@ export function ownershipOf(topic: Topic, observed: ObservedTopic, ownerIsGone: 
   const solution =
     spec.adoption === 'TakeOver'
       ? `It has taken over the topic from this resource. Change this resource to take the topic back, or delete it: the topic stays.`
-      : `Delete one of the two resources, or set adoption: TakeOver here to take the topic away from the other.`;
+      : `Delete one of the two resources: the topic stays with its records. Or set adoption: TakeOver here to take the topic away from the other.`;
   const problem: Problem = {
     reason: 'Conflict',
     message: `The topic is managed by ${owner}. ${solution}`,
@@ -36,18 +37,11 @@ export function ownershipOf(topic: Topic, observed: ObservedTopic, ownerIsGone: 
   return { kind: 'foreign', problem };
 }
 
-/** Returns true if the owner has the same kind, namespace and name: it is this resource before it was deleted and applied again. */
-function isFormerSelf({ kind, metadata }: Topic, text: string): boolean {
-  const owner = parseOwner(text);
-  return (
-    owner?.kind === kind && owner.namespace === (metadata.namespace ?? '') && owner.name === metadata.name
-  );
-}
-
-function withoutOwner({ spec, status }: Topic, observed: ObservedTopic): Ownership {
+function withoutOwner(topic: Topic, observed: ObservedTopic): Ownership {
+  const { spec, status } = topic;
   // The owner was removed from the topic, but the topic id is the same, so it is still our topic.
   if (status?.topicId === observed.topicId && observed.owner === '') return { kind: 'free', from: '' };
-  if (spec.adoption !== 'Forbid') return { kind: 'free', from: observed.owner };
+  if (spec.adoption !== 'Forbid' || asksFor(topic, observed.topicId)) return { kind: 'free', from: observed.owner };
   if (status?.topicId !== undefined && observed.owner === '') {
     const message =
       `The topic was deleted and created again outside of this resource: its id was ${status.topicId} and is ${observed.topicId}. ` +

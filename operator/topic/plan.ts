@@ -5,6 +5,7 @@
  * Invariants:
  * - An action changes only what differs.
  * - An impossible change is reported as a problem, and the other changes are still planned.
+ * - An undelete is a plan by itself. The next plan compares the undeleted topic with the spec.
  * - If the resource does not own the topic yet, the first action takes the ownership. If it may not own it, there are no actions.
  */
 import { xxhash32 } from '../../common/base/hash/xxhash32.ts';
@@ -22,6 +23,7 @@ import { ownerWords } from './owner.ts';
 import { type Ownership, ownershipOf } from './ownership.ts';
 import { type PartitionAction, partitionPlanOf } from './partition-plan.ts';
 import type { Problem } from './reasons.ts';
+import { type UndeleteAction, undeleteOf } from './undelete.ts';
 
 export type Action =
   | {
@@ -34,6 +36,7 @@ export type Action =
   | { readonly kind: 'own'; readonly from: string }
   | ({ readonly kind: 'configure' } & ConfigurationChange)
   | PartitionAction
+  | UndeleteAction
   /** The brokers then add or remove replicas. */
   | { readonly kind: 'replicate'; readonly from: number; readonly to: number };
 
@@ -44,7 +47,7 @@ export interface TopicPlan {
   /** Description of each step. */
   readonly steps: readonly string[];
   readonly problems: readonly Problem[];
-  /** Undefined if the topic does not exist. */
+  /** Undefined if the topic does not exist, or is replaced by an undelete. */
   readonly ownership: Ownership | undefined;
   /** Percentage of keys whose new records go to another partition than their old ones. */
   readonly keysRemappedPercent: number | undefined;
@@ -69,15 +72,19 @@ export const topicNameOf = ({ spec, metadata }: Topic): string => spec.topicName
 
 export function planOf({ topic, observation, ownerIsGone, forecast }: Situation): TopicPlan {
   const { topic: observed } = observation;
+  const undelete = undeleteOf(topic, observation);
+  if (undelete !== undefined && 'kind' in undelete) return planned(topic, observed, { actions: [undelete] });
   if (observed === undefined) return creationPlan(topic, observation.brokers);
+  const undeleteProblems = undelete === undefined ? [] : [undelete];
   const ownership = ownershipOf(topic, observed, ownerIsGone);
   if (ownership.kind === 'foreign')
-    return planned(topic, observed, { ownership, problems: [ownership.problem] });
+    return planned(topic, observed, { ownership, problems: [...undeleteProblems, ownership.problem] });
   const actions: Action[] = [];
   const present = replicasOf(observed);
   const { replicas = present } = topic.spec;
   const isPossible = replicas <= observation.brokers;
   const problems: Problem[] = [
+    ...undeleteProblems,
     ...reservedKeyProblems(topic),
     ...inSyncProblems(topic, isPossible ? replicas : present),
   ];
@@ -197,6 +204,11 @@ function stepsOf(action: Action, topic: Topic, observed: ObservedTopic | undefin
         ...[...action.config].map(([key, value]) => shortened(`with ${key} = ${value}`)),
       ];
     }
+    case 'undelete':
+      return [
+        ...(action.replacedId === undefined ? [] : [`delete the present topic ${action.replacedId}`]),
+        `undelete topic ${action.topicId}`,
+      ];
     case 'own':
       return [action.from === '' ? 'adopt the topic' : `take the topic over from ${ownerWords(action.from)}`];
     case 'configure':
@@ -275,6 +287,8 @@ function effectOf({ spec }: Topic, actions: readonly Action[], forecast?: FoldFo
         effects.push(`The oldest records of partitions larger than ${bytes} bytes are deleted.`);
       }
     }
+    if (action.kind === 'undelete' && action.replacedId !== undefined)
+      effects.push('The records of the present topic are then only in a deleted topic, until its deadline.');
     if (action.kind === 'own' && action.from !== '')
       effects.push('The resource that owned the topic before then reports a conflict.');
   }

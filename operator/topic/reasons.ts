@@ -4,6 +4,7 @@
 export type ProblemReason =
   | 'Conflict'
   | 'TopicIdChanged'
+  | 'CannotUndelete'
   | 'PartitionsCannotShrink'
   | 'FoldNeedsDate'
   | 'FoldNeedsApproval'

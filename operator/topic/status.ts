@@ -16,6 +16,7 @@ import { askedPartitionsOf } from './partition-plan.ts';
 import { partitionStatusOf } from './partition-status.ts';
 import { type TopicPlan, replicasOf, topicNameOf } from './plan.ts';
 import type { ClusterReason, Problem, Reason } from './reasons.ts';
+import { deletedTopicStatusOf, undeleteAdvice } from './undelete.ts';
 
 /** The result of a reconciliation. */
 export type Finding =
@@ -54,10 +55,10 @@ export function statusOf(
 ): TopicStatus {
   const generation = topic.metadata.generation ?? 0;
   const { conditions: before, ...rest } = topic.status ?? {};
-  const conditions = mergeConditions(before, conditionsOf(topic, verdictOf(topic, finding, badDisks)), {
-    generation,
-    now,
-  });
+  const deletedTopic = finding.kind === 'seen' ? deletedTopicStatusOf(topic, finding.observation) : undefined;
+  const verdict = verdictOf(topic, finding, badDisks);
+  const message = deletedTopic ? `${verdict.message} ${undeleteAdvice(topic, deletedTopic)}` : verdict.message;
+  const conditions = mergeConditions(before, conditionsOf(topic, { ...verdict, message }), { generation, now });
   if (finding.kind !== 'seen') return { ...rest, observedGeneration: generation, conditions };
   const { observation, plan } = finding;
   const observed = plan.ownership?.kind === 'ours' ? observation.topic : undefined;
@@ -74,6 +75,7 @@ export function statusOf(
     ...(!foreign && { askedPartitions: askedPartitionsOf(topic, observation.topic?.partitions.length ?? 0) }),
     ...(keys.length === 0 ? {} : { configKeys: keys.slice(0, configKeysMax) }),
     ...(shown === undefined ? {} : { plan: shown }),
+    ...(deletedTopic && { deletedTopic }),
     conditions,
   });
 }

@@ -54,6 +54,9 @@ async function execute({ admin }: TopicControllerDependencies, topic: Topic, act
       const { partitions, replicas, config } = action;
       return admin.create(cluster, { name, partitions, replicas, config, owner: ownerText(topic) });
     }
+    case 'undelete':
+      if (action.replacedId !== undefined) await admin.delete(cluster, action.replacedId);
+      return admin.undelete(cluster, action.topicId, name);
     case 'own':
       return admin.own(cluster, name, ownerText(topic));
     case 'configure':
@@ -96,6 +99,8 @@ function recordEvent({ events }: TopicControllerDependencies, topic: Topic, acti
       const message = `Topic ${name} (id ${formerId}) no longer existed and was created again, without its records.`;
       return events.warning(topic, 'TopicRecreated', message);
     }
+    case 'undelete':
+      return events.normal(topic, 'TopicUndeleted', `Undeleted topic ${name} (id ${action.topicId}).`);
     case 'own':
       if (action.from === '') return events.normal(topic, 'TopicAdopted', `Adopted topic ${name}.`);
       return events.normal(

@@ -20,6 +20,8 @@ export const installationLabel = 'caudal.dev/installation';
 export const namespacesAnnotation = 'caudal.dev/namespaces';
 /** Annotation with the id of the approved plan in `status.plan`, used if `spec.approval` is Manual. */
 export const approveAnnotation = 'caudal.dev/approve';
+/** Annotation on a Topic: `status.deletedTopic.id` of the deleted topic that should come back. */
+export const undeleteAnnotation = 'caudal.dev/undelete';
 /** Annotation on a BrokerCluster: the id of the cluster whose data are lost, and which may start again without data. */
 export const beginAnewAnnotation = 'caudal.dev/begin-anew';
 /** Annotation on a BrokerCluster whose volumes are lost: it is restored from its bucket. The condition Ready has the value to set. */

@@ -13,6 +13,7 @@ import {
   settings,
   type Settings,
   text,
+  time,
   word,
 } from '../schema.ts';
 import {
@@ -77,6 +78,13 @@ export interface TopicPlanStatus {
   readonly effect?: string;
 }
 
+export interface DeletedTopicStatus {
+  readonly id: string;
+  readonly topicId: string;
+  readonly deletedAt: string;
+  readonly keptUntil: string;
+}
+
 export interface TopicStatus {
   readonly observedGeneration?: number;
   readonly topicName?: string;
@@ -94,6 +102,7 @@ export interface TopicStatus {
   readonly partitionStates?: readonly PartitionStatus[];
   readonly configKeys?: readonly string[];
   readonly plan?: TopicPlanStatus;
+  readonly deletedTopic?: DeletedTopicStatus;
   readonly conditions?: readonly Condition[];
 }
 
@@ -286,6 +295,16 @@ const plan: Field<TopicPlanStatus> = fields<TopicPlanStatus>(
   { description: 'The pending or last plan of changes.' },
 );
 
+const deletedTopic: Field<DeletedTopicStatus> = fields<DeletedTopicStatus>(
+  {
+    id: text({ description: 'The id of the deletion, for the annotation caudal.dev/undelete.', maxLength: 63 }),
+    topicId: text({ description: 'The Kafka topic id.', maxLength: 63 }),
+    deletedAt: time({ description: 'Time of the deletion.' }),
+    keptUntil: time({ description: 'The brokers purge the topic at this time, or earlier if a disk is nearly full.' }),
+  },
+  { description: 'The last deleted topic with this name, while it can be undeleted.' },
+);
+
 export const topicStatus: Field<TopicStatus> = fields<TopicStatus>(
   {
     observedGeneration,
@@ -332,6 +351,7 @@ export const topicStatus: Field<TopicStatus> = fields<TopicStatus>(
       }),
     ),
     plan: optional(plan),
+    deletedTopic: optional(deletedTopic),
     conditions: optional(conditions),
   },
   { description: 'The observed state of the topic.' },

@@ -16,6 +16,7 @@ import type {
   FoldChange,
   FoldForecast,
   Observation,
+  ObservedDeletion,
   ObservedPartition,
   TopicAdmin,
   TopicToCreate,
@@ -38,6 +39,7 @@ export type TopicCallName =
   | 'configure'
   | 'own'
   | 'delete'
+  | 'undelete'
   | 'groupsOn';
 
 export interface TopicCall {
@@ -68,9 +70,14 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
   intercept: ((call: TopicCall, when: 'before' | 'after') => void) | undefined;
   reachable: boolean = true;
   brokers: number = 1;
+  /** `caudal.topic.undelete.ms`. Each deletion happens one millisecond after the last one. */
+  undeleteMs: number = 0;
+  /** The deleted topics that are kept, the newest first. */
+  readonly deleted: (ObservedDeletion & { readonly name: string; readonly topic: MemoryTopic })[] = [];
   readonly #listeners = new Set<ChangeListener>();
   readonly #cluster: ObjectKey;
   #ids = 0;
+  #deletions = 0;
 
   constructor(cluster: ObjectKey) {
     this.#cluster = cluster;
@@ -160,6 +167,16 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
     });
   }
 
+  undelete(_cluster: ObjectKey, topicId: string, name: string): Promise<void> {
+    return this.#call({ call: 'undelete', what: topicId }, () => {
+      const at = this.deleted.findIndex((one) => one.topicId === topicId);
+      if (at < 0) throw new BrokerRefusal('UNKNOWN_TOPIC_ID', '');
+      if (this.topics.has(name)) throw new BrokerRefusal('TOPIC_ALREADY_EXISTS', '');
+      this.topics.set(name, this.deleted.splice(at, 1)[0]!.topic);
+      this.#changed(name);
+    });
+  }
+
   groupsOn(_cluster: ObjectKey, name: string): Promise<readonly string[]> {
     return this.#call({ call: 'groupsOn', what: name }, () => this.users.get(name) ?? []);
   }
@@ -188,6 +205,12 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
   }
 
   drop(name: string): void {
+    const topic = this.topics.get(name);
+    if (topic !== undefined && this.undeleteMs > 0) {
+      const deletedAtMs = this.#deletions++;
+      const expiresAtMs = deletedAtMs + this.undeleteMs;
+      this.deleted.unshift({ name, topic, topicId: topic.topicId, deletedAtMs, expiresAtMs });
+    }
     this.topics.delete(name);
     this.users.delete(name);
     this.#changed(name);
@@ -221,7 +244,9 @@ export class MemoryTopics implements TopicAdmin, BrokerChanges {
   #observation(name: string): Observation {
     const topic = this.topics.get(name);
     const copied = topic === undefined ? undefined : { ...topic, overrides: new Map(topic.overrides) };
-    return { brokers: this.brokers, topic: copied };
+    const kept = this.deleted.filter((one) => one.name === name);
+    const deleted = kept.length > 0 && { deleted: { topics: kept, keepsDeletions: this.undeleteMs > 0 } };
+    return { brokers: this.brokers, topic: copied, ...deleted };
   }
 
   #existing(name: string): MemoryTopic {

@@ -42,16 +42,26 @@ test('an operator that crashes before or after any call loses nothing and does n
   assert.ok(crashes >= 30, `${crashes} crashes`);
 });
 
-test('in random orders, no Topic gets stuck, no topic has two owners and no foreign topic changes', async () => {
+test('in random orders, no Topic gets stuck, no topic has two owners or is deleted in use, and no foreign topic changes', async () => {
   for (let seed = 0; seed < 200; seed++) await randomRun(seed);
 });
+
+/** The resources that name the topic with this id, and are not being deleted. */
+const resourcesOf = ({ kubernetes, brokers }: TopicWorld, topicId: string): string[] =>
+  kubernetes
+    .all<Topic>(topics)
+    .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    .filter(({ spec }) => brokers.topics.get(spec.topicName ?? '')?.topicId === topicId)
+    .map(({ metadata }) => metadata.name);
 
 async function randomRun(seed: number): Promise<void> {
   const prng = new Prng(seed);
   const world = new TopicWorld({ seed });
   const names = ['a', 'b', 'c', 'd'];
   const foreign = structuredClone(world.brokers.make('foreign', { partitions: 2 }));
-  world.brokers.intercept = () => {
+  const deletedInUse: string[] = [];
+  world.brokers.intercept = ({ call, what }, when) => {
+    if (call === 'delete' && when === 'before') deletedInUse.push(...resourcesOf(world, what));
     if (prng.below(25) === 0) throw new BrokersUnavailableError('a fault');
   };
   world.kubernetes.intercept = () => {
@@ -88,6 +98,13 @@ async function randomRun(seed: number): Promise<void> {
           world.edit(name, { partitions: 1 + prng.below(3), config: { 'flush.ms': prng.below(3) } }),
         ),
       () => attempt(() => world.remove(name)),
+      () => attempt(() => world.kubernetes.edit<Topic>(topics, { namespace, name }, (one) => ({ ...one, status: {} }))),
+      () =>
+        attempt(() => {
+          const spec = world.get(name)?.spec;
+          world.remove(name);
+          if (spec !== undefined) world.create(name, spec);
+        }),
       () => world.brokers.topics.has('t1') && prng.below(4) === 0 && world.brokers.drop('t1'),
     ]),
   ];
@@ -101,6 +118,7 @@ async function randomRun(seed: number): Promise<void> {
   attempt(() => world.kubernetes.create(brokerClusters, brokerCluster()));
   await world.sweep();
   await world.elapse(400_000);
+  assert.deepEqual(deletedInUse, [], `seed ${seed}: deleted the topic of these resources`);
   const settled = /^(True Reconciled|False Conflict|False PartitionsCannotShrink|False TopicIdChanged)$/;
   for (const { metadata } of world.kubernetes.all<Topic>(topics)) {
     assert.match(world.ready(metadata.name), settled, `seed ${seed}: ${metadata.name}`);

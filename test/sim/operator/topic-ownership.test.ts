@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { topics } from '../../../operator/runtime/resources.ts';
-import { TopicWorld } from './topic-world.ts';
+import { clusterKey, topicResource, TopicWorld } from './topic-world.ts';
 
 const callsOf = (world: TopicWorld): readonly string[] => world.brokers.changes.map(({ call }) => call);
 
@@ -156,4 +156,47 @@ test('two Topics with adoption TakeOver do not take the topic from each other in
     await world.elapse(60_000);
     assert.equal(world.ready(loser), 'True Reconciled', 'a Topic with a changed spec takes the topic over');
   }
+});
+
+test('a topic with deletionPolicy Delete passes to the resource that still names it, with its records', async () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const world = await TopicWorld.withCluster({ seed });
+    const spec = { topicName: 'orders', deletionPolicy: 'Delete' } as const;
+    world.create('first', spec);
+    await world.settle();
+    world.brokers.write('orders', 50, 500);
+    world.create('second', spec);
+    // A prune does not wait until the operator has seen the new resource.
+    if (seed % 2 === 0) await world.settle();
+    world.remove('first');
+    await world.elapse(10_000);
+    assert.equal(world.brokers.topics.get('orders')?.partitions[0]?.endOffset, 50, `seed ${seed}`);
+    assert.deepEqual([world.get('first'), world.ready('second')], [undefined, 'True Reconciled']);
+    world.remove('second');
+    await world.settle();
+    assert.equal(world.brokers.topics.size, 0, 'the last resource deletes the topic');
+  }
+});
+
+test('a topic does not pass to a resource of a namespace that the cluster does not allow', async () => {
+  const world = await TopicWorld.withCluster();
+  world.create('orders', { deletionPolicy: 'Delete' });
+  const stranger = topicResource('orders', { clusterRef: clusterKey });
+  world.kubernetes.create(topics, { ...stranger, metadata: { namespace: 'stranger', name: 'orders' } });
+  await world.settle();
+  world.remove('orders');
+  await world.settle();
+  assert.equal(world.brokers.topics.size, 0);
+});
+
+test('a Topic that has lost its status neither folds its topic nor resets a configuration', async () => {
+  const world = await TopicWorld.withCluster();
+  world.create('orders', { partitions: 4, config: { 'retention.ms': -1 } });
+  await world.settle();
+  world.remove('orders');
+  world.create('orders', { partitions: 2 });
+  await world.elapse(10_000);
+  const { partitions, overrides } = world.brokers.topics.get('orders')!;
+  assert.deepEqual([partitions.length, overrides.get('retention.ms')], [4, '-1']);
+  assert.equal(world.ready('orders'), 'False PartitionsCannotShrink');
 });
