@@ -58,28 +58,41 @@ function withFullDescription(schema: JsonSchema): JsonSchema {
   };
 }
 
-/** Replaces each pattern that has a message with a CEL rule, since only a rule can have one. */
-function withPatternRules(schema: JsonSchema): JsonSchema {
-  const { patternMessage: message, pattern, ...rest } = schema;
-  if (message !== undefined) {
-    const rule = `type(self) == int || self.matches(r'${String(pattern)}')`;
-    const others = (rest['x-kubernetes-validations'] ?? []) as readonly CelRule[];
-    return { ...rest, 'x-kubernetes-validations': [{ rule, message }, ...others] };
-  }
+/** Applies `change` to all schemas below this one. */
+function withChangedFields(schema: JsonSchema, change: (field: JsonSchema) => JsonSchema): JsonSchema {
+  const changed = (field: JsonSchema): JsonSchema => change(withChangedFields(field, change));
   const { properties, items, additionalProperties } = schema;
-  const inner = Object.entries(properties ?? {}).map(
-    ([name, field]) => [name, withPatternRules(field)] as const,
-  );
+  const inner = Object.entries(properties ?? {}).map(([name, field]) => [name, changed(field)] as const);
   return {
     ...schema,
     ...(properties && { properties: Object.fromEntries(inner) }),
-    ...(items && { items: withPatternRules(items) }),
-    ...(additionalProperties && { additionalProperties: withPatternRules(additionalProperties) }),
+    ...(items && { items: changed(items) }),
+    ...(additionalProperties && { additionalProperties: changed(additionalProperties) }),
   };
 }
 
+/**
+ * Improves the messages of the API server:
+ * - `anyOf` says the same as `x-kubernetes-int-or-string`, and would add two lines to each refusal.
+ * - A pattern that has a message becomes a CEL rule, since only a rule can have one.
+ */
+function withClearRefusals({ anyOf: _anyOf, ...schema }: JsonSchema): JsonSchema {
+  const { patternMessage: message, pattern, ...rest } = schema;
+  if (message === undefined) return schema;
+  const matches = `self.matches(r'${String(pattern)}')`;
+  const rule = schema.type === 'string' ? matches : `type(self) == int || ${matches}`;
+  const others = (rest['x-kubernetes-validations'] ?? []) as readonly CelRule[];
+  return { ...rest, 'x-kubernetes-validations': [{ rule, message }, ...others] };
+}
+
+/** Server-side apply turns an object into null when its last field is removed, and then rejects that null. An atomic object stays. */
+const atomicIfItCanBeEmpty = (schema: JsonSchema): JsonSchema =>
+  schema.type === 'object' && schema.required === undefined
+    ? { ...schema, 'x-kubernetes-map-type': 'atomic' }
+    : schema;
+
 export function objectSchema(kind: Kind): JsonSchema {
-  const specSchema = withPatternRules(withFullDescription(kind.spec.schema));
+  const specSchema = withChangedFields(withFullDescription(kind.spec.schema), withClearRefusals);
   const spec = kind.specMayBeLeftOut === true ? { ...specSchema, default: {} } : specSchema;
   return {
     description: kind.description,
@@ -90,7 +103,7 @@ export function objectSchema(kind: Kind): JsonSchema {
       // Kubernetes describes metadata itself and accepts no other schema here.
       metadata: { type: 'object' },
       spec,
-      status: { ...kind.status.schema, default: pendingStatus },
+      status: { ...withChangedFields(kind.status.schema, atomicIfItCanBeEmpty), default: pendingStatus },
     },
     ...(kind.specMayBeLeftOut === true ? {} : { required: ['spec'] }),
     ...(kind.rules === undefined ? {} : { 'x-kubernetes-validations': kind.rules }),

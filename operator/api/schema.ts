@@ -21,7 +21,7 @@ export interface JsonSchema {
   readonly items?: JsonSchema;
   readonly additionalProperties?: JsonSchema;
   readonly default?: unknown;
-  /** The error message for a quantity that does not match `pattern`. The API server would print the regular expression. */
+  /** The error message for a value that does not match `pattern`. The API server would print the regular expression. */
   readonly patternMessage?: string;
   readonly [keyword: string]: unknown;
 }
@@ -58,6 +58,7 @@ export interface TextOptions extends FieldOptions {
   readonly maxLength?: number;
   readonly minLength?: number;
   readonly pattern?: string;
+  readonly patternMessage?: string;
 }
 
 const textMax = 253;
@@ -154,7 +155,7 @@ const intOrString: JsonSchema = {
 
 export type Settings = Readonly<Record<string, string | number>>;
 
-/** Strings or integers by name, such as `retention.ms: 3600000`. The values true and false need quotes. */
+/** Strings or integers by name, such as `retention.ms: 3600000`. Fractions, true and false need quotes. */
 export const settings = (options: MapOptions): Field<Settings> =>
   field(
     {

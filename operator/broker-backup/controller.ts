@@ -21,6 +21,7 @@ import { withoutFinalPeriod } from '../runtime/words.ts';
 import {
   type BackupProgress,
   chooseVolumes,
+  isOfOtherVolumes,
   progressOf,
   snapshotFor,
   type VolumeSnapshot,
@@ -35,16 +36,18 @@ async function takeSnapshots(
   backup: BrokerBackup,
   volumes: readonly BackupVolume[],
 ): Promise<BackupProgress> {
-  const isTaken = backup.status?.takenAt !== undefined;
-  const snapshots = volumes
-    .map((volume) => snapshotFor(backup, volume))
-    .map((wanted) =>
-      isTaken
-        ? kubernetes.get<VolumeSnapshot>(volumeSnapshots, keyOf(wanted))
-        : kubernetes.apply(volumeSnapshots, wanted),
-    );
+  const wanted = volumes.map((volume) => snapshotFor(backup, volume, volumes));
   try {
-    return progressOf(backup, await Promise.all(snapshots));
+    const present = await Promise.all(
+      wanted.map((one) => kubernetes.get<VolumeSnapshot>(volumeSnapshots, keyOf(one))),
+    );
+    if (present.some((snapshot) => isOfOtherVolumes(snapshot, volumes))) {
+      const message =
+        'The backup has lost its status, and the cluster now has other brokers than its snapshots. Take another backup.';
+      return { summary: stalled('BrokersChanged', message) };
+    }
+    if (backup.status?.takenAt !== undefined) return progressOf(backup, present);
+    return progressOf(backup, await Promise.all(wanted.map((one) => kubernetes.apply(volumeSnapshots, one))));
   } catch (error) {
     if (!(error instanceof KubeError && [403, 404, 422].includes(error.status))) throw error;
     const words = error.status === 404 ? 'this kind is not installed' : withoutFinalPeriod(error.message);

@@ -26,6 +26,20 @@ export interface BackupProgress {
   readonly takenAt?: string;
 }
 
+/** Annotation on each snapshot: the ids of all brokers of its backup. The status has them too, but can be lost. */
+const brokersAnnotation = 'caudal.dev/backup-brokers';
+
+const brokersText = (volumes: readonly BackupVolume[]): string => volumes.map(({ broker }) => broker).join();
+
+/** Returns true if a snapshot was taken together with other volumes than these. */
+export function isOfOtherVolumes(
+  snapshot: VolumeSnapshot | undefined,
+  volumes: readonly BackupVolume[],
+): boolean {
+  const brokers = snapshot?.metadata.annotations?.[brokersAnnotation];
+  return brokers !== undefined && brokers !== brokersText(volumes);
+}
+
 const taking = working('TakingSnapshots', 'The storage has not completed all VolumeSnapshots yet.');
 
 /**
@@ -64,6 +78,7 @@ export function chooseVolumes(
 export function snapshotFor(
   { apiVersion, kind, metadata, spec }: BrokerBackup,
   { claim, snapshot }: BackupVolume,
+  all: readonly BackupVolume[],
 ): VolumeSnapshot {
   const { name, namespace = '', uid = '' } = metadata;
   const { volumeSnapshotClassName } = spec;
@@ -73,6 +88,7 @@ export function snapshotFor(
     metadata: {
       name: snapshot,
       namespace,
+      annotations: { [brokersAnnotation]: brokersText(all) },
       ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
     },
     spec: {

@@ -16,6 +16,7 @@ import type { GroupFacts, Lag } from './admin.ts';
  * - `refused`: the brokers rejected the settings or the reset.
  * - `reset-waiting`: the reset of a share group waits for its members to leave.
  * - `other-protocol`: the spec is that of a share group, but the group is of another type.
+ * - `level-too-low`: the spec needs a higher feature level than the cluster has.
  * - `conflict`: an older resource manages the group.
  * - `deletion-blocked`: the group has members, so it cannot be deleted.
  * - `deletion-paused`: the resource is paused, so nothing is deleted.
@@ -28,6 +29,7 @@ export type Outcome =
   | { readonly kind: 'refused'; readonly what: 'InvalidConfig' | 'ResetRefused'; readonly words: string }
   | { readonly kind: 'reset-waiting' }
   | { readonly kind: 'other-protocol' }
+  | { readonly kind: 'level-too-low'; readonly message: string }
   | { readonly kind: 'conflict'; readonly other: string }
   | { readonly kind: 'deletion-blocked' }
   | { readonly kind: 'deletion-paused' }
@@ -110,6 +112,8 @@ function verdictOf(outcome: Outcome, { clusterRef, scale }: ConsumerGroupSpec): 
           'A consumer group has this id, so nothing is changed. Remove spec.share, or delete that group.',
         course: 'stuck',
       };
+    case 'level-too-low':
+      return { ready: 'False', reason: 'FeatureLevelTooLow', message: outcome.message, course: 'stuck' };
     case 'conflict':
       return {
         ready: 'False',

@@ -24,6 +24,7 @@ import {
 import type { GroupFacts } from './admin.ts';
 import { conditionsOf, laggingCondition, type Outcome, withStableMessages } from './conditions.ts';
 import { carryOutDeletion, keepFinalizer } from './deletion.ts';
+import { levelShortage } from './feature-levels.ts';
 import { lagEveryMs, offsetsText, totalLag } from './lag-status.ts';
 import { type MemberPod, podNames } from './members.ts';
 import {
@@ -75,14 +76,14 @@ export class GroupReconciler {
     await keepFinalizer(pass);
     const cluster = this.#dependencies.stores.of<BrokerCluster>(brokerClusters).get(pass.cluster);
     const availability = availabilityFor(group, cluster);
-    if (availability === 'addressed') return this.#reconcileGroup(pass);
+    if (availability === 'addressed') return this.#reconcileGroup(pass, cluster);
     return this.#updateStatus(pass, {
       outcome: { kind: 'cluster', availability },
       scaling: await carryOutScale(pass, undefined),
     });
   }
 
-  async #reconcileGroup(pass: GroupReconciliation): Promise<Result> {
+  async #reconcileGroup(pass: GroupReconciliation, cluster: BrokerCluster | undefined): Promise<Result> {
     let facts: GroupFacts;
     try {
       facts = await pass.of(this.#dependencies.admin.describe(pass.cluster, pass.groupId));
@@ -102,11 +103,15 @@ export class GroupReconciler {
     const { share } = pass.group.spec;
     if (share !== undefined && facts.found && facts.protocol !== 'share')
       return this.#updateStatus(pass, { outcome: { kind: 'other-protocol' }, facts });
-    const outcome = pass.group.spec.paused
+    const applied = pass.group.spec.paused
       ? ({ kind: 'told', facts } as const)
       : await applySpec(pass, facts);
-    // The first worker fixes the start position, so it must not start before the settings are applied.
-    const isBlocked = outcome.kind === 'refused' ? outcome.what === 'InvalidConfig' : 'working' in outcome;
+    const message = levelShortage(pass.group.spec, cluster);
+    const outcome: Outcome = message === undefined ? applied : { kind: 'level-too-low', message };
+    // The first worker fixes the start position, so it must not start before the settings are applied and have their effect.
+    const isBlocked =
+      message !== undefined ||
+      (outcome.kind === 'refused' ? outcome.what === 'InvalidConfig' : 'working' in outcome);
     const scaling = await carryOutScale(pass, facts, share !== undefined && isBlocked);
     return this.#updateStatus(pass, { outcome, facts, scaling });
   }

@@ -62,7 +62,10 @@ export async function topicFacts(
   return withDeletedTopics(kafka, await withOutageDetails(kafka, found));
 }
 
-async function withDeletedTopics(kafka: Cluster, found: Map<string, Observation>): Promise<Map<string, Observation>> {
+async function withDeletedTopics(
+  kafka: Cluster,
+  found: Map<string, Observation>,
+): Promise<Map<string, Observation>> {
   const { topics = [], undeleteMs = 0 } = (await deletedTopicsOn(await kafka.any())) ?? {};
   for (const [name, kept] of Map.groupBy(topics.toReversed(), (topic) => topic.name)) {
     const observation = found.get(name);

@@ -7,7 +7,7 @@ import { clusterResourceName } from '../../common/protocol/acl-codes.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { alterConfigs, describeConfigs } from '../../client/admin/configs.ts';
+import { alterConfigs, type ConfigEntry, describeConfigs } from '../../client/admin/configs.ts';
 import { ApiError } from '../../client/errors.ts';
 import { alterQuotas, describeQuotas } from '../../client/admin/quotas.ts';
 import {
@@ -32,12 +32,7 @@ export class KafkaUserAdmin implements UserAdmin {
   }
 
   owner(cluster: ObjectKey, user: string): Promise<UserOwner | undefined> {
-    const name = userOwnerConfigPrefix + user;
-    return this.#ask(cluster, async (kafka) => {
-      const options = { keys: [name], rejectsErrors: true };
-      const described = await describeConfigs(kafka, allBrokers.type, [allBrokers.name], options);
-      return parseOwner(described.get(allBrokers.name)?.find((entry) => entry.name === name)?.value ?? '');
-    });
+    return this.#ask(cluster, async (kafka) => parseOwner((await ownerEntry(kafka, user))?.value ?? ''));
   }
 
   setOwner(cluster: ObjectKey, user: string, owner: UserOwner | undefined): Promise<void> {
@@ -47,10 +42,12 @@ export class KafkaUserAdmin implements UserAdmin {
         ? { set: new Map(), remove: [name] }
         : { set: new Map([[name, ownerText(owner)]]), remove: [] };
     return this.#ask(cluster, async (kafka) => {
+      // Some older brokers store an unknown name, and hide its value. Each reconciliation would write it again.
+      if (owner !== undefined && (await ownerEntry(kafka, user))?.value === null) return;
       try {
         await alterConfigs(kafka, allBrokers, change);
       } catch (error) {
-        // Older brokers refuse the unknown name. The User works with its status until they are upgraded.
+        // Other older brokers refuse the name. The User works with its status until they are upgraded.
         if (!(error instanceof ApiError && error.code === errorCode.INVALID_CONFIG)) throw error;
       }
     });
@@ -110,6 +107,15 @@ export class KafkaUserAdmin implements UserAdmin {
   #ask<T>(cluster: ObjectKey, work: (kafka: Cluster) => Promise<T>): Promise<T> {
     return withBrokerErrors(() => work(this.#access.of(cluster).kafka));
   }
+}
+
+async function ownerEntry(kafka: Cluster, user: string): Promise<ConfigEntry | undefined> {
+  const name = userOwnerConfigPrefix + user;
+  const described = await describeConfigs(kafka, allBrokers.type, [allBrokers.name], {
+    keys: [name],
+    rejectsErrors: true,
+  });
+  return described.get(allBrokers.name)?.find((entry) => entry.name === name);
 }
 
 function resourceOf({ topic, group, transactionalId }: AccessRule): readonly [Acl['resourceType'], string] {

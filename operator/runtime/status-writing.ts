@@ -2,6 +2,7 @@
  * Writes the status of a resource, only if it has changed. The write checks the uid, so a new resource with the same name does not
  * get the status of a deleted one.
  */
+import { fittedStatus } from '../api/fitted-status.ts';
 import { sameJson } from './equality.ts';
 import { KubeError, type Kubernetes, type KubeObject, type ResourceType } from './kubernetes.ts';
 
@@ -45,8 +46,9 @@ export type Written<T> =
 export async function writeStatus<T extends WithStatus>(
   kubernetes: Kubernetes,
   type: ResourceType,
-  { object, status, unchangedSince = false }: StatusUpdate<T>,
+  { object, status: wanted, unchangedSince = false }: StatusUpdate<T>,
 ): Promise<Written<T>> {
+  const status = fittedStatus(type.kind, wanted);
   if (sameStatus(object.status, status)) return { kind: 'same' };
   const { apiVersion, kind } = object;
   const { name, namespace, uid, resourceVersion } = object.metadata;

@@ -22,7 +22,9 @@ export function parseOwner(text: string): Owner | undefined {
 /** Returns true if the owner has the same kind, namespace and name: it is this resource, perhaps before it was deleted and applied again. */
 export function isFormerSelf({ kind, metadata }: KubeObject, text: string): boolean {
   const owner = parseOwner(text);
-  return owner?.kind === kind && owner.namespace === (metadata.namespace ?? '') && owner.name === metadata.name;
+  return (
+    owner?.kind === kind && owner.namespace === (metadata.namespace ?? '') && owner.name === metadata.name
+  );
 }
 
 /** Formats an owner for messages. */

@@ -41,7 +41,8 @@ function withoutOwner(topic: Topic, observed: ObservedTopic): Ownership {
   const { spec, status } = topic;
   // The owner was removed from the topic, but the topic id is the same, so it is still our topic.
   if (status?.topicId === observed.topicId && observed.owner === '') return { kind: 'free', from: '' };
-  if (spec.adoption !== 'Forbid' || asksFor(topic, observed.topicId)) return { kind: 'free', from: observed.owner };
+  if (spec.adoption !== 'Forbid' || asksFor(topic, observed.topicId))
+    return { kind: 'free', from: observed.owner };
   if (status?.topicId !== undefined && observed.owner === '') {
     const message =
       `The topic was deleted and created again outside of this resource: its id was ${status.topicId} and is ${observed.topicId}. ` +

@@ -57,8 +57,13 @@ export function statusOf(
   const { conditions: before, ...rest } = topic.status ?? {};
   const deletedTopic = finding.kind === 'seen' ? deletedTopicStatusOf(topic, finding.observation) : undefined;
   const verdict = verdictOf(topic, finding, badDisks);
-  const message = deletedTopic ? `${verdict.message} ${undeleteAdvice(topic, deletedTopic)}` : verdict.message;
-  const conditions = mergeConditions(before, conditionsOf(topic, { ...verdict, message }), { generation, now });
+  const message = deletedTopic
+    ? `${verdict.message} ${undeleteAdvice(topic, deletedTopic)}`
+    : verdict.message;
+  const conditions = mergeConditions(before, conditionsOf(topic, { ...verdict, message }), {
+    generation,
+    now,
+  });
   if (finding.kind !== 'seen') return { ...rest, observedGeneration: generation, conditions };
   const { observation, plan } = finding;
   const observed = plan.ownership?.kind === 'ours' ? observation.topic : undefined;

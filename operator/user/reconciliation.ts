@@ -34,6 +34,9 @@ export interface UserDependencies extends SecretDependencies, Pick<ControllerDep
 /** Limits the size of an owner. The certificates of a User that was lost more often than this are revoked, the oldest first. */
 const certificateIdsMax = 32;
 
+const newlineWarning =
+  'The password ends with a line break, and clients must send it too. If that is a mistake, create the Secret of passwordSecretRef with echo -n.';
+
 export class UserReconciliation {
   readonly #deps: UserDependencies;
   readonly #claims: NameClaims;
@@ -150,7 +153,8 @@ export class UserReconciliation {
       : others;
   }
 
-  async #apply(cluster: BrokerCluster, { access, quotas, withheld }: Permission): Promise<Summary> {
+  async #apply(cluster: BrokerCluster, permission: Permission): Promise<Summary> {
+    const { access, quotas } = permission;
     const user = this.#user;
     await this.#keepOwner(this.#owner?.secretVersion);
     await this.#admin.setQuotas(this.#clusterKey, userNameOf(user), quotas);
@@ -158,6 +162,13 @@ export class UserReconciliation {
     const secret = await keepSecret(this.#deps, user, cluster);
     if ('reason' in secret) return secret;
     await this.#enable(secret);
+    const summary = this.#outcomeOf(cluster, permission, isEnforced);
+    return /[\r\n]$/.test(secret.password ?? '')
+      ? { ...summary, message: `${summary.message} ${newlineWarning}` }
+      : summary;
+  }
+
+  #outcomeOf(cluster: BrokerCluster, { access, withheld }: Permission, isEnforced: boolean): Summary {
     if (withheld.length > 0)
       return stalled(
         'NotAllowed',
@@ -165,7 +176,7 @@ export class UserReconciliation {
       );
     if (!isEnforced && cluster.spec.security?.authorization === true)
       return working('ClusterNotReady', 'The brokers do not enforce access rules yet.');
-    const connect = `Clients can connect with the Secret ${secret.metadata.name}`;
+    const connect = `Clients can connect with the Secret ${this.#status.secretName}`;
     return isEnforced || access.length === 0
       ? ready('Reconciled', `${connect}.`)
       : ready(
@@ -267,6 +278,11 @@ export class UserReconciliation {
     const isWarning = summary.kind === 'stalled' || summary.reason === 'AccessNotEnforced';
     if (isWarning && conditionOf(before, 'Ready')?.reason !== summary.reason)
       events.warning(this.#user, summary.reason, summary.message);
+    if (
+      summary.message.endsWith(newlineWarning) &&
+      conditionOf(before, 'Ready')?.message.endsWith(newlineWarning) !== true
+    )
+      events.warning(this.#user, 'PasswordEndsWithNewline', newlineWarning);
   }
 
   async #write(): Promise<void> {

@@ -119,9 +119,6 @@ spec:
                   type: object
                   properties:
                     size:
-                      anyOf:
-                        - type: integer
-                        - type: string
                       x-kubernetes-int-or-string: true
                       maxLength: 32
                       minimum: 1
@@ -329,9 +326,6 @@ spec:
                     requests:
                       type: object
                       additionalProperties:
-                        anyOf:
-                          - type: integer
-                          - type: string
                         x-kubernetes-int-or-string: true
                         maxLength: 32
                         minimum: 0
@@ -344,9 +338,6 @@ spec:
                     limits:
                       type: object
                       additionalProperties:
-                        anyOf:
-                          - type: integer
-                          - type: string
                         x-kubernetes-int-or-string: true
                         maxLength: 32
                         minimum: 0
@@ -359,9 +350,6 @@ spec:
                 config:
                   type: object
                   additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
                     x-kubernetes-int-or-string: true
                     maxLength: 4096
                   maxProperties: 256
@@ -758,9 +746,6 @@ spec:
                         requests:
                           type: object
                           additionalProperties:
-                            anyOf:
-                              - type: integer
-                              - type: string
                             x-kubernetes-int-or-string: true
                             maxLength: 32
                             minimum: 0
@@ -772,9 +757,6 @@ spec:
                         limits:
                           type: object
                           additionalProperties:
-                            anyOf:
-                              - type: integer
-                              - type: string
                             x-kubernetes-int-or-string: true
                             maxLength: 32
                             minimum: 0
@@ -910,6 +892,7 @@ spec:
                     maximum: 32767
                   maxProperties: 64
                   description: The level of each feature that the brokers know. A feature with level 0 is off.
+                  x-kubernetes-map-type: atomic
                 restorePointTime:
                   type: string
                   format: date-time

@@ -62,9 +62,6 @@ spec:
                   type: object
                   properties:
                     size:
-                      anyOf:
-                        - type: integer
-                        - type: string
                       x-kubernetes-int-or-string: true
                       maxLength: 32
                       minimum: 1
@@ -94,9 +91,6 @@ spec:
                     requests:
                       type: object
                       additionalProperties:
-                        anyOf:
-                          - type: integer
-                          - type: string
                         x-kubernetes-int-or-string: true
                         maxLength: 32
                         minimum: 0
@@ -109,9 +103,6 @@ spec:
                     limits:
                       type: object
                       additionalProperties:
-                        anyOf:
-                          - type: integer
-                          - type: string
                         x-kubernetes-int-or-string: true
                         maxLength: 32
                         minimum: 0

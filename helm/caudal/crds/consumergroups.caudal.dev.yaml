@@ -421,6 +421,7 @@ spec:
                       format: int64
                       description: Age of the next record to read, in seconds. Omitted if unknown.
                   description: The lag of all partitions together; for seconds, the maximum. Values are rounded; the metrics are exact.
+                  x-kubernetes-map-type: atomic
                 backlog:
                   type: object
                   properties:
@@ -495,6 +496,7 @@ spec:
                             format: int64
                             description: Age of the next record to read, in seconds. Omitted if unknown.
                         description: The lag of the group on this partition.
+                        x-kubernetes-map-type: atomic
                       retention:
                         type: object
                         properties:
@@ -684,6 +686,7 @@ spec:
                       format: date-time
                       description: Time of the last scaling of the workload.
                   description: The replica count that the lag requires, and the current one.
+                  x-kubernetes-map-type: atomic
                 conditions:
                   type: array
                   items:

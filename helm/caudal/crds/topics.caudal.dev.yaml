@@ -112,9 +112,6 @@ spec:
                   minimum: 1
                   maximum: 100
                 performance:
-                  anyOf:
-                    - type: integer
-                    - type: string
                   x-kubernetes-int-or-string: true
                   maxLength: 32
                   pattern: ^(latency|balanced|throughput)$
@@ -152,15 +149,12 @@ spec:
                 config:
                   type: object
                   additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
                     x-kubernetes-int-or-string: true
                     maxLength: 4096
                   maxProperties: 64
-                  description: "Configuration by its Kafka names, such as retention.ms: strings or integers; true and false need quotes.
-                    The operator does not change settings that are not listed. A setting that you remove from the list
-                    is reset to its default."
+                  description: "Configuration by its Kafka names, such as retention.ms: strings or integers; fractions, true and false
+                    need quotes. The operator does not change settings that are not listed. A setting that you remove
+                    from the list is reset to its default."
                   x-kubernetes-validations:
                     - rule: "!('caudal.owner' in self)"
                       message: "caudal.owner is written by the operator: see spec.adoption"
@@ -474,6 +468,31 @@ spec:
                     - state
                     - actions
                   description: The pending or last plan of changes.
+                deletedTopic:
+                  type: object
+                  properties:
+                    id:
+                      type: string
+                      maxLength: 63
+                      description: The id of the deletion, for the annotation caudal.dev/undelete.
+                    topicId:
+                      type: string
+                      maxLength: 63
+                      description: The Kafka topic id.
+                    deletedAt:
+                      type: string
+                      format: date-time
+                      description: Time of the deletion.
+                    keptUntil:
+                      type: string
+                      format: date-time
+                      description: The brokers purge the topic at this time, or earlier if a disk is nearly full.
+                  required:
+                    - id
+                    - topicId
+                    - deletedAt
+                    - keptUntil
+                  description: The last deleted topic with this name, while it can be undeleted.
                 conditions:
                   type: array
                   items:

@@ -158,8 +158,10 @@ spec:
                       host:
                         type: string
                         maxLength: 49
-                        description: The IP address or CIDR range of the client. If omitted, any.
-                        pattern: ^[0-9a-fA-F.:]+(/[0-9]{1,3})?$
+                        description: The IP address or CIDR range of the client. With * or if omitted, any.
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([*]|[0-9a-fA-F.:]+(/[0-9]{1,3})?)$')
+                            message: must be an IP address, a CIDR range such as 10.0.0.0/8, or *
                     required:
                       - operations
                     description: An access rule.

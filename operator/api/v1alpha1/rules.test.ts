@@ -159,6 +159,21 @@ test('User: rejects a name that is too long, and a change of its identity', () =
   refuses(userKind, [spec], '.authentication', 'passwordSecretRef is for the type scram-sha-512');
 });
 
+test('User: the host of a rule is an address, a range or *', () => {
+  const withHost = (host: string): object => ({
+    ...orders,
+    access: [{ topic: 'a', operations: ['Read'], host }],
+  });
+  for (const host of ['*', '10.0.0.1', '10.0.0.0/8', '::1']) takes(userKind, withHost(host));
+  for (const host of ['example.org', '10.*'])
+    refuses(
+      userKind,
+      [withHost(host)],
+      '.access[0].host',
+      'must be an IP address, a CIDR range such as 10.0.0.0/8, or *',
+    );
+});
+
 test('User: a rule has one resource, and operations that exist for it', () => {
   const withRule = (resource: object, operation: string): object => ({
     ...orders,

@@ -193,7 +193,7 @@ export const topicSpec: Field<TopicSpec> = fields<TopicSpec>(
     config: optional(
       settings({
         description:
-          'Configuration by its Kafka names, such as retention.ms: strings or integers; true and false need quotes. The operator does not change settings that are not listed. A setting that you remove from the list is reset to its default.',
+          'Configuration by its Kafka names, such as retention.ms: strings or integers; fractions, true and false need quotes. The operator does not change settings that are not listed. A setting that you remove from the list is reset to its default.',
         rules: [
           {
             rule: "!('caudal.owner' in self)",
@@ -297,10 +297,15 @@ const plan: Field<TopicPlanStatus> = fields<TopicPlanStatus>(
 
 const deletedTopic: Field<DeletedTopicStatus> = fields<DeletedTopicStatus>(
   {
-    id: text({ description: 'The id of the deletion, for the annotation caudal.dev/undelete.', maxLength: 63 }),
+    id: text({
+      description: 'The id of the deletion, for the annotation caudal.dev/undelete.',
+      maxLength: 63,
+    }),
     topicId: text({ description: 'The Kafka topic id.', maxLength: 63 }),
     deletedAt: time({ description: 'Time of the deletion.' }),
-    keptUntil: time({ description: 'The brokers purge the topic at this time, or earlier if a disk is nearly full.' }),
+    keptUntil: time({
+      description: 'The brokers purge the topic at this time, or earlier if a disk is nearly full.',
+    }),
   },
   { description: 'The last deleted topic with this name, while it can be undeleted.' },
 );

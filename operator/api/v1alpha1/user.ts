@@ -112,9 +112,10 @@ const accessRule = fields<AccessRule>(
     effect: word(['Allow', 'Deny'], { description: 'Deny wins over Allow.', default: 'Allow' }),
     host: optional(
       text({
-        description: 'The IP address or CIDR range of the client. If omitted, any.',
+        description: 'The IP address or CIDR range of the client. With * or if omitted, any.',
         maxLength: 49,
-        pattern: '^[0-9a-fA-F.:]+(/[0-9]{1,3})?$',
+        pattern: '^([*]|[0-9a-fA-F.:]+(/[0-9]{1,3})?)$',
+        patternMessage: 'must be an IP address, a CIDR range such as 10.0.0.0/8, or *',
       }),
     ),
   },

@@ -541,3 +541,17 @@ test('brokers that are restored with an older password get the password of the S
     ['refused', 'orders'],
   );
 });
+
+test('a given password that ends with a line break is used as it is, with one warning', async (context) => {
+  const world = new World(context);
+  world.kubernetes.create(secrets, secretWith(keyFor('echoed'), { password: 'secret\n' }));
+  const access = [{ ...reading('orders'), host: '*' }];
+  await world.apply('max', { access, authentication: { passwordSecretRef: { name: 'echoed' } } });
+  await world.driver.elapse(180_000);
+  assert.deepEqual(
+    [world.ready('max'), await world.seenWith(world.secret('max'))],
+    ['True Reconciled', 'orders'],
+  );
+  assert.deepEqual(world.events.reasons, ['PasswordEndsWithNewline']);
+  assert.match(conditionOf(world.user('max')?.status?.conditions, 'Ready')?.message ?? '', /line break/);
+});

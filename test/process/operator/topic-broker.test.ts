@@ -16,7 +16,7 @@ import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { Producer } from '../../../client/producer.ts';
 import { logSizes } from '../../../client/admin/log-sizes.ts';
 import { describeTopics } from '../../../client/admin/topics.ts';
-import { approveAnnotation } from '../../../operator/api/v1alpha1/group.ts';
+import { approveAnnotation, undeleteAnnotation } from '../../../operator/api/v1alpha1/group.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import { type Topic, topics } from '../../../operator/runtime/resources.ts';
 import { caudalFor, succeeds } from '../cli/caudal-command.ts';
@@ -209,6 +209,38 @@ test('deleteIfEmpty and deleteIfUnused block a deletion while the topic has reco
     [await partitionsOf('filled'), await partitionsOf('used'), await partitionsOf('neither')],
     [1, 1, 0],
   );
+});
+
+test('a Topic that is applied again names its deleted topic, and an annotation brings back its records', async (t) => {
+  const keepDeletedTopics = (ms: string): Promise<void> =>
+    alterConfigs(
+      client,
+      { type: 'broker', name: '' },
+      { set: new Map([['caudal.topic.undelete.ms', ms]]), remove: [] },
+    );
+  await keepDeletedTopics('3600000');
+  t.after(() => keepDeletedTopics('0'));
+  const world = operator(t);
+  world.create('regretted', { deletionPolicy: 'Delete' });
+  await world.untilReady('regretted');
+  const { topicId } = world.get('regretted')!.status!;
+  await succeeds(caudalFor(broker.bootstrap), ['produce', 'regretted'], { input: 'a\nb\n' });
+  world.remove('regretted');
+  await world.until('the resource is gone', () => world.get('regretted') === undefined);
+  world.create('regretted');
+  await world.untilReady('regretted');
+  const deleted = world.get('regretted')?.status?.deletedTopic;
+  assert.equal(deleted?.topicId, topicId);
+  world.kubernetes.edit<Topic>(topics, { namespace, name: 'regretted' }, (topic) => ({
+    ...topic,
+    metadata: { ...topic.metadata, annotations: { [undeleteAnnotation]: deleted!.id } },
+  }));
+  await world.until('the topic is back', () => world.get('regretted')?.status?.topicId === topicId);
+  await world.until(
+    'it has its records',
+    () => world.get('regretted')?.status?.partitionStates?.[0]?.endOffset === 2,
+  );
+  await world.untilReady('regretted');
 });
 
 test('a plan estimates the deleted bytes within a tenth, and nothing is deleted before its approval', async (t) => {

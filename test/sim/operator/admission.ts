@@ -46,6 +46,14 @@ export function admit(kind: Kind, object: object, old?: object): Admitted {
   return { object: value, errors };
 }
 
+/** Returns the reasons why the API server would reject a status. Only our own kinds are checked. */
+export function statusErrors(kind: string, status: unknown): readonly string[] {
+  const schema = kinds.find((one) => one.kind === kind)?.status.schema;
+  const errors: string[] = [];
+  if (schema !== undefined) check(schema, { value: status, old: undefined, path: '.status' }, errors);
+  return errors;
+}
+
 function withDefaults(schema: JsonSchema, given: unknown): unknown {
   const value = given === undefined ? structuredClone(schema.default) : given;
   if (isObject(value)) {
@@ -120,9 +128,11 @@ function keyOf(schema: JsonSchema, item: unknown): string {
 
 function checkKeys(schema: JsonSchema, items: readonly unknown[], path: string, errors: string[]): void {
   if (schema['x-kubernetes-list-type'] === 'atomic') return;
-  const keys = items.map((item) => keyOf(schema, item));
-  for (const key of keys.filter((name, index) => keys.indexOf(name) < index))
-    errors.push(`${path}: ${key} is a duplicate`);
+  const seen = new Set<string>();
+  for (const key of items.map((item) => keyOf(schema, item))) {
+    if (seen.has(key)) errors.push(`${path}: ${key} is a duplicate`);
+    seen.add(key);
+  }
 }
 
 /** The old value of a list item, found by its keys. Items of a list without keys have none. */
@@ -154,6 +164,8 @@ function boundError(schema: JsonSchema, value: unknown): string | undefined {
     (value < bound('minimum', -Infinity) || value > bound('maximum', Infinity))
   )
     return 'is out of range';
+  if (typeof value === 'number' && Math.abs(value) >= 2 ** (schema['format'] === 'int32' ? 31 : 63))
+    return 'does not fit into its format';
   if (typeof value === 'string') {
     if (!within(value.length, 'Length')) return 'is too short or too long';
     const pattern = schema['pattern'] as string | undefined;

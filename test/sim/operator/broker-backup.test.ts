@@ -105,6 +105,22 @@ test('snapshots that fail, are too far apart or were deleted make no backup, and
   assert.match(world.message('Stalled'), /tuesday cannot be restored: it does not exist/);
 });
 
+test('a backup that has lost its status finds its snapshots again, but does not take a part of them for the whole', async () => {
+  const world = new BackupWorld();
+  const loseStatus = async (): Promise<void> => {
+    world.kubernetes.edit<BrokerBackup>(brokerBackups, backupKey, (backup) => ({ ...backup, status: {} }));
+    await world.report();
+  };
+  await world.takeAt(10, 10, 10);
+  await loseStatus();
+  assert.deepEqual([world.backup?.takenAt, world.snapshots.length], ['2026-01-01T00:00:10Z', 3]);
+  world.edit(() => ({ replicas: 2 }));
+  await world.settle();
+  assert.equal(world.cluster.status?.brokers?.length, 2);
+  await loseStatus();
+  assert.match(world.state, /^False BrokersChanged/);
+});
+
 test('a backup says so if Kubernetes has no VolumeSnapshots', async () => {
   const world = new BackupWorld();
   world.kubernetes.intercept = ({ type }) => {

@@ -25,7 +25,7 @@ import {
   type ResourceType,
 } from '../../../operator/runtime/kubernetes.ts';
 import type { Store, Stores } from '../../../operator/runtime/store.ts';
-import { stored } from './admission.ts';
+import { statusErrors, stored } from './admission.ts';
 import { changeProblem } from './api-rules.ts';
 import { readingOf } from './read-tracking.ts';
 import { applyFields, type Json, leavesOf, mergePatch, type Ownership } from './server-side-apply.ts';
@@ -126,6 +126,8 @@ export class MemoryKubernetes implements Kubernetes, Stores {
       const entry = this.#existing(type, keyOf(object));
       this.#assertPreconditions(entry, object.metadata);
       const { apiVersion, kind, metadata, status = {} } = this.#written(object) as T & { status?: unknown };
+      const errors = statusErrors(kind, JSON.parse(JSON.stringify(status)));
+      if (errors.length > 0) throw new KubeError(422, 'Invalid', errors.join('; '));
       const { name, namespace } = metadata;
       const wanted = {
         apiVersion,

@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import type { ShareBacklog } from '../../../common/admin-api/group-status.ts';
 import type { ScaleSpec } from '../../../operator/api/v1alpha1/group-scale.ts';
 import { BrokersUnavailableError } from '../../../operator/runtime/brokers.ts';
-import { consumerGroups } from '../../../operator/runtime/resources.ts';
-import { GroupWorld, namespace } from './consumer-group-world.ts';
+import { type BrokerCluster, brokerClusters, consumerGroups } from '../../../operator/runtime/resources.ts';
+import { clusterKey, GroupWorld, namespace } from './consumer-group-world.ts';
 import type { MemoryGroup } from './memory-groups.ts';
 
 const minute = 60_000;
@@ -157,4 +157,31 @@ test('with spec.share, a consumer group of that id is not deleted although the s
   world.brokers.down = false;
   await world.driver.elapse(minute);
   assert.deepEqual([world.group('g'), world.brokers.groups.has('g')], [undefined, true]);
+});
+
+test('a share group is Stalled, and gets no worker, until the cluster has the feature level that its spec needs', async () => {
+  const world = started(0);
+  const setLevel = async (level: number): Promise<void> => {
+    world.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, (cluster) => ({
+      ...cluster,
+      status: { ...cluster.status, featureLevels: { 'share.version': level } },
+    }));
+    await world.driver.elapse(minute);
+  };
+  await setLevel(0);
+  world.createGroup('g', { share: { deadLetters: { topic: 'dlq' } }, scale });
+  world.createGroup('plain', { share: {} });
+  world.createGroup('consumers');
+  const stalled = (): string[] => ['g', 'plain', 'consumers'].map((name) => world.condition(name, 'Stalled'));
+  const [low, fine] = ['True FeatureLevelTooLow', 'False NoGroupYet'];
+  await setLevel(0);
+  assert.deepEqual(stalled(), [low, low, fine]);
+  assert.match(
+    world.group('g')?.status?.conditions?.[0]?.message ?? '',
+    /share.version: 2.*spec.featureLevels/,
+  );
+  await setLevel(1);
+  assert.deepEqual([stalled(), world.replicas('workers')], [[low, fine, fine], 0]);
+  await setLevel(2);
+  assert.deepEqual([stalled(), world.replicas('workers')], [[fine, fine, fine], 1]);
 });

@@ -98,7 +98,10 @@ async function randomRun(seed: number): Promise<void> {
           world.edit(name, { partitions: 1 + prng.below(3), config: { 'flush.ms': prng.below(3) } }),
         ),
       () => attempt(() => world.remove(name)),
-      () => attempt(() => world.kubernetes.edit<Topic>(topics, { namespace, name }, (one) => ({ ...one, status: {} }))),
+      () =>
+        attempt(() =>
+          world.kubernetes.edit<Topic>(topics, { namespace, name }, (one) => ({ ...one, status: {} })),
+        ),
       () =>
         attempt(() => {
           const spec = world.get(name)?.spec;

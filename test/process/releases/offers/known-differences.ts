@@ -49,6 +49,13 @@ export const knownDifferences: readonly KnownDifferences[] = [
     ],
   },
   {
+    releases: ['9c7b6265', 'e26475b8'],
+    reason: 'The rule replaces a pattern, and accepts * too.',
+    differences: [
+      "field v1alpha1/User.spec.access[].host has the new rule self.matches(r'^([*]|[0-9a-fA-F.:]+(/[0-9]{1,3})?)$')",
+    ],
+  },
+  {
     releases: ['9c7b6265'],
     reason:
       'The release rejected this too: the port needed a host, and an Internal listener could not have one.',
