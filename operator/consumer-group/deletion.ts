@@ -6,7 +6,7 @@
  * - The group can never be deleted, because the cluster is deleted or can no longer be read.
  * - The deadline has passed. Until then, a cluster that is off may come back.
  */
-import { resetHistoryConfig } from '../../common/base/operator-memory.ts';
+import { resetHistoryConfig } from '../../common/protocol/operator-memory.ts';
 import { BrokerRefusal, BrokersUnavailableError, type ClusterAvailability } from '../runtime/brokers.ts';
 import { availabilityFor, confirmedAvailability } from '../runtime/cluster-lookup.ts';
 import { conditionOf, mergeConditions } from '../runtime/conditions.ts';

@@ -5,7 +5,7 @@
  * An entry is `done:ID`, or `refused:HASH:ID` with a hash of the request. Its text must not change between versions.
  */
 import { xxhash32 } from '../../common/base/hash/xxhash32.ts';
-import { resetHistoryConfig } from '../../common/base/operator-memory.ts';
+import { resetHistoryConfig } from '../../common/protocol/operator-memory.ts';
 import type { ResetSpec, ResetStatus } from '../api/v1alpha1/consumer-group.ts';
 import type { GroupFacts, GroupSettings, GroupSettingsChange } from './admin.ts';
 import { requestText } from './plan.ts';

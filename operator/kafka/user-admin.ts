@@ -1,6 +1,6 @@
 /** Sends the requests of the User controller. Quotas and rules are read first, so an unchanged User adds nothing to the metadata log. */
 import { certificateIdsConfig } from '../../common/base/certificate-id.ts';
-import { userOwnerConfigPrefix } from '../../common/base/operator-memory.ts';
+import { userOwnerConfigPrefix } from '../../common/protocol/operator-memory.ts';
 import { nodeCryptography } from '../../common/os/cryptography.ts';
 import { type Acl, aclText } from '../../common/protocol/acl.ts';
 import { clusterResourceName } from '../../common/protocol/acl-codes.ts';

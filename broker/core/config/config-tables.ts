@@ -1,6 +1,6 @@
 // All configuration definitions by name, and the types of configuration objects that are derived from them.
 
-import { userOwnerConfigPrefix } from '../../../common/base/operator-memory.ts';
+import { userOwnerConfigPrefix } from '../../../common/protocol/operator-memory.ts';
 import { brokerAccessConfigDefinitions } from './tables/broker-access-configs.ts';
 import { brokerBalanceConfigDefinitions } from './tables/broker-balance-configs.ts';
 import { brokerBucketConfigDefinitions } from './tables/broker-bucket-configs.ts';

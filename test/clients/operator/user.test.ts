@@ -4,27 +4,19 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { after, before, test, type TestContext } from 'node:test';
-
-import { wallMs } from '../../../common/base/brand.ts';
-import { systemClock } from '../../../common/os/clock.ts';
+import { after, before, test } from 'node:test';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { aclText } from '../../../common/protocol/acl.ts';
 import { createAcls, describeAcls } from '../../../client/admin/acls.ts';
 import { createTopics } from '../../../client/admin/admin.ts';
-import { alterConfigs, describeConfigs } from '../../../client/admin/configs.ts';
 import { describeQuotas } from '../../../client/admin/quotas.ts';
 import { deleteScramCredential, setScramCredential } from '../../../client/admin/scram-credentials.ts';
-import type { StringMap } from '../../../operator/api/schema.ts';
-import { userKind } from '../../../operator/api/v1alpha1/kinds.ts';
 import type { AccessRule } from '../../../operator/api/v1alpha1/user.ts';
 import { certificateFor } from '../../../operator/broker-cluster/security/cert-manager.ts';
-import { BrokerAccess } from '../../../operator/kafka/broker-access.ts';
 import { KafkaUserAdmin } from '../../../operator/kafka/user-admin.ts';
-import { operatorCryptography } from '../../../operator/os/cryptography.ts';
 import { dayMs } from '../../../operator/runtime/authority.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
-import { KubeError, type ObjectKey } from '../../../operator/runtime/kubernetes.ts';
+import { KubeError } from '../../../operator/runtime/kubernetes.ts';
 import {
   type BrokerCluster,
   brokerClusters,
@@ -32,17 +24,13 @@ import {
   type User,
   users,
 } from '../../../operator/runtime/resources.ts';
-import { type Secret, secretWith, textsOf } from '../../../operator/runtime/secrets.ts';
-import { createUserController } from '../../../operator/user/controller.ts';
+import { secretWith } from '../../../operator/runtime/secrets.ts';
 import { rule } from '../../sim/access/rules.ts';
 import { OfficialTools } from '../../support/programs/official-tools.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { eventually } from '../../process/traps/trial.ts';
-import { admit } from '../../sim/operator/admission.ts';
-import { ControllerDriver } from '../../sim/operator/controller-driver.ts';
-import { MemoryEvents } from '../../sim/operator/memory-events.ts';
-import { MemoryKubernetes } from '../../sim/operator/memory-kubernetes.ts';
 import { clusterKey, startUserBroker, type UserBroker } from './user-broker.ts';
+import { keyFor, UserWorld } from './user-world.ts';
 
 let guarded: UserBroker;
 let open: UserBroker;
@@ -59,94 +47,6 @@ before(async () => {
 
 after(() => Promise.all([guarded?.remove(), open?.remove()]));
 
-/** `name`, or `namespace/name` outside of the namespace of the cluster. */
-function keyFor(text: string): ObjectKey {
-  const [name = '', namespace = clusterKey.namespace] = text.split('/').toReversed();
-  return { namespace, name };
-}
-
-class World {
-  readonly kubernetes = new MemoryKubernetes();
-  readonly events = new MemoryEvents();
-  readonly driver = new ControllerDriver({ kubernetes: this.kubernetes });
-  /** Added to the time of the operator, which starts at the real time. */
-  laterMs = 0;
-  readonly #broker: UserBroker;
-
-  constructor(context: TestContext, broker = guarded) {
-    const { kubernetes, events } = this;
-    this.#broker = broker;
-    kubernetes.create(brokerClusters, broker.cluster);
-    kubernetes.create(secrets, broker.authorities);
-    const access = new BrokerAccess({ stores: kubernetes });
-    context.after(() => access.close());
-    const clock = { ...systemClock, wall: () => wallMs(systemClock.wall() + this.laterMs) };
-    const admin = new KafkaUserAdmin(access);
-    this.driver.add(
-      createUserController({
-        kubernetes,
-        stores: kubernetes,
-        events,
-        clock,
-        admin,
-        cryptography: operatorCryptography,
-      }),
-    );
-  }
-
-  /** Creates the User, or replaces its spec. */
-  async apply(name: string, spec: object = {}): Promise<void> {
-    const key = keyFor(name);
-    const { object, errors } = admit(userKind, { metadata: key, spec: { clusterRef: clusterKey, ...spec } });
-    assert.deepEqual(errors, []);
-    const wanted = { ...(object as unknown as User), apiVersion: users.apiVersion, kind: users.kind };
-    if (this.user(name) === undefined) this.kubernetes.create(users, wanted);
-    else this.kubernetes.edit<User>(users, key, (user) => ({ ...user, spec: wanted.spec }));
-    await this.driver.settle();
-  }
-
-  async delete(name: string): Promise<void> {
-    this.kubernetes.remove(users, keyFor(name));
-    await this.driver.settle();
-    this.kubernetes.collectGarbage();
-  }
-
-  async editCluster(spec: object): Promise<void> {
-    this.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, (cluster) => ({
-      ...cluster,
-      spec: { ...cluster.spec, ...spec },
-    }));
-    await this.driver.settle();
-  }
-
-  user(name: string): User | undefined {
-    return this.kubernetes.find<User>(users, keyFor(name));
-  }
-
-  ready(name: string): string {
-    const condition = conditionOf(this.user(name)?.status?.conditions, 'Ready');
-    return `${condition?.status} ${condition?.reason}`;
-  }
-
-  secret(name: string): StringMap {
-    return textsOf(this.kubernetes.find<Secret>(secrets, keyFor(name)));
-  }
-
-  /** The topics that a new client with this Secret sees, or `refused`. */
-  async seenWith(texts: StringMap): Promise<string> {
-    const client = await this.#broker.connect(texts);
-    return client.metadata(null).then(
-      ({ topics }) =>
-        topics
-          .map(({ name }) => String(name))
-          .filter((name) => !name.startsWith('__'))
-          .sort()
-          .join(),
-      () => 'refused',
-    );
-  }
-}
-
 const rulesOf = async (principal: string): Promise<string[]> =>
   (await describeAcls(guarded.admin, { principal }))
     .map((acl) => aclText(acl).replace(`${principal} `, ''))
@@ -156,7 +56,7 @@ const quotasOf = async (user: string): Promise<object> =>
 const reading = (topic: string): Partial<AccessRule> => ({ topic, operations: ['Read'] });
 
 test('a User gets its rules, its quotas and a Secret, and follows changes of its spec', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   await world.apply('ada', {
     listener: 'scram',
     secretName: 'ada-kafka',
@@ -207,7 +107,7 @@ test('a User gets its rules, its quotas and a Secret, and follows changes of its
 });
 
 test('a password stays the same, and changes in the brokers are undone without a write to Kubernetes', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   await world.apply('bob', { access: [reading('orders')] });
   const secret = world.secret('bob');
   const writes = world.kubernetes.writes.length;
@@ -228,7 +128,7 @@ test('a password stays the same, and changes in the brokers are undone without a
 });
 
 test('a new ca.crt reaches the Secret, and the brokers keep the salt of the password', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   await world.apply('ida', { access: [reading('orders')] });
   const setPassword = context.mock.method(KafkaUserAdmin.prototype, 'setPassword');
   world.kubernetes.edit<BrokerCluster>(brokerClusters, clusterKey, ({ status, ...cluster }) => {
@@ -246,7 +146,7 @@ test('a new ca.crt reaches the Secret, and the brokers keep the salt of the pass
 
 test('a failure before or after any request to Kubernetes leads to one password, and to a complete revocation', async (context) => {
   for (let failing = 1, calls = Infinity; failing <= calls; failing++) {
-    const world = new World(context);
+    const world = new UserWorld(context, guarded);
     calls = 0;
     const passwords = new Set<string | undefined>([undefined]);
     world.kubernetes.onChange(() => passwords.add(world.secret('flaky')['password']));
@@ -265,7 +165,7 @@ test('a failure before or after any request to Kubernetes leads to one password,
 
 for (const type of ['scram-sha-512', 'tls']) {
   test(`${type}: a deletion closes open connections without an authorizer, and a new User does not revive the credential`, async (context) => {
-    const world = new World(context, open);
+    const world = new UserWorld(context, open);
     for (const name of ['eve', 'other'])
       await world.apply(name, { authentication: { type }, access: [reading('a')] });
     assert.equal(world.ready('eve'), 'True AccessNotEnforced');
@@ -288,7 +188,7 @@ for (const type of ['scram-sha-512', 'tls']) {
 }
 
 test('a certificate is renewed after two thirds of its life, and the old one stays valid', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   world.laterMs = -300 * dayMs;
   await world.apply('carl', { authentication: { type: 'tls' }, access: [reading('orders')] });
   const first = world.secret('carl');
@@ -306,7 +206,7 @@ test('a certificate is renewed after two thirds of its life, and the old one sta
 test('the Java client works with the client.properties of both types, also with an odd password', {
   skip: await skipWithout('java'),
 }, async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   const tools = await OfficialTools.start();
   context.after(() => tools.close());
   const access = [{ topic: 'orders', operations: ['Write'] }];
@@ -331,7 +231,7 @@ test('the Java client works with the client.properties of both types, also with 
 });
 
 test('another namespace gets only the names, rules and quotas that the cluster allows, and loses them with the permission', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   const access = [
     reading('shop-*'),
     reading('*'),
@@ -376,7 +276,7 @@ test('another namespace gets only the names, rules and quotas that the cluster a
 });
 
 test('a User takes neither the principal of another User, nor an unmanaged password, nor a Secret of others', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   await world.editCluster({ userNamespaces: [{ namespace: 'shop', userNames: ['*'] }] });
   await world.apply('twin', { access: [reading('orders')] });
   await world.apply('shop/twin', { access: [reading('salaries')] });
@@ -419,7 +319,7 @@ test('a User takes neither the principal of another User, nor an unmanaged passw
 });
 
 test('a forged status does not remove the rules of another principal', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   await createAcls(guarded.admin, [rule('Topic', { principal: 'User:victim' })]);
   await world.apply('stranger/forger');
   world.kubernetes.edit<User>(users, keyFor('stranger/forger'), (user) => ({
@@ -432,7 +332,7 @@ test('a forged status does not remove the rules of another principal', async (co
 });
 
 test('a User whose finalizer is removed by hand is still revoked', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   await world.apply('hal', { access: [reading('orders')] });
   const secret = world.secret('hal');
   world.kubernetes.edit<User>(users, keyFor('hal'), (user) => ({
@@ -444,7 +344,7 @@ test('a User whose finalizer is removed by hand is still revoked', async (contex
 });
 
 test('a deletion waits for a cluster that is off, however long, but not for one that is deleted', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   for (const name of ['fay', 'gus']) await world.apply(name);
   const secret = world.secret('fay');
   await world.editCluster({ replicas: 0 });
@@ -459,91 +359,8 @@ test('a deletion waits for a cluster that is off, however long, but not for one 
   assert.deepEqual([world.user('gus'), world.events.reasons.at(-1)], [undefined, 'NotRevoked']);
 });
 
-// In the following tests, a second World is a Kubernetes cluster that has lost all resources, while the brokers have their data.
-const tenants = { userNamespaces: ['shop', 'rival'].map((namespace) => ({ namespace, userNames: ['*'] })) };
-
-test('Users are ready again after their namespaces are lost, and another tenant does not get their names', async (context) => {
-  const access = [reading('orders')];
-  const own = { passwordSecretRef: { name: 'own' } };
-  const folder = {
-    generated: {},
-    'shop/generated-2': {},
-    'shop/given': own,
-    'shop/certified': { type: 'tls' },
-  };
-  const start = async (): Promise<World> => {
-    const world = new World(context);
-    await world.editCluster(tenants);
-    for (const name of ['shop/own', 'rival/own'])
-      world.kubernetes.create(secrets, secretWith(keyFor(name), { password: `of ${name}` }));
-    return world;
-  };
-  const first = await start();
-  for (const [name, authentication] of Object.entries(folder))
-    await first.apply(name, { access, authentication });
-
-  const second = await start();
-  for (const [name, authentication] of Object.entries(folder)) {
-    const rival = `rival/${keyFor(name).name}`;
-    await second.apply(rival, { authentication });
-    assert.deepEqual([second.ready(rival), second.secret(rival)], ['False Conflict', {}], rival);
-    await second.apply(name, { access, authentication });
-    await second.delete(rival);
-    assert.equal(second.ready(name), 'True Reconciled', name);
-    assert.equal(await second.seenWith(second.secret(name)), 'orders', name);
-    // Only a generated password is lost with its Secret. A certificate stays valid as long as its authority does.
-    const former = name.includes('generated') ? 'refused' : 'orders';
-    assert.equal(await second.seenWith(first.secret(name)), former, name);
-    await second.delete(name);
-    assert.equal(await second.seenWith(first.secret(name)), 'refused', name);
-    await second.apply(rival, { authentication });
-    assert.equal(second.ready(rival), 'True Reconciled', `the name of ${name} is free again`);
-  }
-});
-
-test('a User without its status is revoked when it is deleted, or when its namespace is no longer allowed', async (context) => {
-  const world = new World(context);
-  await world.editCluster(tenants);
-  const formerSecrets = [];
-  for (const name of ['jon', 'shop/kim']) {
-    await world.apply(name);
-    formerSecrets.push(world.secret(name));
-  }
-  for (const name of ['jon', 'shop/kim'])
-    world.kubernetes.edit<User>(users, keyFor(name), (user) => ({ ...user, status: {} }));
-  world.kubernetes.remove(users, keyFor('jon'));
-  await world.editCluster({ userNamespaces: [] });
-  for (const secret of formerSecrets)
-    assert.equal(await world.seenWith(secret), 'refused', String(secret['username']));
-});
-
-test('brokers that are restored with an older password get the password of the Secret again', async (context) => {
-  const world = new World(context);
-  await world.apply('lea', { access: [reading('orders')] });
-  const old = world.secret('lea');
-  const stored = (await describeConfigs(guarded.admin, 'broker', [''])).get('') ?? [];
-  world.kubernetes.remove(secrets, keyFor('lea'));
-  await world.driver.elapse(60_000);
-
-  const set = new Map(
-    stored.filter(({ name }) => name.endsWith('.lea')).map(({ name, value }) => [name, value ?? '']),
-  );
-  await alterConfigs(guarded.admin, { type: 'broker', name: '' }, { set, remove: [] });
-  const password = old['password']!;
-  await setScramCredential(guarded.admin, nodeCryptography, {
-    user: 'lea',
-    mechanism: 'SCRAM-SHA-512',
-    password,
-  });
-  await world.driver.elapse(60_000);
-  assert.deepEqual(
-    [await world.seenWith(old), await world.seenWith(world.secret('lea'))],
-    ['refused', 'orders'],
-  );
-});
-
 test('a given password that ends with a line break is used as it is, with one warning', async (context) => {
-  const world = new World(context);
+  const world = new UserWorld(context, guarded);
   world.kubernetes.create(secrets, secretWith(keyFor('echoed'), { password: 'secret\n' }));
   const access = [{ ...reading('orders'), host: '*' }];
   await world.apply('max', { access, authentication: { passwordSecretRef: { name: 'echoed' } } });

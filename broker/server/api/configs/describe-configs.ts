@@ -7,7 +7,7 @@
 //
 // Changes by version: v1 sources and synonyms · v3 types and documentation · v4 flexible
 
-import { userOwnerConfigPrefix } from '../../../../common/base/operator-memory.ts';
+import { userOwnerConfigPrefix } from '../../../../common/protocol/operator-memory.ts';
 import {
   brokerConfigEntries,
   configSource,

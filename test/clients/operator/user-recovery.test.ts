@@ -1,0 +1,108 @@
+// Users after Kubernetes has lost their resources or statuses, and after a restore of the brokers. A second UserWorld on the same broker is a
+// Kubernetes cluster that has lost everything.
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { nodeCryptography } from '../../../common/os/cryptography.ts';
+import { createTopics } from '../../../client/admin/admin.ts';
+import { alterConfigs, describeConfigs } from '../../../client/admin/configs.ts';
+import { setScramCredential } from '../../../client/admin/scram-credentials.ts';
+import type { AccessRule } from '../../../operator/api/v1alpha1/user.ts';
+import { secrets, type User, users } from '../../../operator/runtime/resources.ts';
+import { secretWith } from '../../../operator/runtime/secrets.ts';
+import { startUserBroker, type UserBroker } from './user-broker.ts';
+import { keyFor, UserWorld } from './user-world.ts';
+
+let guarded: UserBroker;
+
+before(async () => {
+  guarded = await startUserBroker({ hasAuthorizer: true });
+  await createTopics(guarded.admin, [
+    { name: 'orders', partitions: 1, replicationFactor: 1, configs: new Map() },
+  ]);
+});
+
+after(() => guarded?.remove());
+
+const reading = (topic: string): Partial<AccessRule> => ({ topic, operations: ['Read'] });
+const tenants = { userNamespaces: ['shop', 'rival'].map((namespace) => ({ namespace, userNames: ['*'] })) };
+
+test('Users are ready again after their namespaces are lost, and another tenant does not get their names', async (context) => {
+  const access = [reading('orders')];
+  const own = { passwordSecretRef: { name: 'own' } };
+  const folder = {
+    generated: {},
+    'shop/generated-2': {},
+    'shop/given': own,
+    'shop/certified': { type: 'tls' },
+  };
+  const start = async (): Promise<UserWorld> => {
+    const world = new UserWorld(context, guarded);
+    await world.editCluster(tenants);
+    for (const name of ['shop/own', 'rival/own'])
+      world.kubernetes.create(secrets, secretWith(keyFor(name), { password: `of ${name}` }));
+    return world;
+  };
+  const first = await start();
+  for (const [name, authentication] of Object.entries(folder))
+    await first.apply(name, { access, authentication });
+
+  const second = await start();
+  for (const [name, authentication] of Object.entries(folder)) {
+    const rival = `rival/${keyFor(name).name}`;
+    await second.apply(rival, { authentication });
+    assert.deepEqual([second.ready(rival), second.secret(rival)], ['False Conflict', {}], rival);
+    await second.apply(name, { access, authentication });
+    await second.delete(rival);
+    assert.equal(second.ready(name), 'True Reconciled', name);
+    assert.equal(await second.seenWith(second.secret(name)), 'orders', name);
+    // Only a generated password is lost with its Secret. A certificate stays valid as long as its authority does.
+    const former = name.includes('generated') ? 'refused' : 'orders';
+    assert.equal(await second.seenWith(first.secret(name)), former, name);
+    await second.delete(name);
+    assert.equal(await second.seenWith(first.secret(name)), 'refused', name);
+    await second.apply(rival, { authentication });
+    assert.equal(second.ready(rival), 'True Reconciled', `the name of ${name} is free again`);
+  }
+});
+
+test('a User without its status is revoked when it is deleted, or when its namespace is no longer allowed', async (context) => {
+  const world = new UserWorld(context, guarded);
+  await world.editCluster(tenants);
+  const formerSecrets = [];
+  for (const name of ['jon', 'shop/kim']) {
+    await world.apply(name);
+    formerSecrets.push(world.secret(name));
+  }
+  for (const name of ['jon', 'shop/kim'])
+    world.kubernetes.edit<User>(users, keyFor(name), (user) => ({ ...user, status: {} }));
+  world.kubernetes.remove(users, keyFor('jon'));
+  await world.editCluster({ userNamespaces: [] });
+  for (const secret of formerSecrets)
+    assert.equal(await world.seenWith(secret), 'refused', String(secret['username']));
+});
+
+test('brokers that are restored with an older password get the password of the Secret again', async (context) => {
+  const world = new UserWorld(context, guarded);
+  await world.apply('lea', { access: [reading('orders')] });
+  const old = world.secret('lea');
+  const stored = (await describeConfigs(guarded.admin, 'broker', [''])).get('') ?? [];
+  world.kubernetes.remove(secrets, keyFor('lea'));
+  await world.driver.elapse(60_000);
+
+  const set = new Map(
+    stored.filter(({ name }) => name.endsWith('.lea')).map(({ name, value }) => [name, value ?? '']),
+  );
+  await alterConfigs(guarded.admin, { type: 'broker', name: '' }, { set, remove: [] });
+  const password = old['password']!;
+  await setScramCredential(guarded.admin, nodeCryptography, {
+    user: 'lea',
+    mechanism: 'SCRAM-SHA-512',
+    password,
+  });
+  await world.driver.elapse(60_000);
+  assert.deepEqual(
+    [await world.seenWith(old), await world.seenWith(world.secret('lea'))],
+    ['refused', 'orders'],
+  );
+});
