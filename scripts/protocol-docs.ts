@@ -1,36 +1,55 @@
 /**
- * docs/reference/apis.md: the APIs and versions that a broker serves, from the dispatch table of a broker on simulated ports. All
- * other APIs with a codec are listed as not served.
+ * docs/reference/apis.md: the APIs and versions that a node of a cluster serves, from the ApiVersions responses of its two listeners on
+ * simulated ports. All other APIs with a codec are listed as not supported.
  */
-import { Broker } from '../broker/broker.ts';
-import { loadConfig } from '../broker/config.ts';
 import { allApis } from '../common/protocol/generated/all.ts';
+import { apiVersionsApi, apiVersionsRequest } from '../common/protocol/generated/api-versions.ts';
 import type { AnyApi } from '../common/protocol/schema.ts';
-import type { AnyRoute } from '../broker/server/route.ts';
-import { noTraffic } from '../broker/server/traffic.ts';
+import { startBroker } from '../test/sim/world/sim-broker.ts';
+import { askBroker } from '../test/sim/world/sim-request.ts';
 import { SimWorld } from '../test/sim/world/sim-world.ts';
 import { type GeneratedPage, table } from './generated-page.ts';
 
-/** The dispatch table of a broker with default settings. */
-export async function servedRoutes(): Promise<readonly AnyRoute[]> {
+interface ServedVersions {
+  readonly api: AnyApi;
+  readonly minVersion: number;
+  readonly maxVersion: number;
+}
+
+const address = '10.0.0.1';
+const controllerPort = 9093;
+const clusterSettings = [
+  'node.id=1',
+  `listeners=PLAINTEXT://${address}:9092,CONTROLLER://${address}:${controllerPort}`,
+  'controller.listener.names=CONTROLLER',
+  `controller.quorum.bootstrap.servers=${address}:${controllerPort}`,
+];
+
+/** `ofController` is empty for a single broker. */
+async function servedBy(settings: readonly string[]): Promise<{
+  readonly ofBroker: readonly ServedVersions[];
+  readonly ofController: readonly ServedVersions[];
+}> {
   const world = new SimWorld(1);
-  const { ports } = world.machine('127.0.0.1');
-  const loaded = loadConfig({
-    flags: ['log.dirs=/data', 'listeners=PLAINTEXT://127.0.0.1:9092'],
-    environment: {},
-    file: undefined,
+  const machine = world.machine(address);
+  return world.run(async () => {
+    const broker = await startBroker(machine, { settings });
+    // With this name, ApiVersions also lists Caudal's own APIs.
+    const request = apiVersionsRequest({ clientSoftwareName: 'caudal', clientSoftwareVersion: '1' });
+    const asked = { api: apiVersionsApi, version: 3, request, port: controllerPort };
+    const apiKeys =
+      broker.quorum === undefined ? [] : (await askBroker(machine.ports, address, asked)).apiKeys;
+    await broker.stop();
+    const ofController = allApis.flatMap((api) =>
+      apiKeys.filter(({ apiKey }) => apiKey === api.key).map((versions) => ({ ...versions, api })),
+    );
+    return { ofBroker: broker.routes, ofController };
   });
-  const onFatal = (error: Error): void => world.fail(error);
-  const broker = await world.run(() =>
-    Broker.start({ ports, loaded, clusterId: undefined, traffic: noTraffic, onFatal }),
-  );
-  await world.run(() => broker.stop());
-  return broker.routes;
 }
 
 const range = (from: number, to: number): string => (from === to ? String(from) : `${from}-${to}`);
 
-function servedRow({ api, minVersion, maxVersion }: AnyRoute): string[] {
+function servedRow({ api, minVersion, maxVersion }: ServedVersions): string[] {
   const flexible = Number.isFinite(api.flexibleVersion) ? `${api.flexibleVersion}+` : '';
   return [String(api.key), api.name, range(minVersion, maxVersion), flexible];
 }
@@ -41,16 +60,37 @@ const codecRow = ({ key, name, minVersion, stableVersion }: AnyApi): string[] =>
   range(minVersion, stableVersion),
 ];
 
+const isIn = (served: readonly ServedVersions[], { key }: AnyApi): boolean =>
+  served.some(({ api }) => api.key === key);
+
+const servedTable = (served: readonly ServedVersions[]): string =>
+  table(
+    ['Key', 'API', 'Versions', 'Flexible'],
+    served.toSorted((a, b) => a.api.key - b.api.key).map(servedRow),
+  );
+
 async function body(): Promise<string> {
-  const routes = [...(await servedRoutes())].sort((a, b) => a.api.key - b.api.key);
-  const served = new Set(routes.map(({ api }) => api.key));
-  const others = allApis.filter(({ key }) => !served.has(key)).sort((a, b) => a.key - b.key);
+  const { ofBroker, ofController } = await servedBy(clusterSettings);
+  const alone = (await servedBy([])).ofBroker;
+  const onlyInCluster = ofBroker.filter(({ api }) => !isIn(alone, api)).map(({ api }) => api.name);
+  const betweenNodes = ofController.filter(({ api }) => !isIn(ofBroker, api));
+  const others = allApis
+    .filter((api) => !isIn([...ofBroker, ...ofController], api))
+    .sort((a, b) => a.key - b.key);
   return [
-    `## Supported APIs (${routes.length})`,
+    `## Supported APIs (${ofBroker.length})`,
     '',
-    table(['Key', 'API', 'Versions', 'Flexible'], routes.map(servedRow)),
+    servedTable(ofBroker),
     '',
     'Kafka does not have the keys from 1000 on. ApiVersions lists them only for the `caudal` command and the operator.',
+    '',
+    `A single broker without a controller's listener has no metadata quorum. It lacks ${onlyInCluster.sort().join(', ')}.`,
+    '',
+    `## APIs of Kafka that only the listener of a controller serves (${betweenNodes.length})`,
+    '',
+    'The nodes of a cluster send these requests to each other.',
+    '',
+    servedTable(betweenNodes),
     '',
     `## APIs that are not supported (${others.length})`,
     '',
