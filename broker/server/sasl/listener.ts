@@ -55,8 +55,7 @@ export async function saslListener(options: SaslListenerOptions): Promise<SaslLi
   const config = configOf(options.settings);
   const mechanisms: OfferedMechanism[] = [];
   try {
-    for (const name of config.saslEnabledMechanisms)
-      mechanisms.push(await offer(options, mechanismNamed('sasl.enabled.mechanisms', name)));
+    for (const name of usableMechanisms(options, config)) mechanisms.push(await offer(options, name));
     if (mechanisms.length === 0) throw new SaslSettingsError('sasl.enabled.mechanisms is empty');
   } catch (error) {
     if (!(error instanceof SaslSettingsError || error instanceof TokenError)) throw error;
@@ -77,6 +76,23 @@ export async function saslListener(options: SaslListenerOptions): Promise<SaslLi
     },
     open: (connection, services) => new ConnectionSession(rules, connection, services),
   };
+}
+
+/**
+ * Without a key set, Kafka accepts tokens that have no signature, and compose files rely on that to start. Caudal cannot check such tokens,
+ * so the listener offers only its other mechanisms. If it has no others, OAUTHBEARER stays in the list, and ends the start.
+ */
+function usableMechanisms(options: SaslListenerOptions, config: BrokerConfig): readonly SaslMechanism[] {
+  const enabled = config.saslEnabledMechanisms.map((name) => mechanismNamed('sasl.enabled.mechanisms', name));
+  const others = enabled.filter((name) => name !== 'OAUTHBEARER');
+  if (others.length === 0 || others.length === enabled.length) return enabled;
+  if (configOf(settingsOfMechanism(options.settings, 'OAUTHBEARER')).saslOauthbearerJwksEndpointUrl)
+    return enabled;
+  options.ports.logger.warn('OAUTHBEARER is off, because tokens cannot be checked without a key set', {
+    listener: options.name,
+    missing: 'sasl.oauthbearer.jwks.endpoint.url',
+  });
+  return others;
 }
 
 async function offer(options: SaslListenerOptions, name: SaslMechanism): Promise<OfferedMechanism> {

@@ -172,6 +172,21 @@ test('without a lifetime, another login gets ILLEGAL_SASL_STATE and changes noth
   assert.equal(await client.user(), 'bob');
 });
 
+test('beside other mechanisms, OAUTHBEARER without a key set gets a warning, and is not offered', async () => {
+  const endpoint = await SaslEndpoint.open({ 'sasl.enabled.mechanisms': 'PLAIN,OAUTHBEARER,SCRAM-SHA-256' });
+  assert.match(
+    JSON.stringify(endpoint.logger.lines),
+    /OAUTHBEARER is off.*sasl.oauthbearer.jwks.endpoint.url/,
+  );
+  assert.deepEqual(await endpoint.client().ask(saslHandshakeApi, 1, { mechanism: 'OAUTHBEARER' }), {
+    errorCode: 33,
+    mechanisms: ['PLAIN', 'SCRAM-SHA-256'],
+  });
+  const client = endpoint.client();
+  await client.plain('bob');
+  assert.equal(await client.user(), 'bob');
+});
+
 test('settings that would let nobody or everybody in end the start with the reason', async () => {
   const oauth = { 'sasl.enabled.mechanisms': 'OAUTHBEARER' };
   const url = 'https://login.example/keys';
