@@ -141,17 +141,35 @@ export class Housekeeping {
     const { clock } = this.#store.context;
     if (!log.closed) await this.#learnTimes(log, clock.wall());
     if (log.closed) return false;
-    if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) {
-      this.#store.endOfTurn();
-      log.roll();
-    }
+    if (this.#rollsByAge(log, clock.wall(), limit) || rollsBySize(log)) this.#rollIfThereIsSpace(log);
     return true;
+  }
+
+  /** A roll writes index files. On a full disk, retention must go on without it: only the deletion of older segments makes room. */
+  #rollIfThereIsSpace(log: PartitionLog): void {
+    this.#store.endOfTurn();
+    try {
+      log.roll();
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'no-space') throw error;
+      this.#store.onWriteFailure(error);
+    }
   }
 
   /** Deletes the segments below the log start offset soon. */
   onStartMoved(stored: StoredPartition): void {
     this.#retentionCovered.set(stored, stored.log.logStartOffset);
     this.#store.onActivity();
+  }
+
+  /** Deletes the segments below the log start offset now. After a disk error, the records stay deleted, and a later retention frees them. */
+  async retainBelowStart(stored: StoredPartition): Promise<void> {
+    try {
+      await this.retainOne(stored, stored.log.logStartOffset);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#store.onWriteFailure(error);
+    }
   }
 
   /** Deletes the expired segments of one log that end at or below `limit`. Throws DiskError. */

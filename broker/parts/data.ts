@@ -87,9 +87,7 @@ export function dataPart(
         replicas,
         deadlines,
         clock,
-        retain: async ({ stored }) => {
-          await housekeeping.retainOne(stored, stored.log.logStartOffset);
-        },
+        retain: ({ stored }) => housekeeping.retainBelowStart(stored),
       }),
       describeCompactionRoute(replicas),
       describeProducersRoute(replicas),
