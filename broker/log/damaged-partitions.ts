@@ -9,6 +9,7 @@ import type { LogStore, PartitionIdentity } from './log-store.ts';
 import { partitionFolderName } from './files/partition-folder.ts';
 import type { FolderOwner } from './folder-moves.ts';
 import type { TopicId } from '../../common/base/brand.ts';
+import { DiskError } from '../../common/port/disk.ts';
 
 export interface Damage {
   readonly reason: string;
@@ -76,6 +77,17 @@ export class DamagedPartitions extends Map<string, string> {
       this.set(name, reason);
       kept.set(name, { ...point, topic });
       if (folder !== undefined) this.#track({ ...folder, topic });
+    }
+  }
+
+  /** The damage of a deleted topic must not pass to the next topic with its name. Its folders stay, as stray folders. */
+  removeTopic(topicId: TopicId): void {
+    for (const point of this.#checkpointer.kept.values()) {
+      if (point.topicId !== topicId) continue;
+      this.replace(point).catch((error: unknown) => {
+        // The disk has failed, or the broker stops. The next start ignores the damage of an unknown topic.
+        if (!(error instanceof DiskError)) throw error;
+      });
     }
   }
 

@@ -414,6 +414,7 @@ export class ReplicaManager {
     const topic = this.#byId.get(id);
     this.#byId.delete(id);
     if (this.#byName.get(image.name)?.id === id) this.#byName.delete(image.name);
+    this.#options.damaged.removeTopic(id);
     for (const replica of topic?.replicas ?? []) {
       if (replica === undefined) continue;
       this.#logChanges.run(() => {
