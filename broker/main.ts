@@ -61,6 +61,10 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
       logger,
       ending,
     });
+    // See common/os/mailbox.ts. An import of that file would slow down each start.
+    const usersFolder = process.env['BROKER_NEW_USERS_FOLDER'];
+    if (usersFolder !== undefined && loaded.unusedKeys?.includes('zookeeper.connect') === true)
+      await running.watchNewUsers({ folder: usersFolder, given, ofImage: image?.settings ?? [] });
   } catch (error) {
     logger.flush();
     return reportStartError(error);

@@ -53,7 +53,7 @@ async function main(argv: readonly string[]): Promise<number> {
       kafkaImport: runImport,
       quorumRecovery: runQuorumRecovery,
     };
-    const program = buildProgram(runs, argv[0]);
+    const program = buildProgram(runs, argv[0], argv[1]);
     await program.parseAsync(separateToolArguments(joinStartPosition(argv)), { from: 'user' });
     return 0;
   } catch (error) {

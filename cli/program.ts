@@ -4,8 +4,9 @@
  */
 import { Command, type CommanderError, Help } from 'commander';
 
-import { aclCommand } from './commands/acl.ts';
+import { aclCommand } from './commands/access/acl.ts';
 import { brokerCommand, type RunBroker } from './commands/broker.ts';
+import { checkCommand } from './commands/check.ts';
 import { clusterCommand } from './commands/cluster.ts';
 import { completionCommand } from './commands/completion.ts';
 import { consoleCommand } from './commands/console.ts';
@@ -20,10 +21,12 @@ import type { RunTasks } from './commands/operator-tasks.ts';
 import { produceCommand } from './commands/produce.ts';
 import { profileCommand } from './commands/profile.ts';
 import { quorumCommand, type RunQuorumRecovery } from './commands/quorum.ts';
+import { quotaCommand } from './commands/access/quota.ts';
 import { restoreCommand } from './commands/restore.ts';
 import { topicCommand } from './commands/topic.ts';
 import { transactionCommand } from './commands/transaction.ts';
-import { kafkaToolNamed } from './kafka-tools/names.ts';
+import { userCommand } from './commands/access/user.ts';
+import { kafkaToolNamed, missingToolText } from './kafka-tools/names.ts';
 import { UsageError } from './terminal/failure.ts';
 import { version } from './version.ts';
 
@@ -44,9 +47,12 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
   group: groupCommand,
   transaction: transactionCommand,
   acl: aclCommand,
+  user: userCommand,
+  quota: quotaCommand,
   produce: produceCommand,
   consume: consumeCommand,
   cluster: clusterCommand,
+  check: checkCommand,
   feature: featureCommand,
   restore: restoreCommand,
   profile: profileCommand,
@@ -61,7 +67,9 @@ const commands: Readonly<Record<string, (runs: Runs) => Command>> = {
  * If `firstWord` of the command line names a command, the program has only that one. Defining the others would delay its start.
  * Throws UsageError if it names a tool of Kafka.
  */
-export function buildProgram(runs: Runs, firstWord = ''): Command {
+export function buildProgram(runs: Runs, firstWord = '', secondWord = ''): Command {
+  const missing = missingToolText(firstWord);
+  if (missing !== undefined) throw new UsageError(missing);
   const tool = kafkaToolNamed(firstWord);
   if (tool !== undefined)
     throw new UsageError(
@@ -72,6 +80,9 @@ export function buildProgram(runs: Runs, firstWord = ''): Command {
     .version(version, '-V, --version', 'print the version');
   for (const name of Object.hasOwn(commands, firstWord) ? [firstWord] : Object.keys(commands))
     program.addCommand(commands[name]!(runs));
+  // `caudal broker` has its own --config. It would take that of `caudal broker alter`, unless options belong to the word before them.
+  if (firstWord === 'broker' && secondWord === 'alter')
+    for (const command of [program, ...program.commands]) command.enablePositionalOptions();
   for (const { command, path } of allCommands(program)) configure(command, path);
   return program;
 }

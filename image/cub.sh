@@ -1,7 +1,18 @@
 #!/bin/bash
-# The command of Confluent's `cub` that health checks and init containers call. It waits until a cluster has enough brokers.
+# The commands of Confluent's `cub` that health checks and init containers call. They wait until a cluster has enough brokers, or until
+# the port of ZooKeeper is open.
 set -u
-usage() { echo 'usage: cub kafka-ready -b HOST:PORT [-c CLIENT_PROPERTIES] BROKERS SECONDS' >&2 && exit 2; }
+usage() { echo 'usage: cub kafka-ready -b HOST:PORT [-c CLIENT_PROPERTIES] BROKERS SECONDS, or cub zk-ready HOST:PORT SECONDS' >&2 && exit 2; }
+
+if [[ ${1-} == zk-ready ]]; then
+  [[ ${3-} =~ ^[1-9][0-9]*$ && ${2-} =~ ^([^:,/]+):([0-9]+) ]] || usage
+  until nc -z -w 1 "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}" 2>/dev/null; do
+    if ((SECONDS >= $3)); then echo "cub: $2 is not open after $3 seconds" >&2 && exit 1; fi
+    sleep 0.5
+  done
+  exit 0
+fi
+
 [[ ${1-} == kafka-ready ]] || usage
 shift
 servers='' config=() numbers=()

@@ -23,7 +23,7 @@ link /opt /srv/caudal/opt
 
 # A new volume gets the owner of its mount point. Group 0 is for `user: 1001`, as in Bitnami's image, and for OpenShift.
 install -d -o 1000 -g 0 -m 0770 /var/lib/caudal /var/lib/kafka{,/data} /bitnami{,/kafka,/kafka/data} /tmp/{kraft-combined-logs,kafka-logs}
-install -d -o 1000 -g 0 -m 0775 /srv/caudal /etc/kafka{,/secrets} /etc/confluent/docker /mnt/shared/config /opt/{,bitnami/}kafka/config
+install -d -o 1000 -g 0 -m 0775 /srv/caudal /etc/kafka{,/secrets,/new-users} /etc/confluent/docker /mnt/shared/config /opt/{,bitnami/}kafka/config
 # Testcontainers edits these.
 install -o 1000 -g 0 -m 0775 $image/confluent/* /etc/confluent/docker
 

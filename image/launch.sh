@@ -30,4 +30,6 @@ if [[ -f /etc/kafka/format ]]; then
 fi
 
 export CAUDAL_KAFKA_START_LINES=1
+# `kafka-configs --zookeeper` leaves users here.
+export BROKER_NEW_USERS_FOLDER=/etc/kafka/new-users
 exec /opt/caudal/bin/caudal broker "${flags[@]}" "$@"

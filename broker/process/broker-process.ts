@@ -37,6 +37,7 @@ import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
 import { portsFor } from './adaptors.ts';
 import { bucketSettingsOf, openBucket } from './bucket.ts';
+import type { NewUsersOptions } from './new-users.ts';
 import type { Addresses } from './ready-message.ts';
 import type { ShutdownRequest } from '../../common/os/shutdown.ts';
 import { settingsProblems } from './settings.ts';
@@ -56,6 +57,7 @@ export class BrokerProcess {
   readonly #health = new Health();
   readonly #metrics = new MetricRegistry(metricSeriesMax);
   readonly #stopWatching: () => void;
+  readonly #stopping = new AbortController();
   #admin: AdminListener | undefined;
   #broker: Broker | undefined;
   #isFormed = false;
@@ -192,6 +194,18 @@ export class BrokerProcess {
     };
   }
 
+  /** Creates the users of `kafka-configs --zookeeper`, until the broker stops. */
+  async watchNewUsers(source: Pick<NewUsersOptions, 'folder' | 'given' | 'ofImage'>): Promise<void> {
+    const { watchNewUsers } = await import('./new-users.ts');
+    const { controller } = this.#broker!.cluster;
+    await watchNewUsers({
+      ...source,
+      controller,
+      logger: this.#options.logger,
+      signal: this.#stopping.signal,
+    });
+  }
+
   /** Starts telemetry. Called only after the broker is ready, because loading takes a while. */
   startTelemetry(): void {
     const { loaded, logger } = this.#options;
@@ -212,6 +226,7 @@ export class BrokerProcess {
   /** Stops the parts in order. Never rejects. */
   async stop(): Promise<void> {
     this.#health.stops();
+    this.#stopping.abort();
     await this.#broker?.stop();
     this.#bucket?.close();
     await Promise.all([this.#telemetry?.then((telemetry) => telemetry?.stop()), this.#admin?.close()]);

@@ -1,7 +1,9 @@
 /** `caudal cluster status` */
 import { sleep } from '../../common/port/timers.ts';
+import { describeQuorumApi } from '../../common/protocol/generated/describe-quorum.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { type ClusterStatus, clusterStatus } from '../../client/admin/cluster-status.ts';
+import { printMessage } from '../terminal/failure.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
 import { statusText } from './status-text.ts';
 
@@ -18,6 +20,8 @@ export async function statusCommand(
     status = await clusterStatus(cluster, status);
   }
   process.stdout.write(await renderStatus(options.output, status));
+  if (status.quorum === undefined && (await cluster.any()).serves(describeQuorumApi))
+    printMessage('the metadata quorum has no leader, so this is only the last state that the broker knows');
 }
 
 export const renderStatus = (form: OutputForm, status: ClusterStatus): Promise<string> =>

@@ -1,7 +1,10 @@
 /** `caudal broker`: parses the command line. broker/main.ts runs the broker, and cli/broker has the commands about a broker. */
-import { Command } from 'commander';
+import { Argument, Command } from 'commander';
 
 import type { BrokerArguments } from '../../broker/main.ts';
+import { type LogLevel, logLevels } from '../../common/port/logger.ts';
+import type { BrokerAlterOptions, BrokerChoice, BrokerDescribeOptions } from '../broker/settings.ts';
+import type { UnregisterOptions } from '../broker/unregister.ts';
 import {
   newClientCommand as verb,
   type ClusterVerbOptions as Common,
@@ -72,11 +75,55 @@ export function brokerCommand(run: RunBroker): Command {
       collect,
     )
     .action((flags: Flags) => run(brokerArguments(flags)))
+    .addCommand(describeVerb())
+    .addCommand(alterVerb())
+    .addCommand(logLevelVerb())
     .addCommand(drainVerb())
-    .addCommand(undrainVerb());
+    .addCommand(undrainVerb())
+    .addCommand(unregisterVerb());
 }
 
 const idArgument = ['<id>', 'ID of the broker', parseInteger({ min: 0, max: nodeIdMax })] as const;
+
+const choiceArgument = [
+  '<id>',
+  'ID of the broker, or `default` for the defaults of all brokers',
+  (text: string): BrokerChoice =>
+    text === 'default' ? text : parseInteger({ min: 0, max: nodeIdMax })(text),
+] as const;
+
+function describeVerb(): Command {
+  return verb('describe', 'show the settings of a broker, and where their values come from')
+    .argument(...choiceArgument)
+    .option('--all', 'also show the settings that have their built-in default', false)
+    .action(async (broker: BrokerChoice, options: Common & BrokerDescribeOptions) => {
+      const { describeCommand } = await import('../broker/settings.ts');
+      await withCluster(options, (cluster) => describeCommand(cluster, broker, options));
+    });
+}
+
+function alterVerb(): Command {
+  return verb('alter', 'set or reset settings of a broker, without a restart')
+    .argument(...choiceArgument)
+    .option('-c, --config <key=value>', 'setting to change, repeatable', collectPairs)
+    .option('--config-file <file>', 'a properties file with settings to change; use it for passwords')
+    .option('--delete-config <key>', 'setting to reset, repeatable', collect)
+    .option('--dry-run', 'let the broker validate the request, but change nothing', false)
+    .action(async (broker: BrokerChoice, options: Common & BrokerAlterOptions) => {
+      const { alterCommand } = await import('../broker/settings.ts');
+      await withCluster(options, (cluster) => alterCommand(cluster, broker, options));
+    });
+}
+
+function logLevelVerb(): Command {
+  return verb('log-level', 'show the log level of a broker, or change it until the broker stops')
+    .argument(...idArgument)
+    .addArgument(new Argument('[level]', 'the new level').choices(logLevels))
+    .action(async (id: number, level: LogLevel | undefined, options: Common) => {
+      const { logLevelCommand } = await import('../broker/settings.ts');
+      await withCluster(options, (cluster) => logLevelCommand(cluster, { id, level }, options.output));
+    });
+}
 
 function drainVerb(): Command {
   return verb('drain', 'move all replicas of a broker to the others; this goes on if the command is stopped')
@@ -93,5 +140,16 @@ function undrainVerb(): Command {
     .action(async (id: number, options: Common) => {
       const { undrainCommand } = await import('../broker/undrain.ts');
       await withCluster(options, (cluster) => undrainCommand(cluster, id, options));
+    });
+}
+
+function unregisterVerb(): Command {
+  return verb('unregister', 'remove a stopped broker that will not return from the cluster')
+    .argument(...idArgument)
+    .option('-y, --yes', 'do not ask for confirmation', false)
+    .option('--dry-run', 'show if the broker still has replicas, but change nothing', false)
+    .action(async (id: number, options: Common & UnregisterOptions) => {
+      const { unregisterCommand } = await import('../broker/unregister.ts');
+      await withCluster(options, (cluster) => unregisterCommand(cluster, id, options));
     });
 }

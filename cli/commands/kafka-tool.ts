@@ -1,9 +1,12 @@
 /** `caudal kafka-tool`: runs the translation of a command-line tool of Apache Kafka. The tool parses its own arguments. */
 import { Command, InvalidArgumentError } from 'commander';
 
-import { type KafkaToolName, kafkaToolNamed, kafkaToolNames } from '../kafka-tools/names.ts';
+import { type KafkaToolName, kafkaToolNamed, kafkaToolNames, missingToolText } from '../kafka-tools/names.ts';
+import { UsageError } from '../terminal/failure.ts';
 
 function parseToolName(text: string): KafkaToolName {
+  const missing = missingToolText(text);
+  if (missing !== undefined) throw new UsageError(missing);
   const name = kafkaToolNamed(text);
   if (name === undefined) throw new InvalidArgumentError(`It must be one of ${kafkaToolNames.join(', ')}.`);
   return name;

@@ -1,9 +1,12 @@
 /** `caudal topic`: its commands with their options. Each command loads its code when it runs. */
-import { Command } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 
+import type { DeletionLimit } from '../../client/admin/record-deletion.ts';
+import { parseStartPosition } from '../consume/start-position.ts';
 import type { DeleteOptions } from '../delete-options.ts';
 import type { AlterOptions } from '../topic/alter.ts';
 import type { CreateOptions } from '../topic/create.ts';
+import type { DeleteRecordsOptions } from '../topic/delete-records.ts';
 import type { PurgeOptions, UndeleteOptions } from '../topic/deleted.ts';
 import type { ElectLeaderOptions } from '../topic/elect-leader.ts';
 import {
@@ -24,6 +27,7 @@ export function topicCommand(): Command {
     .addCommand(describeVerb())
     .addCommand(alterVerb())
     .addCommand(deleteVerb())
+    .addCommand(deleteRecordsVerb())
     .addCommand(listDeletedVerb())
     .addCommand(undeleteVerb())
     .addCommand(purgeVerb())
@@ -105,6 +109,33 @@ function deleteVerb(): Command {
     .action(async (names: string[], options: Common & DeleteOptions) => {
       const { deleteCommand } = await import('../topic/delete.ts');
       await withCluster(options, (cluster) => deleteCommand(cluster, names, options));
+    });
+}
+
+function parseDeletionLimit(text: string): DeletionLimit {
+  const expected = 'It must be offset:N, timestamp:T or end.';
+  const position = parseStartPosition(text, Date.now(), expected);
+  if (position.kind === 'start' || position.kind === 'newest') throw new InvalidArgumentError(expected);
+  return position;
+}
+
+function deleteRecordsVerb(): Command {
+  return verb(
+    'delete-records',
+    'delete the oldest records of a topic, and name the groups that have not read them',
+  )
+    .argument('<name>', 'name of the topic')
+    .requiredOption(
+      '--before <position>',
+      'the first record that stays: offset:N, timestamp:T (such as timestamp:-7d), or end to delete all',
+      parseDeletionLimit,
+    )
+    .option('--partition <number>', 'only this partition', parseInteger({ min: 0, max: partitionsMax }))
+    .option('-y, --yes', 'do not ask for confirmation', false)
+    .option('--dry-run', 'show the offsets and the groups, but delete nothing', false)
+    .action(async (name: string, options: Common & DeleteRecordsOptions) => {
+      const { deleteRecordsCommand } = await import('../topic/delete-records.ts');
+      await withCluster(options, (cluster) => deleteRecordsCommand(cluster, name, options));
     });
 }
 

@@ -2,13 +2,14 @@
 import { Command } from 'commander';
 
 import type { AbortOptions } from '../transaction/abort.ts';
+import type { AbortHangingOptions, FindHangingOptions } from '../transaction/hanging.ts';
 import type { TransactionListOptions } from '../transaction/list.ts';
 import {
   newClientCommand as verb,
   type ClusterVerbOptions as Common,
   withCluster,
 } from './client-options.ts';
-import { collectChoices, parseDurationMs } from './parsers.ts';
+import { collectChoices, parseDurationMs, parseInteger } from './parsers.ts';
 
 const states = [
   'Empty',
@@ -24,7 +25,9 @@ export function transactionCommand(): Command {
     .description('list, describe and abort transactions')
     .addCommand(listVerb())
     .addCommand(describeVerb())
-    .addCommand(abortVerb());
+    .addCommand(abortVerb())
+    .addCommand(findHangingVerb())
+    .addCommand(abortHangingVerb());
 }
 
 function listVerb(): Command {
@@ -62,5 +65,29 @@ function abortVerb(): Command {
     .action(async (name: string, options: Common & AbortOptions) => {
       const { abortCommand } = await import('../transaction/abort.ts');
       await withCluster(options, (cluster) => abortCommand(cluster, name, options));
+    });
+}
+
+function findHangingVerb(): Command {
+  return verb(
+    'find-hanging',
+    'list the transactions that are open in a partition, and that no coordinator will end',
+  )
+    .option('--topic <name>', 'only the partitions of this topic')
+    .action(async (options: Common & FindHangingOptions) => {
+      const { findHangingCommand } = await import('../transaction/hanging.ts');
+      await withCluster(options, (cluster) => findHangingCommand(cluster, options));
+    });
+}
+
+function abortHangingVerb(): Command {
+  return verb('abort-hanging', 'abort a hanging transaction in one partition')
+    .argument('<topic>', 'name of the topic')
+    .requiredOption('--partition <number>', 'the partition', parseInteger({ min: 0 }))
+    .requiredOption('--start-offset <offset>', 'the offset that find-hanging shows', parseInteger({ min: 0 }))
+    .option('-y, --yes', 'do not ask for confirmation', false)
+    .action(async (topic: string, options: Common & AbortHangingOptions) => {
+      const { abortHangingCommand } = await import('../transaction/hanging.ts');
+      await withCluster(options, (cluster) => abortHangingCommand(cluster, topic, options));
     });
 }

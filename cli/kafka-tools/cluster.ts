@@ -34,6 +34,7 @@ const subcommands = new Map<string, (cluster: Cluster, withFenced: boolean) => P
   ['api-versions', async (cluster) => (await import('./broker-api-versions.ts')).printApiVersions(cluster)],
 ]);
 
+const unregisterCommand = '`caudal broker unregister ID`';
 const names = [...subcommands.keys()].join(', ');
 
 export const tool: KafkaTool = {
@@ -41,9 +42,14 @@ export const tool: KafkaTool = {
   flags: clusterFlags,
   aliases: { b: 'bootstrap-server', c: 'command-config', config: 'command-config' },
   missing: ['bootstrap-controller', 'C', 'id', 'i'],
+  replacements: { id: unregisterCommand, i: unregisterCommand },
   hasPrefixes: true,
   hasWords: true,
   async run(flags: Flags<keyof typeof clusterFlags>) {
+    if (flags.words[0] === 'unregister')
+      throw new UsageError(
+        `Caudal's version of this tool does not have unregister; use ${unregisterCommand}`,
+      );
     const subcommand = subcommands.get(flags.words.join(' '));
     if (subcommand === undefined) throw new UsageError(`The subcommand must be one of ${names}`);
     await withBrokers(toolSettings(flags), (cluster) =>

@@ -1,15 +1,17 @@
 /** `kafka-configs`: the settings of topics, brokers and groups, the quotas of users, clients and addresses, and SCRAM credentials. */
+import { mailboxVariable } from '../../common/os/mailbox.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import type { ConfigChange } from '../../client/admin/configs.ts';
 import { UsageError } from '../terminal/failure.ts';
 import { connectionFlags, toolSettings, withBrokers } from './connection.ts';
 import type { Flags } from './flags.ts';
-import { alterOwner, type OwnerQuery, printOwners } from './owner-configs.ts';
+import { alterOwner, credentialOf, isMechanism, type OwnerQuery, printOwners } from './owner-configs.ts';
 import { alterResource, printResources } from './resource-configs.ts';
 import { type KafkaTool, printLine } from './tool.ts';
 
 const configFlags = {
   ...connectionFlags,
+  zookeeper: 'HOST:PORT',
   describe: '',
   all: '',
   alter: '',
@@ -33,6 +35,7 @@ const configFlags = {
 
 type ConfigFlags = Flags<keyof typeof configFlags>;
 
+const logLevelCommand = '`caudal broker log-level ID LEVEL`';
 const entityTypes = ['topic', 'client', 'user', 'broker', 'ip', 'group'] as const;
 
 interface ConfigEntity {
@@ -47,6 +50,10 @@ function entitiesOf(flags: ConfigFlags): readonly [ConfigEntity, ...ConfigEntity
     .inOrder(['entity-name', 'entity-default'])
     .map(([flag, value]) => (flag === 'entity-name' ? value : null));
   const entities: ConfigEntity[] = flags.all('entity-type').map((plural, at) => {
+    if (plural === 'broker-loggers')
+      throw new UsageError(
+        `Caudal's version of this tool does not have broker-loggers; use ${logLevelCommand}`,
+      );
     const type = entityTypes.find((one) => `${one}s` === plural);
     if (type === undefined)
       throw new UsageError(`--entity-type must be one of ${configFlags['entity-type']}`);
@@ -137,13 +144,38 @@ function actionOf(flags: ConfigFlags): (cluster: Cluster) => Promise<void> {
   };
 }
 
+/** Scripts for Kafka before 4.0 create their first users in ZooKeeper. In the image, that works too. */
+async function createThroughZooKeeper(flags: ConfigFlags): Promise<void> {
+  const refusal = new UsageError(
+    '--zookeeper only sets SCRAM passwords, and only in the image: there is no ZooKeeper, so name a broker with --bootstrap-server HOST:PORT',
+  );
+  const folder = process.env[mailboxVariable];
+  const [{ type, name: user }, ...others] = entitiesOf(flags);
+  const isAlter = flags.action(['describe', 'alter']) === 'alter';
+  if (folder === undefined || !isAlter || type !== 'user' || typeof user !== 'string' || others.length > 0)
+    throw refusal;
+  const { set, remove } = changeOf(flags);
+  if (remove.length > 0) throw refusal;
+  const credentials = Array.from(set, ([mechanism, text]) => {
+    if (!isMechanism(mechanism)) throw refusal;
+    return { user, mechanism, ...credentialOf(mechanism, text) };
+  });
+  const { leaveForBroker } = await import('./zookeeper-users.ts');
+  await leaveForBroker({ zooKeeper: flags.required('zookeeper'), folder }, credentials);
+  printLine(`Completed updating config for entity: user-principal '${user}'.`);
+}
+
 export const tool: KafkaTool = {
   summary: 'describes and alters settings, quotas and SCRAM credentials',
   flags: configFlags,
   missing: ['bootstrap-controller', 'broker-logger', 'client-metrics'],
+  replacements: { 'broker-logger': logLevelCommand },
   async run(flags: ConfigFlags) {
-    const action = actionOf(flags);
-    await withBrokers(toolSettings(flags), action);
+    if (flags.choice(['zookeeper', 'bootstrap-server']) === 'zookeeper') await createThroughZooKeeper(flags);
+    else {
+      const action = actionOf(flags);
+      await withBrokers(toolSettings(flags), action);
+    }
     return 0;
   },
 };

@@ -13,6 +13,8 @@ export interface FlagTable {
   readonly aliases?: Readonly<Record<string, string>>;
   /** Flags of the official tool that this one lacks. */
   readonly missing?: readonly string[];
+  /** The commands of `caudal` that do the work of missing flags. */
+  readonly replacements?: Readonly<Record<string, string>>;
   /** True if the official tool accepts a unique prefix of a flag. */
   readonly hasPrefixes?: boolean;
 }
@@ -25,8 +27,11 @@ function nameOf(table: FlagTable, typed: string): string {
   const longer = known.filter((name) => name.startsWith(typed));
   const only = longer.length === 1 ? longer[0] : undefined;
   const name = known.includes(typed) ? typed : hasPrefixes ? only : undefined;
-  if (name !== undefined && missing.includes(name))
-    throw new UsageError(`Caudal's version of this tool does not have --${name}`);
+  if (name !== undefined && missing.includes(name)) {
+    const replacement = table.replacements?.[name];
+    const advice = replacement === undefined ? '' : `; use ${replacement}`;
+    throw new UsageError(`Caudal's version of this tool does not have --${name}${advice}`);
+  }
   if (name !== undefined) return Object.hasOwn(aliases, name) ? aliases[name]! : name;
   const hint =
     typed === 'zookeeper'

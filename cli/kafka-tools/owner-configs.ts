@@ -24,7 +24,7 @@ export type OwnerQuery = Readonly<Record<string, string | null | undefined>>;
 
 const labels = { user: 'user-principal', 'client-id': 'client-id', ip: 'ip' } as const;
 
-const isMechanism = (key: string): key is ScramMechanismName => Object.hasOwn(scramMechanisms, key);
+export const isMechanism = (key: string): key is ScramMechanismName => Object.hasOwn(scramMechanisms, key);
 const isOnlyUser = (owner: OwnerQuery): boolean =>
   Object.keys(owner).join() === 'user' && owner['user'] !== null;
 
@@ -48,7 +48,7 @@ export async function printOwners(cluster: Cluster, query: OwnerQuery): Promise<
   }
 }
 
-function credentialOf(mechanism: string, text: string): { password: string; iterations: number } {
+export function credentialOf(mechanism: string, text: string): { password: string; iterations: number } {
   const [, count = '-1', password] = /^(?:iterations=(-?\d+),)?password=(.+)$/s.exec(text) ?? [];
   if (password === undefined)
     throw new UsageError(`${mechanism} takes [password=TEXT] or [iterations=COUNT,password=TEXT]`);

@@ -1,5 +1,6 @@
-/** Drains a broker: the cluster moves its replicas to the other brokers, and gives it no new ones. */
+/** Takes a broker out of service. A drain moves its replicas to the other brokers. When it has stopped, it can be unregistered. */
 import { sleep } from '../../common/port/timers.ts';
+import { errorCode } from '../../common/protocol/error-codes.ts';
 import {
   describeConfigsApi,
   describeConfigsRequest,
@@ -9,7 +10,9 @@ import {
   listPartitionReassignmentsApi,
   listPartitionReassignmentsRequest,
 } from '../../common/protocol/generated/list-partition-reassignments.ts';
+import { unregisterBrokerApi } from '../../common/protocol/generated/unregister-broker.ts';
 import type { Cluster } from '../cluster.ts';
+import { ApiError } from '../errors.ts';
 import { describeCluster } from './cluster-description.ts';
 import { alterConfigs } from './configs.ts';
 import { deletedTopicsOn } from './deleted-topics.ts';
@@ -36,6 +39,15 @@ export function setDraining(cluster: Cluster, id: number, isDraining: boolean): 
     ? { set: new Map([[drainConfig, 'true']]), remove: [] }
     : { set: new Map<string, string>(), remove: [drainConfig] };
   return alterConfigs(cluster, { type: 'broker', name: String(id) }, change);
+}
+
+/** A broker that is not registered is no error, so a retry is safe. Rejects with ApiError. */
+export function unregisterBroker(cluster: Cluster, id: number): Promise<void> {
+  return cluster.retry(async () => {
+    const { errorCode: code, errorMessage } = await cluster.askAdmin(unregisterBrokerApi, { brokerId: id });
+    if (code !== errorCode.NONE && code !== errorCode.BROKER_ID_NOT_REGISTERED)
+      throw new ApiError(code, `broker ${id}`, errorMessage);
+  });
 }
 
 /** Resolves when nothing can move any more. `onProgress` is called about once a second. */

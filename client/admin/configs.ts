@@ -16,7 +16,7 @@ import type { Connection } from '../connection.ts';
 import { ApiError } from '../errors.ts';
 
 /** Numbers of the resource types in the protocol. */
-const resourceTypes = { topic: 2, broker: 4, group: 32 } as const;
+const resourceTypes = { topic: 2, broker: 4, 'broker-logger': 8, group: 32 } as const;
 export type ConfigResourceType = keyof typeof resourceTypes;
 
 const operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
@@ -61,7 +61,9 @@ const entryOf = ({ name, value }: Omit<ConfigEntry, 'source'>, source: number): 
 
 /** Returns the connection to the broker that a resource names. Undefined for any other resource. */
 const ownerOf = (cluster: Cluster, type: ConfigResourceType, name = ''): Promise<Connection> | undefined =>
-  type === 'broker' && /^\d+$/.test(name) ? cluster.node(Number(name)) : undefined;
+  (type === 'broker' || type === 'broker-logger') && /^\d+$/.test(name)
+    ? cluster.node(Number(name))
+    : undefined;
 
 /** Returns the configuration of each topic, in the order of the response. */
 export const describeTopicConfigs = (

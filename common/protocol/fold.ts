@@ -16,6 +16,9 @@ import { ProtocolError } from './protocol-error.ts';
 import { Reader } from './reader.ts';
 import { Writer } from './writer.ts';
 
+/** A target stores the batches of a source under the producer id `lane * laneSize + real id`. DescribeProducers shows these ids. */
+export const laneSize: number = 2 ** 36;
+
 export const foldPhases = ['prepare', 'fold', 'drain', 'gone', 'undo', 'done'] as const;
 
 export type FoldPhase = (typeof foldPhases)[number];

@@ -5,7 +5,8 @@
 // undo cannot write here.
 
 import { isClosed, isSource } from '../../core/metadata/fold.ts';
-import { laneSize, laneStart } from '../../core/partition/producer-lanes.ts';
+import { laneStart } from '../../core/partition/producer-lanes.ts';
+import { laneSize } from '../../../common/protocol/fold.ts';
 import { errorCode, type ErrorCode } from '../../../common/protocol/error-codes.ts';
 import type { AppendFoldedRequest } from '../../../common/protocol/generated/append-folded.ts';
 import {

@@ -16,6 +16,10 @@ import { alterConfigs } from '../../../../client/admin/configs.ts';
 export const notSampled: Readonly<Record<string, string>> = {
   'cluster watch': 'it does not end, and prints what `cluster status` prints',
   'broker drain': 'it needs a second broker',
+  'check stop': 'it fails for a single broker, and prints the answer of GET /v1/safety/stop',
+  'broker unregister': 'it needs a second broker',
+  'transaction find-hanging': 'it needs a transaction that its coordinator has lost',
+  'transaction abort-hanging': 'it needs a transaction that its coordinator has lost',
   console: 'it does not end; test/process/console/safety.test.ts checks the fields of its line',
   dev: 'it does not end; test/process/cli/dev.test.ts checks the fields of its line',
   'restore list': 'it needs a bucket; test/clients/remote/restore.test.ts checks its fields',
@@ -99,6 +103,21 @@ async function sampleUndelete(samples: Samples, bootstrap: string): Promise<void
   await samples.take('topic purge', 'purged --yes');
 }
 
+async function sampleAdministration(samples: Samples, admin: string): Promise<void> {
+  await samples.take('topic delete-records', 'orders --before end --dry-run');
+  await samples.take('broker describe', '1');
+  await samples.take('broker alter', '1 --config log.retention.ms=-1');
+  await samples.take('broker log-level', '1');
+  await samples.take('user set-password', 'ada');
+  await samples.take('user list');
+  await samples.take('user delete', 'ada --yes');
+  await samples.take('quota set', '--user ada producer_byte_rate=1048576');
+  await samples.take('quota list');
+  await samples.take('quota delete', '--user ada');
+  for (const check of ['ready', 'metrics', 'recovered', 'bucket'])
+    await samples.take(`check ${check}`, `--admin ${admin}`);
+}
+
 /** `commands` are the offers of the command line of the build. */
 export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<readonly NamedOffer[]> {
   const samples = new Samples(broker, commands);
@@ -112,6 +131,7 @@ export async function jsonOffers(broker: CaudalPeer, commands: Offers): Promise<
     await samples.take(command);
   await samples.take('feature set', 'group.version 1');
   await samples.take('broker undrain', '1');
+  await sampleAdministration(samples, broker.admin);
   await samples.take('acl allow', 'ada --topic orders --operation read');
   await samples.take('acl deny', 'ada --topic orders --operation write');
   await samples.take('acl list');

@@ -1,12 +1,12 @@
 /** `caudal acl`: its commands with their options. Each command loads its code when it runs. */
 import { Command } from 'commander';
 
-import { type AclPermission, operationCode } from '../../common/protocol/acl-codes.ts';
-import type { AddOptions } from '../acl/add.ts';
-import type { AclDeleteOptions } from '../acl/delete.ts';
-import type { AclSelection } from '../acl/selection.ts';
-import { newClientCommand, type ClusterVerbOptions as Common, withCluster } from './client-options.ts';
-import { collect, collectChoices } from './parsers.ts';
+import { type AclPermission, operationCode } from '../../../common/protocol/acl-codes.ts';
+import type { AddOptions } from '../../acl/add.ts';
+import type { AclDeleteOptions } from '../../acl/delete.ts';
+import type { AclSelection } from '../../acl/selection.ts';
+import { newClientCommand, type ClusterVerbOptions as Common, withCluster } from '../client-options.ts';
+import { collect, collectChoices } from '../parsers.ts';
 
 const principalHelp = 'a user name, or a principal such as User:CN=ada; * is everybody';
 
@@ -37,7 +37,7 @@ function listVerb(): Command {
     .alias('ls')
     .argument('[principal]', principalHelp)
     .action(async (principal: string | undefined, options: Common & AclSelection) => {
-      const { listCommand } = await import('../acl/list.ts');
+      const { listCommand } = await import('../../acl/list.ts');
       await withCluster(options, (cluster) => listCommand(cluster, principal, options));
     });
 }
@@ -48,7 +48,7 @@ function addVerb(permission: AclPermission, summary: string): Command {
     .option('--producer', 'the operations of a producer, on topics and transactional ids', false)
     .option('--consumer', 'the operations of a consumer, on topics and groups', false)
     .action(async (principal: string, options: Common & AddOptions) => {
-      const { addCommand } = await import('../acl/add.ts');
+      const { addCommand } = await import('../../acl/add.ts');
       await withCluster(options, (cluster) => addCommand(cluster, { principal, permission }, options));
     });
 }
@@ -59,7 +59,7 @@ function deleteVerb(): Command {
     .option('-y, --yes', 'do not ask for confirmation', false)
     .option('--dry-run', 'only show the rules', false)
     .action(async (principal: string, options: Common & AclDeleteOptions) => {
-      const { deleteCommand } = await import('../acl/delete.ts');
+      const { deleteCommand } = await import('../../acl/delete.ts');
       await withCluster(options, (cluster) => deleteCommand(cluster, principal, options));
     });
 }

@@ -1,0 +1,157 @@
+/**
+ * Deletes the oldest records of a topic (DeleteRecords). A plan first names the offsets, and the groups that have not read them.
+ *
+ * Invariant: a deletion removes no record that its plan does not name. So the plan has fixed offsets, also for "all records".
+ */
+import { errorCode } from '../../common/protocol/error-codes.ts';
+import { deleteRecordsApi } from '../../common/protocol/generated/delete-records.ts';
+import type { Cluster } from '../cluster.ts';
+import { ApiError, PartitionError } from '../errors.ts';
+import { committedOffsets } from '../groups/group-offsets.ts';
+import { type GroupListing, listGroups } from '../groups/groups.ts';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../offsets.ts';
+import { shareOffsets } from '../share/share-offsets.ts';
+import { describeTopicConfigs } from './configs.ts';
+
+/** The time for which a leader waits for its followers. */
+const replicationTimeoutMs = 20_000;
+
+/** The position of the first record that stays. */
+export type DeletionLimit =
+  | { readonly kind: 'end' }
+  | { readonly kind: 'offset'; readonly offset: number }
+  | { readonly kind: 'timestamp'; readonly timestampMs: number };
+
+/** The offsets from `first` to `last`, both included. */
+export interface DeletedRange {
+  readonly partition: number;
+  readonly first: number;
+  readonly last: number;
+}
+
+export interface UnreadRange extends DeletedRange {
+  readonly group: string;
+}
+
+export interface RecordDeletionPlan {
+  readonly topic: string;
+  readonly topicId: string;
+  /** Partitions that have nothing to delete are left out. */
+  readonly ranges: readonly DeletedRange[];
+  readonly unread: readonly UnreadRange[];
+  /** False if a coordinator is away. Its groups are then missing from `unread`. */
+  readonly hasAllGroups: boolean;
+}
+
+export interface RecordDeletionQuery {
+  readonly topic: string;
+  /** Undefined for all partitions. */
+  readonly partition: number | undefined;
+  readonly before: DeletionLimit;
+}
+
+async function requireDeletePolicy(cluster: Cluster, topic: string): Promise<void> {
+  const configs = await describeTopicConfigs(cluster, [topic], { keys: ['cleanup.policy'] });
+  const policy = configs.get(topic)?.[0]?.value ?? 'delete';
+  if (policy.includes('delete')) return;
+  const detail = `records can be deleted only if cleanup.policy includes delete, but it is "${policy}"`;
+  throw new ApiError(errorCode.POLICY_VIOLATION, `topic ${topic}`, detail);
+}
+
+async function rangesOf(
+  cluster: Cluster,
+  { topic, before }: RecordDeletionQuery,
+  partitions: readonly number[],
+): Promise<DeletedRange[]> {
+  const offsetsAt = (timestamp: number): Promise<Map<number, number>> =>
+    listOffsets(cluster, { topic, partitions, timestamp });
+  const starts = await offsetsAt(earliestTimestamp);
+  // The ends come before the times. So a record that arrives in between is not taken for an old one.
+  const ends = await offsetsAt(latestTimestamp);
+  const atTime = before.kind === 'timestamp' ? await offsetsAt(before.timestampMs) : undefined;
+  return partitions.flatMap((partition) => {
+    const first = starts.get(partition)!;
+    const end = ends.get(partition)!;
+    if (before.kind === 'offset' && before.offset > end)
+      throw new PartitionError(
+        errorCode.OFFSET_OUT_OF_RANGE,
+        topic,
+        partition,
+        `the log ends at offset ${end}`,
+      );
+    const found = before.kind === 'offset' ? before.offset : (atTime?.get(partition) ?? -1);
+    const kept = found < 0 ? end : found;
+    return kept > first ? [{ partition, first, last: kept - 1 }] : [];
+  });
+}
+
+/** Returns the next offset that the group reads, by partition. Undefined if the group does not read the topic. */
+async function positionsOf(
+  cluster: Cluster,
+  { groupId, type }: GroupListing,
+  topic: string,
+): Promise<Map<number, number> | undefined> {
+  const all =
+    type === 'share'
+      ? (await shareOffsets(cluster, groupId)).map((one) => ({ ...one, offset: one.startOffset ?? 0 }))
+      : await committedOffsets(cluster, groupId);
+  const own = all.filter((one) => one.topic === topic);
+  return own.length === 0 ? undefined : new Map(own.map((one) => [one.partition, Number(one.offset)]));
+}
+
+async function unreadOf(
+  cluster: Cluster,
+  topic: string,
+  ranges: readonly DeletedRange[],
+): Promise<UnreadRange[]> {
+  const unread: UnreadRange[] = [];
+  for (const group of await listGroups(cluster)) {
+    const positions = await positionsOf(cluster, group, topic);
+    if (positions === undefined) continue;
+    for (const { partition, first, last } of ranges) {
+      const next = Math.max(first, positions.get(partition) ?? first);
+      if (next <= last) unread.push({ group: group.groupId, partition, first: next, last });
+    }
+  }
+  return unread;
+}
+
+/** Changes nothing. Rejects with ApiError. */
+export async function planRecordDeletion(
+  cluster: Cluster,
+  query: RecordDeletionQuery,
+): Promise<RecordDeletionPlan> {
+  const { topic, partition } = query;
+  const route = await cluster.route(topic);
+  const all = route.partitions.map((one) => one.partition);
+  if (partition !== undefined && !all.includes(partition))
+    throw new ApiError(errorCode.INVALID_PARTITIONS, `topic ${topic}`, `there is no partition ${partition}`);
+  await requireDeletePolicy(cluster, topic);
+  const ranges = await rangesOf(cluster, query, partition === undefined ? all : [partition]);
+  const unread = ranges.length === 0 ? [] : await unreadOf(cluster, topic, ranges);
+  const [offsetsTopic] = (await cluster.metadata(['__consumer_offsets'])).topics;
+  const hasAllGroups = (offsetsTopic?.partitions ?? []).every(({ leaderId }) => leaderId >= 0);
+  return { topic, topicId: route.topicId, ranges, unread, hasAllGroups };
+}
+
+/** Deletes one range of a plan. Rejects with ApiError, also if the name belongs to another topic by now. */
+export function deleteRecords(
+  cluster: Cluster,
+  { topic, topicId }: Pick<RecordDeletionPlan, 'topic' | 'topicId'>,
+  { partition, last }: DeletedRange,
+): Promise<void> {
+  return cluster.retry(async () => {
+    const route = await cluster.route(topic);
+    if (route.topicId !== topicId)
+      throw new ApiError(errorCode.INVALID_REQUEST, `topic ${topic}`, 'another topic has this name now');
+    const leaderId = route.partitions.find((one) => one.partition === partition)?.leaderId ?? -1;
+    if (leaderId < 0) throw new PartitionError(errorCode.LEADER_NOT_AVAILABLE, topic, partition);
+    const connection = await cluster.node(leaderId);
+    const response = await connection.request(deleteRecordsApi, {
+      topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: last + 1 }] }],
+      timeoutMs: replicationTimeoutMs,
+    });
+    const code = response.topics[0]?.partitions[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+    if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition);
+  });
+}
