@@ -82,6 +82,7 @@ export const suites: readonly Suite[] = [
     files: ['test/clients/share/*.test.ts'],
     quick: ['test/clients/share/java-client.test.ts'],
   },
+  { name: 'runbook', files: about('runbook'), quick: [] },
   { name: 'remote', files: about('remote'), quick: [] },
   { name: 'transactions', files: about('transactions'), quick: [] },
   { name: 'conformance', files: about('conformance'), quick: ['test/clients/conformance/clients.test.ts'] },

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
 import { version } from '../../../common/base/version.ts';
 import { kafkaToolNames } from '../../../cli/kafka-tools/names.ts';
+import { imagePrograms } from '../runbook/image-programs.ts';
 import { type DockerEngine, skipWithoutDocker } from '../../support/programs/docker-engine.ts';
 import { type Output, run } from '../../support/process.ts';
 import { engineWithImage, imageTimeoutMs, testImage } from './test-image.ts';
@@ -128,6 +129,34 @@ suite("the commands of Kafka's images", options, () => {
     assert.equal(new Set(tools.trimEnd().split('\n')).size, kafkaToolNames.length * 6);
   });
 
+  test('the image has each program that the test of the runbook uses', async () => {
+    assert.equal(
+      await shell(`for name in ${imagePrograms.join(' ')}; do type -P $name >/dev/null || echo $name; done`),
+      '',
+    );
+  });
+
+  test('a tool that Caudal lacks names the command that replaces it', async () => {
+    assert.match(
+      await shell('kafka-delete-records.sh --help 2>&1 || echo exit $?'),
+      /use `caudal topic delete-records`\nexit 2\n$/,
+    );
+  });
+
+  test('kafka-configs --zookeeper creates users before and after the start of the broker', async () => {
+    const add = (name: string): string =>
+      `kafka-configs --alter --zookeeper localhost:2181 --add-config 'SCRAM-SHA-256=[password=secret]' --entity-type users --entity-name ${name} >/dev/null`;
+    const script = `
+      zookeeper-server-start >/dev/null &
+      cub zk-ready localhost:2181 120
+      ${add('early')}
+      serve /etc/confluent/docker/run
+      ${add('late')}
+      for _ in $(seq 100); do [[ $(caudal user list -o name) == *late ]] && break; sleep 0.2; done
+      caudal user list -o name`;
+    assert.equal(await shell(script, ['--env', 'KAFKA_ZOOKEEPER_CONNECT=localhost:2181']), 'early\nlate\n');
+  });
+
   test('cub kafka-ready fails if the cluster has too few brokers', async () => {
     const output = await shell(`
       serve /etc/kafka/docker/run
@@ -138,7 +167,7 @@ suite("the commands of Kafka's images", options, () => {
 
   test('wrong arguments get an error of one line', async () => {
     const commands = [
-      'cub zk-ready zookeeper:2181 1',
+      'cub zk-ready localhost:2181',
       'cub kafka-ready -b',
       'kafka-storage info',
       'kafka-storage format -t',

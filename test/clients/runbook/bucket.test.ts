@@ -1,0 +1,241 @@
+// The section of the runbook about the bucket: each problem of its table, on one broker and a real S3 server.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { cp } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+} from '@aws-sdk/client-s3';
+import { describeCluster } from '../../../client/admin/cluster-description.ts';
+import { systemRandom } from '../../../common/os/random.ts';
+import { apiVersionsApi, apiVersionsRequest } from '../../../common/protocol/generated/api-versions.ts';
+import {
+  brokerRegistrationApi,
+  brokerRegistrationRequest,
+} from '../../../common/protocol/generated/broker-registration.ts';
+import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
+import { logBytesIn } from '../../support/log-bytes.ts';
+import { removeFolder } from '../../support/process.ts';
+import { skipWithoutGarage, startGarage } from '../../support/programs/s3/garage.ts';
+import type { S3Server, TestBucket } from '../../support/programs/s3/s3-server.ts';
+import { reservePort } from '../../support/reserved-port.ts';
+import { WireConnection } from '../../support/wire/connection.ts';
+import { append, newPath, newTopic, valuesOf, withClient } from './faults.ts';
+import { eventually, inImage, type RunbookSection, scenario, succeed } from './section.ts';
+
+const adopt = 'caudal restore point --adopt-bucket';
+const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
+
+class BucketTrial {
+  readonly page: RunbookSection;
+  readonly broker: CaudalPeer;
+  readonly server: S3Server;
+  bucket: TestBucket;
+
+  constructor(page: RunbookSection, broker: CaudalPeer, server: S3Server, bucket: TestBucket) {
+    this.page = page;
+    this.broker = broker;
+    this.server = server;
+    this.bucket = bucket;
+  }
+
+  /** Starts the broker with the settings of the bucket, of which `changes` replaces some. */
+  async restart(changes: Readonly<Record<string, string>> = {}): Promise<void> {
+    await this.broker.stop();
+    const settings = Object.entries({ ...this.bucket.location, ...changes });
+    this.broker.program = inImage(
+      settings.map(([name, value]) => `CAUDAL_CAUDAL_REMOTE_${name.toUpperCase()}=${value}`),
+    );
+    await this.broker.start();
+  }
+
+  untilProblem(reason: string): Promise<void> {
+    return eventually(async () =>
+      assert.match(
+        await this.page.fail(this.broker, 'caudal check bucket'),
+        new RegExp(`^PROBLEM +${reason} since `, 'm'),
+      ),
+    );
+  }
+
+  untilWorking(): Promise<void> {
+    return eventually(async () =>
+      assert.match(await this.page.run(this.broker, 'caudal check bucket'), /^PROBLEM +-$/m),
+    );
+  }
+
+  untilOnlyInBucket(topic: string): Promise<void> {
+    return eventually(async () => assert.equal(await logBytesIn(`${this.broker.dataFolder}/${topic}-0`), 0));
+  }
+
+  async keys(): Promise<string[]> {
+    const { Contents = [] } = await this.server.client.send(
+      new ListObjectsV2Command({ Bucket: this.bucket.name }),
+    );
+    return Contents.map(({ Key }) => Key!);
+  }
+
+  async remove(Key: string): Promise<void> {
+    await this.server.client.send(new DeleteObjectCommand({ Bucket: this.bucket.name, Key }));
+  }
+}
+
+/** Registers a node as an older release does: without the feature of the bucket. */
+async function registerOldNode(broker: CaudalPeer, controller: string): Promise<void> {
+  const connection = await WireConnection.connect(controller);
+  const software = apiVersionsRequest({ clientSoftwareName: 'test', clientSoftwareVersion: '1' });
+  const { finalizedFeatures } = await withClient(broker, async (cluster) =>
+    (await cluster.any()).request(apiVersionsApi, software),
+  );
+  const request = brokerRegistrationRequest({
+    brokerId: 7,
+    clusterId: (await withClient(broker, describeCluster)).clusterId,
+    incarnationId: systemRandom.uuid(),
+    logDirs: [systemRandom.uuid()],
+    listeners: [{ name: 'PLAINTEXT', host: '127.0.0.1', port: await reservePort(), securityProtocol: 0 }],
+    features: finalizedFeatures.map(({ name, maxVersionLevel }) => ({
+      name,
+      minSupportedVersion: 0,
+      maxSupportedVersion: maxVersionLevel,
+    })),
+  });
+  const response = await connection
+    .request(brokerRegistrationApi, 4, request)
+    .finally(() => connection.close());
+  assert.equal(response.errorCode, 0);
+}
+
+async function oldNode(trial: BucketTrial, controller: string): Promise<void> {
+  const { page, broker } = trial;
+  await broker.start();
+  await registerOldNode(broker, controller);
+  await trial.restart();
+  await newTopic(broker, 'clicks', ['lost record'], tiered);
+  await trial.untilProblem('feature');
+  await page.run(broker, 'caudal broker unregister ID', { ID: 7 });
+  await trial.untilWorking();
+  await trial.untilOnlyInBucket('clicks');
+}
+
+async function wrongSettings(trial: BucketTrial): Promise<void> {
+  // The keys of the test server have all rights, so this server stands for a policy that refuses them.
+  await using refusing = createServer((_, response) =>
+    response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>'),
+  );
+  const refusingPort = await reservePort();
+  await once(refusing.listen(refusingPort, '127.0.0.1'), 'listening');
+  const mistakes = {
+    denied: { endpoint: `http://127.0.0.1:${refusingPort}` },
+    'no-bucket': { url: 's3://missing' },
+    credentials: { credentials: `${trial.broker.dataFolder}/missing` },
+    unavailable: { endpoint: `http://127.0.0.1:${await reservePort()}` },
+  };
+  for (const [reason, changes] of Object.entries(mistakes)) {
+    await trial.restart(changes);
+    await trial.untilProblem(reason);
+  }
+  await append(trial.broker, 'clicks', ['b']);
+  await trial.restart();
+  await trial.untilWorking();
+  await trial.untilOnlyInBucket('clicks');
+}
+
+async function damagedObject(trial: BucketTrial): Promise<void> {
+  const { page, broker, server, bucket } = trial;
+  let found: { Key: string; Body: Buffer } | undefined;
+  for (const Key of await trial.keys()) {
+    const { Body } = await server.client.send(new GetObjectCommand({ Bucket: bucket.name, Key }));
+    const bytes = Buffer.from(await Body!.transformToByteArray());
+    if (bytes.includes('lost record')) found ??= { Key, Body: bytes };
+  }
+  assert.ok(found !== undefined);
+  await trial.remove(found.Key);
+  await trial.restart();
+  await trial.untilProblem('damaged');
+  await server.client.send(new PutObjectCommand({ Bucket: bucket.name, ...found }));
+  await trial.restart();
+  assert.deepEqual(await valuesOf(broker, 'clicks'), ['lost record', 'b']);
+  await trial.untilWorking();
+
+  await trial.remove(found.Key);
+  await trial.restart();
+  await trial.untilProblem('damaged');
+  await page.run(broker, 'caudal topic delete-records TOPIC --partition P --before offset:N', {
+    TOPIC: 'clicks',
+    P: 0,
+    N: 1,
+  });
+  await trial.untilWorking();
+  assert.deepEqual(await valuesOf(broker, 'clicks'), ['b']);
+}
+
+/** The broker starts from a copy of its folder that is older than the last restore point. */
+async function olderDisk(trial: BucketTrial, snapshot: string): Promise<void> {
+  const { page, broker } = trial;
+  await succeed(broker, 'caudal restore point');
+  await broker.stop();
+  await cp(broker.dataFolder, snapshot, { recursive: true });
+  const older = new Set(await trial.keys());
+  await broker.start();
+  await append(broker, 'clicks', ['after the snapshot']);
+  await succeed(broker, 'caudal restore point');
+  await succeed(broker, 'caudal restore point');
+  await broker.stop();
+  await removeFolder(broker.dataFolder);
+  await cp(snapshot, broker.dataFolder, { recursive: true });
+  await broker.start();
+  await trial.untilProblem('superseded');
+  for (const key of await trial.keys())
+    if (key.includes('/points/') || !older.has(key)) await trial.remove(key);
+  await page.run(broker, adopt);
+  await trial.untilWorking();
+  assert.deepEqual(await valuesOf(broker, 'clicks'), ['b']);
+}
+
+async function otherBucket(trial: BucketTrial): Promise<void> {
+  const other = await trial.server.newBucket();
+  await trial.restart({ url: other.location.url });
+  await trial.untilProblem('wrong-bucket');
+  await trial.restart();
+  await trial.untilWorking();
+
+  await succeed(trial.broker, 'caudal topic delete clicks');
+  trial.bucket = other;
+  await trial.restart();
+  await trial.untilProblem('wrong-bucket');
+  await trial.page.run(trial.broker, adopt);
+  await trial.untilWorking();
+  assert.ok((await trial.keys()).some((key) => key.includes('/points/')));
+}
+
+scenario(
+  'The bucket',
+  async (page, context) => {
+    const server = await startGarage();
+    const controller = `127.0.0.1:${await reservePort()}`;
+    const broker = await caudalPeer({
+      args: ['--node-id', '1', '--controller', controller, '--peers', controller],
+      settings: {
+        'log.wal.file.bytes': '4194304',
+        'log.retention.check.interval.ms': '500',
+        'default.replication.factor': '1',
+      },
+      program: inImage(),
+    });
+    context.after(async () => {
+      await broker.remove();
+      await server.remove();
+    });
+    const trial = new BucketTrial(page, broker, server, await server.newBucket());
+    await context.test('feature', () => oldNode(trial, controller));
+    await context.test('denied, no-bucket, credentials and unavailable', () => wrongSettings(trial));
+    await context.test('damaged', () => damagedObject(trial));
+    await context.test('superseded', async () => olderDisk(trial, await newPath(context)));
+    await context.test('wrong-bucket', () => otherBucket(trial));
+  },
+  await skipWithoutGarage(),
+);

@@ -1,0 +1,239 @@
+// The sections of the runbook about a cluster. The cases share three brokers, and each leaves them healthy, except the last one.
+
+import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { createTopics } from '../../../client/admin/admin.ts';
+import { untilVoters } from '../../../client/admin/quorum-description.ts';
+import { commitOffsets, committedOffsets } from '../../../client/groups/group-offsets.ts';
+import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
+import { untilReplicated } from '../../support/caudal-cluster.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { removeFolder } from '../../support/process.ts';
+import { reservePort } from '../../support/reserved-port.ts';
+import { fillUp, smallDisk } from '../../process/broker/small-disk.ts';
+import { WireProducer } from '../../process/transactions/wire-producer.ts';
+import { corrupt, skipWithoutMount, untilMetric, valuesOf, withClient, withWire } from './faults.ts';
+import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
+
+const settings = {
+  'log.wal.file.bytes': '4194304',
+  'offsets.topic.num.partitions': '1',
+  'offsets.topic.replication.factor': '2',
+  'transaction.state.log.num.partitions': '1',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+  'min.insync.replicas': '1',
+  // The cases choose the places of replicas.
+  'auto.leader.rebalance.enable': 'false',
+};
+const controllers = [
+  `127.0.0.1:${await reservePort()}`,
+  `127.0.0.1:${await reservePort()}`,
+  `127.0.0.1:${await reservePort()}`,
+];
+let one: CaudalPeer;
+let two: CaudalPeer;
+let three: CaudalPeer;
+
+function node(id: number, dataFolder?: string): Promise<CaudalPeer> {
+  const args = ['--node-id', String(id), '--controller', controllers[id - 1]!, '--peers', controllers.join()];
+  return caudalPeer({ args, settings, program: inImage(), ...(dataFolder && { dataFolder }) });
+}
+
+async function untilHealthy(): Promise<void> {
+  await withClient(one, (cluster) => untilVoters(cluster, 3, patienceMs));
+  await untilReplicated([one, two, three]);
+}
+
+const produce = (topic: string, value: string): Promise<string> =>
+  succeed(one, `echo ${value} | caudal produce ${topic}`);
+
+async function newTopic(name: string, replicas: number[]): Promise<void> {
+  const topic = { name, partitions: -1, replicationFactor: -1, configs: new Map(), assignments: [replicas] };
+  const [created] = await withClient(one, (cluster) => createTopics(cluster, [topic]));
+  assert.equal(created!.error, undefined);
+  await produce(name, 'a');
+}
+
+const untilStatus = (page: RunbookSection, pattern: RegExp): Promise<void> =>
+  eventually(async () => assert.match(await page.run(one, 'caudal cluster status'), pattern));
+
+before(async () => {
+  one = await node(1);
+  two = await node(2);
+  three = await node(3);
+  await Promise.all([one, two, three].map((broker) => broker.start()));
+  await untilHealthy();
+});
+after(() => Promise.all([one, two, three].map((broker) => broker.remove())));
+
+scenario('A cluster', async (page) => {
+  await newTopic('pair', [3, 1]);
+  assert.match(await page.run(one, 'caudal cluster status'), /All \d+ partitions are replicated/);
+  await eventually(() => page.run(one, 'caudal check recovered'));
+  assert.equal(await page.run(one, 'caudal check stop ID', { ID: 2 }), 'It is safe to stop broker 2.\n');
+  await newTopic('single', [2]);
+  assert.match(await page.fail(one, 'caudal check stop ID', { ID: 2 }), /offline-partitions +1 +single-0/);
+  await succeed(one, 'caudal topic delete single');
+});
+
+scenario('Under-replicated for a long time', async (page) => {
+  await three.stop();
+  await untilStatus(page, /\npair +0 +under-replicated +1 +3,1 +1\n/);
+  await produce('pair', 'b');
+  assert.match(await page.fail(one, 'caudal check stop ID', { ID: 1 }), /not safe to stop broker 1; wait/);
+  await three.start();
+  await eventually(() => page.run(one, 'caudal check stop ID', { ID: 1 }));
+  await untilHealthy();
+
+  await newTopic('stuck', [2, 3]);
+  await three.stop();
+  await produce('stuck', 'corrupt-record');
+  await produce('stuck', 'last');
+  await two.stop();
+  await corrupt(join(two.dataFolder, 'stuck-0'), 'corrupt-record');
+  await Promise.all([two.start(), three.start()]);
+  await eventually(async () => page.sees(await logOf(three), 'a partition cannot be copied'));
+  await untilStatus(page, /\nstuck +0 +under-replicated /);
+  const deletion = 'caudal topic delete-records TOPIC --partition P --before offset:N';
+  await new RunbookSection('Quarantined ranges').run(one, deletion, { TOPIC: 'stuck', P: 0, N: 2 });
+  await untilHealthy();
+  assert.deepEqual(await valuesOf(one, 'stuck'), ['last']);
+  await succeed(one, 'caudal topic delete stuck');
+});
+
+scenario('A partition without a leader', async (page) => {
+  await newTopic('lonely', [3]);
+  await withClient(one, (cluster) =>
+    commitOffsets(cluster, 'billing', [{ topic: 'lonely', partition: 0, offset: 1 }]),
+  );
+  const words = { TOPIC: 'lonely', P: 0, GROUP: 'billing', N: 0 };
+  const untilDescribed = (pattern: RegExp): Promise<void> =>
+    eventually(async () => assert.match(await page.run(one, 'caudal topic describe TOPIC', words), pattern));
+  await three.stop();
+  await untilDescribed(/Leader: none.*Elr: 3/);
+  await three.start();
+  await untilDescribed(/Leader: 3/);
+  assert.deepEqual(await valuesOf(one, 'lonely'), ['a']);
+
+  await three.stop();
+  await removeFolder(three.dataFolder);
+  await three.start();
+  await untilDescribed(/Leader: none/);
+  const elect = page.line(one, 'caudal topic elect-leader TOPIC', words);
+  assert.match(await succeed(one, elect), /would lead/);
+  const elected = await succeed(one, `${elect} ${page.line(one, '--partition P', words)} --accept-loss`);
+  assert.match(elected, /billing/);
+  await page.run(one, 'caudal group reset GROUP --topic TOPIC:P --to offset:N --execute', words);
+  const [committed] = await withClient(one, (cluster) => committedOffsets(cluster, 'billing'));
+  assert.equal(committed?.offset, 0);
+  await produce('lonely', 'new');
+  assert.deepEqual(await valuesOf(one, 'lonely'), ['new']);
+  await succeed(one, 'caudal topic delete lonely');
+  await untilHealthy();
+});
+
+scenario('The quorum has no majority', async (page) => {
+  await Promise.all([two.kill(), three.kill()]);
+  await untilMetric(one, /^kafka_server_raftmetrics_current_leader -1$/);
+  assert.match(await succeed(one, 'caudal check ready || true'), /failed .*no leader/);
+  const status = await shell(one, page.line(one, 'caudal cluster status'));
+  assert.match(status.stderr, /the metadata quorum has no leader/);
+  assert.equal(status.stdout.match(/^ +\d +127/gm)?.length, 3);
+  await Promise.all([two.start(), three.start()]);
+  await untilHealthy();
+
+  await Promise.all([two.kill(), three.kill()]);
+  await Promise.all([removeFolder(two.dataFolder), removeFolder(three.dataFolder)]);
+  await one.stop();
+  assert.match(await page.run(one, 'caudal quorum recover --data-dir DATA'), /Nothing was changed/);
+  assert.match(
+    await page.run(one, 'caudal quorum recover --data-dir DATA --execute'),
+    /Broker 1 is now the only voter/,
+  );
+  await one.start();
+  await Promise.all([two.start(), three.start()]);
+  assert.deepEqual(await valuesOf(one, 'pair'), ['a', 'b']);
+  await withClient(one, (cluster) => untilVoters(cluster, 3, patienceMs));
+  await untilHealthy();
+});
+
+scenario(
+  'A full disk of one broker',
+  async (page, context) => {
+    const disk = smallDisk(context, 64)!;
+    await three.stop();
+    const onLargeDisk = three;
+    await succeed(one, `cp -a ${onLargeDisk.dataFolder} ${disk}/data`);
+    three = await node(3, join(disk, 'data'));
+    await onLargeDisk.remove();
+    await three.start();
+    await untilHealthy();
+    await newTopic('moved', [3, 1]);
+    fillUp(join(disk, 'filler'));
+    await succeed(one, `node -p '"x".repeat(500000)' | caudal produce moved`);
+    await eventually(async () =>
+      assert.match(await succeed(one, 'caudal topic describe moved'), /Leader: 1\tReplicas: 3,1\tIsr: 1\t/),
+    );
+    assert.equal(await page.run(one, 'caudal broker drain ID', { ID: 3 }), 'Broker 3 is empty.\n');
+    assert.equal((await valuesOf(one, 'moved')).length, 2);
+    await rm(join(disk, 'filler'));
+    await succeed(one, 'caudal broker undrain 3');
+    await three.remove();
+    three = await node(3);
+    await three.start();
+    await untilHealthy();
+  },
+  skipWithoutMount(),
+);
+
+test('a transaction whose coordinator is away is not reported as hanging', async () => {
+  await withWire(one, (client) => new WireProducer(client, 'payments').findCoordinator());
+  const coordinatorId = (await withClient(one, (cluster) => cluster.routeWhenReady('__transaction_state')))
+    .partitions[0]!.leaderId;
+  const coordinator = [one, two, three][coordinatorId - 1]!;
+  const leader = coordinator === one ? two : one;
+  await newTopic('paid', [leader === one ? 1 : 2]);
+  const identity = await withWire(coordinator, async (client) => {
+    const producer = new WireProducer(client, 'payments');
+    const own = await producer.init({ timeoutMs: 900_000 });
+    await eventually(async () => assert.deepEqual(await producer.add(own, { paid: [0] }), ['NONE']));
+    return own;
+  });
+  const record = { topic: 'paid', value: 'open' };
+  assert.equal(
+    await withWire(leader, (client) => new WireProducer(client, 'payments').produce(identity, record, 11)),
+    'NONE',
+  );
+  await coordinator.stop();
+  const { code, stdout, stderr } = await shell(leader, 'caudal transaction find-hanging --timeout 5s');
+  assert.deepEqual([code, stdout], [1, '']);
+  assert.match(stderr, /__transaction_state-0: LEADER_NOT_AVAILABLE/);
+  await coordinator.start();
+  await untilHealthy();
+  assert.equal(await succeed(leader, 'caudal transaction find-hanging'), 'No transaction hangs.\n');
+  // The next case erases broker 3, so it must not have the only replica of anything.
+  await succeed(one, 'caudal broker drain 3 && caudal broker undrain 3');
+});
+
+scenario('A lost disk, or an erased node', async (page) => {
+  await newTopic('copied', [3, 2]);
+  await three.kill();
+  await removeFolder(three.dataFolder);
+  await eventually(() => page.fail(one, 'caudal check recovered'));
+  await three.start();
+  await eventually(() => page.run(one, 'caudal check recovered'));
+  assert.match(await succeed(one, 'caudal topic describe copied'), /Isr: (2,3|3,2)\t/);
+
+  assert.match(await page.fail(one, 'caudal broker unregister ID', { ID: 3 }), /broker 3 is active/);
+  await three.kill();
+  await untilStatus(page, /\n +3 .* fenced /);
+  await page.run(one, 'caudal broker alter ID --config broker.absence=volume-lost', { ID: 3 });
+  await untilStatus(page, /\n +3 .* fenced +0 +0 +0\n/);
+  assert.equal(await page.run(one, 'caudal broker unregister ID', { ID: 3 }), 'Unregistered broker 3.\n');
+  await eventually(async () => assert.doesNotMatch(await page.run(one, 'caudal cluster status'), /fenced/));
+  assert.deepEqual(await valuesOf(one, 'copied'), ['a']);
+  await eventually(() => page.run(one, 'caudal check recovered'));
+});
