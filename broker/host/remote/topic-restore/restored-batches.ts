@@ -15,7 +15,7 @@ import {
   isTransactionalBatch,
   setBatchCrc,
 } from '../../../../common/protocol/record-batch.ts';
-import { laneSize } from '../../../core/partition/producer-lanes.ts';
+import { laneSize } from '../../../../common/protocol/fold.ts';
 
 /** The controller assigns producer ids from 0 upwards, so it never reaches the upper half of a lane. */
 const unusedIds = laneSize / 2;
