@@ -9,12 +9,22 @@ import { type PeerCertificate, TLSSocket } from 'node:tls';
 
 const nistCurves: readonly string[] = ['prime256v1', 'secp384r1', 'secp521r1'];
 
-const certificates = new WeakMap<TLSSocket, X509Certificate>();
+interface HandshakeCertificate {
+  /** The peer's message Finished. It differs for each handshake, and a renegotiation may bring another certificate. */
+  readonly finished: Buffer;
+  readonly certificate: X509Certificate;
+}
+
+const certificates = new WeakMap<TLSSocket, HandshakeCertificate>();
 
 /** In a client, some versions of Node remove the certificate from the chain when they return it. A second call would get its issuer. */
 export function peerCertificateOf(socket: TLSSocket): X509Certificate | undefined {
-  const certificate = certificates.get(socket) ?? socket.getPeerX509Certificate();
-  if (certificate !== undefined) certificates.set(socket, certificate);
+  const finished = socket.getPeerFinished();
+  if (!finished) return undefined;
+  const known = certificates.get(socket);
+  if (known?.finished.equals(finished)) return known.certificate;
+  const certificate = socket.getPeerX509Certificate();
+  if (certificate !== undefined) certificates.set(socket, { finished, certificate });
   return certificate;
 }
 
