@@ -110,8 +110,7 @@ test('the variables of other commands neither stop a broker nor cause a warning'
   assert.deepEqual([loaded.static.size, loaded.unusedKeys], [0, []]);
 });
 
-test('an unknown variable stops a broker only if it resembles a setting or is about security', () => {
-  assert.deepEqual(load({ environment: { CAUDAL_OF_MY_APP: '1' } }).unusedKeys, ['CAUDAL_OF_MY_APP']);
+test('a variable that no command reads stops a broker, because it may ask for a protection', () => {
   for (const [variable, hint] of [
     ['CAUDAL_LISTENER', ' Did you mean CAUDAL_LISTENERS?'],
     ['CAUDAL_RETENTION_MS', ' Did you mean CAUDAL_LOG_RETENTION_MS?'],
@@ -119,6 +118,10 @@ test('an unknown variable stops a broker only if it resembles a setting or is ab
     ['CAUDAL_DATA_DIR', ' Did you mean CAUDAL_LOG_DIR?'],
     ['CAUDAL_ADD_SCRAMS', ' Did you mean CAUDAL_ADD_SCRAM?'],
     ['CAUDAL_TLS', ''],
+    ['CAUDAL_MTLS', ''],
+    ['CAUDAL_ADMIN_TOKEN', ''],
+    ['CAUDAL_MIN_ISR', ''],
+    ['CAUDAL_BUCKET', ''],
   ] as const)
     assert.deepEqual(problems({ environment: { [variable]: 'a' } }), [
       `environment ${variable}: no such setting.${hint}`,

@@ -60,7 +60,7 @@ export interface LoadedConfig {
   readonly dataDirectories: readonly string[];
   /** The folders of `log.dirs` after the first one. */
   readonly unusedDirectories?: readonly string[];
-  /** Keys and `CAUDAL_` variables that were given, but are no settings. */
+  /** Keys that were given, but are no settings. */
   readonly unusedKeys?: readonly string[];
   /** Undefined when the admin listener is disabled. */
   readonly admin: HostPort | undefined;
@@ -120,7 +120,6 @@ export interface Setting {
 interface Collected {
   readonly settings: Setting[];
   readonly problems: string[];
-  readonly unusedVariables: string[];
 }
 
 function collectFlags(flags: readonly string[], into: Collected): void {
@@ -140,8 +139,9 @@ const keyByFlagName: ReadonlyMap<string, string> = new Map([
   ['peers', 'controller.quorum.bootstrap.servers'],
 ]);
 
-/** Returns the variable that the user has probably meant. `key` is the name of an unknown variable, in the form of a key. */
-function intendedVariable(key: string): string | undefined {
+/** Returns the variable that the user has probably meant. */
+function intendedVariable(unknown: string): string | undefined {
+  const key = keyOfVariable(unknown.slice(environmentPrefix.length));
   const ofProcess = [...processVariables].map((name) => keyOfVariable(name.slice(environmentPrefix.length)));
   const known = [...brokerConfigs.keys(), ...ofProcess];
   // The first word is easy to forget, as in `remote.url` for `caudal.remote.url`.
@@ -149,16 +149,6 @@ function intendedVariable(key: string): string | undefined {
   const intended =
     keyByFlagName.get(key) ?? longer ?? nearestBrokerConfigName(key) ?? nearestName(key, ofProcess);
   return intended === undefined ? undefined : environmentName(intended);
-}
-
-/** Other programs use the prefix too. So an unknown variable stops the start only if it looks like a mistake in a setting. */
-function collectUnknownVariable(variable: string, text: string, into: Collected): void {
-  const key = keyOfVariable(variable.slice(environmentPrefix.length));
-  const intended = intendedVariable(key);
-  const problem = `environment ${variable}: no such setting.`;
-  if (intended !== undefined) into.problems.push(`${problem} Did you mean ${intended}?`);
-  else if (asksForProtection(key, text) || isAboutSecurity(key, text)) into.problems.push(problem);
-  else into.unusedVariables.push(variable);
 }
 
 function collectEnvironment(environment: ConfigInput['environment'], into: Collected): void {
@@ -169,7 +159,10 @@ function collectEnvironment(environment: ConfigInput['environment'], into: Colle
     if (key !== undefined) {
       into.settings.push({ key, text, source: `environment ${variable}` });
     } else if (!serviceVariable.test(variable) && !otherCommandVariable.test(variable)) {
-      collectUnknownVariable(variable, text, into);
+      // A warning is not enough: a name may resemble no setting, although its user expects a protection from it.
+      const intended = intendedVariable(variable);
+      const hint = intended === undefined ? '' : ` Did you mean ${intended}?`;
+      into.problems.push(`environment ${variable}: no such setting.${hint}`);
     }
   }
 }
@@ -201,11 +194,11 @@ function collectFile(tree: unknown, path: readonly string[], into: Collected): v
 }
 
 function collect({ flags, fallbacks = [], environment, file, isKafkaFile }: ConfigInput): Collected {
-  const into: Collected = { settings: [...fallbacks], problems: [], unusedVariables: [] };
+  const into: Collected = { settings: [...fallbacks], problems: [] };
   if (file !== null && file !== undefined && (typeof file !== 'object' || Array.isArray(file))) {
     into.problems.push('file: it must hold settings by name, in YAML or as Java properties');
   } else {
-    const ofFile: Collected = { ...into, settings: [] };
+    const ofFile: Collected = { settings: [], problems: into.problems };
     collectFile(file, [], ofFile);
     for (const setting of ofFile.settings)
       into.settings.push(isKafkaFile ? { ...setting, isForKafka: true } : setting);
@@ -357,6 +350,6 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
     ...addresses,
     dataDirectories: folders.slice(0, 1),
     unusedDirectories: folders.slice(1),
-    unusedKeys: [...unusedKeys, ...collected.unusedVariables],
+    unusedKeys,
   };
 }

@@ -85,7 +85,7 @@ export async function runTests(
     argv: isOne ? [] : [...files],
     timeout: limitMs,
     signal,
-    // The name does not begin with CAUDAL_, because a broker warns about unknown variables that do.
+    // The name does not begin with CAUDAL_, because a broker rejects unknown variables that do.
     env: { ...process.env, TEST_FILE_LIMIT_MS: String(limitMs) },
     execArgv: ['--import', fileLimit, ...(isFiller ? ['--import', lowPriority] : [])],
   }) as AsyncIterable<TestEvent>;

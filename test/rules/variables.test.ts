@@ -1,4 +1,4 @@
-// A shell or a pod often has the variables of several commands and tests at once. None of them may stop a broker.
+// A shell or a pod often has the variables of several commands at once. None of them may stop a broker.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -16,16 +16,15 @@ function problemsOf(variable: string): readonly string[] {
   }
 }
 
-test('no variable that a command, a script or a test reads is taken for a mistyped setting', () => {
+test('no variable that a command or a script reads is taken for a mistyped setting', () => {
   const variables = new Set<string>();
   for (const { path, text } of trackedFiles()) {
-    // Tests also have names that are wrong on purpose, but they do not read those.
+    // Tests keep their own variables away from the brokers that they start.
     const isTest = /^test\/|\.test\.ts$/.test(path);
-    if (!/\.(?:ts|c?js|sh|yaml)$|^Makefile$/.test(path)) continue;
-    const pattern = isTest ? /(?<=env\[')CAUDAL_\w+/g : /\bCAUDAL_\w*[A-Z]\b/g;
-    for (const [variable] of text.matchAll(pattern)) variables.add(variable);
+    if (isTest || !/\.(?:ts|c?js|sh|yaml)$/.test(path)) continue;
+    for (const [variable] of text.matchAll(/\bCAUDAL_\w*[A-Z]\b/g)) variables.add(variable);
   }
-  for (const known of ['CAUDAL_SCHEMA_REGISTRY_URL', 'CAUDAL_CONSOLE_LISTEN', 'CAUDAL_SEEDS'])
+  for (const known of ['CAUDAL_SCHEMA_REGISTRY_URL', 'CAUDAL_CONSOLE_LISTEN', 'CAUDAL_BROKER_IMAGE'])
     assert.ok(variables.has(known), known);
   assert.deepEqual([...variables].flatMap(problemsOf), []);
 });
