@@ -34,7 +34,7 @@ const documentation = (pathPrefix: string): SwaggerOptions => ({
       description: [
         'Offsets are decimal strings. Times are milliseconds since 1970. Errors are problem details (RFC 9457).',
         'Names in paths are percent-encoded. A name that is empty, `.` or `..`, with any number of `~` before it, gets one more `~` in front.',
-        'Some proxies decode `%2F`. For them, write a name with `~` in front, and with `~2F`, `~5C` and `~7E` in place of slash, backslash and `~`: `team/app` is `~team~2Fapp`. A name that already has this form must be written so.',
+        'Some proxies decode `%2F`. For them, send the header `Caudal-Escaped-Names: true`, and write a name with `~` in front, and with `~2F`, `~5C` and `~7E` in place of slash, backslash and `~`: `team/app` is `~team~2Fapp`. With that header, a name that already has this form must be escaped too.',
         `Limits: ${limits.bodyBytesMax} bytes in a body, unless a route says otherwise; ${limits.requestsPerSecond} requests a second and ${limits.streamsPerIdentityMax} open streams for one user.`,
       ].join('\n\n'),
     },

@@ -9,7 +9,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Cluster } from '../../../client/cluster.ts';
 import { problem, problemContentType } from '../../../common/http/problem.ts';
 import type { Logger } from '../../../common/port/logger.ts';
-import { nameOf } from '../../api/names.ts';
+import { escapedNamesHeader, nameOf } from '../../api/names.ts';
 import type { Schema } from '../../api/schema.ts';
 import type { Identity } from '../identity/identity.ts';
 import { streamsMax, streamsPerIdentityMax } from '../limits.ts';
@@ -218,7 +218,8 @@ export class Routes {
         const reason = route.writes ? readOnlyReason(this.options) : undefined;
         if (reason !== undefined) throw new HttpError(403, `The console is read-only. ${reason}`);
         const names = request.params as Record<string, string>;
-        for (const [key, segment] of Object.entries(names)) names[key] = nameOf(segment);
+        const mayBeEscaped = request.headers[escapedNamesHeader] === 'true';
+        for (const [key, segment] of Object.entries(names)) names[key] = nameOf(segment, { mayBeEscaped });
       },
       handler: async (request, reply) => {
         const identity = callers.get(request)!;

@@ -1,5 +1,5 @@
 /** The client of the HTTP API. Paths are below /api/v1. */
-import { segmentOf } from '../../api/names.ts';
+import { escapedNamesHeader, segmentOf } from '../../api/names.ts';
 
 export class RequestError extends Error {
   override readonly name = 'RequestError';
@@ -28,7 +28,7 @@ export function withQuery(address: string, query: Query): string {
   return text === '' ? address : `${address}?${text}`;
 }
 
-/** For links to downloads. */
+/** For links to downloads. A link cannot send the header for escaped names, and the name of a topic never needs it. */
 export const apiUrl = (address: string): string => new URL(`api/v1${address}`, document.baseURI).href;
 
 /** The window gets this event when the session has ended. */
@@ -41,8 +41,11 @@ export interface RequestOptions {
 }
 
 async function send(address: string, { method = 'GET', body, signal }: RequestOptions): Promise<Response> {
+  const headers = { [escapedNamesHeader]: 'true' };
   const content =
-    body === undefined ? {} : { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
+    body === undefined
+      ? { headers }
+      : { body: JSON.stringify(body), headers: { ...headers, 'content-type': 'application/json' } };
   const response = await fetch(apiUrl(address), { method, signal: signal ?? null, ...content }).catch(() => {
     signal?.throwIfAborted();
     throw new RequestError({ status: 0, detail: 'The console does not answer.' });

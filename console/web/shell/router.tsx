@@ -71,7 +71,9 @@ export function paramsOf(pattern: string, path: string): PageProps['params'] | u
   try {
     return Object.fromEntries(
       wanted.flatMap((word, at) =>
-        word.startsWith(':') ? [[word.slice(1), nameOf(decodeURIComponent(given[at]!))]] : [],
+        word.startsWith(':')
+          ? [[word.slice(1), nameOf(decodeURIComponent(given[at]!), { mayBeEscaped: true })]]
+          : [],
       ),
     );
   } catch {

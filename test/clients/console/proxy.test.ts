@@ -205,6 +205,9 @@ test('a download is whole through a proxy that uses HTTP/1.0', { skip }, async (
 
 test('every name survives a proxy that decodes the path to remove the prefix', { skip }, async (context) => {
   const { port } = await proxied(context, (directives) => directives.replace(/(proxy_pass \S+);/, '$1/;'));
+  const headers = { 'caudal-escaped-names': 'true' };
   for (const name of ['team/app', '/a//b/../c/', 'a\\b', '..', '~a~2Fb', '50%2F ?#;+é'])
-    assert.deepEqual(JSON.parse(await text(await call(port, `/echo/${segmentOf(name)}`))), { name });
+    assert.deepEqual(JSON.parse(await text(await call(port, `/echo/${segmentOf(name)}`, { headers }))), {
+      name,
+    });
 });

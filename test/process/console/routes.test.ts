@@ -120,7 +120,13 @@ test('a refusal names the unknown field, the allowed values or the content type'
   );
 });
 
+test('without the header for escaped names, a name that looks escaped means itself', async () => {
+  for (const name of ['a/b', '~a/b', 'a~2Fb', '~a~2Fb', '~~7E'])
+    assert.deepEqual(await (await fetch(`${api}/echo/${encodeURIComponent(name)}`)).json(), { name });
+});
+
 test('every name survives the path, and stays text in a header', async () => {
+  const headers = { 'caudal-escaped-names': 'true' };
   for (const name of [
     '',
     '.',
@@ -136,9 +142,7 @@ test('every name survives the path, and stays text in a header', async () => {
     'a b?#;',
     '<b>é</b>',
   ])
-    assert.deepEqual(await (await fetch(`${api}/echo/${segmentOf(name)}`)).json(), { name });
-  for (const name of ['a/b', '~a/b', 'a~2Fb'])
-    assert.deepEqual(await (await fetch(`${api}/echo/${encodeURIComponent(name)}`)).json(), { name });
+    assert.deepEqual(await (await fetch(`${api}/echo/${segmentOf(name)}`, { headers })).json(), { name });
   const file = await fetch(`${api}/file/${segmentOf('a"\r\n.csv')}`);
   assert.equal(file.headers.get('content-disposition'), 'attachment; filename="a___.csv"');
   assert.equal(await file.text(), 'ab');
