@@ -32,6 +32,7 @@ export interface GroupSummary extends Lagging {
   readonly state: string;
   readonly coordinator: number;
   readonly topics: string[];
+  readonly expiresInMs?: number | undefined;
 }
 
 const summaryFields = {
@@ -42,6 +43,12 @@ const summaryFields = {
   coordinator: Type.Integer({ description: 'The id of a broker.' }),
   topics: Type.Array(Type.String(), { description: 'The topics with committed offsets.' }),
   ...lagFields,
+  expiresInMs: Type.Optional(
+    Type.Integer({
+      description:
+        'Time until its first unread record expires, at the present speed. Only on Caudal, and for the 100 groups that lag most in time.',
+    }),
+  ),
 };
 
 export const groupSummarySchema: Schema<GroupSummary> = schema(Type.Object(summaryFields));

@@ -110,10 +110,10 @@ export const overviewSchema: Schema<ClusterOverview> = schema(
     rateHistory: part(seriesSchema('The rate.')),
     byteRateHistory: part(seriesSchema('The byte rate.')),
     laggingGroups: Type.Array(part(groupSummarySchema), {
-      description: 'The eight that lag most in time, without share groups.',
+      description: 'Eight groups, without share groups: those whose unread records expire within a day, and then those that lag most in time.',
     }),
     queues: Type.Array(part(groupSummarySchema), {
-      description: 'The eight share groups with the oldest records.',
+      description: 'Eight share groups, in the same order.',
     }),
     disks: Type.Array(part(diskUsageSchema), {
       description: 'Empty without the right to describe the cluster.',

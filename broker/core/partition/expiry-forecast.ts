@@ -1,9 +1,15 @@
-// Predicts when the first unread record of a group passes a limit of the retention. Two samples of the backlog show how fast its age and
-// its size grow. Retention deletes whole segments, so the record may live longer, but not shorter.
+// Predicts when the first unread record of a group passes a limit of the retention. Retention deletes whole segments, so the record may
+// live longer, but not shorter.
+//
+// The backlog of a healthy group grows between two commits, and falls with each one. So growth alone means nothing. A group gets a forecast
+// only if its backlog has grown by more than a tolerance, and still grows. The tolerance follows from the falls that were seen and from
+// the room up to the limit. It is at most half of that room, so a group that stops is always warned in time.
 
 /** The records that a group has not read. */
 export interface BacklogSample {
   readonly atMs: number;
+  /** The committed offset. */
+  readonly offset: number;
   readonly records: number;
   readonly bytes: number;
   /** Age of the first record. */
@@ -16,37 +22,174 @@ export interface RetentionLimits {
   readonly retentionBytes: number;
 }
 
+/** The speed of a group is measured over this time at least, if there are samples. */
+const spanMs = 30_000;
 /** Consumers commit every five seconds. Samples that are closer together show no speed. */
 const spanMsMin = 10_000;
 /** A backlog below this age, and below this share of each limit, is normal between two commits. */
 const usualAgeMs = 60_000;
 const usualShare = 0.1;
+/** A group may pause for this share of the time that it has left, and at most for this time, before it counts as stopped. */
+const pauseShare = 0.1;
+const pauseMsMax = 3_600_000;
+/** Above this share of a limit, a group counts as stopped until its first samples show that it keeps up. */
+const nearShare = 0.8;
+/** A fall is forgotten when the backlog has stayed low for this multiple of the pause that caused it, and for `pauseMsMax`. */
+const fallMemoryFactor = 10;
+/** A backlog still grows if its peak rises at this share of the speed of a group that has stopped. */
+const growthShareMin = 0.02;
+const pointsMax = 24;
 
-function msUntil(limit: number, value: number, growthPerMs: number): number {
-  if (limit < 0) return Infinity;
-  if (value >= limit) return 0;
-  return growthPerMs > 0 ? (limit - value) / growthPerMs : Infinity;
+interface HistoryPoint {
+  readonly atMs: number;
+  readonly value: number;
+  readonly records: number;
+  /** The highest value since the point before. */
+  readonly high: number;
+  /** The largest fall before that highest value. */
+  readonly fall: number;
 }
 
-/** Returns Infinity if the group keeps up. Without an earlier sample, it assumes that the group has stopped. */
-export function msUntilExpiry(
-  { retentionMs, retentionBytes }: RetentionLimits,
-  now: BacklogSample,
-  earlier: BacklogSample | undefined,
-): number {
-  const { records, bytes, ageMs } = now;
+/** The history of the age or the size of one backlog. */
+class BacklogHistory {
+  readonly #measure: 'ageMs' | 'bytes';
+  /** Oldest first. Older points are further apart. */
+  #points: HistoryPoint[] = [];
+  /** The growth of the value per millisecond if the group reads nothing. */
+  #stoppedRate = 0;
+  #peak = 0;
+  #fall = 0;
+  #fallExpiresAtMs = 0;
+
+  constructor(measure: 'ageMs' | 'bytes') {
+    this.#measure = measure;
+  }
+
+  /** With `restarts`, the earlier points say nothing about the present speed. */
+  add(sample: BacklogSample, restarts: boolean): void {
+    const { atMs, records, ageMs, [this.#measure]: value } = sample;
+    if (ageMs > 0) this.#stoppedRate = value / ageMs;
+    if (atMs > this.#fallExpiresAtMs && this.#fall > 0) {
+      this.#peak = 0;
+      this.#fall = 0;
+    }
+    this.#peak = Math.max(this.#peak, value);
+    const belowPeak = this.#peak - value;
+    const isNewOrRepeated = belowPeak > this.#fall || belowPeak < this.#fall / 2;
+    this.#fall = Math.max(this.#fall, belowPeak);
+    if (isNewOrRepeated)
+      this.#fallExpiresAtMs = atMs + Math.max(pauseMsMax, fallMemoryFactor * this.#asMs(this.#fall));
+    if (restarts) this.#points = [];
+    this.#points.push({ atMs, value, high: value, records, fall: this.#fall });
+    if (this.#points.length > pointsMax) this.#thinOut(atMs);
+  }
+
+  #asMs(growth: number): number {
+    return this.#stoppedRate > 0 ? growth / this.#stoppedRate : 0;
+  }
+
+  /** Removes the point that leaves the smallest gap, in proportion to its age. */
+  #thinOut(nowMs: number): void {
+    const points = this.#points;
+    const gaps = points
+      .slice(1, -1)
+      .map(({ atMs }, at) => (points[at + 2]!.atMs - points[at]!.atMs) / (nowMs - atMs + spanMs));
+    const at = 1 + gaps.indexOf(Math.min(...gaps));
+    const { high, fall } = points.splice(at, 1)[0]!;
+    if (high > points[at]!.high) points[at] = { ...points[at]!, high, fall };
+  }
+
+  msUntil(limit: number, isStopped: boolean): number {
+    const now = this.#points.at(-1)!;
+    if (limit < 0) return Infinity;
+    if (now.value >= limit) return 0;
+    const base = this.#grownSince(limit) ?? (isStopped || this.#isNewNear(limit) ? this.#recent() : undefined);
+    if (base === undefined) return Infinity;
+    const elapsedMs = now.atMs - base.atMs;
+    const showsSpeed = base.records > 0 && elapsedMs >= spanMsMin;
+    const measured = showsSpeed ? (now.value - base.value) / elapsedMs : this.#stoppedRate;
+    const growth = this.#measure === 'ageMs' ? Math.min(1, measured) : measured;
+    const expiryMs = growth > 0 ? (limit - now.value) / growth : Infinity;
+    // All records of a burst have about the same age. So the age grows although the group will soon have read them.
+    const readRecords = showsSpeed ? base.records - now.records : 0;
+    return readRecords > 0 && (now.records * elapsedMs) / readRecords < expiryMs ? Infinity : expiryMs;
+  }
+
+  #pause(limit: number, { value }: HistoryPoint): number {
+    return Math.min(pauseShare * (limit - value), pauseMsMax * this.#stoppedRate);
+  }
+
+  /** The newest point that shows a speed, or else the oldest one. */
+  #recent(points: readonly HistoryPoint[] = this.#points): HistoryPoint | undefined {
+    const nowMs = this.#points.at(-1)!.atMs;
+    return points.findLast(({ atMs }) => nowMs - atMs >= spanMs) ?? points[0];
+  }
+
+  /** The point since which the backlog has grown by more than the tolerance. Undefined if there is none, or the growth has ended. */
+  #grownSince(limit: number): HistoryPoint | undefined {
+    const now = this.#points.at(-1)!;
+    const toleranceAt = (point: HistoryPoint): number =>
+      Math.min((limit - point.value) / 2, Math.max(2 * this.#fall, this.#pause(limit, point)));
+    const base = this.#recent(
+      this.#points.filter((point) => point.atMs < now.atMs && point.value < limit && now.value - point.value > toleranceAt(point)),
+    );
+    if (base === undefined) return undefined;
+    const since = this.#points.filter(({ atMs }) => atMs > base.atMs);
+    const peak = since.reduce((highest, point) => (point.high > highest.high ? point : highest));
+    // After a usual fall, the backlog needs some time and some samples to reach a new peak.
+    const intervalMs = now.atMs - this.#points.at(-2)!.atMs;
+    const lateMs = Math.max(spanMs, 4 * this.#asMs(peak.fall) + 2 * intervalMs);
+    const earlier = since.filter(({ atMs }) => now.atMs - atMs > lateMs).map(({ high }) => high);
+    const rise = peak.high - Math.max(0, ...earlier);
+    return rise > growthShareMin * lateMs * this.#stoppedRate ? base : undefined;
+  }
+
+  /** True if the history is too short for `#grownSince`, and has not shown that the group keeps up. */
+  #isNewNear(limit: number): boolean {
+    const first = this.#points[0]!;
+    const now = this.#points.at(-1)!;
+    const isNew = now.atMs - first.atMs <= 2 * this.#asMs(this.#pause(limit, first));
+    return isNew && now.value >= nearShare * limit && now.value - first.value >= 1.5 * this.#fall;
+  }
+}
+
+/** The forecast for one group in one partition. */
+export class ExpiryForecast {
+  readonly #ages = new BacklogHistory('ageMs');
+  readonly #sizes = new BacklogHistory('bytes');
+  #last: BacklogSample | undefined;
+  /** The committed offset has risen since the first sample, or since the last reset. */
+  #hasAdvanced = false;
+
+  add(sample: BacklogSample, limits: RetentionLimits): void {
+    const last = this.#last ?? sample;
+    if (sample.offset !== last.offset) this.#hasAdvanced = sample.offset > last.offset;
+    // A backlog cannot age faster than the clock. So the group was reset, or has got records with old timestamps.
+    const hasJumped = sample.ageMs - last.ageMs > sample.atMs - last.atMs + spanMsMin;
+    const restarts = hasJumped || sample.offset < last.offset || isUsual(sample, limits);
+    this.#ages.add(sample, restarts);
+    this.#sizes.add(sample, restarts);
+    this.#last = sample;
+  }
+
+  /**
+   * Counts from the last sample. Returns Infinity if the group keeps up. A group without members counts as stopped, unless it was seen to
+   * commit: consumers that assign partitions to themselves are no members.
+   */
+  msUntilExpiry(limits: RetentionLimits, hasMembers: boolean): number {
+    if (this.#last === undefined || isUsual(this.#last, limits)) return Infinity;
+    const isStopped = !hasMembers && !this.#hasAdvanced;
+    return Math.min(
+      this.#ages.msUntil(limits.retentionMs, isStopped),
+      this.#sizes.msUntil(limits.retentionBytes, isStopped),
+    );
+  }
+}
+
+function isUsual({ records, bytes, ageMs }: BacklogSample, limits: RetentionLimits): boolean {
   const isSmall = (value: number, limit: number): boolean => limit < 0 || value < usualShare * limit;
-  const isUsual = ageMs < usualAgeMs && isSmall(ageMs, retentionMs) && isSmall(bytes, retentionBytes);
-  if (records === 0 || isUsual) return Infinity;
-  const showsSpeed = earlier !== undefined && earlier.records > 0 && now.atMs - earlier.atMs >= spanMsMin;
-  const before = showsSpeed
-    ? earlier
-    : { atMs: now.atMs - Math.max(1, ageMs), records: 0, bytes: 0, ageMs: 0 };
-  const growth = (of: keyof BacklogSample): number => (now[of] - before[of]) / (now.atMs - before.atMs);
-  const expiryMs = Math.min(
-    msUntil(retentionMs, ageMs, Math.min(1, growth('ageMs'))),
-    msUntil(retentionBytes, bytes, growth('bytes')),
+  return (
+    records === 0 ||
+    (ageMs < usualAgeMs && isSmall(ageMs, limits.retentionMs) && isSmall(bytes, limits.retentionBytes))
   );
-  const catchUpMs = msUntil(records, 0, -growth('records'));
-  return catchUpMs < expiryMs ? Infinity : expiryMs;
 }

@@ -6,7 +6,7 @@ import { lossMarkOf } from '../../core/group/offsets/loss-mark.ts';
 import { joinedLosses } from '../../core/group/offsets/lost-records.ts';
 import type { TopicConfig } from '../../core/config/config-tables.ts';
 import { noLeader } from '../../core/metadata/partition-image.ts';
-import { type BacklogSample, msUntilExpiry } from '../../core/partition/expiry-forecast.ts';
+import { type BacklogSample, ExpiryForecast } from '../../core/partition/expiry-forecast.ts';
 import type { GroupRetention } from '../../../common/admin-api/group-status.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { describeBacklogsApi } from '../../../common/protocol/generated/describe-backlogs.ts';
@@ -18,15 +18,12 @@ import type { ReaderDependencies } from './reader-dependencies.ts';
 import { holdLimits } from './retention-holds.ts';
 
 const refreshMs = 5_000;
-/** The speed of a group is that of the last 30 to 60 seconds, if there are samples. */
-const spanMs = 30_000;
 const groupsPerTurn = 100;
 
 interface Trend {
-  /** The speed is measured since `earlier`. `later` takes its place when it is `spanMs` old. */
-  readonly earlier: BacklogSample;
-  readonly later: BacklogSample;
-  readonly expiresAtMs: number;
+  readonly forecast: ExpiryForecast;
+  /** Undefined if the leader gave no last sample. */
+  readonly expiresAtMs: number | undefined;
 }
 
 interface WatchedGroup {
@@ -45,16 +42,15 @@ interface GroupPosition {
 const keyOf = (topic: HostedTopic, partition: number): string => `${topic.id}/${partition}`;
 
 function nextTrend(
-  groupId: string,
+  { groupId, hasMembers }: { readonly groupId: string; readonly hasMembers: boolean },
   config: TopicConfig,
   sample: BacklogSample,
-  before: Trend | undefined,
+  forecast: ExpiryForecast = new ExpiryForecast(),
 ): Trend {
-  const { earlier = sample, later = sample } = before ?? {};
-  const bases = sample.atMs - later.atMs >= spanMs ? { earlier: later, later: sample } : { earlier, later };
+  forecast.add(sample, config);
   const limits = config.caudalRetentionKeepFor.includes(groupId) ? [config, holdLimits(config)] : [config];
-  const leftMs = Math.max(...limits.map((each) => msUntilExpiry(each, sample, bases.earlier)));
-  return { ...bases, expiresAtMs: config.cleanupPolicy.includes('delete') ? sample.atMs + leftMs : Infinity };
+  const leftMs = Math.max(...limits.map((each) => forecast.msUntilExpiry(each, hasMembers)));
+  return { forecast, expiresAtMs: config.cleanupPolicy.includes('delete') ? sample.atMs + leftMs : Infinity };
 }
 
 export class RetentionWatch {
@@ -75,13 +71,13 @@ export class RetentionWatch {
       group.askedMs = now;
       if (this.#due.push(groupId) === 1) timers.atEndOfTurn(() => void this.refresh(this.#due.splice(0)));
     }
-    const trend = group.trends.get(keyOf(topic, partition));
+    const expiresAtMs = group.trends.get(keyOf(topic, partition))?.expiresAtMs;
     const machine = groups.machineOf(groupId);
     const mark =
       machine?.shareGroup(groupId)?.topics.losses.get(topic.id)?.get(partition) ??
       (machine && lossMarkOf(machine.committed(groupId), { name: topic.name, topicId: topic.id }, partition));
     return {
-      expiresInSeconds: trend && Math.floor(Math.max(0, trend.expiresAtMs - now) / 1000),
+      expiresInSeconds: expiresAtMs === undefined ? undefined : Math.floor(Math.max(0, expiresAtMs - now) / 1000),
       lostRecords: mark?.records ?? 0,
       losses: joinedLosses(mark?.losses ?? []),
     };
@@ -166,20 +162,24 @@ export class RetentionWatch {
     asked: readonly GroupPosition[],
     into: ReadonlyMap<string, Map<string, Trend>>,
   ): Promise<void> {
-    const { calls, clock } = this.#dependencies;
+    const { calls, clock, groups } = this.#dependencies;
     if (calls.lacksOwnApis(leader)) return;
     const positions = asked.map(({ topic, partition, offset }) => ({ topicId: topic.id, partition, offset }));
     const response = await calls.ask(leader, describeBacklogsApi, { positions }, (request) =>
       describeBacklogs(this.#dependencies, request),
     );
-    for (const [index, { groupId, topic, partition }] of asked.entries()) {
+    for (const [index, { groupId, topic, partition, offset }] of asked.entries()) {
       const backlog = response?.backlogs[index];
-      if (backlog?.errorCode !== errorCode.NONE) continue;
       const key = keyOf(topic, partition);
-      const sample = { ...backlog, atMs: clock.monotonic() };
-      into
-        .get(groupId)!
-        .set(key, nextTrend(groupId, topic.config, sample, this.#groupOf(groupId).trends.get(key)));
+      const forecast = this.#groupOf(groupId).trends.get(key)?.forecast;
+      if (backlog?.errorCode !== errorCode.NONE) {
+        // The history of the group outlasts a change of the leader.
+        if (forecast !== undefined) into.get(groupId)!.set(key, { forecast, expiresAtMs: undefined });
+        continue;
+      }
+      const hasMembers = (groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) > 0;
+      const sample = { ...backlog, offset, atMs: clock.monotonic() };
+      into.get(groupId)!.set(key, nextTrend({ groupId, hasMembers }, topic.config, sample, forecast));
     }
   }
 }

@@ -1,4 +1,5 @@
 /** The route of the overview. Its size does not grow with the number of topics or groups. */
+import { byUrgency } from '../../api/group-urgency.ts';
 import { overviewSchema } from '../../api/overview.ts';
 import { summaryOf } from '../groups/detail.ts';
 import type { Routes } from '../http/routes.ts';
@@ -25,7 +26,7 @@ export function overviewRoutes(routes: Routes): void {
       const facts = await controllerFacts(identity, snapshot);
       const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
       const groups = [...snapshot.groups.values()].sort(
-        (left, right) => (right.lagMs ?? 0) - (left.lagMs ?? 0) || (right.lag ?? 0) - (left.lag ?? 0),
+        (left, right) => byUrgency(left, right) || (right.lag ?? 0) - (left.lag ?? 0),
       );
       const lagging = groups.filter(({ type, lag = 0 }) => type !== 'share' && lag > 0);
       const queues = groups.filter(({ type }) => type === 'share');

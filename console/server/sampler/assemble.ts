@@ -2,6 +2,7 @@
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import type { MetadataResponse } from '../../../common/protocol/generated/metadata.ts';
 import type { Ages } from './ages.ts';
+import type { Forecasts } from './forecasts.ts';
 import type { Queues } from './queues.ts';
 import type { Rates } from './rates.ts';
 import {
@@ -23,6 +24,7 @@ export interface SnapshotSources {
   readonly rates: Rates;
   readonly ages: Pick<Ages, 'of'>;
   readonly queues: Pick<Queues, 'of'>;
+  readonly forecasts: Pick<Forecasts, 'of'>;
 }
 
 type Answered = ReadonlyMap<number, BrokerAnswer>;
@@ -129,7 +131,7 @@ function topicsOf({ metadata, rates }: SnapshotSources, answered: Answered): Map
 }
 
 function groupsOf(
-  { atMs, rates, ages, queues }: SnapshotSources,
+  { atMs, rates, ages, queues, forecasts }: SnapshotSources,
   answered: Answered,
   topics: ReadonlyMap<string, SampledTopic>,
 ): Map<string, SampledGroup> {
@@ -181,6 +183,7 @@ function groupsOf(
         positions,
         lag: sumOf(positions, ({ lag }) => lag),
         lagMs: maxOf(positions, ({ lagMs }) => lagMs),
+        expiresInMs: forecasts.of(groupId, atMs),
       });
     }
   return groups;

@@ -8,6 +8,7 @@ import type { MetadataResponse } from '../../../common/protocol/generated/metada
 import type { Identity } from '../identity/identity.ts';
 import { Ages } from './ages.ts';
 import { assemble } from './assemble.ts';
+import { Forecasts } from './forecasts.ts';
 import { History, type SampledSeries } from './history.ts';
 import { Queues } from './queues.ts';
 import { Rates } from './rates.ts';
@@ -30,6 +31,7 @@ const metadataPatienceMs = 400;
 const silenceMs = 3_000;
 const agesWaitMs = 150;
 const queuesWaitMs = 300;
+const forecastsWaitMs = 100;
 
 export class Sampler {
   readonly #identity: Identity;
@@ -37,6 +39,7 @@ export class Sampler {
   readonly #surveys: Surveys;
   readonly #ages: Ages;
   readonly #queues: Queues;
+  readonly #forecasts: Forecasts;
   readonly #rates = new Rates();
   readonly #totals = new History(5_000);
   readonly #topicRates = new History(idleRoundMs);
@@ -59,6 +62,8 @@ export class Sampler {
     this.#ages = new Ages(this.#cluster);
     const ofQueues = identity.newCluster();
     this.#queues = new Queues(ofQueues);
+    const ofForecasts = identity.newCluster();
+    this.#forecasts = new Forecasts(ofForecasts);
     this.#surveys = new Surveys(this.#cluster, () => {
       if (this.#running === undefined && this.#latest !== undefined) this.#latest = this.#assemble();
     });
@@ -66,6 +71,7 @@ export class Sampler {
       clearTimeout(this.#timer);
       this.#cluster.close();
       ofQueues.close();
+      ofForecasts.close();
     });
   }
 
@@ -127,6 +133,8 @@ export class Sampler {
     await within(queuesWaitMs, this.#queues.lookUp(this.#surveys.answers));
     let snapshot = this.#assemble();
     if ((await within(agesWaitMs, this.#ages.lookUp())) !== false) snapshot = this.#assemble();
+    if ((await within(forecastsWaitMs, this.#forecasts.lookUp(snapshot.groups.values()))) !== false)
+      snapshot = this.#assemble();
     this.#record(snapshot);
     this.#latest = snapshot;
     return snapshot;
@@ -154,6 +162,7 @@ export class Sampler {
       rates: this.#rates,
       ages: this.#ages,
       queues: this.#queues,
+      forecasts: this.#forecasts,
     });
   }
 

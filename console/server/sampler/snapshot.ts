@@ -74,6 +74,8 @@ export interface SampledGroup {
   /** The sum of the known lags, and the largest known age. */
   readonly lag: number | undefined;
   readonly lagMs: number | undefined;
+  /** The time until its first unread record expires, if its coordinator forecasts that. */
+  readonly expiresInMs?: number | undefined;
 }
 
 export interface SilentBroker {

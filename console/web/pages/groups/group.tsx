@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
+import { dangerMs } from '../../../api/group-urgency.ts';
 import type { GroupDetail } from '../../../api/groups.ts';
 import { path, request } from '../../data/api.ts';
 import { usePoll } from '../../data/hooks.ts';
@@ -15,12 +16,10 @@ import { Badge, CodeBlock, PageHeader, Stat, Stats, Time } from '../../ui/layout
 import { Loaded, Notice } from '../../ui/states.tsx';
 import { toast } from '../../ui/toasts.tsx';
 import { Queue } from '../queues/queue.tsx';
-import { groupName, GroupState, lagTone } from './marks.tsx';
+import { expiryText, groupName, GroupState, lagTone } from './marks.tsx';
 import { OwnerNotice } from './owner.tsx';
 import { ResetDialog } from './reset.tsx';
 import {
-  dangerMs,
-  expiryText,
   LossesCard,
   MembersCard,
   PartitionsCard,

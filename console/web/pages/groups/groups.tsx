@@ -1,6 +1,7 @@
 /** The list of groups. */
 import type { JSX } from 'preact';
 
+import { byUrgency } from '../../../api/group-urgency.ts';
 import type { GroupList, GroupSummary } from '../../../api/groups.ts';
 import { usePoll } from '../../data/hooks.ts';
 import { GapNotice } from '../../ui/gaps.tsx';
@@ -8,7 +9,7 @@ import { Card, PageHeader } from '../../ui/layout.tsx';
 import { Empty, Loaded } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
 import { QueuesCard } from '../queues/backlog.tsx';
-import { GroupLink, GroupState, lagColumns } from './marks.tsx';
+import { ExpiryNotice, GroupCell, GroupState, lagColumns } from './marks.tsx';
 
 const topicsText = (topics: readonly string[]): string =>
   topics.length > 3
@@ -22,7 +23,7 @@ const columns: readonly Column<GroupSummary>[] = [
   {
     id: 'name',
     title: 'Group',
-    cell: (group) => <GroupLink group={group} />,
+    cell: (group) => <GroupCell group={group} />,
     sort: ({ groupId }) => groupId,
   },
   {
@@ -48,14 +49,14 @@ export default function Groups(): JSX.Element {
         {({ groups, gaps }) => (
           <>
             <GapNotice gaps={gaps} missing="Some groups, and the lag in some partitions, may be missing." />
+            <ExpiryNotice groups={groups} />
             <Card flush>
               <Table
                 label="Groups"
-                rows={groups.filter(({ type }) => type !== 'share')}
+                rows={groups.filter(({ type }) => type !== 'share').sort(byUrgency)}
                 columns={columns}
                 rowKey={({ groupId }) => groupId}
                 search={({ groupId, topics }) => `${groupId} ${topics.join(' ')}`}
-                defaultSort="-behind"
                 empty={
                   <Empty icon="group" title={groups.length === 0 ? 'No groups' : 'No consumer groups'}>
                     A group appears when a consumer with a <code>group.id</code> joins it, or commits an

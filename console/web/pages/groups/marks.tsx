@@ -1,11 +1,13 @@
 /** Small parts that all pages with groups share. */
 import type { JSX } from 'preact';
 
+import { byUrgency, dangerMs } from '../../../api/group-urgency.ts';
 import type { GroupSummary } from '../../../api/groups.ts';
 import { path } from '../../data/api.ts';
 import { Link } from '../../shell/router.tsx';
 import { formatCount, formatDuration } from '../../ui/format.ts';
 import { Badge, type Tone } from '../../ui/layout.tsx';
+import { Notice } from '../../ui/states.tsx';
 import type { Column } from '../../ui/table.tsx';
 
 const states: Readonly<Record<string, readonly [string, Tone]>> = {
@@ -61,3 +63,39 @@ export const lagColumns: readonly Column<Pick<GroupSummary, 'lag' | 'lagMs'>>[] 
     sort: ({ lagMs }) => lagMs,
   },
 ];
+
+export const expiryText = (ms: number): string => (ms === 0 ? 'now' : `in ${formatDuration(ms)}`);
+
+/** The name of a group in a list, with its warning. */
+export function GroupCell({ group }: { group: GroupSummary }): JSX.Element {
+  const { expiresInMs = Infinity } = group;
+  return (
+    <>
+      <GroupLink group={group} />
+      {expiresInMs < dangerMs && (
+        <div>
+          <Badge tone="warn">records expire {expiryText(expiresInMs)}</Badge>
+        </div>
+      )}
+    </>
+  );
+}
+
+const namedGroupsMax = 5;
+
+/** Names the groups that will soon lose records, the most urgent first. */
+export function ExpiryNotice({ groups }: { groups: readonly GroupSummary[] }): JSX.Element | null {
+  const warned = groups.filter(({ expiresInMs = Infinity }) => expiresInMs < dangerMs).sort(byUrgency);
+  if (warned.length === 0) return null;
+  return (
+    <Notice tone="warn" title="Unread records will expire">
+      {warned.slice(0, namedGroupsMax).map((group) => (
+        <div key={group.groupId}>
+          The group {groupName(group.groupId)} loses records {expiryText(group.expiresInMs!)}, at its present speed.
+        </div>
+      ))}
+      {warned.length > namedGroupsMax && <div>More groups will lose records later.</div>}
+      Add consumers, or raise the retention of their topics.
+    </Notice>
+  );
+}

@@ -1,14 +1,15 @@
 /** The tables on the page of a group. */
 import type { JSX } from 'preact';
 
+import { dangerMs } from '../../../api/group-urgency.ts';
 import type { GroupDetail, LostRange, MemberDetail, PartitionProgress } from '../../../api/groups.ts';
 import { path, withQuery } from '../../data/api.ts';
 import { Link } from '../../shell/router.tsx';
-import { formatCount, formatDuration } from '../../ui/format.ts';
+import { formatCount } from '../../ui/format.ts';
 import { Badge, Card, Time } from '../../ui/layout.tsx';
 import { Empty } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { exact, lagColumns, TopicLink } from './marks.tsx';
+import { exact, expiryText, lagColumns, TopicLink } from './marks.tsx';
 
 type GroupProps = { readonly group: GroupDetail };
 
@@ -102,10 +103,6 @@ const retentionColumn: Column<PartitionProgress> = {
     </>
   ),
 };
-
-/** An earlier expiry gets a warning. */
-export const dangerMs = 86_400_000;
-export const expiryText = (ms: number): string => (ms === 0 ? 'now' : `in ${formatDuration(ms)}`);
 
 /** Many members have the same client id. The end of the member id tells them apart. */
 function namesOf(members: readonly MemberDetail[]): Map<string | undefined, string> {

@@ -11,7 +11,7 @@ import { HistoryCard } from '../../ui/history-card.tsx';
 import { Card, CodeBlock, PageHeader, Stat, Stats } from '../../ui/layout.tsx';
 import { Loaded } from '../../ui/states.tsx';
 import { type Column, Table } from '../../ui/table.tsx';
-import { GroupLink, GroupState, lagColumns } from '../groups/marks.tsx';
+import { ExpiryNotice, GroupCell, GroupState, lagColumns } from '../groups/marks.tsx';
 import { QueuesCard } from '../queues/backlog.tsx';
 import { DisksCard } from './disks.tsx';
 import { HealthBanner } from './health.tsx';
@@ -20,7 +20,7 @@ import { MovesCard } from './moves.tsx';
 type OverviewProps = { readonly overview: ClusterOverview };
 
 const groupColumns: readonly Column<GroupSummary>[] = [
-  { id: 'name', title: 'Group', cell: (group) => <GroupLink group={group} /> },
+  { id: 'name', title: 'Group', cell: (group) => <GroupCell group={group} /> },
   { id: 'state', title: 'State', optional: true, cell: ({ state }) => <GroupState state={state} /> },
   ...lagColumns,
 ];
@@ -50,7 +50,6 @@ const LaggingCard = ({ overview: { laggingGroups, groupCount } }: OverviewProps)
       rows={laggingGroups}
       columns={groupColumns}
       rowKey={({ groupId }) => groupId}
-      defaultSort="-behind"
       empty={
         <p class="card-body muted">
           {groupCount === 0 ? 'No group reads yet.' : 'No consumer group has a known lag.'}
@@ -89,6 +88,7 @@ export default function Overview(): JSX.Element {
           <>
             <HealthBanner health={overview.health} />
             <GapNotice gaps={overview.gaps} missing="Some groups, disks and traffic may be missing." />
+            <ExpiryNotice groups={[...overview.laggingGroups, ...overview.queues]} />
             <Figures overview={overview} />
             {overview.topicCount === 0 && <FirstSteps />}
             <div class="columns">
