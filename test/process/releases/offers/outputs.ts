@@ -22,9 +22,9 @@ export const notSampled: Readonly<Record<string, string>> = {
   'transaction abort-hanging': 'it needs a transaction that its coordinator has lost',
   console: 'it does not end; test/process/console/safety.test.ts checks the fields of its line',
   dev: 'it does not end; test/process/cli/dev.test.ts checks the fields of its line',
-  'restore list': 'it needs a bucket; test/clients/remote/restore.test.ts checks its fields',
-  'restore point': 'it needs a bucket; test/clients/remote/restore.test.ts checks its fields',
-  'restore run': 'it needs a bucket; test/clients/remote/restore.test.ts checks its fields',
+  'restore list': 'it needs a bucket; test/process/releases/bucket.test.ts compares its fields',
+  'restore point': 'it needs a bucket; test/process/releases/bucket.test.ts compares its fields',
+  'restore run': 'it needs a bucket; test/process/releases/bucket.test.ts compares its fields',
   'topic elect-leader': 'it needs a partition that has lost its in-sync replicas',
 };
 

@@ -1,0 +1,166 @@
+/**
+ * A release fills a bucket: a tiered topic, a restore point, a share group and a deleted topic. Today's broker opens its folder, and another
+ * one is restored from a copy of its bucket. Both serve the same data, continue the queue, and undelete the topic.
+ */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { listDeletedTopics } from '../../../client/admin/deleted-topics.ts';
+import type { Cluster } from '../../../client/cluster.ts';
+import { shareOffsets } from '../../../client/share/share-offsets.ts';
+import { foreignClient } from '../../clients/releases/foreign-client.ts';
+import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
+import { logBytesIn } from '../../support/log-bytes.ts';
+import { ownClient } from '../../support/own-client.ts';
+import { patienceMs } from '../../support/patience.ts';
+import { mustRun, removeFolder, temporaryFolder } from '../../support/process.ts';
+import { fillQueue, QueueWorker } from '../../support/queue.ts';
+import { mustHold } from '../../support/violation.ts';
+import { StrictS3 } from '../contract/strict-s3.ts';
+import { eventually } from '../traps/trial.ts';
+import { contentsOf, textOf } from './contents.ts';
+import { differences } from './offers/offer.ts';
+import { outputOffers, schemaOfSample } from './offers/schemas.ts';
+import { type Build, buildOf, releases, skipWithoutCommit, today } from './releases.ts';
+import { quickSettings, SampleData } from './sample-data.ts';
+
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
+
+/** One broker with a bucket of its own. */
+interface Site {
+  readonly broker: CaudalPeer;
+  readonly bucket: StrictS3;
+  readonly client: Cluster;
+  /** The options of `caudal restore` for the bucket. */
+  readonly access: string;
+}
+
+async function newSite(context: TestContext, { program }: Build, copied?: Site): Promise<Site> {
+  const bucket = await StrictS3.start(context, {});
+  for (const [key, bytes] of copied?.bucket.objects ?? []) bucket.objects.set(key, bytes);
+  const folder = await temporaryFolder('keys');
+  const keys = join(folder, 'keys');
+  await writeFile(keys, 'AWS_ACCESS_KEY_ID=the-id\nAWS_SECRET_ACCESS_KEY=the-secret\n');
+  const broker = await caudalPeer({
+    program,
+    args: ['--node-id', '1'],
+    settings: {
+      ...quickSettings,
+      'share.coordinator.state.topic.num.partitions': '1',
+      'log.retention.check.interval.ms': '300',
+      'caudal.topic.undelete.ms': '3600000',
+      'caudal.remote.url': 's3://logs/shop',
+      'caudal.remote.endpoint': bucket.endpoint,
+      'caudal.remote.credentials': keys,
+    },
+  });
+  const client = ownClient(broker.bootstrap, { requestTimeoutMs: patienceMs, retryTimeoutMs: patienceMs });
+  context.after(async () => {
+    client.close();
+    await broker.remove();
+    await removeFolder(folder);
+  });
+  const access = `--bucket s3://logs/shop --endpoint ${bucket.endpoint} --credentials ${keys}`;
+  return { broker, bucket, client, access };
+}
+
+/** Runs a command of the build that the broker of the site has, and returns its JSON. */
+async function command({ broker: { program, bootstrap } }: Site, words: string): Promise<unknown> {
+  const args = [...program.slice(1), ...words.split(' '), '--output', 'json'];
+  const env = { CAUDAL_BOOTSTRAP_SERVERS: bootstrap };
+  return JSON.parse((await mustRun(program[0]!, args, { env, timeoutMs: patienceMs })).stdout.toString());
+}
+
+/** The list of a release lacks the output of commands that need a bucket. */
+function assertSameFields(before: unknown, now: unknown): void {
+  const [old, present] = [before, now].map((value) => new Map(outputOffers('', schemaOfSample(value))));
+  assert.deepEqual(differences(old!, present!), []);
+}
+
+/** Takes records from the queue, and returns their values and delivery counts. */
+async function work({ broker }: Site, verdicts: Parameters<QueueWorker['take']>[0]): Promise<string[]> {
+  const worker = await QueueWorker.start(broker.bootstrap, 'jobs');
+  try {
+    const taken = await worker.take(verdicts);
+    return taken.map(({ record, deliveryCount }) => `${textOf(record.value)}#${deliveryCount}`);
+  } finally {
+    await worker.close();
+  }
+}
+
+async function fill(site: Site, data: SampleData): Promise<void> {
+  await data.writeAll();
+  for (const topic of ['clicks', 'mistake']) {
+    await data.create(topic, 1, tiered);
+    for (const round of [1, 2, 3]) await data.write(topic, 0, { a: `${topic} ${round}`, b: null });
+  }
+  for (const topic of ['clicks', 'mistake'])
+    await eventually(
+      () => logBytesIn(join(site.broker.dataFolder, `${topic}-0`)),
+      (bytes) => bytes === 0,
+    );
+  await fillQueue(site.client, 'jobs', { values: ['a', 'b', 'c', 'd', 'e'] });
+  await work(site, ['accept', 'release', 'reject', 'accept']);
+  await command(site, 'topic delete mistake --yes');
+}
+
+async function stateOf({ client }: Site): Promise<object> {
+  const { partitions, topicIds, groups, settings, clusterId } = await contentsOf(client);
+  return {
+    clusterId,
+    topicIds,
+    partitions,
+    billing: groups['billing'],
+    topicSettings: Object.entries(settings).filter(([name]) => !name.startsWith('broker ')),
+    queue: (await shareOffsets(client, 'jobs')).map(({ startOffset, lag }) => [startOffset, lag]),
+    deleted: (await listDeletedTopics(client)).map(({ name, topicId, deletedAtMs }) => [name, topicId, deletedAtMs]),
+  };
+}
+
+/** Starts the broker, and asserts that it has all data and can go on with it. */
+async function assertContinues(site: Site, expected: object, data: SampleData): Promise<void> {
+  await site.broker.start();
+  assert.deepEqual(await site.client.retry(() => stateOf(site)), expected);
+  assert.deepEqual(await work(site, ['accept', 'accept']), ['b#2', 'e#1']);
+  await command(site, 'topic undelete mistake');
+  data.assertIn(await site.client.retry(() => contentsOf(site.client)));
+}
+
+for (const release of releases().filter(({ offers }) => offers.has('command caudal restore run'))) {
+  const title = `today's broker opens the folder of ${release.name} with its bucket, and is restored from that bucket`;
+  test(title, { skip: await skipWithoutCommit(release) }, async (context) => {
+    const old = await buildOf(release.commit);
+    const first = await newSite(context, old);
+    const data = new SampleData(first.client, foreignClient(first.broker.bootstrap));
+    await first.broker.start();
+    await fill(first, data).finally(() => data.close());
+    const point = await command(first, 'restore point');
+    const state = await stateOf(first);
+    await first.broker.kill();
+
+    const restored = await newSite(context, today, first);
+    const byRelease = await newSite(context, old, first);
+    await mustHold(title, async () => {
+      for (const words of ['restore list', 'restore run --node-id 1 --data-dir FOLDER']) {
+        const [before, now] = await Promise.all(
+          [byRelease, restored].map((site) =>
+            command(site, `${words.replace('FOLDER', site.broker.dataFolder)} ${site.access}`),
+          ),
+        );
+        assertSameFields(before, now);
+      }
+      first.broker.program = today.program;
+      await Promise.all([first, restored].map((site) => assertContinues(site, state, data)));
+      assertSameFields(point, await command(first, 'restore point'));
+    });
+    if (release.commit !== releases().at(-1)!.commit) return;
+
+    const upgraded = await stateOf(first);
+    await first.broker.stop();
+    first.broker.program = old.program;
+    await first.broker.start();
+    await mustHold(title, async () => assert.deepEqual(await first.client.retry(() => stateOf(first)), upgraded));
+  });
+}
