@@ -155,12 +155,16 @@ export const batchBytesMax: number = 100 * mib;
 
 /** Limits of tiered topics. */
 export interface BucketLimits {
-  /** Records in one object. One batch may exceed it. */
+  /** Records in one object, and at most a sixteenth of the memory limit of the process. One batch may exceed it. */
   readonly objectBytesMax: number;
-  /** Memory for the uploads in flight. */
+  /** Memory for the uploads in flight, and at most an eighth of the memory limit. */
   readonly uploadBytesMax: number;
-  /** Memory for all readers of the bucket. */
+  /** Memory for the downloads of all readers, and at most an eighth of the memory limit. */
   readonly readBytesMax: number;
+  /** Memory for records of the bucket in responses that are not sent yet, and at most a sixteenth of the memory limit. */
+  readonly responseBytesMax: number;
+  /** While that memory is used up, a response has only this much of the bucket, or one batch. So each reader goes on, but slowly. */
+  readonly smallResponseBytes: number;
   /** On a fuller disk, uploaded segments are dropped before the end of their local retention. */
   readonly diskPercentMax: number;
   /** A put that seemed to fail, or one of a former leader, may still create an object. A listing after this time finds it. */
@@ -171,9 +175,23 @@ export const bucketLimits: BucketLimits = {
   objectBytesMax: 64 * mib,
   uploadBytesMax: 192 * mib,
   readBytesMax: 128 * mib,
+  responseBytesMax: 128 * mib,
+  smallResponseBytes: 256 * kib,
   diskPercentMax: 80,
   lateRequestMs: 3_600_000,
 };
+
+/** The limits of a process with this memory limit. They take less than half of it, with the free memory of the pool. */
+export function bucketLimitsWithin(memoryBytesMax: number = Infinity): BucketLimits {
+  const share = (divisor: number): number => Math.max(1, Math.floor(memoryBytesMax / divisor / mib)) * mib;
+  return {
+    ...bucketLimits,
+    objectBytesMax: Math.min(bucketLimits.objectBytesMax, share(16)),
+    uploadBytesMax: Math.min(bucketLimits.uploadBytesMax, share(8)),
+    readBytesMax: Math.min(bucketLimits.readBytesMax, share(8)),
+    responseBytesMax: Math.min(bucketLimits.responseBytesMax, share(16)),
+  };
+}
 
 /** Limits of the stored state of share groups. */
 export const shareStateLimits: Readonly<

@@ -23,4 +23,6 @@ export interface BrokerPorts {
   readonly logger: Logger;
   /** Only if the settings name a bucket. */
   readonly bucket?: ObjectStore;
+  /** The memory limit of the process, such as that of its container. Undefined without one. */
+  readonly memoryBytesMax?: number | undefined;
 }

@@ -5,7 +5,7 @@ import { ChunkPool } from '../../common/base/chunk.ts';
 import type { ConfigCache } from '../core/config/config-cache.ts';
 import { isRetired } from '../core/metadata/fold.ts';
 import type { MetadataImage } from '../core/metadata/image.ts';
-import { batchBytesMax, bucketLimits, storageLimits as limits } from '../limits.ts';
+import { batchBytesMax, bucketLimitsWithin, storageLimits as limits } from '../limits.ts';
 import { FilePool } from '../log/segment/file-pool.ts';
 import {
   type KnownPartition,
@@ -23,7 +23,7 @@ import { storedTopic } from '../core/metadata/topics.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
-  readonly ports: Pick<BrokerPorts, 'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket'>;
+  readonly ports: Pick<BrokerPorts, 'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket' | 'memoryBytesMax'>;
   readonly directory: string;
   readonly image: MetadataImage;
   readonly configs: ConfigCache;
@@ -69,7 +69,7 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   const pool = new ChunkPool({
     chunkBytesMin: limits.poolChunkBytesMin,
     // An upload returns the memory of a whole object at once, and the next one needs it again.
-    freeBytesMax: limits.poolFreeBytesMax + (ports.bucket === undefined ? 0 : bucketLimits.objectBytesMax),
+    freeBytesMax: limits.poolFreeBytesMax + (ports.bucket === undefined ? 0 : bucketLimitsWithin(ports.memoryBytesMax).objectBytesMax),
   });
   const walFolder = `${directory}/wal`;
   const foreign = !disk.exists(walFolder);

@@ -12,7 +12,7 @@ import { isInternalTopic } from '../../core/metadata/topic-name.ts';
 import { hasBucketTag } from '../../core/remote/fetch-tags.ts';
 import { clusterPrefix, partitionPrefix } from '../../core/remote/object-key.ts';
 import { isTiered } from '../../core/remote/tiering-rules.ts';
-import { bucketLimits } from '../../limits.ts';
+import { bucketLimitsWithin } from '../../limits.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import type { TimestampedOffset } from '../../log/read/offset-lookup.ts';
 import type { RetentionFacts } from '../../log/retention.ts';
@@ -119,7 +119,7 @@ export class TieredStorage implements Tiering {
     this.calls = calls;
     this.check = check;
     this.copyRate = rate;
-    this.buffers = new ReadBuffers(pool, ports.clock, bucketLimits.readBytesMax);
+    this.buffers = new ReadBuffers(pool, ports.clock, bucketLimitsWithin(ports.memoryBytesMax));
     this.feature = new BucketFeature(options);
     this.#local = new LocalRetention(store);
     this.removed = new RemovedObjects({

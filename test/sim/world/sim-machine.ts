@@ -54,6 +54,8 @@ export class SimMachine {
   diskSlowness = 1;
   /** False: its brokers have no bucket, although the world has one. */
   hasBucket = true;
+  /** The memory limit that its brokers are told of. Nothing enforces it. */
+  memoryBytesMax: number | undefined;
   readonly #world: MachineSurroundings;
   readonly #prng: Prng;
   #life: Life;
@@ -69,7 +71,7 @@ export class SimMachine {
 
   /** Ports of the current process. */
   get ports(): Life['ports'] {
-    const { ports } = this.#life;
+    const ports = { ...this.#life.ports, memoryBytesMax: this.memoryBytesMax };
     const bucket = this.hasBucket ? this.#world.bucket?.open(ports.timers) : undefined;
     return bucket === undefined ? ports : { ...ports, bucket };
   }

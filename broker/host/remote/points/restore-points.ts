@@ -5,6 +5,7 @@ import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { savePartitionsApi } from '../../../../common/protocol/generated/save-partitions.ts';
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
+import { bucketLimitsWithin } from '../../../limits.ts';
 import type { BrokerPeers } from '../../broker-peers.ts';
 import { BrokerCalls } from '../../protection/broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
@@ -27,7 +28,8 @@ const tickMs = 1_000;
 /** Uploads wait for the first answer about the owner. */
 const firstTicksMs = 100;
 const attempts = 6;
-const copiesInFlight = 8;
+/** A copy of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
+const copyMemoryBytes = 24 << 20;
 
 export class RestorePoints {
   readonly jobs: SaveJobs;
@@ -53,7 +55,8 @@ export class RestorePoints {
         checksChecksums: () => check.checksChecksums === true,
       });
     const store = storeWith(attempts);
-    const copying = new ConcurrencyLimit(copiesInFlight);
+    const { uploadBytesMax } = bucketLimitsWithin(ports.memoryBytesMax);
+    const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / copyMemoryBytes)));
     // The put or delete that waits for the answer is repeated itself.
     const ownership = new Ownership({
       ...options,

@@ -1,7 +1,9 @@
-// The memory of all readers of the bucket. Responses get copies, so a client that does not read its response holds none of it.
+// The memory of all readers of the bucket. Responses get copies, which have a limit of their own. So a client that does not
+// read its response holds no download. It can only make the responses of others smaller.
 
-import type { Chunk, ChunkPool } from '../../../../common/base/chunk.ts';
+import { Chunk, type ChunkPool } from '../../../../common/base/chunk.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
+import type { BucketLimits } from '../../../limits.ts';
 
 /** A downloaded range of an object. */
 export interface ReadBuffer {
@@ -21,20 +23,44 @@ const aheadShare = 0.75;
 export class ReadBuffers {
   /** Includes running downloads. */
   bytes = 0;
+  /** The copies that responses still hold. */
+  responseBytes = 0;
   /** Number of running and queued downloads. */
   loads = 0;
   /** Number of logs that have ranges. They share the memory. */
   logs = 0;
   readonly bytesMax: number;
   readonly pool: ChunkPool;
+  readonly #limits: BucketLimits;
   readonly #clock: Pick<Clock, 'monotonic'>;
   /** The one that was used longest ago is first. */
   readonly #buffers = new Set<ReadBuffer>();
 
-  constructor(pool: ChunkPool, clock: Pick<Clock, 'monotonic'>, bytesMax: number) {
+  constructor(pool: ChunkPool, clock: Pick<Clock, 'monotonic'>, limits: BucketLimits) {
     this.pool = pool;
     this.#clock = clock;
-    this.bytesMax = bytesMax;
+    this.#limits = limits;
+    this.bytesMax = limits.readBytesMax;
+  }
+
+  /** The bytes that a response may take now. A response that has no records yet always gets some. */
+  responseRoom(isEmpty: boolean): number {
+    const { responseBytesMax, smallResponseBytes } = this.#limits;
+    const free = responseBytesMax - this.responseBytes;
+    // The size of a chunk is a power of two.
+    const room = free < smallResponseBytes ? 0 : 2 ** Math.floor(Math.log2(free));
+    return isEmpty ? Math.max(room, smallResponseBytes) : room;
+  }
+
+  /** The copy counts until its chunk is released. */
+  copyForResponse(batches: Uint8Array): Chunk {
+    const pooled = this.pool.take(batches.length);
+    pooled.bytes.set(batches);
+    this.responseBytes += pooled.bytes.length;
+    return new Chunk(pooled.bytes, () => {
+      this.responseBytes -= pooled.bytes.length;
+      pooled.release();
+    });
   }
 
   /** Undefined if there is no room now. The caller passes the chunk to `use` or `free`. */

@@ -82,8 +82,11 @@ export class RemoteReader {
     if (log.closed || offset < log.logStartOffset || !log.isRemote(offset)) return nothingRead;
     if (offset >= wanted.limitOffset) return nothingRead;
     this.usedAt = clock.monotonic();
+    const room = buffers.responseRoom(wanted.minOneBatch);
+    if (room === 0) return nothingRead;
     const range = this.#rangeWith(offset);
-    if (range?.content !== undefined) return this.#serve(range, wanted);
+    if (range?.content !== undefined)
+      return this.#serve(range, { ...wanted, maxBytes: Math.min(wanted.maxBytes, room) });
     if (range !== undefined || this.#loads.has(offset)) return undefined;
     const failure = this.#failures.get(offset);
     if (failure !== undefined && failure.until > this.usedAt) {
@@ -143,8 +146,7 @@ export class RemoteReader {
     const batches =
       span.start < content.length ? bytes.subarray(span.start, span.end) : this.#gap(plan, wanted);
     if (batches.length === 0) return nothingRead;
-    const chunk = buffers.pool.take(batches.length);
-    chunk.bytes.set(batches);
+    const chunk = buffers.copyForResponse(batches);
     const parts = [chunk.bytes.subarray(0, batches.length)];
     const end = nextOffsetOf(parts);
     const aborted = overlapping(plan.aborted, offset, end);

@@ -279,7 +279,7 @@ export class LedObjects {
     const from = this.uploaded!.end;
     const bytes = bytesBetween(log, from, pendingEnd);
     const pace = {
-      objectBytesMax: bucketLimits.objectBytesMax,
+      objectBytesMax: this.#context.uploads.limits.objectBytesMax,
       intervalMs: config().caudalRemoteIntervalMs,
       retentionCheckMs: config().logRetentionCheckIntervalMs,
     };

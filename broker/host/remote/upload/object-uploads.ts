@@ -8,7 +8,7 @@ import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import { batchBytes, batchLeaderEpoch } from '../../../../common/protocol/record-batch.ts';
 import { describeBlock, encodeTrailer, type ObjectBlock } from '../../../core/remote/object-format.ts';
 import { objectKey, type RemoteObject } from '../../../core/remote/object-key.ts';
-import { bucketLimits } from '../../../limits.ts';
+import { type BucketLimits, bucketLimitsWithin } from '../../../limits.ts';
 import type { LogStore } from '../../../log/log-store.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
 import { abortedBetween, readCold } from '../../../log/read/log-reader.ts';
@@ -19,7 +19,7 @@ import type { BucketCheck } from '../bucket-check.ts';
 import type { TransferRate } from '../transfer-rate.ts';
 
 export interface ObjectUploadsOptions {
-  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c'>;
+  readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'memoryBytesMax'>;
   readonly calls: BucketCalls;
   readonly check: BucketCheck;
   readonly rate: TransferRate;
@@ -63,19 +63,22 @@ function ofEpoch(batches: Uint8Array, epoch: number): Uint8Array {
 }
 
 export class ObjectUploads {
+  readonly limits: BucketLimits;
   readonly #options: ObjectUploadsOptions;
   readonly #pace: CatchUpPace;
   readonly #waiting: { readonly bytes: number; readonly admit: () => void }[] = [];
-  #freeBytes = bucketLimits.uploadBytesMax;
+  #freeBytes: number;
 
   constructor(options: ObjectUploadsOptions) {
     this.#options = options;
+    this.limits = bucketLimitsWithin(options.ports.memoryBytesMax);
+    this.#freeBytes = this.limits.uploadBytesMax;
     this.#pace = new CatchUpPace(options.ports.clock);
   }
 
   /** Undefined if nothing was uploaded, because the log has changed. Rejects with ObjectStoreError, DiskError and CorruptLogError. */
   async upload(order: UploadOrder): Promise<RemoteObject | undefined> {
-    const { objectBytesMax, uploadBytesMax } = bucketLimits;
+    const { objectBytesMax, uploadBytesMax } = this.limits;
     // The chunk of a block may be half empty.
     const bytes = Math.min(
       objectBytesMax,
