@@ -23,7 +23,10 @@ import { storedTopic } from '../core/metadata/topics.ts';
 import { undeleteVersion } from '../core/metadata/features.ts';
 
 export interface PartitionLogsOptions extends Pick<OpenStoreOptions, 'onStep'> {
-  readonly ports: Pick<BrokerPorts, 'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket' | 'memoryBytesMax'>;
+  readonly ports: Pick<
+    BrokerPorts,
+    'disk' | 'crc32c' | 'clock' | 'random' | 'logger' | 'bucket' | 'memoryBytesMax'
+  >;
   readonly directory: string;
   readonly image: MetadataImage;
   readonly configs: ConfigCache;
@@ -69,7 +72,9 @@ export async function openPartitionLogs(options: PartitionLogsOptions): Promise<
   const pool = new ChunkPool({
     chunkBytesMin: limits.poolChunkBytesMin,
     // An upload returns the memory of a whole object at once, and the next one needs it again.
-    freeBytesMax: limits.poolFreeBytesMax + (ports.bucket === undefined ? 0 : bucketLimitsWithin(ports.memoryBytesMax).objectBytesMax),
+    freeBytesMax:
+      limits.poolFreeBytesMax +
+      (ports.bucket === undefined ? 0 : bucketLimitsWithin(ports.memoryBytesMax).objectBytesMax),
   });
   const walFolder = `${directory}/wal`;
   const foreign = !disk.exists(walFolder);

@@ -110,7 +110,8 @@ export const overviewSchema: Schema<ClusterOverview> = schema(
     rateHistory: part(seriesSchema('The rate.')),
     byteRateHistory: part(seriesSchema('The byte rate.')),
     laggingGroups: Type.Array(part(groupSummarySchema), {
-      description: 'Eight groups, without share groups: those whose unread records expire within a day, and then those that lag most in time.',
+      description:
+        'Eight groups, without share groups: those whose unread records expire within a day, and then those that lag most in time.',
     }),
     queues: Type.Array(part(groupSummarySchema), {
       description: 'Eight share groups, in the same order.',

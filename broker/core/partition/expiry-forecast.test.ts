@@ -29,7 +29,10 @@ function forecastsOf(reader: Reader, watch: Watch): Map<number, number> {
   for (let second = 0; second <= seconds; second += every) {
     const offset = Math.min(second, Math.floor(reader(second)));
     const records = second - offset;
-    forecast.add({ atMs: second * 1000, offset, records, bytes: records * 100, ageMs: records * 1000 }, limits);
+    forecast.add(
+      { atMs: second * 1000, offset, records, bytes: records * 100, ageMs: records * 1000 },
+      limits,
+    );
     found.set(second, forecast.msUntilExpiry(limits, hasMembers) / 1000);
   }
   return found;
@@ -65,7 +68,8 @@ const steadyReaders: Readonly<Record<string, () => Reader>> = {
   'commits every 10 minutes': () => committingEach(10 * minute, steady),
   'commits every hour': () => committingEach(hour, steady),
   'commits at random': () => committingAtRandom(1, 2 * minute, steady),
-  'reads in bursts': () => (second) => steady(second - (second % 900) + Math.max(0, (second % 900) - 840) * 15),
+  'reads in bursts': () => (second) =>
+    steady(second - (second % 900) + Math.max(0, (second % 900) - 840) * 15),
   'catches up': () => committingEach(47, (second) => steady(second * 1.05)),
 };
 
@@ -78,7 +82,10 @@ for (const [what, reader] of Object.entries(steadyReaders))
 
 test('a nightly job without members has no forecast once it was seen to commit', () => {
   const watch = { limits: byTime(7 * day), seconds: 30 * day, every: 5 * minute, hasMembers: false };
-  const found = warnings(committingEach(day, (second) => second), watch);
+  const found = warnings(
+    committingEach(day, (second) => second),
+    watch,
+  );
   assert.deepEqual([found[0], found.at(-1)], [5 * minute, day - 5 * minute]);
 });
 
@@ -90,8 +97,14 @@ test('a group without members counts as stopped in the first sample', () => {
 test('a group whose members are stuck is warned after an hour, or after a tenth of its time', () => {
   for (const limitsOf of [byTime, bySize]) {
     const ofDay = forecastsOf(() => 0, { limits: limitsOf(day), seconds: 2 * hour });
-    assert.deepEqual([ofDay.get(hour - minute), ofDay.get(hour + 2 * minute)], [Infinity, 23 * hour - 2 * minute]);
-    assert.equal(forecastsOf(() => 0, { limits: limitsOf(hour), seconds: hour }).get(7 * minute), 53 * minute);
+    assert.deepEqual(
+      [ofDay.get(hour - minute), ofDay.get(hour + 2 * minute)],
+      [Infinity, 23 * hour - 2 * minute],
+    );
+    assert.equal(
+      forecastsOf(() => 0, { limits: limitsOf(hour), seconds: hour }).get(7 * minute),
+      53 * minute,
+    );
   }
 });
 
@@ -101,7 +114,11 @@ test('a slow group is warned without a break, long before its loss and with abou
       for (const every of [5, 5 * minute]) {
         const lossAt = (day - hour) / (1 - speed);
         const reader = committingEach(commitSeconds, (second) => speed * second - hour);
-        const found = forecastsOf(reader, { limits: byTime(day), seconds: Math.min(0.95 * lossAt, 2 * day), every });
+        const found = forecastsOf(reader, {
+          limits: byTime(day),
+          seconds: Math.min(0.95 * lossAt, 2 * day),
+          every,
+        });
         for (const [second, left] of found)
           if (second > 0.1 * lossAt)
             assert.ok(
@@ -115,14 +132,22 @@ test('near the limit, a slow group is warned from the first sample on, and a ste
   const watch = { limits: byTime(6 * hour), seconds: hour };
   const slow = committingEach(3, (second) => second / 4 - 5 * hour);
   assert.equal(warnings(slow, watch).length, hour / 5 + 1);
-  assert.ok(warnings(committingEach(20, (second) => second - 5 * hour), watch).every((second) => second < 20));
+  assert.ok(
+    warnings(
+      committingEach(20, (second) => second - 5 * hour),
+      watch,
+    ).every((second) => second < 20),
+  );
 });
 
 test('the forecast ends within two minutes when a group catches up or keeps its new distance', () => {
   for (const speed of [1, 1.2, 5]) {
     const reader: Reader = (second) => speed * Math.max(0, second - 5 * hour);
     const found = warnings(committingEach(3, reader), { limits: byTime(day), seconds: 8 * hour });
-    assert.ok(found.includes(5 * hour) && found.at(-1)! < 5 * hour + 2 * minute, `speed ${speed}: ${found.at(-1)}`);
+    assert.ok(
+      found.includes(5 * hour) && found.at(-1)! < 5 * hour + 2 * minute,
+      `speed ${speed}: ${found.at(-1)}`,
+    );
   }
 });
 
@@ -140,7 +165,10 @@ test('a group that is reset to old records and catches up has no forecast', () =
 test('a group that reads a burst has a forecast only if it will not finish in time', () => {
   const leftAfter = (read: number): number => {
     const forecast = new ExpiryForecast();
-    for (const [atMs, offset] of [[0, 0], [60_000, read]] as const)
+    for (const [atMs, offset] of [
+      [0, 0],
+      [60_000, read],
+    ] as const)
       forecast.add({ atMs, offset, records: 300 - offset, bytes: 1, ageMs: 70_000 + atMs }, byTime(600));
     return forecast.msUntilExpiry(byTime(600), true);
   };

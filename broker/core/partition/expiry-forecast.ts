@@ -103,7 +103,8 @@ class BacklogHistory {
     const now = this.#points.at(-1)!;
     if (limit < 0) return Infinity;
     if (now.value >= limit) return 0;
-    const base = this.#grownSince(limit) ?? (isStopped || this.#isNewNear(limit) ? this.#recent() : undefined);
+    const base =
+      this.#grownSince(limit) ?? (isStopped || this.#isNewNear(limit) ? this.#recent() : undefined);
     if (base === undefined) return Infinity;
     const elapsedMs = now.atMs - base.atMs;
     const showsSpeed = base.records > 0 && elapsedMs >= spanMsMin;
@@ -131,7 +132,10 @@ class BacklogHistory {
     const toleranceAt = (point: HistoryPoint): number =>
       Math.min((limit - point.value) / 2, Math.max(2 * this.#fall, this.#pause(limit, point)));
     const base = this.#recent(
-      this.#points.filter((point) => point.atMs < now.atMs && point.value < limit && now.value - point.value > toleranceAt(point)),
+      this.#points.filter(
+        (point) =>
+          point.atMs < now.atMs && point.value < limit && now.value - point.value > toleranceAt(point),
+      ),
     );
     if (base === undefined) return undefined;
     const since = this.#points.filter(({ atMs }) => atMs > base.atMs);

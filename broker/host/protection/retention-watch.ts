@@ -77,7 +77,8 @@ export class RetentionWatch {
       machine?.shareGroup(groupId)?.topics.losses.get(topic.id)?.get(partition) ??
       (machine && lossMarkOf(machine.committed(groupId), { name: topic.name, topicId: topic.id }, partition));
     return {
-      expiresInSeconds: expiresAtMs === undefined ? undefined : Math.floor(Math.max(0, expiresAtMs - now) / 1000),
+      expiresInSeconds:
+        expiresAtMs === undefined ? undefined : Math.floor(Math.max(0, expiresAtMs - now) / 1000),
       lostRecords: mark?.records ?? 0,
       losses: joinedLosses(mark?.losses ?? []),
     };

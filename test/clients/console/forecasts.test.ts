@@ -19,10 +19,16 @@ test('the demo warns of the loss of analytics on the overview and the list, and 
   context.after(() => stopChild(child, 'SIGTERM', patienceMs));
   await dev.until(() => dev.out.length > 0);
   const { bootstrapServers } = JSON.parse(dev.out[0]!) as { readonly bootstrapServers: string };
-  const [running, browser] = await Promise.all([startConsole({ bootstrap: bootstrapServers }), startBrowser()]);
+  const [running, browser] = await Promise.all([
+    startConsole({ bootstrap: bootstrapServers }),
+    startBrowser(),
+  ]);
   try {
     const page = await newPage(browser, context);
-    for (const [address, table] of [['', 'Lagging groups'], ['groups', 'Groups']] as const) {
+    for (const [address, table] of [
+      ['', 'Lagging groups'],
+      ['groups', 'Groups'],
+    ] as const) {
       await page.goto(running.url + address);
       await page.getByText(/^The group analytics loses records in /).waitFor();
       const first = page.getByRole('table', { name: table, exact: true }).locator('tbody tr').first();
@@ -34,7 +40,10 @@ test('the demo warns of the loss of analytics on the overview and the list, and 
     for (let answer = 0; answer < 8; answer++, await sleep(500)) {
       const { lagMs = 0, partitions } = await running.json<GroupDetail>('/groups/fraud-check');
       assert.ok(lagMs > 1_800_000, String(lagMs));
-      assert.deepEqual(partitions.flatMap(({ expiresInMs }) => expiresInMs ?? []), []);
+      assert.deepEqual(
+        partitions.flatMap(({ expiresInMs }) => expiresInMs ?? []),
+        [],
+      );
     }
   } finally {
     await running.stop();

@@ -115,7 +115,11 @@ async function stateOf({ client }: Site): Promise<object> {
     billing: groups['billing'],
     topicSettings: Object.entries(settings).filter(([name]) => !name.startsWith('broker ')),
     queue: (await shareOffsets(client, 'jobs')).map(({ startOffset, lag }) => [startOffset, lag]),
-    deleted: (await listDeletedTopics(client)).map(({ name, topicId, deletedAtMs }) => [name, topicId, deletedAtMs]),
+    deleted: (await listDeletedTopics(client)).map(({ name, topicId, deletedAtMs }) => [
+      name,
+      topicId,
+      deletedAtMs,
+    ]),
   };
 }
 
@@ -161,6 +165,8 @@ for (const release of releases().filter(({ offers }) => offers.has('command caud
     await first.broker.stop();
     first.broker.program = old.program;
     await first.broker.start();
-    await mustHold(title, async () => assert.deepEqual(await first.client.retry(() => stateOf(first)), upgraded));
+    await mustHold(title, async () =>
+      assert.deepEqual(await first.client.retry(() => stateOf(first)), upgraded),
+    );
   });
 }

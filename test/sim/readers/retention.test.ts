@@ -37,22 +37,25 @@ scenario('a group at half the speed of the producer is told when it will lose re
   assert.ok((await group.retention()).lostRecords > 0);
 });
 
-scenario('a group that keeps its distance with few commits has no forecast, until it stops', async (actors) => {
-  const group = await ReadingGroup.start(actors, { 'retention.ms': '1200000' });
-  const forecasts = new Set<number>();
-  await group.write(70);
-  for (let position = 40; position <= 160; position += 40) {
-    await group.commit(position);
-    for (let seconds = 0; seconds < 40; seconds += 5) {
-      forecasts.add((await group.retention()).expiresInSeconds);
-      await group.write(5);
+scenario(
+  'a group that keeps its distance with few commits has no forecast, until it stops',
+  async (actors) => {
+    const group = await ReadingGroup.start(actors, { 'retention.ms': '1200000' });
+    const forecasts = new Set<number>();
+    await group.write(70);
+    for (let position = 40; position <= 160; position += 40) {
+      await group.commit(position);
+      for (let seconds = 0; seconds < 40; seconds += 5) {
+        forecasts.add((await group.retention()).expiresInSeconds);
+        await group.write(5);
+      }
     }
-  }
-  assert.deepEqual([...forecasts], [Infinity]);
-  await actors.cluster.world.sleep(300_000);
-  const { expiresInSeconds } = await group.retention();
-  assert.ok(expiresInSeconds > 820 && expiresInSeconds < 900, `${expiresInSeconds} s instead of 830`);
-});
+    assert.deepEqual([...forecasts], [Infinity]);
+    await actors.cluster.world.sleep(300_000);
+    const { expiresInSeconds } = await group.retention();
+    assert.ok(expiresInSeconds > 820 && expiresInSeconds < 900, `${expiresInSeconds} s instead of 830`);
+  },
+);
 
 scenario(
   'a loss is kept when the consumer jumps over it at once and its coordinator dies',

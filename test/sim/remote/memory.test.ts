@@ -52,14 +52,23 @@ async function readRecords({ client }: TieredStage, count: number): Promise<void
   }
 }
 
-async function fill(stage: TieredStage, topic: FoldingTopic, ofPartitions: readonly number[], count: number): Promise<void> {
+async function fill(
+  stage: TieredStage,
+  topic: FoldingTopic,
+  ofPartitions: readonly number[],
+  count: number,
+): Promise<void> {
   for (const partition of ofPartitions)
     for (let batch = 0; batch < count; batch++)
       assert.equal(await topic.send({ partition, value: 'v'.repeat(valueBytes) }), batch);
   await stage.admin.set('topic', 'remote.storage.enable', 'true');
 }
 
-const untilUploaded = ({ cluster }: TieredStage, ofPartitions: readonly number[], count: number): Promise<void> =>
+const untilUploaded = (
+  { cluster }: TieredStage,
+  ofPartitions: readonly number[],
+  count: number,
+): Promise<void> =>
   cluster.until(() => ofPartitions.every((one) => cluster.log(1, orders, one).localStartOffset === count));
 
 const oneReplica = { ...tiered, 'remote.storage.enable': 'false', 'min.insync.replicas': 1 };
@@ -70,11 +79,17 @@ const limitMemory = ({ cluster }: TieredStage): void => {
 scenario(
   '50 readers of the bucket stay within their share of the memory limit, and all get their records',
   async (stage) => {
-    const topic = await FoldingTopic.create(stage, partitions.map(() => [1]), oneReplica);
+    const topic = await FoldingTopic.create(
+      stage,
+      partitions.map(() => [1]),
+      oneReplica,
+    );
     await fill(stage, topic, partitions, batches);
     await untilUploaded(stage, partitions, batches);
     const most = watchPool(stage);
-    const all = Array.from({ length: readers }, (_, at) => readRecords(stage, at === 0 ? partitions.length * batches : 3));
+    const all = Array.from({ length: readers }, (_, at) =>
+      readRecords(stage, at === 0 ? partitions.length * batches : 3),
+    );
     await Promise.all(all);
     // An eighth for downloads, a sixteenth for responses, and one small response for each reader.
     const bound = memoryBytesMax / 8 + memoryBytesMax / 16 + (readers * mib) / 4;
@@ -88,7 +103,11 @@ scenario(
 scenario(
   'uploads stay within their share of the memory limit',
   async (stage) => {
-    const topic = await FoldingTopic.create(stage, partitions.map(() => [1]), oneReplica);
+    const topic = await FoldingTopic.create(
+      stage,
+      partitions.map(() => [1]),
+      oneReplica,
+    );
     stage.bucket.latencyMs = 500;
     await fill(stage, topic, partitions, 3 * batches);
     const most = watchPool(stage);

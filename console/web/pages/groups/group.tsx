@@ -19,13 +19,7 @@ import { Queue } from '../queues/queue.tsx';
 import { expiryText, groupName, GroupState, lagTone } from './marks.tsx';
 import { OwnerNotice } from './owner.tsx';
 import { ResetDialog } from './reset.tsx';
-import {
-  LossesCard,
-  MembersCard,
-  PartitionsCard,
-  TopicsCard,
-  totalOf,
-} from './tables.tsx';
+import { LossesCard, MembersCard, PartitionsCard, TopicsCard, totalOf } from './tables.tsx';
 
 const reasons: Readonly<Record<string, string>> = {
   member_joined: 'A member joined',

@@ -91,7 +91,8 @@ export function ExpiryNotice({ groups }: { groups: readonly GroupSummary[] }): J
     <Notice tone="warn" title="Unread records will expire">
       {warned.slice(0, namedGroupsMax).map((group) => (
         <div key={group.groupId}>
-          The group {groupName(group.groupId)} loses records {expiryText(group.expiresInMs!)}, at its present speed.
+          The group {groupName(group.groupId)} loses records {expiryText(group.expiresInMs!)}, at its present
+          speed.
         </div>
       ))}
       {warned.length > namedGroupsMax && <div>More groups will lose records later.</div>}
