@@ -103,13 +103,14 @@ class BacklogHistory {
     const now = this.#points.at(-1)!;
     if (limit < 0) return Infinity;
     if (now.value >= limit) return 0;
-    const base =
-      this.#grownSince(limit) ?? (isStopped || this.#isNewNear(limit) ? this.#recent() : undefined);
+    const grownSince = this.#grownSince(limit);
+    const base = grownSince ?? (isStopped || this.#isNewNear(limit) ? this.#recent() : undefined);
     if (base === undefined) return Infinity;
     const elapsedMs = now.atMs - base.atMs;
     const showsSpeed = base.records > 0 && elapsedMs >= spanMsMin;
     const measured = showsSpeed ? (now.value - base.value) / elapsedMs : this.#stoppedRate;
-    const growth = this.#measure === 'ageMs' ? Math.min(1, measured) : measured;
+    const ageGrowth = grownSince === undefined ? 1 : Math.min(1, measured);
+    const growth = this.#measure === 'ageMs' ? ageGrowth : measured;
     const expiryMs = growth > 0 ? (limit - now.value) / growth : Infinity;
     // All records of a burst have about the same age. So the age grows although the group will soon have read them.
     const readRecords = showsSpeed ? base.records - now.records : 0;

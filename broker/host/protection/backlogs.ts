@@ -2,7 +2,7 @@
 
 import { bytesFrom } from '../../log/read/bytes-behind.ts';
 import { markersMax, readDataEnd } from '../../log/read/data-end.ts';
-import { writtenAt } from '../../log/read/record-age.ts';
+import { evenlyWrittenAt } from '../../log/read/record-age.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { errorCode } from '../../../common/protocol/error-codes.ts';
 import {
@@ -24,7 +24,7 @@ async function backlogAt(
   const { logStartOffset } = log;
   const [next, end] = [Math.max(offset, logStartOffset), leader.highWatermark];
   if (next >= end) return backlog();
-  const written = writtenAt(log, next);
+  const written = evenlyWrittenAt(log, next);
   if (written === undefined) return backlog({ errorCode: errorCode.OFFSET_NOT_AVAILABLE });
   const bytes = bytesFrom(log, next) ?? Math.ceil((log.size * (end - next)) / (end - logStartOffset));
   const ageMs = Math.max(0, Math.ceil(clock.wall() - written));

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LogFixture, timedBatch } from '../../../test/sim/log/log-fixture.ts';
-import { timestampNear } from './record-age.ts';
+import { evenlyWrittenAt, timestampNear } from './record-age.ts';
 
 test('returns the first timestamp of the batch when the record is in the tail', () => {
   const fixture = new LogFixture();
@@ -36,4 +36,17 @@ test('returns undefined when the producer set no timestamp', () => {
   const fixture = new LogFixture();
   fixture.append(timedBatch([-1]));
   assert.equal(timestampNear(fixture.log, 0), undefined);
+});
+
+test('spreads the offsets evenly between two entries of the time index, but not over a long pause', () => {
+  const fixture = new LogFixture({ segmentBytes: 1 << 20, indexIntervalBytes: 1 << 20 });
+  for (const times of [[100], [200, 300, 400, 500], [7_200_000, 7_200_100]]) {
+    fixture.append(timedBatch(times));
+    fixture.log.roll();
+  }
+  fixture.log.tail.clear();
+  assert.deepEqual(
+    [0, 1, 2, 3, 4, 5].map((offset) => evenlyWrittenAt(fixture.log, offset)),
+    [100, 200, 300, 400, 500, 7_200_100],
+  );
 });

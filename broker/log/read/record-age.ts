@@ -27,6 +27,28 @@ export function writtenAt(log: PartitionLog, offset: number): number | undefined
   return near < 0 ? undefined : Math.min(near, newestTime ?? near);
 }
 
+/** In a longer gap of the time index, the producers have probably paused. */
+const evenGapMsMax = 20 * 60_000;
+
+/** Like `writtenAt`, but between two entries of the time index it rises with each offset. So it shows the speed of a slow reader. */
+export function evenlyWrittenAt(log: PartitionLog, offset: number): number | undefined {
+  const written = writtenAt(log, offset);
+  if (written === undefined || log.isRemote(offset) || inTail(log, offset) !== undefined) return written;
+  const at = log.segmentIndexFor(offset);
+  const { timeIndex, baseOffset } = log.segments[at]!;
+  const next = timeIndex?.lookupAt(offset - baseOffset);
+  if (next === undefined) return written;
+  const endOfPrevious = {
+    timestamp: log.segments[at - 1]?.knownMaxTimestamp ?? -Infinity,
+    relativeOffset: -1,
+  };
+  const before = timeIndex!.lookupBelow(next.timestamp) ?? endOfPrevious;
+  const gapMs = next.timestamp - before.timestamp;
+  if (gapMs <= 0 || gapMs > evenGapMsMax) return written;
+  const laterOffsets = baseOffset + next.relativeOffset - offset;
+  return written - (gapMs * laterOffsets) / (next.relativeOffset - before.relativeOffset);
+}
+
 function inTail(log: PartitionLog, offset: number): number | undefined {
   const index = log.tail.find(offset);
   const run = index < 0 ? undefined : log.tail.at(index);
@@ -39,5 +61,5 @@ function inTail(log: PartitionLog, offset: number): number | undefined {
 
 function inIndex(log: PartitionLog, offset: number): number | undefined {
   const segment = log.segments[log.segmentIndexFor(offset)];
-  return segment?.timestampUpTo(offset) ?? segment?.knownMaxTimestamp;
+  return segment?.timeIndex?.lookupAt(offset - segment.baseOffset)?.timestamp ?? segment?.knownMaxTimestamp;
 }

@@ -304,9 +304,9 @@ export class Segment {
     return (this.#lastWriteTime ??= this.#context.files.use(this.logPath).modifiedMs());
   }
 
-  /** Upper bound for the timestamp of the record at `offset`. Undefined when the indexes are not in memory or end before it. */
-  timestampUpTo(offset: number): number | undefined {
-    return this.#indexes?.times.lookupAt(offset - this.baseOffset)?.timestamp;
+  /** Undefined when the indexes are not in memory. */
+  get timeIndex(): Pick<TimeIndex, 'lookupAt' | 'lookupBelow'> | undefined {
+    return this.#indexes?.times;
   }
 
   /** Position of a batch at or before the one with the record at `offset`, while the indexes are in memory. */

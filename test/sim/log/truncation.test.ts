@@ -275,7 +275,7 @@ test('a truncation reads only the end of its segment, and the indexes stay right
     const { maxTimestamp } = await active.timedIndexes(config.indexIntervalBytes);
     assert.deepEqual(maxTimestamp, { timestamp: newest, offset: times.indexOf(newest) });
     assert.ok(active.positionNear(Infinity)! < active.size);
-    assert.equal(active.timestampUpTo(times.length), undefined);
+    assert.equal(active.timeIndex!.lookupAt(times.length - active.baseOffset), undefined);
   }
 });
 
