@@ -2,7 +2,7 @@
 # Clients on this machine connect to 127.0.0.1:9092, and other services to kafka:19092. See docs/docker.md.
 services:
   kafka:
-    image: caudal:0.1.0
+    image: caudal:0.2.0
     build: ..
     ports: ["127.0.0.1:${PORT:-9092}:9092"]
     volumes: ["data:/var/lib/caudal"]
@@ -17,7 +17,7 @@ services:
       timeout: 30s
 
   init:
-    image: caudal:0.1.0
+    image: caudal:0.2.0
     # The service above builds the image.
     pull_policy: never
     depends_on:

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   podSelector:
     matchLabels:
@@ -41,8 +41,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   maxUnavailable: 1
   # An unhealthy pod does not block the drain of its node.
@@ -65,8 +65,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 ---
 # Source: caudal/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -79,8 +79,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 rules:
   - apiGroups:
     - caudal.dev
@@ -284,8 +284,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -311,8 +311,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -336,8 +336,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -360,8 +360,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -384,8 +384,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -409,8 +409,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   selector:
     app.kubernetes.io/name: caudal
@@ -433,8 +433,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   replicas: 1
   selector:
@@ -450,8 +450,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -463,7 +463,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
@@ -475,7 +475,7 @@ spec:
               value: info
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
-              value: caudal:0.1.0
+              value: caudal:0.2.0
             # The peers that may connect to the admin port of the brokers.
             - name: CAUDAL_ADMIN_CLIENTS
               value: "{\"operator\":{\"namespaceSelector\":{\"matchLabels\":{\"kubernetes.io/metadata.name\":\"streams\"}},\"podSelector\":{\"matchLabels\":{\"app.kubernetes.io/component\":\"operator\",\"app.kubernetes.io/instance\":\"caudal-test\",\"app.kubernetes.io/name\":\"caudal\"}}}}"
@@ -536,8 +536,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   config:
     log.retention.hours: 48
@@ -556,8 +556,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     caudal.dev/installation: ""
   annotations:
     caudal.dev/namespaces: ""
@@ -574,8 +574,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   clusterRef:
     name: main
@@ -592,8 +592,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   clusterRef:
     name: main
@@ -613,8 +613,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -632,8 +632,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -650,8 +650,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -689,8 +689,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -724,8 +724,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -751,8 +751,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -779,8 +779,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -811,8 +811,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -839,8 +839,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -853,7 +853,7 @@ spec:
   automountServiceAccountToken: false
   containers:
     - name: ready
-      image: caudal:0.1.0
+      image: caudal:0.2.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -886,8 +886,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -900,7 +900,7 @@ spec:
   automountServiceAccountToken: false
   initContainers:
     - name: produce
-      image: caudal:0.1.0
+      image: caudal:0.2.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -929,7 +929,7 @@ spec:
               fieldPath: metadata.uid
   containers:
     - name: consume
-      image: caudal:0.1.0
+      image: caudal:0.2.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -960,8 +960,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-5"
@@ -977,8 +977,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -988,7 +988,7 @@ spec:
       serviceAccountName: caudal-test-crds
       containers:
         - name: crds
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1018,8 +1018,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-20"
@@ -1035,8 +1035,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1046,7 +1046,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: pull-image
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1075,8 +1075,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-5"
@@ -1092,8 +1092,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -1103,7 +1103,7 @@ spec:
       serviceAccountName: caudal-test-release
       containers:
         - name: release
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   podSelector:
     matchLabels:
@@ -41,8 +41,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   maxUnavailable: 1
   # An unhealthy pod does not block the drain of its node.
@@ -65,8 +65,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 ---
 # Source: caudal/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -79,8 +79,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 rules:
   - apiGroups:
     - caudal.dev
@@ -284,8 +284,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -311,8 +311,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [caudal.dev]
@@ -336,8 +336,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -360,8 +360,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -384,8 +384,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -409,8 +409,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   selector:
     app.kubernetes.io/name: caudal
@@ -433,8 +433,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
 spec:
   replicas: 1
   selector:
@@ -450,8 +450,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -463,7 +463,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: operator
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
@@ -475,7 +475,7 @@ spec:
               value: info
             # The default image of brokers.
             - name: CAUDAL_BROKER_IMAGE
-              value: caudal:0.1.0
+              value: caudal:0.2.0
             # The peers that may connect to the admin port of the brokers.
             - name: CAUDAL_ADMIN_CLIENTS
               value: "{\"operator\":{\"namespaceSelector\":{\"matchLabels\":{\"kubernetes.io/metadata.name\":\"streams\"}},\"podSelector\":{\"matchLabels\":{\"app.kubernetes.io/component\":\"operator\",\"app.kubernetes.io/instance\":\"caudal-test\",\"app.kubernetes.io/name\":\"caudal\"}}}}"
@@ -536,8 +536,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     caudal.dev/installation: ""
   annotations:
     caudal.dev/namespaces: ""
@@ -554,8 +554,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -573,8 +573,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -591,8 +591,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -630,8 +630,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -665,8 +665,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-10"
@@ -692,8 +692,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -720,8 +720,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -752,8 +752,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-10"
@@ -780,8 +780,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -794,7 +794,7 @@ spec:
   automountServiceAccountToken: false
   containers:
     - name: ready
-      image: caudal:0.1.0
+      image: caudal:0.2.0
       imagePullPolicy: IfNotPresent
       securityContext:
         allowPrivilegeEscalation: false
@@ -827,8 +827,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-5"
@@ -844,8 +844,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -855,7 +855,7 @@ spec:
       serviceAccountName: caudal-test-crds
       containers:
         - name: crds
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -885,8 +885,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-20"
@@ -902,8 +902,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -913,7 +913,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: pull-image
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -942,8 +942,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-weight: "-5"
@@ -959,8 +959,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
-        helm.sh/chart: caudal-0.1.0
+        app.kubernetes.io/version: 0.2.0
+        helm.sh/chart: caudal-0.2.0
     spec:
       restartPolicy: Never
       securityContext:
@@ -970,7 +970,7 @@ spec:
       serviceAccountName: caudal-test-release
       containers:
         - name: release
-          image: caudal:0.1.0
+          image: caudal:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

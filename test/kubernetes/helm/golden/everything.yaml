@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   podSelector:
@@ -46,8 +46,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   maxUnavailable: 1
@@ -71,8 +71,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     example.org/role: caudal
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 rules:
   - apiGroups:
@@ -119,8 +119,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
@@ -147,8 +147,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -173,8 +173,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -198,8 +198,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 rules:
   - apiGroups:
@@ -223,8 +223,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 rules:
   - apiGroups:
@@ -415,8 +415,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 rules:
   - apiGroups:
@@ -607,8 +607,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -632,8 +632,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -657,8 +657,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -683,8 +683,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   selector:
@@ -708,8 +708,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   replicas: 2
@@ -726,9 +726,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.1.0
+        helm.sh/chart: caudal-0.2.0
         team: data
       annotations:
         example.org/note: hello
@@ -854,8 +854,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   zones:
@@ -874,8 +874,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
     caudal.dev/installation: ""
   annotations:
@@ -893,8 +893,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   selector:
@@ -920,8 +920,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   namespaceSelector:
@@ -951,8 +951,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     release: prometheus
     team: data
 spec:
@@ -1367,8 +1367,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     release: prometheus
     team: data
 spec:
@@ -1395,8 +1395,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     release: prometheus
     team: data
 spec:
@@ -1428,8 +1428,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
 spec:
   clusterRef:
@@ -1450,8 +1450,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1470,8 +1470,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1489,8 +1489,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1529,8 +1529,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1555,8 +1555,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1583,8 +1583,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1612,8 +1612,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1645,8 +1645,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1676,8 +1676,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1707,8 +1707,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1736,8 +1736,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1765,8 +1765,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -1794,9 +1794,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.1.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -1852,9 +1852,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
     example.org/pool: tools
-    helm.sh/chart: caudal-0.1.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: test
@@ -1937,8 +1937,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -1955,9 +1955,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.1.0
+        helm.sh/chart: caudal-0.2.0
         team: data
       annotations:
         example.org/note: hello
@@ -2011,8 +2011,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -2029,9 +2029,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.1.0
+        helm.sh/chart: caudal-0.2.0
         team: data
       annotations:
         example.org/note: hello
@@ -2084,8 +2084,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: caudal
     app.kubernetes.io/part-of: caudal
-    app.kubernetes.io/version: 0.1.0
-    helm.sh/chart: caudal-0.1.0
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: caudal-0.2.0
     team: data
   annotations:
     helm.sh/hook: pre-delete
@@ -2102,9 +2102,9 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: caudal
         app.kubernetes.io/part-of: caudal
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
         example.org/pool: tools
-        helm.sh/chart: caudal-0.1.0
+        helm.sh/chart: caudal-0.2.0
         team: data
       annotations:
         example.org/note: hello
