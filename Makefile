@@ -197,14 +197,19 @@ cuts: $(INSTALLED)
 	CAUDAL_CUTS=16000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/crash/store-crash.test.ts
 	CAUDAL_WAL_SEEDS=20 CAUDAL_HISTORIES=300 CAUDAL_SEED=$${SEED:-1} node --test test/sim/log/{wal-power-cuts,compaction-histories}.test.ts
 
-## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, 500 of share groups, and 100 of replication and of
+## worlds: runs 1,000 simulations of brokers, clusters and clients, and of the metadata quorum, 300 of the whole product, and 100 of replication and of
 ## undelete, with random faults
 worlds: $(INSTALLED)
 	CAUDAL_SEEDS=1000 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{brokers/brokers,cluster/cluster,cluster/compaction,quorum/quorum,raft/raft,broker-life/broker-life,formation/formation}.test.ts
 	GROUP_RUNS=20000 node --test test/sim/groups/groups.test.ts
-	CAUDAL_SEEDS=500 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{share/share,remote/remote}.test.ts
+	CAUDAL_SEEDS=300 CAUDAL_SEED=$${SEED:-1} node --test test/sim/product/product.test.ts
 	CAUDAL_SEEDS=100 CAUDAL_SEED=$${SEED:-1} node --test test/sim/{replication/replication,undelete/undelete}.test.ts
 	CAUDAL_TIERED=1 CAUDAL_SEEDS=30 CAUDAL_SEED=$${SEED:-1} node --test test/sim/fold/fold.test.ts
+
+.PHONY: explore
+## explore: simulates the whole product with new seeds for an hour, MINUTES=n for others, and goes on after a failure; the first seed is SEED
+explore: $(INSTALLED)
+	node test/sim/product/explore.ts $${SEED:-$$RANDOM$$RANDOM} $${MINUTES:-60}
 
 .PHONY: hunts
 ## hunts: plants all bugs in all simulations

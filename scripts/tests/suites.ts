@@ -16,7 +16,7 @@ const unitFolders = 'common,broker,client,operator,console,cli,scripts,bench';
 
 /** The folders of test/sim that run brokers, or their state machines, under faults. */
 const worlds =
-  'world,stories,scenario,rules,interleavings,balance,broker-life,brokers,cluster,controller,fold,formation,groups,ordering,quorum,raft,readers,remote,replication,share,share-stories,transactions,undelete';
+  'world,stories,scenario,rules,interleavings,balance,broker-life,brokers,cluster,controller,fold,formation,groups,ordering,product,quorum,raft,readers,remote,replication,share-stories,transactions,undelete';
 
 /** The tests of some subjects, whatever they need. */
 const about = (...subjects: readonly string[]): string[] =>
@@ -36,7 +36,7 @@ export const suites: readonly Suite[] = [
       'test/process/contract/!(object-store-*).test.ts',
       'test/support/hunt/planted-bug.test.ts',
       'test/sim/{world,stories,share-stories,readers,interleavings}/*.test.ts',
-      'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,remote/remote}.test.ts',
+      'test/sim/{cluster/cluster,raft/raft,formation/formation,ordering/ordering,product/product-short}.test.ts',
       'test/sim/{balance/random-clusters,fold/stories,undelete/stories}.test.ts',
       'test/sim/transactions/{txn-machine,txn-shard}.test.ts',
       'test/sim/remote/topic-restore.test.ts',

@@ -1,5 +1,6 @@
 /** A machine whose broker is restarted whenever it ends, as by a service manager. */
 import type { Broker } from '../../../broker/broker.ts';
+import { RestoreError } from '../../../broker/host/remote/restore/restore-run.ts';
 import { DiskError } from '../../../common/port/disk.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import type { SimMachine } from '../world/sim-machine.ts';
@@ -7,6 +8,12 @@ import type { SimWorld } from '../world/sim-world.ts';
 
 /** Time after which the service manager starts a failed process again. */
 const retryMs = 1_000;
+const hourMs = 3_600_000;
+
+/** After a power cut, a start may have to write records again, which a full disk refuses. A restore ends if the bucket refuses it. */
+const isExcused = (error: unknown): boolean =>
+  (error instanceof DiskError && (error.code === 'no-space' || error.message.includes('ENOSPC'))) ||
+  (error instanceof RestoreError && error.message.includes('the restore cannot use the bucket'));
 
 export class SimServer {
   readonly machine: SimMachine;
@@ -17,6 +24,8 @@ export class SimServer {
   #broker: Promise<Broker> | undefined;
   /** Defined while no process runs. */
   #wakeUp: (() => void) | undefined;
+  /** Work on the machine before its next start. */
+  #repairs: (() => void)[] = [];
   /** The broker, once it is ready. */
   serving: Broker | undefined;
 
@@ -46,6 +55,12 @@ export class SimServer {
     this.#startAfter(downMs, () => this.machine.replaceDisk());
   }
 
+  /** Like `erase`, also while no process runs. The broker returns with `startAtOnce`. */
+  loseDisk(): void {
+    if (this.#broker !== undefined) this.machine.kill();
+    this.#startAfter(hourMs, () => this.machine.replaceDisk());
+  }
+
   /** Stops the broker cleanly. Another fault during the stop ends the process earlier. */
   stop(downMs: number): void {
     const running = this.#broker;
@@ -71,20 +86,18 @@ export class SimServer {
   #startAfter(downMs: number, before?: () => void): void {
     this.#broker = undefined;
     this.serving = undefined;
+    if (before !== undefined) this.#repairs.push(before);
     const wakeUp = (): void => {
       if (this.#wakeUp !== wakeUp) return;
       this.#wakeUp = undefined;
-      before?.();
+      for (const repair of this.#repairs.splice(0)) repair();
       this.#start();
     };
     this.#wakeUp = wakeUp;
     this.#world.timers.after(downMs, wakeUp);
   }
 
-  /**
-   * A broker that does not start or reports a fatal error fails the test. Only a full disk justifies that: after a power cut, the start
-   * may have to write records again.
-   */
+  /** A broker that reports a fatal error, or does not start without an excuse, fails the test. */
   #start(): void {
     const onFatal = (error: Error): void => this.#world.fail(error);
     const started = startBroker(this.machine, { settings: this.settings, onFatal });
@@ -94,7 +107,7 @@ export class SimServer {
         this.serving = broker;
       },
       (error: unknown) => {
-        if (!(error instanceof DiskError && error.code === 'no-space')) throw error;
+        if (!isExcused(error)) throw error;
         if (this.#broker === started) this.kill(retryMs);
       },
     );

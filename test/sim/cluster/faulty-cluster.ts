@@ -111,7 +111,7 @@ export abstract class FaultyCluster {
   }
 
   /** The topics in the newest metadata, also the deleted ones. */
-  protected get topics(): readonly TopicImage[] {
+  get topics(): readonly TopicImage[] {
     const images = this.brokers.map(({ metadata }) => metadata.image());
     const [newest] = images.toSorted((left, right) => right.lastContainedOffset - left.lastContainedOffset);
     return newest === undefined ? [] : [...storedTopics(newest.topics)];
@@ -159,7 +159,7 @@ export abstract class FaultyCluster {
     this.world.network.heal();
   }
 
-  protected async untilWhole(): Promise<void> {
+  async untilWhole(): Promise<void> {
     await this.until('damaged bytes are replaced', () => !this.hasDamage);
     await this.until('all replicas are in sync', () => this.#areReplicasInSync);
     await this.#checkMetadata();

@@ -10,7 +10,7 @@
  */
 import { crc32c } from '../../../common/base/hash/crc32c.ts';
 import type { Prng } from '../../../common/base/prng.ts';
-import { silentLogger } from '../../../common/port/logger.ts';
+import { type Logger, silentLogger } from '../../../common/port/logger.ts';
 import type { BrokerPorts } from '../../../broker/ports.ts';
 import { nodeCryptography } from '../../../common/os/cryptography.ts';
 import { noCompression } from './no-compression.ts';
@@ -56,6 +56,8 @@ export class SimMachine {
   hasBucket = true;
   /** The memory limit that its brokers are told of. Nothing enforces it. */
   memoryBytesMax: number | undefined;
+  /** For the processes that start from now on. */
+  logger: Logger = silentLogger;
   readonly #world: MachineSurroundings;
   readonly #prng: Prng;
   #life: Life;
@@ -154,7 +156,7 @@ export class SimMachine {
       crc32c,
       compression: noCompression,
       cryptography: nodeCryptography,
-      logger: silentLogger,
+      logger: this.logger,
     };
     return { process, disk, ports };
   }

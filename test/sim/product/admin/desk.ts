@@ -1,0 +1,37 @@
+/** What all actions of the administrator share. One action runs at a time, while the faults and the clients go on. */
+import type { Cluster } from '../../../../client/cluster.ts';
+import type { ReadingGroup } from '../clients/reading-group.ts';
+import type { Queue } from '../queue/queue.ts';
+import type { Scene } from '../scene.ts';
+
+export interface Desk {
+  readonly scene: Scene;
+  readonly cluster: Cluster;
+  readonly group: ReadingGroup;
+  /** Undefined in a run without a share group. */
+  readonly queue: Queue | undefined;
+}
+
+export type Action = (desk: Desk) => Promise<void>;
+
+/** No fault delays a request for longer. A request that has timed out may take effect until then, also on a later topic of its name. */
+export const requestLifeMs = 11_000;
+
+/**
+ * Runs an action that changes the history of topics. The consumer group pauses, because a command can name it only by the offset that it
+ * has committed. The workers of the share group pause in half of the cases, and return after producers have written again.
+ */
+export async function withChangedHistory(
+  { scene, group, queue }: Desk,
+  change: () => Promise<void>,
+): Promise<void> {
+  await group.stop();
+  const pausesWorkers = scene.prng.chance(0.5);
+  if (pausesWorkers) await queue?.stopWorkers();
+  queue?.endLife();
+  await change();
+  queue?.endLife();
+  group.start();
+  if (pausesWorkers && queue !== undefined) await scene.world.sleep(scene.prng.below(8_000));
+  queue?.startWorkers();
+}

@@ -1,0 +1,108 @@
+/** Changes the partitions and the settings of a topic, and deletes records. The cluster may refuse each change. */
+import { changePartitions } from '../../../../cli/topic/partition-change.ts';
+import { alterTopicConfigs } from '../../../../client/admin/configs.ts';
+import { deleteRecords, planRecordDeletion } from '../../../../client/admin/record-deletion.ts';
+import { divisorsBelow } from '../../../../common/base/divisors.ts';
+import { orders } from '../../cluster/faulty-cluster.ts';
+import type { PartitionHistory } from '../model/partition-history.ts';
+import { attempted } from '../scene.ts';
+import { type Action, type Desk, requestLifeMs } from './desk.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+/** Records leave the disks within a second. These settings also undo each of `tierings`. */
+export const usualTiering: Settings = {
+  'remote.storage.enable': 'true',
+  'remote.log.copy.disable': 'false',
+  'remote.log.delete.on.disable': 'false',
+  'remote.copy.lag.ms': '0',
+  'local.retention.ms': '500',
+};
+
+const turnedOff: Settings = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' };
+
+const tierings: readonly Settings[] = [
+  {},
+  {},
+  { 'remote.log.copy.disable': 'true', 'local.retention.ms': '-2' },
+  { 'local.retention.ms': '-2' },
+  { 'local.retention.ms': '4000', 'remote.copy.lag.ms': '2000' },
+  turnedOff,
+];
+
+const partitionsMax = 4;
+
+/** Returns true if the cluster has confirmed the change. */
+export async function alter({ scene, cluster }: Desk, name: string, settings: Settings): Promise<boolean> {
+  scene.note(`sets ${JSON.stringify(settings)} of ${name}`);
+  const change = { set: new Map(Object.entries(settings)), remove: [] };
+  return (await attempted(alterTopicConfigs(cluster, name, change).then(() => true))) ?? false;
+}
+
+export const changeTiering: Action = async (desk) => {
+  const { prng, ledger, topicNames } = desk.scene;
+  const topic = desk.scene.topicNamed(prng.pick(topicNames));
+  const settings = prng.pick(tierings);
+  if (topic === undefined) return;
+  if (settings === turnedOff) ledger.abandoningTopics.add(topic.id);
+  if (await alter(desk, topic.name, { ...usualTiering, ...settings })) desk.scene.count('changed tiering');
+};
+
+export const changePolicy: Action = async (desk) => {
+  const { prng, topicNames } = desk.scene;
+  // Jobs need no key.
+  const names = topicNames.filter((name) => name !== orders.topic || desk.queue === undefined);
+  if (names.length === 0) return;
+  const policy = prng.pick(['delete', 'compact', 'compact,delete']);
+  if (await alter(desk, prng.pick(names), { 'cleanup.policy': policy })) desk.scene.count('changed policy');
+};
+
+/** `choose` gets the present number of partitions. The same number undoes a fold. */
+const changeCount =
+  (result: string, choose: (count: number, desk: Desk) => number | undefined): Action =>
+  async (desk) => {
+    const { scene, cluster, queue } = desk;
+    const topic = scene.topicNamed(scene.prng.pick(scene.topicNames));
+    const count = topic && choose(topic.partitions.length, desk);
+    if (topic === undefined || count === undefined) return;
+    scene.note(`gives ${topic.name} ${count} partitions`);
+    if (topic.name === orders.topic && count > topic.partitions.length) queue?.beforeGrowth(count);
+    else if (topic.name === orders.topic) queue?.endLife();
+    if (await attempted(changePartitions(cluster, topic.name, count, { dryRun: false, yes: true })))
+      scene.count(result);
+  };
+
+export const addPartitions: Action = changeCount('new partition', (count) =>
+  count < partitionsMax ? count + 1 : undefined,
+);
+
+export const foldPartitions: Action = changeCount('fold', (count, { scene }) =>
+  count > 1 ? scene.prng.pick([...divisorsBelow(count), ...divisorsBelow(count), count]) : 2,
+);
+
+/** Only the records that the plan of the command names may go. */
+export async function deleteBefore(
+  { scene, cluster }: Desk,
+  history: PartitionHistory,
+  offset: number,
+): Promise<void> {
+  const topic = scene.topics.find(({ id }) => id === history.topicId)?.name;
+  if (topic === undefined) return;
+  const query = { topic, partition: history.index, before: { kind: 'offset', offset } } as const;
+  const plan = await attempted(planRecordDeletion(cluster, query));
+  const range = plan?.ranges[0];
+  if (plan === undefined || range === undefined) return;
+  scene.note(`deletes the offsets ${range.first} to ${range.last} of ${history.name}`);
+  for (const record of history.records.slice(range.first, range.last + 1))
+    if (record !== undefined) record.isReleased = true;
+  if (await attempted(deleteRecords(cluster, plan, range).then(() => true))) scene.count('deleted records');
+  else await scene.world.sleep(requestLifeMs);
+}
+
+export const deleteOldRecords: Action = async (desk) => {
+  const { prng, ledger, topicNames } = desk.scene;
+  const topic = desk.scene.topicNamed(prng.pick(topicNames));
+  if (topic === undefined) return;
+  const history = ledger.of(topic.id, prng.below(topic.partitions.length));
+  await deleteBefore(desk, history, prng.between(0, history.records.length));
+};

@@ -1,0 +1,83 @@
+/** Restores one topic into the running cluster: beside the original, or in its place after a deletion. The result is compared with the ledger. */
+import { isRunning, topicRestoresIn } from '../../../../broker/core/metadata/topic-restores.ts';
+import { type RestoredTopic, restoreTopic } from '../../../../client/admin/topic-restore.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { Violation } from '../../../support/violation.ts';
+import type { PartitionHistory } from '../model/partition-history.ts';
+import { isShown, type WrittenRecord } from '../model/written-records.ts';
+import { attempted, insist, type Scene } from '../scene.ts';
+import { type Action, type Desk, withChangedHistory } from './desk.ts';
+import { untilPointExists } from './restores.ts';
+import { deleteTopic, tidyUp } from './topic-lives.ts';
+
+const isSame = (one: WrittenRecord | undefined, other: WrittenRecord): boolean =>
+  one?.key === other.key && one.value === other.value && one.content.timestamp === other.content.timestamp;
+
+/** Each restored record was committed at its offset, and an aborted one stays invisible. */
+function checkOrigin(source: PartitionHistory, copy: PartitionHistory, endOffset: number): void {
+  for (const record of copy.records.slice(0, endOffset).filter(({ batch }) => !batch.isControl)) {
+    const original = source.written
+      .allAt(record.offset)
+      .find((one) => one.committedAtMs !== undefined && isSame(one, record));
+    if (original === undefined)
+      throw new Violation(`the restored ${copy.name} has another record at offset ${record.offset}`);
+    if (!source.hasChanged && isShown(record, copy.records) && !isShown(original, source.records))
+      throw new Violation(
+        `the restored ${copy.name} shows offset ${record.offset}, whose transaction was not committed`,
+      );
+  }
+}
+
+function checkRestored({ ledger }: Scene, restored: RestoredTopic): void {
+  for (const { partition, endOffset, timeMs } of restored.partitions) {
+    const source = ledger.of(restored.sourceTopicId as TopicId, partition);
+    const copy = ledger.of(restored.topicId as TopicId, partition);
+    copy.hasChanged = true;
+    checkOrigin(source, copy, endOffset);
+    // The result names a partition that the point could not save.
+    if (timeMs < restored.timeMs) continue;
+    const lost = ledger
+      .promised(restored.timeMs, source)
+      .filter(
+        (record) =>
+          !record.isReleased && !record.isLost && !record.batch.isControl && !source.isRemovable(record),
+      )
+      .find((record) => !isSame(copy.records[record.offset], record));
+    if (lost !== undefined)
+      throw new Violation(`the restored ${copy.name} lacks offset ${lost.offset} of its point`);
+  }
+}
+
+async function restore({ scene, cluster }: Desk, topic: string, name: string): Promise<void> {
+  scene.note(`restores the topic ${topic} as ${name}`);
+  const restored = await attempted(restoreTopic(cluster, { topic, as: name, allowsMissing: true }));
+  // The cluster goes on with a restore whose client has given up.
+  await insist(scene, 'see the end of the restore', async () => {
+    await scene.untilAgreed();
+    return !scene.brokers.some(({ metadata }) => topicRestoresIn(metadata.image()).some(isRunning));
+  });
+  const id = scene.topicNamed(name)?.id;
+  if (id === undefined) return;
+  scene.ledger.purgedTopics.delete(id);
+  for (const history of scene.ledger.histories) history.hasChanged ||= history.topicId === id;
+  if (restored === undefined) return;
+  checkRestored(scene, restored);
+  scene.count('restore of a topic');
+}
+
+export const restoreOneTopic: Action = (desk) =>
+  withChangedHistory(desk, async () => {
+    const { scene } = desk;
+    const topic = scene.prng.pick(scene.topicNames);
+    await untilPointExists(desk);
+    if (scene.prng.chance(0.5)) {
+      await deleteTopic(desk, topic);
+      await scene.world.sleep(scene.prng.below(4_000));
+      await restore(desk, topic, topic);
+    } else {
+      await restore(desk, topic, 'copy');
+      await deleteTopic(desk, 'copy');
+    }
+    scene.bucket.isSpared = false;
+    await tidyUp(desk);
+  });

@@ -1,0 +1,88 @@
+/** Bugs that are planted in tiered topics. The first six break the invariants of docs/internals/object-storage.md, in their order. */
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+
+/** Bugs with the same words and seed share their control run. */
+const words = ['tiered', 'transactions', 'flipped bits', 'outage', 'kill', 'harmed object', 'delete records'];
+
+export const bucketBugs: readonly PlantedBug[] = [
+  {
+    name: 'a replica drops segments that are not uploaded yet',
+    file: 'broker/host/remote/local-retention.ts',
+    find: 'Math.min(covered, replica.lastStableOffset)',
+    replace: 'replica.lastStableOffset',
+    expects: /a segment leaves the disk only when verified objects have its records/,
+    words,
+  },
+  {
+    name: 'a download is not verified',
+    file: 'broker/host/remote/read/range-download.ts',
+    find: 'throw wrongBytes();',
+    replace: ';',
+    expects: /a reader gets other bytes/,
+    words: ['tiered', 'flipped bits'],
+  },
+  {
+    name: 'a follower that is behind waits until the leader has listed the objects',
+    file: 'broker/host/remote/upload/follower-resumptions.ts',
+    find: 'const { fetchOffset } = position;',
+    replace: 'const { fetchOffset } = position; if (led.uploaded === undefined) return [];',
+    expects: /during an outage, all brokers serve with all replicas in sync/,
+    words,
+  },
+  {
+    name: 'a reader skips the records of a missing or damaged object',
+    file: 'broker/host/remote/read/remote-reader.ts',
+    find: 'throw failure.error;',
+    replace: 'return this.poll({ ...wanted, offset: offset + 3 });',
+    expects: /a reader gets other bytes/,
+    words,
+  },
+  {
+    name: 'a leader deletes an object that begins below the start and ends above it',
+    file: 'broker/host/remote/upload/object-survey.ts',
+    find: 'endOffset <= confirmedStart &&',
+    replace: 'object.baseOffset < confirmedStart &&',
+    expects: /no valid object that ends above the log start offset is deleted/,
+    words,
+  },
+  {
+    name: 'a leader does not list its objects again when the start has passed one',
+    file: 'broker/host/remote/upload/led-objects.ts',
+    find: 'firstEnd <= below ||',
+    replace: '',
+    expects: /at rest, each object is within retention/,
+    words,
+  },
+  {
+    name: 'a leader moves the start over a missing object after a clean election',
+    file: 'broker/host/remote/upload/remote-retention.ts',
+    find: 'place.leader.isUnclean &&',
+    replace: '',
+    expects: /has passed offset \d+, which is within retention/,
+    words,
+  },
+  {
+    name: 'an upload is not read back from a server that ignores checksums',
+    file: 'broker/host/remote/upload/object-uploads.ts',
+    find: '(await this.isIntact(object))',
+    replace: 'true',
+    expects: /is neither on a disk that serves it nor in an intact object/,
+    words: ['tiered', 'flipped bits'],
+  },
+  {
+    name: 'an object has no aborted transactions',
+    file: 'broker/host/remote/upload/object-uploads.ts',
+    find: 'abortedBetween(log, from, endOffset)',
+    replace: '[]',
+    expects: /read_committed shows offset/,
+    words,
+  },
+  {
+    name: 'a new replica continues after the bucket without the state of producers',
+    file: 'broker/log/truncation.ts',
+    find: 'log.producers.restore(producers);',
+    replace: '',
+    expects: /has forgotten the last batch of producer/,
+    words: ['tiered', 'erased disk'],
+  },
+];

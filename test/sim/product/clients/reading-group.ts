@@ -1,0 +1,130 @@
+/**
+ * A consumer group that reads all topics. It begins each step at its committed offset, as a consumer does after a restart. It must have read
+ * each record below that offset, unless the administrator has reset it, or a command has said that it may skip records.
+ */
+import type { Cluster } from '../../../../client/cluster.ts';
+import { atCoordinator } from '../../../../client/groups/coordinator.ts';
+import { committedOffsets } from '../../../../client/groups/group-offsets.ts';
+import {
+  offsetCommitApi,
+  offsetCommitRequest,
+  offsetCommitRequestPartition,
+  offsetCommitRequestTopic,
+} from '../../../../common/protocol/generated/offset-commit.ts';
+import { Violation } from '../../../support/violation.ts';
+import type { PartitionHistory } from '../model/partition-history.ts';
+import type { WrittenRecord } from '../model/written-records.ts';
+import { attempted, type Scene } from '../scene.ts';
+
+export const readersId = 'readers';
+
+export class ReadingGroup {
+  readonly #scene: Scene;
+  readonly #cluster: Cluster;
+  /** The records that the group has read, or that a reset has skipped. */
+  readonly #done = new Set<WrittenRecord>();
+  /** By partition, the offset below which a skip was announced. */
+  readonly #announced = new Map<PartitionHistory, number>();
+  #running: { isStopping: boolean; readonly ended: Promise<void> } | undefined;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.#cluster = scene.newClient();
+    // The setting announces that consumers may skip the offsets that an election uses again.
+    scene.ledger.lossListeners.push((history, formerEnd) => {
+      if (scene.ledger.electsUncleanly) this.announceSkip(history, formerEnd);
+    });
+  }
+
+  start(): void {
+    const { world, setup } = this.#scene;
+    if (this.#running !== undefined || !setup.features.has('group')) return;
+    const prng = this.#scene.prng.fork();
+    const work = async (): Promise<void> => {
+      await world.sleep(prng.below(prng.chance(0.5) ? 100 : 8_000));
+      while (!running.isStopping) {
+        await attempted(this.readOn(prng.pick(this.#scene.topicNames), () => running.isStopping));
+        await world.sleep(prng.below(2_000));
+      }
+    };
+    const running = { isStopping: false, ended: work() };
+    this.#running = running;
+    world.watch(running.ended);
+  }
+
+  async stop(): Promise<void> {
+    if (this.#running === undefined) return;
+    this.#running.isStopping = true;
+    await this.#running.ended;
+    this.#running = undefined;
+  }
+
+  announceSkip(history: PartitionHistory, below: number): void {
+    this.#announced.set(history, Math.max(below, this.#announced.get(history) ?? 0));
+  }
+
+  /** The administrator resets the group to this offset. */
+  onReset(history: PartitionHistory, offset: number): void {
+    for (const record of history.records.slice(0, offset)) this.#done.add(record);
+  }
+
+  /** Reads once from each partition of the topic, and commits. Returns true if all of them were at their end. Rejects with KafkaClientError. */
+  async readOn(name: string, isStopping: () => boolean = () => false): Promise<boolean> {
+    const scene = this.#scene;
+    const topic = scene.topicNamed(name);
+    const committed = (await committedOffsets(this.#cluster, readersId)).filter((one) => one.topic === name);
+    if (topic === undefined || scene.topicNamed(name)?.id !== topic.id) return false;
+    let isAtEnd = true;
+    for (let index = 0; index < topic.partitions.length && !isStopping(); index++) {
+      const history = scene.ledger.of(topic.id, index);
+      const offset = Number(committed.find(({ partition }) => partition === index)?.offset ?? 0);
+      this.#checkNoSkip(history, offset);
+      if (!(await this.#step(history, offset))) isAtEnd = false;
+    }
+    return isAtEnd;
+  }
+
+  #checkNoSkip(history: PartitionHistory, committed: number): void {
+    const skipped = history.records
+      .slice(this.#announced.get(history) ?? 0, committed)
+      .find(
+        (one) =>
+          one && !this.#done.has(one) && !one.batch.isControl && !one.isReleased && !history.isRemovable(one),
+      );
+    if (skipped !== undefined)
+      throw new Violation(
+        `the consumer group skips offset ${skipped.offset} of ${history.name}: it continues at ${committed}`,
+      );
+  }
+
+  /** Returns true if there was nothing to read. */
+  async #step(history: PartitionHistory, committed: number): Promise<boolean> {
+    const server = this.#scene.ledger.leaderOf(history);
+    if (server === undefined) return false;
+    const { stored, lastStableOffset } = history.newest!.leader;
+    const { logStartOffset, logEndOffset } = stored.log;
+    // As with `auto.offset.reset=earliest`.
+    const offset = committed < logStartOffset || committed > logEndOffset ? logStartOffset : committed;
+    if (offset >= lastStableOffset) return true;
+    const { next, records } = await this.#scene.reader.fetch({ server, history, offset, isCommitted: true });
+    for (const record of records) this.#done.add(record);
+    if (next > offset) await this.#commit(history, next);
+    return false;
+  }
+
+  /** It names the topic by its id, so that a late commit never reaches another topic with the same name. */
+  async #commit(
+    { topicId, index: partitionIndex }: PartitionHistory,
+    committedOffset: number,
+  ): Promise<void> {
+    const partitions = [offsetCommitRequestPartition({ partitionIndex, committedOffset })];
+    const request = offsetCommitRequest({
+      groupId: readersId,
+      topics: [offsetCommitRequestTopic({ topicId, partitions })],
+    });
+    const { topics } = await atCoordinator(this.#cluster, readersId, ({ connection }) =>
+      connection.request(offsetCommitApi, request),
+    );
+    if (topics[0]!.partitions[0]!.errorCode === 0) this.#scene.count('commit of the consumer group');
+  }
+}

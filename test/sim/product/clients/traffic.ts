@@ -1,0 +1,171 @@
+/** An idempotent producer for each topic, transactional producers that write to all of them, and readers of old records. */
+import type { Cluster } from '../../../../client/cluster.ts';
+import { Producer } from '../../../../client/producer.ts';
+import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import type { Prng } from '../../../../common/base/prng.ts';
+import type { WireIdentity } from '../../../process/transactions/requests.ts';
+import { Violation } from '../../../support/violation.ts';
+import { orders } from '../../cluster/faulty-cluster.ts';
+import { SimProducer } from '../../transactions/sim-producer.ts';
+import { simEpochMs } from '../../world/sim-clock.ts';
+import { newestTime } from '../model/checked-reader.ts';
+import { replicaOn } from '../model/ledger.ts';
+import { isShown, isTransactional } from '../model/written-records.ts';
+import { locksMax } from '../queue/queue-rules.ts';
+import { attempted, type Scene } from '../scene.ts';
+
+type Step = (prng: Prng) => Promise<void>;
+
+/** Timestamps are not in order. */
+const backdatedMsMax = 2_000;
+
+/** A key belongs to one partition, so another one has it only through a fold. */
+const keyOf = (prng: Prng, partition: number): string => `key-${partition}-${prng.below(10)}`;
+
+export class Traffic {
+  /** Number of records that were acknowledged. */
+  acknowledged = 0;
+  readonly #scene: Scene;
+  /** The values of transactions that no producer has asked to commit. */
+  readonly #uncommitted = new Set<string | null>();
+  #tasks: readonly Promise<void>[] = [];
+  #isFinishing = false;
+  #count = 0;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  start(): void {
+    const scene = this.#scene;
+    const transactionalIds = scene.setup.features.has('transactions')
+      ? ['transaction-1', 'transaction-2']
+      : [];
+    this.#tasks = [
+      ...scene.topicNames.map((topic) => this.#repeat(800, this.#writer(scene.newClient(), topic))),
+      ...transactionalIds.map((id) => this.#repeat(2_000, this.#transactor(scene.newClient(), id))),
+      this.#repeat(600, (prng) => this.#read(prng)),
+    ];
+    for (const task of this.#tasks) scene.world.watch(task);
+  }
+
+  async finish(): Promise<void> {
+    this.#isFinishing = true;
+    await Promise.all(this.#tasks);
+  }
+
+  /**
+   * No record is stored twice, and no transaction commits without its producer. A changed history has lost the state of producers and
+   * perhaps a marker, and a fold of a compacted topic copies keys.
+   */
+  check(): void {
+    for (const [, partitions] of Map.groupBy(this.#scene.ledger.histories, ({ topicId }) => topicId)) {
+      const isOurs = this.#scene.topicNames.some((name) => partitions[0]!.names.has(`${name}-0`));
+      if (!isOurs || partitions.some(({ hasChanged, wasCompacted }) => hasChanged || wasCompacted)) continue;
+      const values = new Set<string | null>();
+      for (const { records, name } of partitions)
+        for (const record of records.filter(({ batch, value }) => !batch.isControl && value !== null)) {
+          if (values.has(record.value)) throw new Violation(`${name} has ${record.value} twice`);
+          values.add(record.value);
+          if (isTransactional(record) && this.#uncommitted.has(record.value) && isShown(record, records))
+            throw new Violation(`${record.value} is committed, although its producer has not asked for that`);
+        }
+    }
+  }
+
+  /** A step may fail, because a broker or a topic is away, a transaction has expired, or the cluster has lost the state of its producer. */
+  async #repeat(pauseMsMax: number, step: Step): Promise<void> {
+    const prng = this.#scene.prng.fork();
+    while (!this.#isFinishing) {
+      await attempted(step(prng));
+      // In a long pause, all records of a tiered partition leave the disks.
+      await this.#scene.world.sleep(prng.between(1, prng.chance(0.05) ? 6_000 : pauseMsMax));
+    }
+  }
+
+  #timestamp(prng: Prng, agoMsMax: number = backdatedMsMax): number {
+    return Math.floor(simEpochMs + this.#scene.world.timers.nowMs) - prng.below(agoMsMax);
+  }
+
+  /** Workers of the share group reject an invalid job, and always release a poisoned one. */
+  #value(prng: Prng): string {
+    return `${prng.chance(0.92) ? 'job' : prng.pick(['invalid', 'poison'])}-${this.#count++}`;
+  }
+
+  #onAcknowledged(value: string): void {
+    this.#scene.ledger.checkAcknowledged(value);
+    this.acknowledged++;
+  }
+
+  #writer(cluster: Cluster, topic: string): Step {
+    const codecs = { crc32c, compression: undefined };
+    const options = { acks: -1, codec: 'none', codecs, deliveryTimeoutMs: 15_000 } as const;
+    const isQueue = topic === orders.topic && this.#scene.setup.features.has('queue');
+    let idle: Producer | undefined;
+    return async (prng) => {
+      const producer = idle ?? (await Producer.open(cluster, topic, options));
+      idle = undefined;
+      const partition = prng.pick(producer.partitions);
+      const length = isQueue && prng.chance(0.04) ? locksMax + 30 : prng.between(1, 4);
+      const values = Array.from({ length }, () => (!isQueue && prng.chance(0.05) ? null : this.#value(prng)));
+      for (const value of values)
+        await producer.send(partition, {
+          key: isQueue && prng.chance(0.1) ? null : Buffer.from(keyOf(prng, partition)),
+          value: value === null ? null : Buffer.from(value),
+          headers: [],
+          timestamp: this.#timestamp(prng),
+        });
+      await producer.flush();
+      for (const value of values) if (value !== null) this.#onAcknowledged(value);
+      // Replicas must also remember a producer whose batches are all in the bucket. A new producer sees new partitions.
+      if (prng.chance(0.85)) idle = producer;
+    };
+  }
+
+  #transactor(cluster: Cluster, id: string): Step {
+    const producer = new SimProducer(cluster, id);
+    let idle: WireIdentity | undefined;
+    return async (prng) => {
+      const identity = idle ?? (await producer.init());
+      idle = undefined;
+      const topic = prng.pick(this.#scene.topicNames);
+      const partition = prng.below((await cluster.route(topic)).partitions.length);
+      const values = [this.#value(prng), this.#value(prng)];
+      for (const [baseSequence, value] of values.entries()) {
+        this.#uncommitted.add(value);
+        const record = { key: keyOf(prng, partition), value, timestamp: this.#timestamp(prng) };
+        await producer.write(identity, { topic, partition, baseSequence, ...record });
+        this.#onAcknowledged(value);
+        await this.#scene.world.sleep(prng.below(800));
+      }
+      const commits = prng.chance(0.6);
+      if (commits) for (const value of values) this.#uncommitted.delete(value);
+      idle = await producer.end(identity, commits);
+      this.#scene.count(commits ? 'committed transaction' : 'aborted transaction');
+    };
+  }
+
+  async #read(prng: Prng): Promise<void> {
+    const { reader, servers, world, ledger, topicNames } = this.#scene;
+    const topic = this.#scene.topicNamed(prng.pick(topicNames));
+    if (topic === undefined) return;
+    const history = ledger.of(topic.id, prng.below(topic.partitions.length));
+    if (prng.chance(0.25)) {
+      const timestamp = prng.chance(0.2) ? newestTime : this.#timestamp(prng, Math.ceil(world.timers.nowMs));
+      return reader.lookUp(history, timestamp);
+    }
+    const server = prng.pick(servers);
+    const log = replicaOn(server, history)?.stored.log;
+    if (log === undefined) return;
+    let offset = prng.between(
+      log.logStartOffset,
+      log.hasRemoteRecords ? log.localStartOffset : log.logEndOffset,
+    );
+    const read = { server, history, isCommitted: prng.chance(0.7), maxBytes: prng.pick([1, 300, 100_000]) };
+    for (let left = 3; left > 0; left--) {
+      const { error, next } = await reader.fetch({ ...read, offset });
+      if (error !== 'NONE') return;
+      offset = next;
+    }
+  }
+}

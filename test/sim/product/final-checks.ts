@@ -1,0 +1,259 @@
+/**
+ * The end of each run. The cluster must work and obey retention during an outage of the bucket. Then both groups must get all records, a
+ * missing object must be reported, each replica must serve the whole history, and nothing may stay that is not needed.
+ */
+import assert from 'node:assert/strict';
+import { isTiered } from '../../../broker/core/remote/tiering-rules.ts';
+import type { Replica } from '../../../broker/host/replication/replica.ts';
+import { isTransactionalBatch } from '../../../common/protocol/record-batch.ts';
+import { Violation } from '../../support/violation.ts';
+import { clockJumpMsMax } from '../cluster/faults.ts';
+import type { Desk } from './admin/desk.ts';
+import { abortHanging } from './admin/elections.ts';
+import { untilAllLead } from './admin/restores.ts';
+import { deleteBefore } from './admin/topic-changes.ts';
+import { retentionMs } from './admin/topic-lives.ts';
+import type { Traffic } from './clients/traffic.ts';
+import { newestTime, type Read } from './model/checked-reader.ts';
+import { replicaOn } from './model/ledger.ts';
+import type { PartitionHistory } from './model/partition-history.ts';
+import { hasOffset, lateRequestMs } from './model/watched-bucket.ts';
+import { attempted, insist, type Scene } from './scene.ts';
+
+const readMsMax = 60_000;
+/** A segment is rolled after 2 s, retention runs each second, and timestamps are up to 2 s old. */
+const retentionSlackMs = 8_000;
+
+const ledBy = ({ newest }: PartitionHistory) => newest!.leader;
+
+export class FinalChecks {
+  readonly #desk: Desk;
+  readonly #scene: Scene;
+  readonly #traffic: Traffic;
+
+  constructor(desk: Desk, traffic: Traffic) {
+    this.#desk = desk;
+    this.#scene = desk.scene;
+    this.#traffic = traffic;
+  }
+
+  /** `work` are the faults that have not ended yet. */
+  async run(work: readonly Promise<void>[]): Promise<void> {
+    const { bucket, world, machines } = this.#scene;
+    bucket.server.heal();
+    await Promise.all(work);
+    await this.#checkOutage();
+    await this.#traffic.finish();
+    await this.#giveUpDeletedRecords();
+    await this.#checkGroups();
+    // A marker may have the time of a clock that was ahead.
+    if (machines.some(({ clock }) => clock.skewMs !== 0))
+      for (const { clock } of machines) clock.skewMs = clockJumpMsMax;
+    // New leaders find the objects of late requests at once, and not after an hour.
+    await world.sleep(lateRequestMs);
+    await this.#cutPower();
+    await this.#checkMissingObject();
+    for (const history of this.#histories) await this.#checkReplicas(history);
+    await this.#checkAtRest();
+    this.#traffic.check();
+  }
+
+  /** The partitions of the topics that have producers. */
+  get #histories(): PartitionHistory[] {
+    const scene = this.#scene;
+    return scene.topics
+      .filter(({ name }) => scene.topicNames.includes(name))
+      .flatMap(({ id, partitions }) => partitions.map((_, index) => scene.ledger.of(id, index)));
+  }
+
+  #replicasOf(history: PartitionHistory): Replica[] {
+    return this.#scene.servers.flatMap((server) => replicaOn(server, history) ?? []);
+  }
+
+  async #cutPower(): Promise<void> {
+    const scene = this.#scene;
+    for (const server of scene.servers) server.cutPower(0);
+    const isQuiet = (history: PartitionHistory): boolean =>
+      scene.ledger.leaderOf(history) !== undefined &&
+      this.#replicasOf(history).every(
+        ({ highWatermark }) => highWatermark === ledBy(history).stored.log.logEndOffset,
+      );
+    await scene.until(
+      'all replicas have all records',
+      () => scene.hasAllCopies && this.#histories.every(isQuiet),
+    );
+    await untilAllLead(scene);
+  }
+
+  async #checkOutage(): Promise<void> {
+    const scene = this.#scene;
+    const { server } = scene.bucket;
+    scene.note('the bucket is down');
+    server.refusal = scene.prng.pick(['denied', 'unavailable']);
+    const { acknowledged } = this.#traffic;
+    const message = 'during an outage, all brokers serve with all replicas in sync';
+    await scene.until(message, () => scene.hasAllCopies);
+    // These leaders have never listed their objects.
+    for (const one of scene.prng.shuffle([...scene.servers]).slice(0, scene.prng.between(1, 3))) one.kill(0);
+    await scene.until(message, () => scene.hasAllCopies);
+    await scene.until('during an outage, producers go on', () => this.#traffic.acknowledged > acknowledged);
+    if (scene.setup.features.has('retention by time')) {
+      await scene.world.sleep(retentionMs + retentionSlackMs);
+      await scene.until(
+        'during an outage, expired records leave the disks',
+        () => this.#histories.every((one) => this.#obeysRetention(one)),
+        20_000,
+      );
+    }
+    server.heal();
+  }
+
+  #obeysRetention(history: PartitionHistory): boolean {
+    const now = this.#scene.machines[0]!.clock.wall();
+    return this.#replicasOf(history).every(({ stored: { log } }) => {
+      const oldest = history.records
+        .slice(log.localStartOffset)
+        .find((one) => one?.batch.isControl === false);
+      const ageMs = now - (oldest?.content.timestamp ?? now);
+      return !log.config.cleanupPolicy.includes('delete') || ageMs < retentionMs + retentionSlackMs;
+    });
+  }
+
+  /**
+   * An election or a restore may bring back a start that is lower than it was. The objects in between may be deleted, and readers get an
+   * error there. The runbook then moves the start past them.
+   */
+  async #giveUpDeletedRecords(): Promise<void> {
+    await untilAllLead(this.#scene);
+    for (const history of this.#histories.filter(({ hasChanged }) => hasChanged)) {
+      const { log } = ledBy(history).stored;
+      const gone = history.records
+        .slice(log.logStartOffset, log.localStartOffset)
+        .findLast((record) => record?.isReleased && !this.#scene.ledger.isInBucket(history, record));
+      if (gone !== undefined) await deleteBefore(this.#desk, history, gone.offset + 1);
+    }
+  }
+
+  async #checkGroups(): Promise<void> {
+    const { scene, group, queue } = this.#desk;
+    const hasEnded = ({ lastStableOffset, highWatermark }: Replica): boolean =>
+      lastStableOffset === highWatermark;
+    await insist(scene, 'see the end of each transaction', async () => {
+      if (this.#histories.flatMap((history) => this.#replicasOf(history)).every(hasEnded)) return true;
+      await abortHanging(this.#desk);
+      return false;
+    });
+    await group.stop();
+    if (scene.setup.features.has('group'))
+      for (const name of scene.topicNames)
+        await insist(scene, `let the consumer group read ${name}`, () => group.readOn(name));
+    await queue?.finish();
+  }
+
+  /** Reads up to `end`, or until it gets KAFKA_STORAGE_ERROR. Returns true in the first case. */
+  async #read(read: Read, end: number): Promise<boolean> {
+    const { world, reader } = this.#scene;
+    const endMs = world.timers.nowMs + readMsMax;
+    for (let { offset } = read; ; ) {
+      const log = replicaOn(read.server, read.history)?.stored.log;
+      // A fold may remove the partition.
+      if (log === undefined) return true;
+      offset = Math.max(offset, log.logStartOffset);
+      if (offset >= end) return true;
+      assert.ok(world.timers.nowMs < endMs, `a reader stays at offset ${offset} of ${log.name}`);
+      const result = await attempted(reader.fetch({ ...read, offset }));
+      if (result?.error === 'KAFKA_STORAGE_ERROR') return false;
+      if (result?.error === 'NONE') offset = result.next;
+      else await world.sleep(100);
+    }
+  }
+
+  /** The brokers have just started, so they have nothing in memory. */
+  async #checkMissingObject(): Promise<void> {
+    const { prng, ledger, bucket, world } = this.#scene;
+    const tiered = this.#histories.filter((history) => ledBy(history).stored.log.hasRemoteRecords);
+    // The leader of a changed history takes a missing first object for a deletion that it has missed.
+    const history = prng.shuffle(tiered).find(({ hasChanged }) => !hasChanged);
+    if (history === undefined) return;
+    const server = ledger.leaderOf(history)!;
+    const { log } = ledBy(history).stored;
+    const offset = prng.chance(0.5)
+      ? log.logStartOffset
+      : prng.between(log.logStartOffset, log.localStartOffset - 1);
+    const objects = bucket
+      .objectsOf(history.topicId, history.index)
+      .filter((one) => hasOffset(one, history.records[offset]!.epoch, offset));
+    // Each read needs the trailer, but not each block.
+    const repairs = objects.map(({ key, dataBytes }) => bucket.harm(key, dataBytes));
+    const isRead = await this.#read({ server, history, offset }, offset + 1);
+    const reason = server.serving!.bucketStatus().problem?.reason;
+    if (offset >= log.logStartOffset && !log.closed)
+      assert.deepEqual(
+        [isRead, reason],
+        [false, 'damaged'],
+        'a missing or damaged object causes no error or no alert',
+      );
+    for (const repair of repairs) repair();
+    // The failure stays for the other fetches that have waited.
+    await world.sleep(200);
+  }
+
+  async #checkReplicas(history: PartitionHistory): Promise<void> {
+    const { servers, reader } = this.#scene;
+    const end = history.records.length;
+    for (const server of servers) {
+      const replica = replicaOn(server, history);
+      if (replica === undefined) continue;
+      const { log } = replica.stored;
+      if (log.config.cleanupPolicy.includes('compact') && log.hasRemoteRecords)
+        throw new Violation(
+          `the compacted ${log.name} serves records from the bucket, where tombstones remove nothing`,
+        );
+      this.#checkProducers(history, replica);
+      const isWhole = await this.#read({ server, history, offset: 0, isCommitted: true }, end);
+      assert.ok(isWhole, `a replica of ${log.name} cannot read the intact bucket`);
+    }
+    await attempted(reader.lookUp(history, newestTime));
+  }
+
+  /** The replica must recognise a retry of the last batch of each producer outside of transactions. */
+  #checkProducers(history: PartitionHistory, { stored: { log } }: Replica): void {
+    if (history.hasChanged || history.wasCompacted) return;
+    const batches = history.records
+      .slice(log.logStartOffset)
+      .flatMap(({ batch }) => (isTransactionalBatch(batch.bytes, 0) ? [] : batch));
+    for (const [id, lastOffset] of new Map(
+      batches.map((one) => [Number(one.header.producerId), one.lastOffset]),
+    ))
+      if (log.producers.get(id)?.batches.at(-1)?.lastOffset !== lastOffset)
+        throw new Violation(`a replica of ${history.name} has forgotten the last batch of producer ${id}`);
+  }
+
+  async #checkAtRest(): Promise<void> {
+    const scene = this.#scene;
+    const { prng, bucket, ledger } = scene;
+    for (const history of this.#histories.filter(
+      (one) => bucket.objectsOf(one.topicId, one.index).length > 0,
+    ))
+      await deleteBefore(this.#desk, history, prng.between(0, history.records.length));
+    const hasOnlyNewRecords = ({ topic, stored: { log } }: Replica): boolean => {
+      const { config } = scene.brokers[0]!.replicas.topicByName(topic)!;
+      return log.size === 0 || !isTiered(topic, config) || config.localRetentionMs !== 500;
+    };
+    await scene.until('at rest, the disks have no old records', () =>
+      this.#histories.flatMap((history) => this.#replicasOf(history)).every(hasOnlyNewRecords),
+    );
+    // Objects with lost records stay for days.
+    const isNeeded = (history: PartitionHistory): boolean =>
+      bucket
+        .objectsOf(history.topicId, history.index)
+        .every(
+          ({ leaderEpoch, endOffset }) =>
+            endOffset > ledBy(history).stored.log.logStartOffset ||
+            history.records[endOffset - 1]?.epoch !== leaderEpoch,
+        );
+    await scene.until('at rest, each object is within retention', () =>
+      this.#histories.every((one) => ledger.leaderOf(one) !== undefined && isNeeded(one)),
+    );
+  }
+}

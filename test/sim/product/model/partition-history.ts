@@ -1,0 +1,181 @@
+/**
+ * The committed records of one partition. The history grows with the high watermarks of the leaders. It gets shorter only when a new leader
+ * lacks records, and that is a violation unless a command has named the loss beforehand and no object in the bucket has them.
+ *
+ *   leader epoch 3    a b c d e        records
+ *   leader epoch 4    a b c            the administrator has elected a stale replica: d and e are lost
+ *                     a b c f g        records; a leader of epoch 3 that still runs goes on in the first list
+ */
+import type { PartitionLeader } from '../../../../broker/host/replication/partition-leader.ts';
+import type { HostedTopic } from '../../../../broker/host/replication/replica-manager.ts';
+import type { PartitionLog } from '../../../../broker/log/partition-log.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { Violation } from '../../../support/violation.ts';
+import type { SimMachine } from '../../world/sim-machine.ts';
+import { isShown, type WrittenRecord, WrittenRecords } from './written-records.ts';
+
+export interface HistoryWatcher {
+  nowMs(): number;
+  /** True if an intact object has the record. */
+  isInBucket(history: PartitionHistory, record: WrittenRecord): boolean;
+  onCommitted(record: WrittenRecord): void;
+  /** The start of a leader's log has passed these records, which were not released yet. */
+  onStartMoved(history: PartitionHistory, passed: readonly WrittenRecord[], term: Term): void;
+  onLoss(history: PartitionHistory, formerEnd: number): void;
+}
+
+/** One leader epoch, and how far the model has followed it. */
+export interface Term {
+  readonly leader: PartitionLeader;
+  readonly machine: SimMachine;
+  readonly records: WrittenRecord[];
+  written: number;
+  start: number;
+}
+
+export class PartitionHistory {
+  readonly topicId: TopicId;
+  readonly index: number;
+  readonly written: WrittenRecords = new WrittenRecords();
+  /** All names that the partition has had, such as `orders-0`. */
+  readonly names: Set<string> = new Set();
+  name = '';
+  /** By offset. Offsets that were deleted before a restore may have no entry. */
+  records: WrittenRecord[] = [];
+  /** A command has said that the records from this offset on will be lost. The next loss uses it up. */
+  namedLossFrom: number = Infinity;
+  /** An election or a restore has changed the history. Producers may then be unknown, and transactions may lack their marker. */
+  hasChanged = false;
+  wasCompacted = false;
+  /** The leader in the highest epoch. */
+  newest: Term | undefined;
+  /** The history of the lost cluster, until the partition has its first leader after a restore. */
+  beforeRestore: readonly WrittenRecord[] | undefined;
+  readonly #watcher: HistoryWatcher;
+  readonly #terms = new WeakMap<PartitionLeader, Term>();
+  /** Each loss begins a new list of records. Oldest first. */
+  #branches = [{ firstEpoch: -1, records: this.records }];
+
+  constructor(topicId: TopicId, index: number, watcher: HistoryWatcher) {
+    this.topicId = topicId;
+    this.index = index;
+    this.#watcher = watcher;
+  }
+
+  /** Call it when a broker has new metadata. */
+  noteTopic({ name, config }: HostedTopic): void {
+    this.name = `${name}-${this.index}`;
+    this.names.add(this.name);
+    this.wasCompacted ||= config.cleanupPolicy.includes('compact');
+  }
+
+  /** Call it after each event, for each leader. */
+  follow(leader: PartitionLeader, machine: SimMachine): void {
+    const { log } = leader.stored;
+    const term = this.#terms.get(leader) ?? this.#begin(leader, machine);
+    if (term.written < log.writtenOffset) this.written.copy(log, machine.disk, term.written);
+    term.written = log.writtenOffset;
+    const end = Math.min(leader.highWatermark, log.writtenOffset);
+    if (term.records.length < end) this.#commit(term, end);
+    if (term.start < log.logStartOffset) this.#moveStart(term, log.logStartOffset);
+  }
+
+  /** All disks are lost. The restored log must have `promised`, and may have more. */
+  expectRestore(promised: readonly WrittenRecord[]): void {
+    this.beforeRestore ??= this.records;
+    for (const record of this.records)
+      if (record !== undefined && promised[record.offset] !== record) this.#lose(record);
+    this.records = promised.slice();
+    this.#branches = [{ firstEpoch: -1, records: this.records }];
+    this.newest = undefined;
+    this.hasChanged = true;
+  }
+
+  /** True if compaction may have removed the record. */
+  isRemovable(record: WrittenRecord): boolean {
+    if (!this.wasCompacted) return false;
+    const { records } = this;
+    if (record.value === null || !isShown(record, records)) return true;
+    return records.some(
+      (later) => later?.key === record.key && later.offset > record.offset && isShown(later, records),
+    );
+  }
+
+  /** The records of the history that the log lacks, although it should still have them. */
+  missingIn(log: PartitionLog): WrittenRecord[] {
+    return this.records
+      .slice(log.logStartOffset)
+      .filter((record) => this.written.in(log, record.offset) !== record && !this.isRemovable(record));
+  }
+
+  #lose(record: WrittenRecord): void {
+    record.isLost = true;
+    record.lostAtMs = this.#watcher.nowMs();
+  }
+
+  #begin(leader: PartitionLeader, machine: SimMachine): Term {
+    const { leaderEpoch } = leader;
+    const { log } = leader.stored;
+    this.written.copy(log, machine.disk, 0);
+    const isNewest = leaderEpoch > (this.newest?.leader.leaderEpoch ?? -1);
+    if (isNewest) this.#adopt(log, leaderEpoch);
+    const { records } = this.#branches.findLast(({ firstEpoch }) => firstEpoch <= leaderEpoch)!;
+    const term = { leader, machine, records, written: log.writtenOffset, start: 0 };
+    this.#terms.set(leader, term);
+    if (isNewest) this.newest = term;
+    return term;
+  }
+
+  /** Makes the log of a new leader the history. */
+  #adopt(log: PartitionLog, leaderEpoch: number): void {
+    const missing = this.missingIn(log);
+    const needed = missing.filter(({ isReleased, isLost }) => !isReleased && !isLost);
+    const unnamed = needed.find(({ offset }) => offset < this.namedLossFrom);
+    const occasion = this.beforeRestore === undefined ? 'an election' : 'a restore';
+    if (unnamed !== undefined)
+      throw new Violation(
+        `${occasion} loses offset ${unnamed.offset} of ${this.name}, and no command has named that`,
+      );
+    const saved = needed.find((record) => this.#watcher.isInBucket(this, record));
+    if (saved !== undefined && this.beforeRestore === undefined)
+      throw new Violation(
+        `an election loses offset ${saved.offset} of ${this.name}, although the bucket has it`,
+      );
+    this.beforeRestore = undefined;
+    const formerEnd = this.records.length;
+    const end = Math.min(missing[0]?.offset ?? formerEnd, log.logEndOffset);
+    if (end < formerEnd) {
+      for (const record of this.records.slice(end)) if (record !== undefined) this.#lose(record);
+      this.records = this.records.slice(0, end);
+      this.#branches.push({ firstEpoch: leaderEpoch, records: this.records });
+      this.namedLossFrom = Infinity;
+      this.hasChanged = true;
+      this.#watcher.onLoss(this, formerEnd);
+    }
+    for (const record of this.records) if (record !== undefined) record.isLost = false;
+  }
+
+  #commit({ leader, records }: Term, end: number): void {
+    const { log } = leader.stored;
+    for (let offset = Math.max(records.length, log.logStartOffset); offset < end; offset++) {
+      const record = this.written.in(log, offset);
+      // A replica that has copied a compacted log does not know the epochs of its gaps.
+      if (record === undefined && (this.wasCompacted || this.written.blankOffsets.has(offset))) continue;
+      if (record === undefined)
+        throw new Violation(`offset ${offset} of ${this.name} has a wrong leader epoch`);
+      record.committedAtMs ??= this.#watcher.nowMs();
+      if (records === this.records) record.isLost = false;
+      else this.#lose(record);
+      records[offset] = record;
+      this.#watcher.onCommitted(record);
+    }
+    records.length = end;
+  }
+
+  #moveStart(term: Term, start: number): void {
+    const passed = term.records.slice(term.start, start).filter(({ isReleased }) => !isReleased);
+    term.start = start;
+    this.#watcher.onStartMoved(this, passed, term);
+    for (const record of passed) record.isReleased = true;
+  }
+}

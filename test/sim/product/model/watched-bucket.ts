@@ -1,0 +1,121 @@
+/** The simulated bucket as the model sees it: which records its objects have, and which of them a request deletes. */
+import { parseObjectKey, type RemoteObject } from '../../../../broker/core/remote/object-key.ts';
+import { type ListedPoint, parsePointKey } from '../../../../broker/core/remote/point-key.ts';
+import type { TopicId } from '../../../../common/base/brand.ts';
+import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import type { Prng } from '../../../../common/base/prng.ts';
+import type { SimBucket } from '../../world/sim-bucket.ts';
+import type { SimWorld } from '../../world/sim-world.ts';
+
+export interface PlacedObject extends RemoteObject {
+  readonly topicId: TopicId;
+  readonly index: number;
+}
+
+export interface PointOfCluster extends ListedPoint {
+  readonly clusterId: string;
+}
+
+/** A request that has failed may still take effect after this time. */
+export const lateRequestMs = 6_000;
+
+function objectAt(key: string): PlacedObject | undefined {
+  const [, topicId, index, name] = key.split('/');
+  const object = name === undefined ? undefined : parseObjectKey(key.slice(0, -name.length), key);
+  return object && { ...object, topicId: topicId as TopicId, index: Number(index) };
+}
+
+function pointAt(key: string): PointOfCluster | undefined {
+  const [clusterId, folder] = key.split('/');
+  const point = folder === 'points' ? parsePointKey(clusterId!, key, 0) : undefined;
+  return point && { ...point, clusterId: clusterId! };
+}
+
+export const hasOffset = (object: RemoteObject, epoch: number, offset: number): boolean =>
+  object.leaderEpoch === epoch && object.baseOffset <= offset && offset < object.endOffset;
+
+export class WatchedBucket {
+  readonly server: SimBucket;
+  /** The right content of the objects that a fault has removed or damaged. */
+  readonly harmed: Map<string, Uint8Array> = new Map();
+  /** No fault may harm an object now, because a restore would take it for lost. */
+  isSpared = false;
+  onPoint: (point: ListedPoint) => void = () => {};
+  /** Called for each record whose last intact object is deleted. It may throw a Violation. */
+  onDeletion: (topicId: TopicId, index: number, epoch: number, offset: number) => void = () => {};
+  readonly #prng: Prng;
+  readonly #objects = new Map<string, PlacedObject | undefined>();
+  readonly #crcs = new WeakMap<Uint8Array, number>();
+
+  constructor(world: SimWorld) {
+    this.server = world.addBucket();
+    this.#prng = world.prng.fork();
+    this.server.lateMs = lateRequestMs;
+    this.server.ignoresChecksums = this.#prng.chance(0.5);
+    this.server.onRequest = (operation, key) => {
+      try {
+        if (operation === 'put') this.#beforePut(key);
+        if (operation === 'delete') this.#beforeDelete(key);
+      } catch (error) {
+        world.fail(error);
+      }
+    };
+  }
+
+  /** Oldest first. */
+  get points(): PointOfCluster[] {
+    return this.server.keys().flatMap((key) => pointAt(key) ?? []);
+  }
+
+  /** The objects with records, also the harmed ones. */
+  get objects(): PlacedObject[] {
+    return [...new Set([...this.server.objects.keys(), ...this.harmed.keys()])].flatMap((key) => {
+      if (!this.#objects.has(key)) this.#objects.set(key, objectAt(key));
+      return this.#objects.get(key) ?? [];
+    });
+  }
+
+  objectsOf(topicId: TopicId, index: number): PlacedObject[] {
+    return this.objects.filter((object) => object.topicId === topicId && object.index === index);
+  }
+
+  hasRecord(topicId: TopicId, index: number, epoch: number, offset: number): boolean {
+    return this.objectsOf(topicId, index).some((one) => hasOffset(one, epoch, offset) && this.#isIntact(one));
+  }
+
+  /** Removes or damages an object, by default at any byte. Returns a function that undoes it. */
+  harm(key: string, firstByte = 0): () => void {
+    const { objects } = this.server;
+    const bytes = objects.get(key);
+    if (bytes === undefined || this.harmed.has(key)) return () => {};
+    this.harmed.set(key, bytes);
+    objects.set(key, Uint8Array.from(bytes));
+    if (this.#prng.chance(0.5)) objects.delete(key);
+    else this.server.flipBit(key, this.#prng.between(firstByte, bytes.length - 1));
+    return () => void (this.harmed.delete(key) && objects.set(key, bytes));
+  }
+
+  #isIntact({ key, crc }: RemoteObject): boolean {
+    const bytes = this.harmed.get(key) ?? this.server.objects.get(key);
+    if (bytes === undefined) return false;
+    if (!this.#crcs.has(bytes)) this.#crcs.set(bytes, crc32c(bytes, 0, bytes.length));
+    return this.#crcs.get(bytes) === crc;
+  }
+
+  #beforePut(key: string): void {
+    const point = pointAt(key);
+    if (point !== undefined) this.onPoint(point);
+  }
+
+  #beforeDelete(key: string): void {
+    const object = objectAt(key);
+    const wasIntact = object !== undefined && this.#isIntact(object);
+    this.harmed.delete(key);
+    if (!wasIntact) return;
+    const { topicId, index, leaderEpoch, baseOffset, endOffset } = object;
+    const others = this.objectsOf(topicId, index).filter((one) => one.key !== key && this.#isIntact(one));
+    for (let offset = baseOffset; offset < endOffset; offset++)
+      if (!others.some((one) => hasOffset(one, leaderEpoch, offset)))
+        this.onDeletion(topicId, index, leaderEpoch, offset);
+  }
+}

@@ -1,0 +1,126 @@
+/** All records that the leaders of one partition have written, also those that were never committed. They are copied from the disks. */
+import type { PartitionLog } from '../../../../broker/log/partition-log.ts';
+import { type FetchedBatch, splitBatches } from '../../../../client/batch-decoder.ts';
+import type { Offset } from '../../../../common/base/brand.ts';
+import { crc32c } from '../../../../common/base/hash/crc32c.ts';
+import {
+  batchBaseOffset,
+  batchBytes,
+  batchLeaderEpoch,
+  isTransactionalBatch,
+} from '../../../../common/protocol/record-batch.ts';
+import { batchPayload, decodeRecords, type KafkaRecord } from '../../../../common/protocol/record.ts';
+import { markerIn } from '../../../../common/protocol/transaction-marker.ts';
+import type { SimDisk } from '../../world/sim-disk.ts';
+
+export interface WrittenRecord {
+  readonly offset: number;
+  readonly epoch: number;
+  readonly key: string | null;
+  readonly value: string | null;
+  readonly content: KafkaRecord;
+  readonly batch: FetchedBatch;
+  /** Simulated time at which a leader has committed it. */
+  committedAtMs: number | undefined;
+  /** The cluster may delete it: it has expired, or the administrator has asked for that. */
+  isReleased: boolean;
+  /** An election or a restore has taken it out of the log, and a command had named that loss. */
+  isLost: boolean;
+  /** Simulated time of its last loss. */
+  lostAtMs: number;
+}
+
+export const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();
+
+export const recordsIn = ({ header, bytes }: FetchedBatch): KafkaRecord[] => [
+  ...decodeRecords(header, batchPayload(bytes, 0, bytes.length)),
+];
+
+export const isTransactional = ({ batch }: WrittenRecord): boolean =>
+  !batch.isControl && isTransactionalBatch(batch.bytes, 0);
+
+/** How the transaction of a record has ended in `log`, which is indexed by offset. Undefined while it is open. */
+export function outcomeOf(
+  { offset, batch }: WrittenRecord,
+  log: readonly WrittenRecord[],
+): string | undefined {
+  for (let at = offset + 1; at < log.length; at++) {
+    const later = log[at]?.batch;
+    if (later?.isControl === true && later.header.producerId === batch.header.producerId)
+      return markerIn(later.bytes, 0)?.kind;
+  }
+  return undefined;
+}
+
+/** True if a consumer with read_committed gets the record. */
+export const isShown = (record: WrittenRecord, log: readonly WrittenRecord[]): boolean =>
+  isTransactional(record) ? outcomeOf(record, log) === 'commit' : !record.batch.isControl;
+
+export class WrittenRecords {
+  /** By leader epoch and offset. */
+  readonly #epochs = new Map<number, WrittenRecord[]>();
+
+  /** The restore of a topic fills gaps with batches that have no records. */
+  readonly blankOffsets: Set<number> = new Set();
+
+  at(epoch: number | undefined, offset: number): WrittenRecord | undefined {
+    return this.#epochs.get(epoch ?? -1)?.[offset];
+  }
+
+  /** The record that the leader epochs of this log name. */
+  in(log: PartitionLog, offset: number): WrittenRecord | undefined {
+    if (offset >= log.logEndOffset) return undefined;
+    const epoch = log.epochs.epochFor(offset as Offset);
+    if (epoch !== undefined) return this.at(epoch, offset);
+    // A log that continues after its objects may not know their oldest epochs. The newest committed record is then the right one.
+    const firstEpoch = log.epochs.starts[0]?.epoch ?? Infinity;
+    const older = this.allAt(offset).filter(
+      (one) => one.epoch <= firstEpoch && one.committedAtMs !== undefined,
+    );
+    return older.sort(
+      (one, other) => Number(one.isLost) - Number(other.isLost) || other.epoch - one.epoch,
+    )[0];
+  }
+
+  /** The records that the offset has had, in all leader epochs. */
+  allAt(offset: number): WrittenRecord[] {
+    return [...this.#epochs.values()].flatMap((records) => records[offset] ?? []);
+  }
+
+  all(): WrittenRecord[] {
+    return [...this.#epochs.values()].flat();
+  }
+
+  /** Copies the new batches of the segments that end after `from`. */
+  copy(log: PartitionLog, disk: SimDisk, from: number): void {
+    for (const { nextOffset, size, logPath } of log.segments) {
+      if (nextOffset <= from || size === 0) continue;
+      const segment = disk.readFile(logPath).subarray(0, size);
+      for (let at = 0; at < size; at += batchBytes(segment, at))
+        if (this.at(batchLeaderEpoch(segment, at), batchBaseOffset(segment, at)) === undefined)
+          this.#add(splitBatches(segment.slice(at, at + batchBytes(segment, at)), log.name, crc32c)[0]!);
+    }
+  }
+
+  #add(batch: FetchedBatch): void {
+    const epoch = batchLeaderEpoch(batch.bytes, 0);
+    const records = this.#epochs.get(epoch) ?? [];
+    this.#epochs.set(epoch, records);
+    const contents = recordsIn(batch);
+    for (let offset = batch.header.baseOffset; offset <= batch.lastOffset; offset++)
+      if (!contents.some((content) => content.offset === offset)) this.blankOffsets.add(offset);
+    for (const content of contents)
+      records[content.offset] ??= {
+        offset: content.offset,
+        epoch,
+        key: textOf(content.key),
+        value: textOf(content.value),
+        content,
+        batch,
+        committedAtMs: undefined,
+        isReleased: false,
+        isLost: false,
+        lostAtMs: 0,
+      };
+  }
+}

@@ -1,0 +1,7 @@
+/** The bugs that are planted in the whole product, by feature. */
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import { bucketBugs } from './bucket-bugs.ts';
+import { queueBugs } from './queue-bugs.ts';
+import { recoveryBugs } from './recovery-bugs.ts';
+
+export const mutants: readonly PlantedBug[] = [...bucketBugs, ...queueBugs, ...recoveryBugs];

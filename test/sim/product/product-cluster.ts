@@ -1,0 +1,157 @@
+/** Three whole brokers with a bucket, their clients, and the administrator. */
+import type { TopicImage } from '../../../broker/core/metadata/topics.ts';
+import { createTopics } from '../../../client/admin/admin.ts';
+import { alterConfigs } from '../../../client/admin/configs.ts';
+import { Cluster } from '../../../client/cluster.ts';
+import { FaultyCluster, orders } from '../cluster/faulty-cluster.ts';
+import { brokerPort } from '../world/sim-broker.ts';
+import type { SimMachine } from '../world/sim-machine.ts';
+import type { SimWorld } from '../world/sim-world.ts';
+import type { Desk } from './admin/desk.ts';
+import { compactedTopic, tidyUp } from './admin/topic-lives.ts';
+import { ReadingGroup } from './clients/reading-group.ts';
+import { Traffic } from './clients/traffic.ts';
+import { FinalChecks } from './final-checks.ts';
+import { CheckedReader } from './model/checked-reader.ts';
+import { Ledger } from './model/ledger.ts';
+import { WatchedBucket } from './model/watched-bucket.ts';
+import { Queue } from './queue/queue.ts';
+import {
+  groupId,
+  groupSettingsOf,
+  letterTopic,
+  shareBrokerSettings,
+  takesLetters,
+} from './queue/queue-rules.ts';
+import type { Scene } from './scene.ts';
+import { loseLeader, type Setup, shortPeriodMs } from './setup.ts';
+
+function settingsOf({ features, actions }: Setup): string[] {
+  return [
+    'log.retention.check.interval.ms=1000',
+    'log.flush.offset.checkpoint.interval.ms=5000',
+    'log.cleaner.backoff.ms=1000',
+    ...(features.has('queue') ? shareBrokerSettings : []),
+    ...(features.has('undelete') ? ['caudal.topic.undelete.ms=3600000'] : []),
+    ...(features.has('frequent points') ? ['caudal.remote.interval.ms=5000'] : []),
+    ...(features.has('short periods')
+      ? [`caudal.remote.invalid.keep.ms=${shortPeriodMs}`, `caudal.remote.deleted.topics.ms=${shortPeriodMs}`]
+      : []),
+    // Otherwise the cluster replaces a dead replica before it can fall behind.
+    ...(actions.includes(loseLeader) ? ['broker.gone.grace.ms=30000'] : []),
+  ];
+}
+
+export class ProductCluster extends FaultyCluster implements Scene {
+  readonly setup: Setup;
+  readonly ledger: Ledger;
+  readonly bucket: WatchedBucket;
+  readonly reader: CheckedReader;
+  readonly topicNames: readonly string[];
+  readonly desk: Desk;
+  readonly note: (text: string) => void;
+  readonly cases: Map<string, number> = new Map();
+  preparedAtMs = 0;
+  readonly #traffic: Traffic;
+  #nextHost = 11;
+
+  constructor(world: SimWorld, setup: Setup, note: (text: string) => void) {
+    const bucket = new WatchedBucket(world);
+    super(world, 3, 1, settingsOf(setup));
+    const { features } = setup;
+    this.setup = setup;
+    this.note = note;
+    this.bucket = bucket;
+    this.topicNames = [
+      orders.topic,
+      ...(features.has('compacted') ? [compactedTopic] : []),
+      ...(features.has('plain') ? ['events'] : []),
+    ];
+    this.ledger = new Ledger(world, this.servers, bucket);
+    this.ledger.electsUncleanly = features.has('automatic elections');
+    // The period begins with the election or the plan, which is some time before the model sees the loss.
+    if (features.has('short periods')) this.ledger.lostKeptMs = shortPeriodMs / 2;
+    this.ledger.lossListeners.push(() => this.count('lost records'));
+    this.reader = new CheckedReader(this.newClient(), this.ledger);
+    this.#traffic = new Traffic(this);
+    const queue = features.has('queue') ? new Queue(this) : undefined;
+    this.desk = { scene: this, cluster: this.newClient(), group: new ReadingGroup(this), queue };
+    world.afterEachEvent = () => {
+      this.ledger.check();
+      this.agreement.check();
+    };
+  }
+
+  topicNamed(name: string): TopicImage | undefined {
+    return this.topics.find((topic) => topic.name === name);
+  }
+
+  newMachine(): SimMachine {
+    return this.clientMachine(this.#nextHost++);
+  }
+
+  newClient(): Cluster {
+    const { address, ports } = this.newMachine();
+    return new Cluster(ports, {
+      bootstrap: this.machines.map((machine) => ({ host: machine.address, port: brokerPort })),
+      clientId: address,
+      connectTimeoutMs: 1_000,
+      requestTimeoutMs: 5_000,
+      retryTimeoutMs: 8_000,
+    });
+  }
+
+  count(name: string, times = 1): void {
+    this.cases.set(name, (this.cases.get(name) ?? 0) + times);
+  }
+
+  async untilAgreed(): Promise<void> {
+    const offsets = (): number[] => this.brokers.map(({ metadata }) => metadata.image().lastContainedOffset);
+    // A broker applies a change a moment after the controller has confirmed it.
+    await this.world.sleep(100);
+    await this.until('the brokers have the same metadata', () => new Set(offsets()).size === 1);
+  }
+
+  override replaceMember(): void {
+    this.desk.queue?.replaceWorker();
+  }
+
+  async begin(): Promise<void> {
+    const { group, queue } = this.desk;
+    await this.untilFormed();
+    await tidyUp(this.desk);
+    if (queue !== undefined) {
+      this.note(`rules of the share group: ${JSON.stringify(queue.rules)}`);
+      const { cluster } = this.admin;
+      const letters = {
+        name: letterTopic,
+        partitions: 1,
+        replicationFactor: 3,
+        configs: new Map([[takesLetters, 'true']]),
+      };
+      const [created] = await createTopics(cluster, [letters]);
+      if (created!.error !== undefined) throw created!.error;
+      await alterConfigs(
+        cluster,
+        { type: 'group', name: groupId },
+        { set: groupSettingsOf(queue.rules), remove: [] },
+      );
+    }
+    await this.untilWhole();
+    this.preparedAtMs = this.world.timers.nowMs;
+    queue?.begin();
+    queue?.startWorkers();
+    group.start();
+    this.#traffic.start();
+    await this.world.sleep(3_000);
+  }
+
+  /** `work` are the faults that have not ended yet. */
+  async settle(_: boolean, work: readonly Promise<void>[] = []): Promise<number> {
+    this.endFaults();
+    for (const server of this.servers) server.startAtOnce();
+    await new FinalChecks(this.desk, this.#traffic).run(work);
+    this.count('record from the bucket', this.reader.resultsFromBucket);
+    return this.#traffic.acknowledged;
+  }
+}

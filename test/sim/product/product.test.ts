@@ -1,0 +1,54 @@
+/**
+ * The whole product under random faults, while an administrator changes and repairs it. docs/internals/testing.md describes the model.
+ * CAUDAL_SEEDS sets the number of seeds, CAUDAL_SEED the first one.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { mapInOwnThread } from '../../support/own-thread.ts';
+import { countOfRun, seedOfRun } from '../../support/seed.ts';
+import { run } from './run.ts';
+
+const seedsByDefault = 12;
+const seeds = countOfRun('CAUDAL_SEEDS', seedsByDefault);
+const firstSeed = seedOfRun(1);
+
+/** The seeds must meet each of these situations. Otherwise some checks have had nothing to check. */
+const requiredCases = [
+  'record from the bucket',
+  'aborted transaction',
+  'commit of the consumer group',
+  'accept',
+  'release',
+  'reject',
+  'renew',
+  'refused verdict',
+  'last attempt',
+  'full window',
+  'dead letter',
+  'new partition',
+  'fold',
+  'deleted records',
+  'undelete',
+  'election with loss',
+  'lost records',
+  'restore',
+  'restore of an older point',
+  'restore of a topic',
+];
+
+test(`no record is lost, replaced or skipped unless a command has said so (${seeds} seeds)`, async (t) => {
+  const all = Array.from({ length: seeds }, (_, at) => firstSeed + at);
+  const results = await mapInOwnThread(import.meta.resolve('./run.ts'), run, all);
+  const totals = new Map<string, number>();
+  for (const [name, count] of results.flatMap(({ cases }) => [...cases]))
+    totals.set(name, (totals.get(name) ?? 0) + count);
+  t.diagnostic(
+    `seeds from ${firstSeed}: ${Array.from(totals, ([name, total]) => `${total} ${name}`).join(', ')}`,
+  );
+  // Other seeds, and the replay of one, need not have all cases.
+  if (firstSeed === 1 && seeds >= seedsByDefault)
+    assert.deepEqual(
+      requiredCases.filter((name) => !totals.get(name)),
+      [],
+    );
+});

@@ -1,0 +1,111 @@
+/** Bugs that are planted in share groups to test that the simulation finds them. The numbers are those of the invariants. */
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+
+const partition = 'broker/core/share/partition/share-partition.ts';
+const leader = 'broker/host/share/leader';
+/** Most bugs share these words and their seed, and so one control run. */
+const faults = ['group member killed', 'kill', 'pause'];
+const actions = ['add partitions', 'refuse letters', 'reset the queue'];
+const common = {
+  words: ['queue', 'transactions', 'letters', 'order', 'back-off', 'committed', ...faults, ...actions],
+};
+
+const bugs: readonly PlantedBug[] = [
+  {
+    name: '1: any member can acknowledge a locked record',
+    file: partition,
+    find: "part.state === 'acquired' && part.delivery!.owner === owner",
+    replace: "part.state === 'acquired'",
+    expects: /another member has acknowledged/,
+  },
+  {
+    name: '1: a renewal does not extend the lock',
+    file: partition,
+    find: 'return { ...part, deadline: this.#deadlineAt(now + this.#settings.recordLockDurationMs) };',
+    replace: 'return part;',
+    expects: /has two owners/,
+  },
+  {
+    name: '2: a leader confirms an acknowledgement before its state is committed',
+    file: `${leader}/state-writer.ts`,
+    find: 'const write = partition.beginWrite();',
+    replace: 'const write = partition.beginWrite(); confirmation.resolve(succeeded);',
+    expects: /has a confirmed \w+ that is not committed/,
+  },
+  {
+    name: '3: the start offset passes records that wait for a retry',
+    file: partition,
+    find: 'return { startOffset, stateBatches,',
+    replace:
+      "return { startOffset: this.#ranges.all.find(({ state }) => state !== 'delayed')?.first ?? startOffset, stateBatches,",
+    expects: /is stored as finished after \d+ deliveries, without a verdict/,
+  },
+  {
+    name: '4: the lower delivery count wins a merge',
+    file: 'broker/core/share/state/state-batches.ts',
+    find: 'batch.deliveryCount * 256 + batch.deliveryState',
+    replace: 'batch.deliveryState * 256 - batch.deliveryCount',
+    expects: /has a confirmed release that is not committed/,
+  },
+  {
+    name: '5: the read of a new leader does not fence the old one',
+    file: 'broker/core/share/state/state-machine.ts',
+    find: '{ leaderEpoch: command.leaderEpoch }',
+    replace: '{}',
+    expects: /has not fenced the earlier ones/,
+  },
+  {
+    name: '6: a leader delivers records above the high watermark',
+    file: `${leader}/share-log.ts`,
+    find: 'this.isCommitted ? leader.lastStableOffset : leader.highWatermark',
+    replace:
+      'leader.lastStableOffset < leader.highWatermark ? leader.lastStableOffset : leader.stored.log.writtenOffset',
+    expects: /is delivered before it is committed/,
+  },
+  {
+    name: '6: with read_committed, a leader delivers aborted records',
+    file: `${leader}/share-log.ts`,
+    find: 'aborted.length > 0 &&',
+    replace: 'false &&',
+    expects: /its transaction is open or aborted/,
+  },
+  {
+    name: '7: a new partition starts where share.auto.offset.reset says',
+    file: 'broker/core/group/share/share-state-work.ts',
+    find: '(history?.[partition]?.startOffset ?? 0)',
+    replace: 'uninitializedOffset',
+    expects: /is stored as finished after 0 deliveries/,
+    words: ['queue', 'latest', 'add partitions'],
+  },
+  {
+    name: '8: a leader takes in the whole backlog',
+    file: partition,
+    find: 'this.#settings.partitionMaxRecordLocks - this.#ranges.size - uncommitted',
+    replace: 'Infinity',
+    expects: /more than the lock limit/,
+  },
+  {
+    name: 'a record is archived although its dead letter was refused',
+    file: `${leader}/dead-letters.ts`,
+    find: "if (typeof topic === 'string') return topic;",
+    replace: "if (typeof topic === 'string') return 1;",
+    expects: /has lost its dead letter/,
+  },
+  {
+    name: 'the back-off does not grow',
+    file: partition,
+    find: 'backoffMs * 2 ** (part.deliveryCount - 1)',
+    replace: 'backoffMs',
+    expects: /before its back-off ends/,
+  },
+  {
+    name: 'the next record of a key is delivered before the finish of the last one is committed',
+    file: `${leader}/state-writer.ts`,
+    find: 'const result = await dependencies.shareStates.write(',
+    replace:
+      'partition.commitWrite(); partition.commitWrite = () => Reflect.deleteProperty(partition, "commitWrite"); onCommitted(); const result = await dependencies.shareStates.write(',
+    expects: /with the same key has finished/,
+  },
+];
+
+export const queueBugs: readonly PlantedBug[] = bugs.map((bug) => ({ ...common, ...bug }));

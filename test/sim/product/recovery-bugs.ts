@@ -1,0 +1,82 @@
+/** Bugs that are planted in elections with loss and in restores. Each one breaks a rule of the ledger. */
+import type { PlantedBug } from '../../support/hunt/planted-bug.ts';
+import { loseLeader } from './setup.ts';
+
+const election = ['tiered', loseLeader];
+
+export const recoveryBugs: readonly PlantedBug[] = [
+  {
+    name: 'a partition that is added after a restore begins with the leader epoch of the lost one',
+    file: 'broker/core/controller/topics/partition-growth.ts',
+    find: 'Math.max(afterFold, generationOf(view.image) * leaderEpochJump)',
+    replace: 'afterFold',
+    expects: /two processes lead/,
+    words: ['tiered', 'add partitions', 'restore an older point'],
+  },
+  {
+    name: 'the command elects the replica with the fewest bytes',
+    file: 'client/admin/election/candidates.ts',
+    find: 'right.leaderEpoch! - left.leaderEpoch! || right.endOffset! - left.endOffset!',
+    replace: 'left.sizeBytes - right.sizeBytes',
+    expects: /the plan for \S+ loses \d+ records, and another replica only/,
+    words: [loseLeader],
+  },
+  {
+    name: 'an elected replica does not continue after the objects in the bucket',
+    file: 'broker/host/remote/invalid/unclean-recoveries.ts',
+    find: 'await this.#continue(replica, continuation);',
+    replace: ';',
+    expects:
+      /an election loses offset \d+ of \S+, (and no command has named that|although the bucket has it)/,
+    words: election,
+  },
+  {
+    name: 'a share group keeps its progress beyond the end of a log that has lost records',
+    file: 'broker/core/share/state/log-cut.ts',
+    find: 'cut === undefined || cut < 0 || end <= cut',
+    replace: 'true',
+    expects: /the share group skips offset/,
+    words: ['queue', loseLeader],
+  },
+  {
+    name: 'the plan of an election names no consumer group',
+    file: 'client/admin/election/loss.ts',
+    find: 'one.partition === partition && one.offset > fromOffset',
+    replace: 'false',
+    expects: /the consumer group skips offset/,
+    words: ['group', loseLeader],
+  },
+  {
+    name: 'a leader deletes the objects of a lost cluster at once',
+    file: 'broker/host/remote/upload/object-survey.ts',
+    find: 'const isKept = kept.judge(object, history);',
+    replace: 'const isKept = false;',
+    expects: /the last copy of the lost offset \d+ of \S+ is deleted from the bucket/,
+    words: ['tiered', 'add partitions', 'restore an older point'],
+  },
+  {
+    name: 'a restore point leaves out the newest records of a plain topic',
+    file: 'broker/host/remote/points/partition-saver.ts',
+    find: 'isEmptied || copiedOffset >= wanted ?',
+    replace: 'isEmptied || copiedOffset + 20 >= wanted ?',
+    expects: /a restore loses offset \d+ of \S+, and no command has named that/,
+    words: ['restore the newest point'],
+  },
+  {
+    name: 'a leader that cannot list its objects applies no retention',
+    file: 'broker/host/remote/upload/remote-retention.ts',
+    find: 'return { segments: [unlisted], abandonedBelow: 0 };',
+    replace: 'return undefined;',
+    expects: /during an outage, expired records leave the disks/,
+    words: ['tiered', 'retention by time'],
+  },
+  {
+    name: 'the restore of a topic skips the first batch of each object',
+    file: 'broker/host/remote/topic-restore/partition-fill.ts',
+    find: 'if (batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;',
+    replace:
+      'if (at === 0 || batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;',
+    expects: /the restored \S+ lacks offset \d+ of its point/,
+    words: ['tiered', 'restore a topic'],
+  },
+];
