@@ -1,4 +1,4 @@
-// The section of the runbook about the bucket: each problem of its table, on one broker and a real S3 server.
+// The sections of the runbook about the bucket: each problem of its table, and the records that it brings back. They use one broker and a real S3 server.
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ import type { S3Server, TestBucket } from '../../support/programs/s3/s3-server.t
 import { reservePort } from '../../support/reserved-port.ts';
 import { WireConnection } from '../../support/wire/connection.ts';
 import { append, newPath, newTopic, valuesOf, withClient } from './faults.ts';
-import { eventually, inImage, type RunbookSection, scenario, succeed } from './section.ts';
+import { eventually, inImage, RunbookSection, scenario, succeed } from './section.ts';
 
 const adopt = 'caudal restore point --adopt-bucket';
 const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
@@ -236,6 +236,43 @@ scenario(
     await context.test('damaged', () => damagedObject(trial));
     await context.test('superseded', async () => olderDisk(trial, await newPath(context)));
     await context.test('wrong-bucket', () => otherBucket(trial));
+  },
+  await skipWithoutGarage(),
+);
+
+scenario(
+  'Records are gone, but the bucket has them',
+  async (page, context) => {
+    const server = await startGarage();
+    const bucket = await server.newBucket();
+    const broker = await caudalPeer({ settings: { 'log.wal.file.bytes': '4194304', ...bucket.settings }, program: inImage() });
+    context.after(async () => {
+      await broker.remove();
+      await server.remove();
+    });
+    await broker.start();
+    await new BucketTrial(new RunbookSection('The bucket'), broker, server, bucket).untilWorking();
+    await newTopic(broker, 'orders', ['a']);
+    await succeed(broker, 'caudal restore point && caudal topic delete orders');
+    await page.run(broker, 'caudal restore topic NAME', { NAME: 'orders' });
+    assert.deepEqual(await valuesOf(broker, 'orders'), ['a']);
+
+    // A restore of the older point cuts the record b from the log.
+    const [, older] = /point (\d+)/.exec(await succeed(broker, 'caudal restore point'))!;
+    await append(broker, 'orders', ['b']);
+    await succeed(broker, 'caudal restore point');
+    const { clusterId } = await withClient(broker, describeCluster);
+    await broker.stop();
+    await removeFolder(broker.dataFolder);
+    const { url, endpoint, region, credentials } = bucket.location;
+    const words = { URL: `${url} --endpoint ${endpoint} --region ${region} --credentials ${credentials}`, TOPIC: 'orders', FILE: await newPath(context) };
+    await succeed(broker, `caudal restore run ${clusterId}@${older} --data-dir ${broker.dataFolder} --bucket ${words.URL}`);
+    await broker.start();
+    assert.deepEqual(await valuesOf(broker, 'orders'), ['a']);
+    await eventually(async () => assert.match(await page.run(broker, 'caudal restore list --bucket URL --invalid', words), /orders/));
+    await page.run(broker, String.raw`caudal restore export TOPIC --bucket URL --format '%k\t%s\n' > FILE`, words);
+    await page.run(broker, String.raw`caudal produce TOPIC --key-delimiter '\t' --file FILE`, words);
+    assert.deepEqual(await valuesOf(broker, 'orders'), ['a', 'b']);
   },
   await skipWithoutGarage(),
 );

@@ -18,7 +18,7 @@ const cases = globSync(join(root, 'test/clients/runbook/*.test.ts'))
 function uncovered(page: string): string[] {
   return [...stepsBySection(page)].flatMap(([title, steps]) => [
     ...(cases.includes(`scenario('${title}'`) ? [] : [`section ${title}`]),
-    ...[...steps].filter((step) => !cases.includes(`'${step}'`) && !cases.includes(`"${step}"`)),
+    ...[...steps].filter((step) => !["'", '"', '`'].some((quote) => cases.includes(quote + step + quote))),
   ]);
 }
 
