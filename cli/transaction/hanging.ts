@@ -28,10 +28,10 @@ export interface AbortHangingOptions {
 const timeText = (ms: number): string => (ms < 0 ? undefined : new Date(ms).toJSON()) ?? '-';
 
 export async function findHangingCommand(cluster: Cluster, options: FindHangingOptions): Promise<void> {
-  const { hanging, leaderless } = await surveyTransactions(cluster, options.topic);
-  if (leaderless.length > 0)
+  const { hanging, unchecked } = await surveyTransactions(cluster, options.topic);
+  if (unchecked.length > 0)
     printMessage(
-      `partitions without a leader were not checked: ${leaderless[0]} (${leaderless.length} in all)`,
+      `partitions that are damaged or have no leader were not checked: ${unchecked[0]} (${unchecked.length} in all)`,
     );
   const header = ['TOPIC', 'PARTITION', 'START-OFFSET', 'PRODUCER-ID', 'LAST-RECORD'];
   const rows = hanging.map((one) => [

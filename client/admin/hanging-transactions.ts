@@ -35,20 +35,24 @@ export interface TransactionSurvey {
   readonly hanging: readonly OpenTransaction[];
   /** Open transactions that their coordinator will end. */
   readonly coordinated: readonly (OpenTransaction & { readonly transactionalId: string })[];
-  /** Partitions that could not be asked, as TOPIC-PARTITION. */
-  readonly leaderless: readonly string[];
+  /** Partitions that have no leader or are damaged, as TOPIC-PARTITION. */
+  readonly unchecked: readonly string[];
 }
 
+/** Damaged partitions are added to `unchecked`. Without that list, they are an error. */
 async function openAt(
   cluster: Cluster,
   leaderId: number,
   topics: { name: string; partitionIndexes: number[] }[],
+  unchecked?: string[],
 ): Promise<OpenTransaction[]> {
   const connection = await cluster.node(leaderId);
   const response = await connection.request(describeProducersApi, { topics });
   return response.topics.flatMap(({ name: topic, partitions }) =>
     partitions.flatMap(({ partitionIndex: partition, errorCode: code, errorMessage, activeProducers }) => {
-      if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition, errorMessage);
+      if (code === errorCode.KAFKA_STORAGE_ERROR && unchecked !== undefined)
+        unchecked.push(`${topic}-${partition}`);
+      else if (code !== errorCode.NONE) throw new PartitionError(code, topic, partition, errorMessage);
       return activeProducers
         .filter((producer) => producer.currentTxnStartOffset >= 0)
         .map((producer) => ({
@@ -67,7 +71,7 @@ async function openAt(
 async function openTransactions(
   cluster: Cluster,
   topic: string | undefined,
-): Promise<{ readonly open: OpenTransaction[]; readonly leaderless: string[] }> {
+): Promise<{ readonly open: OpenTransaction[]; readonly unchecked: string[] }> {
   const metadata = await cluster.metadata(topic === undefined ? null : [topic]);
   const places = metadata.topics.flatMap(({ name }) => {
     const route = routeOf(name ?? '', metadata);
@@ -82,12 +86,12 @@ async function openTransactions(
     }));
   });
   const open: OpenTransaction[] = [];
-  const leaderless: string[] = [];
+  const unchecked: string[] = [];
   for (const [leaderId, topics] of Map.groupBy(places, (place) => place.leaderId)) {
-    if (leaderId >= 0) open.push(...(await openAt(cluster, leaderId, topics)));
-    else leaderless.push(...topics.flatMap((one) => one.partitionIndexes.map((at) => `${one.name}-${at}`)));
+    if (leaderId >= 0) open.push(...(await openAt(cluster, leaderId, topics, unchecked)));
+    else unchecked.push(...topics.flatMap((one) => one.partitionIndexes.map((at) => `${one.name}-${at}`)));
   }
-  return { open, leaderless };
+  return { open, unchecked };
 }
 
 /** Returns a text that changes when a coordinator moves. Rejects if one is away, because nobody lists its transactions then. */
@@ -149,10 +153,10 @@ export async function surveyTransactions(cluster: Cluster, topic?: string): Prom
   if (topic !== undefined) await cluster.route(topic);
   return cluster.retry(async () => {
     const before = await openTransactions(cluster, topic);
-    if (before.open.length === 0) return { hanging: [], coordinated: [], leaderless: before.leaderless };
+    if (before.open.length === 0) return { hanging: [], coordinated: [], unchecked: before.unchecked };
     await requireRightToAllIds(cluster);
     const views = await coordinatorViews(cluster, new Set(before.open.map(realProducerId)));
-    const { open, leaderless } = await openTransactions(cluster, topic);
+    const { open, unchecked } = await openTransactions(cluster, topic);
     const openBefore = new Set(before.open.map(keyOf));
     const hanging: OpenTransaction[] = [];
     const coordinated: TransactionSurvey['coordinated'][number][] = [];
@@ -162,7 +166,7 @@ export async function surveyTransactions(cluster: Cluster, topic?: string): Prom
         coordinated.push({ ...one, transactionalId: view.transactionalId });
       else hanging.push(one);
     }
-    return { hanging, coordinated, leaderless };
+    return { hanging, coordinated, unchecked };
   });
 }
 

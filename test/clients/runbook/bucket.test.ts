@@ -27,6 +27,7 @@ import { WireConnection } from '../../support/wire/connection.ts';
 import { append, newPath, newTopic, valuesOf, withClient } from './faults.ts';
 import { eventually, inImage, RunbookSection, scenario, succeed } from './section.ts';
 
+const skip = await skipWithoutGarage();
 const adopt = 'caudal restore point --adopt-bucket';
 const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' };
 
@@ -237,7 +238,7 @@ scenario(
     await context.test('superseded', async () => olderDisk(trial, await newPath(context)));
     await context.test('wrong-bucket', () => otherBucket(trial));
   },
-  await skipWithoutGarage(),
+  skip,
 );
 
 scenario(
@@ -245,7 +246,10 @@ scenario(
   async (page, context) => {
     const server = await startGarage();
     const bucket = await server.newBucket();
-    const broker = await caudalPeer({ settings: { 'log.wal.file.bytes': '4194304', ...bucket.settings }, program: inImage() });
+    const broker = await caudalPeer({
+      settings: { 'log.wal.file.bytes': '4194304', ...bucket.settings },
+      program: inImage(),
+    });
     context.after(async () => {
       await broker.remove();
       await server.remove();
@@ -265,14 +269,27 @@ scenario(
     await broker.stop();
     await removeFolder(broker.dataFolder);
     const { url, endpoint, region, credentials } = bucket.location;
-    const words = { URL: `${url} --endpoint ${endpoint} --region ${region} --credentials ${credentials}`, TOPIC: 'orders', FILE: await newPath(context) };
-    await succeed(broker, `caudal restore run ${clusterId}@${older} --data-dir ${broker.dataFolder} --bucket ${words.URL}`);
+    const words = {
+      URL: `${url} --endpoint ${endpoint} --region ${region} --credentials ${credentials}`,
+      TOPIC: 'orders',
+      FILE: await newPath(context),
+    };
+    await succeed(
+      broker,
+      `caudal restore run ${clusterId}@${older} --data-dir ${broker.dataFolder} --bucket ${words.URL}`,
+    );
     await broker.start();
     assert.deepEqual(await valuesOf(broker, 'orders'), ['a']);
-    await eventually(async () => assert.match(await page.run(broker, 'caudal restore list --bucket URL --invalid', words), /orders/));
-    await page.run(broker, String.raw`caudal restore export TOPIC --bucket URL --format '%k\t%s\n' > FILE`, words);
+    await eventually(async () =>
+      assert.match(await page.run(broker, 'caudal restore list --bucket URL --invalid', words), /orders/),
+    );
+    await page.run(
+      broker,
+      String.raw`caudal restore export TOPIC --bucket URL --format '%k\t%s\n' > FILE`,
+      words,
+    );
     await page.run(broker, String.raw`caudal produce TOPIC --key-delimiter '\t' --file FILE`, words);
     assert.deepEqual(await valuesOf(broker, 'orders'), ['a', 'b']);
   },
-  await skipWithoutGarage(),
+  skip,
 );

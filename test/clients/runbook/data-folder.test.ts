@@ -17,6 +17,7 @@ import { append, corrupt, newPath, newTopic, untilMetric, valuesOf, withWire } f
 import { imagePath, imagePrograms } from './image-programs.ts';
 import { eventually, inImage, logOf, RunbookSection, scenario, shell, succeed } from './section.ts';
 
+const withoutJava = await skipWithoutJava();
 const settings = { 'log.wal.file.bytes': '4194304', 'transaction.state.log.num.partitions': '1' };
 const removeCheckpoints = 'rm -rf DATA/wal DATA/.kafka_cleanshutdown DATA/*-checkpoint';
 let broker: CaudalPeer;
@@ -202,8 +203,12 @@ scenario('Damaged partitions', async (page, context) => {
   await untilMetric(broker, /^caudal_damaged_partitions\S* 1$/);
   const refused = await withWire(broker, (client) => client.produce('damaged', batchOf([record('x')])));
   assert.equal(refused.errorCode, errorCode.KAFKA_STORAGE_ERROR);
-  await whileStopped(putBack);
+  const search = await shell(broker, 'caudal transaction find-hanging');
+  assert.equal(search.code, 0);
+  assert.match(search.stderr, /were not checked: damaged-0/);
+  // From its next start on, the partition uses the write-ahead log.
   await succeed(broker, 'caudal topic alter damaged --delete-config flush.mode');
+  await whileStopped(putBack);
   await append(broker, 'damaged', ['c']);
   page.sees(await whileStopped(useOldFiles, 'kill'), 'it ends at N, the write-ahead log goes on at M');
   await whileStopped(putBack);
@@ -307,5 +312,5 @@ scenario(
     await target.start();
     assert.deepEqual(await valuesOf(target, 'old'), ['from Kafka']);
   },
-  await skipWithoutJava(),
+  withoutJava,
 );
