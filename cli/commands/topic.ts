@@ -1,7 +1,7 @@
 /** `caudal topic`: its commands with their options. Each command loads its code when it runs. */
 import { Command, InvalidArgumentError } from 'commander';
 
-import type { DeletionLimit } from '../../client/admin/record-deletion.ts';
+import type { DeletionLimit } from '../../client/admin/repair/record-deletion.ts';
 import { parseStartPosition } from '../consume/start-position.ts';
 import type { DeleteOptions } from '../delete-options.ts';
 import type { AlterOptions } from '../topic/alter.ts';

@@ -5,7 +5,7 @@ import {
   type DeletionLimit,
   planRecordDeletion,
   type RecordDeletionPlan,
-} from '../../client/admin/record-deletion.ts';
+} from '../../client/admin/repair/record-deletion.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError, explain, printMessage, UsageError } from '../terminal/failure.ts';

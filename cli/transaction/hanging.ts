@@ -3,7 +3,7 @@ import {
   abortHangingTransaction,
   type OpenTransaction,
   surveyTransactions,
-} from '../../client/admin/hanging-transactions.ts';
+} from '../../client/admin/repair/hanging-transactions.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { confirmed } from '../terminal/confirm.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';

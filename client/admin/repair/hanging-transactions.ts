@@ -4,18 +4,18 @@
  * Invariant: a transaction counts as hanging only if all coordinators have answered, and it was open before and after their answers.
  * Otherwise, an abort could hide the records of a transaction that is committed.
  */
-import { errorCode } from '../../common/protocol/error-codes.ts';
-import { laneSize } from '../../common/protocol/fold.ts';
-import { describeProducersApi } from '../../common/protocol/generated/describe-producers.ts';
-import { describeTransactionsApi } from '../../common/protocol/generated/describe-transactions.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { laneSize } from '../../../common/protocol/fold.ts';
+import { describeProducersApi } from '../../../common/protocol/generated/describe-producers.ts';
+import { describeTransactionsApi } from '../../../common/protocol/generated/describe-transactions.ts';
 import {
   writeTxnMarkersApi,
   writeTxnMarkersRequestMarker,
-} from '../../common/protocol/generated/write-txn-markers.ts';
-import type { Cluster } from '../cluster.ts';
-import { ApiError, PartitionError } from '../errors.ts';
-import { byLeader, routeOf } from '../route.ts';
-import { describeTransaction, listTransactions, type TransactionDescription } from './transactions.ts';
+} from '../../../common/protocol/generated/write-txn-markers.ts';
+import type { Cluster } from '../../cluster.ts';
+import { ApiError, PartitionError } from '../../errors.ts';
+import { byLeader, routeOf } from '../../route.ts';
+import { describeTransaction, listTransactions, type TransactionDescription } from '../transactions.ts';
 
 const stateTopic = '__transaction_state';
 

@@ -3,15 +3,15 @@
  *
  * Invariant: a deletion removes no record that its plan does not name. So the plan has fixed offsets, also for "all records".
  */
-import { errorCode } from '../../common/protocol/error-codes.ts';
-import { deleteRecordsApi } from '../../common/protocol/generated/delete-records.ts';
-import type { Cluster } from '../cluster.ts';
-import { ApiError, PartitionError } from '../errors.ts';
-import { committedOffsets } from '../groups/group-offsets.ts';
-import { type GroupListing, listGroups } from '../groups/groups.ts';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../offsets.ts';
-import { shareOffsets } from '../share/share-offsets.ts';
-import { describeTopicConfigs } from './configs.ts';
+import { errorCode } from '../../../common/protocol/error-codes.ts';
+import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
+import type { Cluster } from '../../cluster.ts';
+import { ApiError, PartitionError } from '../../errors.ts';
+import { committedOffsets } from '../../groups/group-offsets.ts';
+import { type GroupListing, listGroups } from '../../groups/groups.ts';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../offsets.ts';
+import { shareOffsets } from '../../share/share-offsets.ts';
+import { describeTopicConfigs } from '../configs.ts';
 
 /** The time for which a leader waits for its followers. */
 const replicationTimeoutMs = 20_000;
