@@ -3,7 +3,7 @@ import type { Candidate } from '../../../../client/admin/election/candidates.ts'
 import {
   abortHangingTransaction,
   surveyTransactions,
-} from '../../../../client/admin/hanging-transactions.ts';
+} from '../../../../client/admin/repair/hanging-transactions.ts';
 import { type ElectionPlan, electWithLoss } from '../../../../client/admin/unclean-election.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { SimServer } from '../../brokers/sim-server.ts';

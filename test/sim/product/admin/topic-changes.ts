@@ -1,7 +1,7 @@
 /** Changes the partitions and the settings of a topic, and deletes records. The cluster may refuse each change. */
 import { changePartitions } from '../../../../cli/topic/partition-change.ts';
 import { alterTopicConfigs } from '../../../../client/admin/configs.ts';
-import { deleteRecords, planRecordDeletion } from '../../../../client/admin/record-deletion.ts';
+import { deleteRecords, planRecordDeletion } from '../../../../client/admin/repair/record-deletion.ts';
 import { divisorsBelow } from '../../../../common/base/divisors.ts';
 import { orders } from '../../cluster/faulty-cluster.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
