@@ -1,3 +1,4 @@
+/** `caudal produce` reads the JSON lines that `caudal consume` prints, and refuses malformed lines. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NewRecord } from '../../client/batch-encoder.ts';
