@@ -104,7 +104,7 @@ export const isInUse = (broker: BrokerFacts): boolean =>
 function whyMistaken({ pod, identity }: BrokerFacts, { clusterId, peers }: PodMarks): string {
   if (isReady(pod)) return '';
   const expected = annotationOf(pod, names.clusterIdAnnotation);
-  if (expected !== '' && expected !== clusterId) return 'its data is lost, and a way to go on was chosen';
+  if (expected !== '' && expected !== clusterId) return 'a restore or a new beginning was requested';
   const hasCluster = clusterId !== '' || (identity?.clusterId ?? '') !== '';
   return hasCluster || annotationOf(pod, names.peersAnnotation) === peers
     ? ''

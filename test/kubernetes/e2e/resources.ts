@@ -1,5 +1,7 @@
 /** The resources that the end-to-end tests apply, and what their status says. */
+import assert from 'node:assert/strict';
 import type { BrokerClusterStatus, BrokerStatus } from '../../../operator/api/v1alpha1/broker-cluster.ts';
+import type { Condition } from '../../../operator/api/v1alpha1/conditions.ts';
 import { conditionOf } from '../../../operator/runtime/conditions.ts';
 import { type BrokerCluster, brokerClusters } from '../../../operator/runtime/resources.ts';
 import type { Kube } from './kube.ts';
@@ -66,6 +68,21 @@ export async function bootstrapOf(kube: Kube, listener: 'internal' | 'outside'):
     throw new Error(`the listener ${listener} has no address\n${await kube.describe()}`);
   }
   return found;
+}
+
+/** Waits for the reason DataLost, and runs the command of its message that restores the cluster from its bucket. */
+export async function restoreAsTold(kube: Kube): Promise<void> {
+  const readyOf = ({ status }: BrokerCluster): Condition | undefined =>
+    conditionOf(status?.conditions, 'Ready');
+  const lost = await kube.until<BrokerCluster>(
+    brokerClusters,
+    clusterName,
+    (cluster) => readyOf(cluster)?.reason === 'DataLost',
+  );
+  const { message } = readyOf(lost)!;
+  const [, command] = /in s3:\/\/\S+, which reaches .*?: kubectl (.*? --overwrite)/.exec(message) ?? [];
+  assert.ok(command, message);
+  await kube.kubectl(command.split(' '));
 }
 
 /** Waits until the cluster matches its spec, all replicas are in sync, and `holds` is true of every broker. Returns the brokers. */

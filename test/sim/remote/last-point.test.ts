@@ -1,6 +1,7 @@
 // `caudal.remote.stop.wait.ms`: brokers that stop write a last restore point, and are never held for long.
 
 import assert from 'node:assert/strict';
+import { ConnectError } from '../../../common/port/network.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { commit, committed, restore, served, takePoint } from './restore-stage.ts';
 import { scenario, type TieredStage } from './tiered-stage.ts';
@@ -43,6 +44,31 @@ for (const gapMs of [0, 700, 5_000])
     },
     withLastPoint,
   );
+
+scenario(
+  'brokers write their last point when their host names are gone, also after a long idle time',
+  async (stage) => {
+    const { cluster } = stage;
+    await fill(stage);
+    await stage.sleep(90_000);
+    for (const id of [1, 2, 3])
+      cluster.machine(id).ports.network.connect = () =>
+        Promise.reject(new ConnectError('unknown-host', 'no such host'));
+    await Promise.all([1, 2, 3].map((id) => cluster.stop(id)));
+    assert.deepEqual(
+      cluster.warnings.filter((line) => /last restore point/.test(line)),
+      [],
+    );
+    cluster.erase(1, 2, 3);
+    await restore(stage);
+    assert.deepEqual(await served(stage), ['before', 'after']);
+    assert.equal(await committed(stage), 2);
+  },
+  (stage) => {
+    withLastPoint(stage);
+    stage.cluster.settings.push('connections.max.idle.ms=30000');
+  },
+);
 
 scenario(
   'a bucket that does not answer delays a stop by at most the setting',

@@ -6,7 +6,6 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { CreateBucketCommand } from '@aws-sdk/client-s3';
 
-import type { ConditionType } from '../../../../operator/api/v1alpha1/conditions.ts';
 import { conditionOf } from '../../../../operator/runtime/conditions.ts';
 import { type BrokerCluster, brokerClusters } from '../../../../operator/runtime/resources.ts';
 import { secretWith } from '../../../../operator/runtime/secrets.ts';
@@ -16,7 +15,7 @@ import type { Kube } from '../kube.ts';
 import { brokers } from '../loaded-cluster.ts';
 import { OutsideClient } from '../outside-client.ts';
 import { skipOnOtherClusters } from '../platform.ts';
-import { bootstrapOf, brokerCluster, clusterName, topic } from '../resources.ts';
+import { bootstrapOf, brokerCluster, clusterName, restoreAsTold, topic } from '../resources.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 import { describeFromGit } from './from-git.ts';
 
@@ -59,9 +58,11 @@ function describeOneBroker(shared: StoryPlatform, serverOf: () => S3Server): voi
       holds: (status: NonNullable<BrokerCluster['status']>) => boolean,
     ): Promise<BrokerCluster> =>
       kube.until<BrokerCluster>(brokerClusters, clusterName, ({ status = {} }) => holds(status));
-    const untilReason = async (reason: string, type: ConditionType = 'BucketReady'): Promise<string> => {
-      const found = await until(({ conditions }) => conditionOf(conditions, type)?.reason === reason);
-      return conditionOf(found.status?.conditions, type)?.message ?? '';
+    const untilReason = async (reason: string): Promise<string> => {
+      const found = await until(
+        ({ conditions }) => conditionOf(conditions, 'BucketReady')?.reason === reason,
+      );
+      return conditionOf(found.status?.conditions, 'BucketReady')?.message ?? '';
     };
 
     before(async () => {
@@ -89,11 +90,7 @@ function describeOneBroker(shared: StoryPlatform, serverOf: () => S3Server): voi
     test('after the loss of its volume, the command in the condition brings the records back', async () => {
       const { status } = await until(({ restorePointTime }) => restorePointTime !== undefined);
       await kube.kubectl(['delete', 'pvc,pod', '--selector', `caudal.dev/cluster=${clusterName}`]);
-      const message = await untilReason('DataLost', 'Ready');
-      const [, command] =
-        /in s3:\/\/logs\/main, which reaches .*?: kubectl (.*? --overwrite)/.exec(message) ?? [];
-      assert.ok(command, message);
-      await kube.kubectl(command.split(' '));
+      await restoreAsTold(kube);
       await kube.wait('condition=Ready', brokers);
       assert.equal((await kube.get<BrokerCluster>(brokers)).status?.clusterId, status?.clusterId);
       const read = await kube.runPod(

@@ -21,7 +21,7 @@ import type { S3Server } from '../../../support/programs/s3/s3-server.ts';
 import { fileOf } from '../example-files.ts';
 import type { Kube } from '../kube.ts';
 import { brokers } from '../loaded-cluster.ts';
-import { bootstrapOf, clusterName, untilWhole } from '../resources.ts';
+import { bootstrapOf, clusterName, restoreAsTold, untilWhole } from '../resources.ts';
 import { readSecurely, secretOf, type SecureSend, sendSecurely } from '../secure-client.ts';
 import type { StoryPlatform } from '../story-platform.ts';
 
@@ -139,6 +139,14 @@ export function describeFromGit(shared: StoryPlatform, serverOf: () => S3Server)
       await assert.rejects(sendSecurely({ ...shop, secret: first.shop }), /certificate/);
       const secret = { ...shop.secret, password: first.shop['password']! };
       await assert.rejects(sendSecurely({ ...shop, secret }), /authentication failed/i);
+    });
+
+    test('after the loss of all claims and pods, the command in the condition restores the three brokers', async () => {
+      await kube.kubectl(['delete', 'pvc,pod', '--selector', `caudal.dev/cluster=${clusterName}`]);
+      await restoreAsTold(kube);
+      await untilWhole(kube);
+      await sendSecurely(await clientOf('shop'), 'last');
+      assert.deepEqual(await readSecurely(await clientOf('billing'), 'billing', 'last'), thrice('last'));
     });
   });
 }
