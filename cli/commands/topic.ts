@@ -182,6 +182,11 @@ function electLeaderVerb(): Command {
       parseInteger({ min: 0, max: partitionsMax }),
     )
     .option('--accept-loss', 'elect the leaders; without it, only the plan is shown', false)
+    .option(
+      '--from-offset <offset>',
+      'with --partition: refuse if records before this offset would be lost',
+      parseInteger({ min: 0, max: Number.MAX_SAFE_INTEGER }),
+    )
     .action(async (name: string, options: Common & ElectLeaderOptions) => {
       const { electLeaderCommand } = await import('../topic/elect-leader.ts');
       await withCluster(options, (cluster) => electLeaderCommand(cluster, name, options));

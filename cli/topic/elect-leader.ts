@@ -15,7 +15,8 @@ import { CommandError, oneLine } from '../terminal/failure.ts';
 import { type Failed, type Outcome, report } from '../terminal/outcome.ts';
 import type { OutputForm } from '../terminal/render.ts';
 
-export interface ElectLeaderOptions extends ElectionOptions {
+export interface ElectLeaderOptions extends Pick<ElectionOptions, 'partition' | 'acceptLoss'> {
+  readonly fromOffset?: number;
   readonly output: OutputForm;
 }
 
@@ -26,7 +27,14 @@ export async function electLeaderCommand(
   topic: string,
   options: ElectLeaderOptions,
 ): Promise<void> {
-  const { outcomes, failures } = await electionResults(cluster, topic, options);
+  if (options.fromOffset !== undefined && options.partition === undefined)
+    throw new CommandError('--from-offset needs --partition, because each partition has its own offsets');
+  const { outcomes, failures } = await electionResults(cluster, topic, {
+    ...options,
+    lossFrom: options.fromOffset,
+    // The loss is known also if the command is interrupted. The standard output has only the results.
+    beforeElection: (plan) => process.stderr.write(`${planLines(topic, plan).join('\n')}\n`),
+  });
   if (outcomes.length + failures.length === 0)
     process.stderr.write('No election is needed: each partition has a leader.\n');
   if (outcomes.length > 0 && !options.acceptLoss)
@@ -53,18 +61,25 @@ export async function electionResults(
   return { outcomes, failures };
 }
 
-function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
-  const { partition, leader, candidates, stopped, loss } = plan;
-  const name = `${topic}-${partition}`;
-  const lines = [
-    `${name}: broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`,
+function planLines(topic: string, { partition, leader, candidates, stopped, loss }: ElectionPlan): string[] {
+  return [
+    `${topic}-${partition}: broker ${leader.broker} would lead, with ${plannedLossText(leader)}.`,
     ...candidates.map(candidateLine),
     ...bucketLines(leader),
     ...stopped.map((id) => `  Broker ${id} does not run. It may have more records, and would lose them.`),
     ...(loss === undefined ? [] : groupLines(loss, 'planned')),
   ];
+}
+
+function plannedOutcome(topic: string, plan: ElectionPlan): Outcome {
+  const { partition, leader, loss } = plan;
+  const lines = planLines(topic, plan);
+  if (loss !== undefined)
+    lines.push(
+      `  To accept this loss, and no larger one: caudal topic elect-leader ${topic} --partition ${partition} --accept-loss --from-offset ${loss.fromOffset}`,
+    );
   const value = { ...valueOf(plan, loss), elected: false, sizeBytes: leader.sizeBytes };
-  return { name, text: lines.join('\n'), value };
+  return { name: `${topic}-${partition}`, text: lines.join('\n'), value };
 }
 
 const bucketLines = ({ continuation }: Candidate): string[] =>

@@ -33,6 +33,10 @@ export interface ElectionOptions {
   readonly partition?: number;
   /** False: nothing changes. */
   readonly acceptLoss: boolean;
+  /** The loss is accepted only from this offset on. A partition that would lose earlier records is not elected. */
+  readonly lossFrom?: number | undefined;
+  /** Called before each election, while nothing has changed in its partition. */
+  readonly beforeElection?: (plan: ElectionPlan) => void;
 }
 
 export interface ElectionPlan {
@@ -82,8 +86,10 @@ export async function electWithLoss(
   for (const partition of leaderless) {
     try {
       const plan = await planOf(election, partition);
-      if (!options.acceptLoss) results.push({ kind: 'planned', plan });
-      else results.push({ kind: 'elected', plan, loss: await execute(election, partition, plan) });
+      if (options.acceptLoss) {
+        options.beforeElection?.(plan);
+        results.push({ kind: 'elected', plan, loss: await execute(election, partition, plan) });
+      } else results.push({ kind: 'planned', plan });
     } catch (error) {
       if (!(error instanceof KafkaClientError || error instanceof ElectionRefusal)) throw error;
       results.push({ kind: 'failed', partition: partition.partition, error });
@@ -109,8 +115,21 @@ async function planOf(
       `${name}: broker ${elr.join(' or ')} has all records; start it, or give --partition ${partition} if its disk is lost`,
     );
   const { endOffset } = reachOf(leader);
+  if (options.lossFrom !== undefined) refuseLargerLoss(name, endOffset, options.lossFrom);
   const loss = endOffset === undefined ? undefined : lossOf(positions, partition, endOffset);
   return { partition, leader, candidates, stopped, loss };
+}
+
+/** A replica may have stopped, or lost its disk, since the administrator has read the plan. */
+function refuseLargerLoss(name: string, endOffset: number | undefined, lossFrom: number): void {
+  if (endOffset === undefined)
+    throw new ElectionRefusal(
+      `${name}: the best replica does not tell its end offset, so the loss may begin before offset ${lossFrom}; read the plan again`,
+    );
+  if (endOffset < lossFrom)
+    throw new ElectionRefusal(
+      `${name}: the loss would begin at offset ${endOffset}, before offset ${lossFrom}; start the missing brokers, or read the plan again`,
+    );
 }
 
 /** Rejects with ApiError, also if the partition has got a leader meanwhile, or if the planned leader has stopped. */

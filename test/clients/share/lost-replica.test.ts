@@ -1,7 +1,7 @@
 /** The only replica of a queue is lost. After `caudal topic elect-leader`, Java's share consumer gets all new records. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
+import { caudalFor } from '../../process/cli/caudal-command.ts';
 import { eventually } from '../../process/traps/trial.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { brief } from './java-client.contract.ts';
@@ -28,7 +28,8 @@ describe('a share group on a replica that is lost', { skip: await skipWithout('j
       ({ code }) => code === 0,
     );
     assert.match(plan.stdout, /Share group jobs is at offset 3\. It would continue at offset 0\./);
-    await succeeds(caudal, ['topic', 'elect-leader', 'jobs', '--accept-loss']);
+    const elected = await caudal(['topic', 'elect-leader', 'jobs', '--accept-loss']);
+    assert.equal(elected.code, 0, elected.stderr);
 
     await succeeds(caudal, ['produce', 'jobs'], { input: '10\n11\n12\n13\n' });
     const after = await queue.consumer();

@@ -93,7 +93,14 @@ test('a topic whose only replica is lost is Stalled, until the command of its me
     [0, `single-0: broker ${id} would lead, with an empty log. All records of the partition would be lost.`],
   );
   assert.match(plan.stdout, /Group billing has committed offset 3\./);
-  const lines = (await succeeds(caudal, [...words.split(' '), flag])).split('\n');
+  const exact = /: caudal (.+ --from-offset) 0$/m.exec(plan.stdout)![1]!.split(' ');
+  await failsWith(caudal, { code: 1, message: /would begin at offset 0, before offset 3/ }, [...exact, '3']);
+  const withoutPartition = [...words.split(' '), flag, '--from-offset', '0'];
+  await failsWith(caudal, { code: 1, message: /--from-offset needs --partition/ }, withoutPartition);
+  const elected = await caudal([...words.split(' '), flag]);
+  assert.equal(elected.code, 0, elected.stderr);
+  assert.match(elected.stderr, /would be lost\..*Group billing/s, 'the loss is named before the election');
+  const lines = elected.stdout.split('\n');
   assert.equal(lines[0], `single-0: broker ${id} leads. All former records from offset 0 on are lost.`);
   assert.match(lines[1] ?? '', /Group billing has committed offset 3\./);
 

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { electionResults } from '../../../cli/topic/elect-leader.ts';
+import type { ElectionOptions, ElectionPlan } from '../../../client/admin/unclean-election.ts';
 import { seedOfRun } from '../../support/seed.ts';
 import { ClusterOfThree } from '../world/cluster-of-three.ts';
 
@@ -23,10 +24,7 @@ async function withStaleReplica(work: (cluster: ClusterOfThree) => Promise<void>
   });
 }
 
-async function elect(
-  { client }: ClusterOfThree,
-  options: { readonly partition?: number } = {},
-): Promise<string> {
+async function elect({ client }: ClusterOfThree, options: Partial<ElectionOptions> = {}): Promise<string> {
   const { outcomes, failures } = await electionResults(client.cluster, 'orders', {
     acceptLoss: true,
     ...options,
@@ -61,6 +59,33 @@ test('while a stopped broker has all records, a partition is only elected by its
       message: /has no partition 1/,
     });
     assert.equal(await elect(cluster, { partition: 0 }), elected);
+  }));
+
+test('the command of a plan refuses a loss that has grown since', () =>
+  withStaleReplica(async (cluster) => {
+    const plan = await elect(cluster, { partition: 0, acceptLoss: false });
+    assert.match(plan, /caudal topic elect-leader orders --partition 0 --accept-loss --from-offset 1$/);
+    cluster.machines[0]!.replaceDisk();
+    await cluster.start([1]);
+    // Node 1 votes again, so that the quorum survives node 2. Then the session of node 2 ends.
+    await cluster.world.sleep(15_000);
+    cluster.kill(2);
+    await cluster.world.sleep(15_000);
+    assert.match(
+      await elect(cluster, { partition: 0, lossFrom: 1 }),
+      /^orders-0: the loss would begin at offset 0, before offset 1;/,
+    );
+    assert.equal(cluster.partition('orders', 3).leader, -1);
+  }));
+
+test('the loss is announced while the partition has no leader, and a smaller loss is accepted', () =>
+  withStaleReplica(async (cluster) => {
+    const announced: unknown[] = [];
+    const beforeElection = ({ loss }: ElectionPlan): void => {
+      announced.push({ fromOffset: loss?.fromOffset, leader: cluster.partition('orders', 3).leader });
+    };
+    assert.equal(await elect(cluster, { partition: 0, lossFrom: 0, beforeElection }), elected);
+    assert.deepEqual(announced, [{ fromOffset: 1, leader: -1 }]);
   }));
 
 test('an automatic unclean election waits for a replica with records, instead of taking an empty one', async () => {
