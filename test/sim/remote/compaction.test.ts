@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { alterConfigs } from '../../../client/admin/configs.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { compactByRestart } from './compacted-by-default.ts';
+import { takePoint } from './restore-stage.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 
 const refusal = { message: /orders may have records in the bucket.*remote\.log\.delete\.on\.disable=true/s };
@@ -70,6 +71,36 @@ scenario(
   },
 );
 
+const tieredAgain = { 'remote.storage.enable': 'true', 'cleanup.policy': 'delete' };
+const staleRefusal = { message: /orders was compacted after its records were uploaded/ };
+
+scenario('a topic that was compacted after its uploads is not tiered again, on any path', async (stage) => {
+  await stage.cluster.create(orders, [1, 2], { ...tiered, 'local.retention.ms': '600000' });
+  await stage.write(2);
+  await takePoint(stage);
+  await alter(stage, { ...wayOut, 'cleanup.policy': 'compact' });
+  await stage.sleep(10_000);
+  assert.equal(stage.keys.length, 1, 'the object stays, because the disks have its records too');
+  await assert.rejects(alter(stage, tieredAgain), staleRefusal);
+  await alter(stage, { 'remote.storage.enable': 'true' });
+  await assert.rejects(alter(stage, { 'cleanup.policy': 'delete' }), staleRefusal);
+  await alter(stage, { 'cleanup.policy': 'delete' }, ['remote.storage.enable']);
+  await assert.rejects(stage.admin.set('broker', 'caudal.remote.all.topics', 'true'), staleRefusal);
+  await alter(stage, { 'remote.storage.enable': 'false' });
+  await stage.admin.set('broker', 'caudal.remote.all.topics', 'true');
+});
+
+scenario('a topic that was only untiered, or only compacted, can be tiered', async (stage) => {
+  await withObjects(stage, tiered);
+  await alter(stage, wayOut);
+  await alter(stage, tieredAgain);
+  await stage.cluster.create('plain', [1]);
+  for (const settings of [{ ...wayOut, 'cleanup.policy': 'compact' }, tieredAgain]) {
+    const change = { set: new Map(Object.entries(settings)), remove: [] };
+    await alterConfigs(stage.admin.client, { type: 'topic', name: 'plain' }, change);
+  }
+});
+
 scenario(
   'a topic that is compacted already keeps its records in the bucket, until they are given up',
   async (stage) => {
@@ -81,5 +112,6 @@ scenario(
     await alter(stage, { 'cleanup.policy': 'compact', 'delete.retention.ms': '1000' });
     await alter(stage, wayOut);
     await stage.cluster.until(() => stage.cluster.log(stage.leader).logStartOffset === 2);
+    await assert.rejects(alter(stage, tieredAgain), staleRefusal);
   },
 );

@@ -1,9 +1,11 @@
 // Keeps a topic from becoming compacted while it may have records in the bucket. Objects never change, so compaction could not remove a
 // deleted value from them.
 //
-// A topic also keeps its objects when its tiering ends without `remote.log.delete.on.disable`, and its settings then no longer show that.
-// So the end of tiering leaves a note in the metadata. KRaft has no record for this: the notes are configurations of a resource type that no
-// request can name. They are written only in a cluster that has used a bucket.
+// A topic may give up the records that only the bucket has, and can then be compacted. The objects whose records are also on the disks stay,
+// with the values from before the compaction. Such a topic must not be tiered again, because those objects would replace its segments.
+//
+// The settings of a topic do not show this history, so notes in the metadata keep it. KRaft has no record for this: the notes are
+// configurations of a resource type that no request can name. They are written only in a cluster that has used a bucket.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { configRecord } from '../../../../common/protocol/generated/record/config-record.ts';
@@ -34,15 +36,20 @@ interface TopicChange {
   readonly after: TopicConfig;
 }
 
+/** `was-tiered`: the topic may have objects. `was-compacted`: these objects may have values that compaction has removed from the log. */
+type Note = 'was-tiered' | 'was-compacted';
+
 const noteResourceType = 102;
 const decisiveDefaults = ['log.cleanup.policy', 'caudal.remote.all.topics'];
 
 const isCompacted = ({ cleanupPolicy }: TopicConfig): boolean => cleanupPolicy.includes('compact');
 const uploads = (config: TopicConfig): boolean => config.remoteStorageEnable && !isCompacted(config);
+const givesUpBucket = (config: TopicConfig): boolean =>
+  !config.remoteStorageEnable && config.remoteLogDeleteOnDisable;
 const notesIn = ({ image }: ControllerView): ConfigValues =>
   configValuesOf(image.configs, noteResourceType, '');
 
-const noteOf = (topicId: string, value: string | null): MetadataRecord => ({
+const noteOf = (topicId: string, value: Note | null): MetadataRecord => ({
   type: 'ConfigRecord',
   value: configRecord({ resourceType: noteResourceType, resourceName: '', name: topicId, value }),
 });
@@ -85,31 +92,67 @@ function topicChanges(
 
 /** Returns the message for INVALID_CONFIG, with the ways out. */
 export function tieredCompactionProblem(view: ControllerView, values: ResourceValues): string | undefined {
-  const refused = topicChanges(view, values).find(({ topic, before, after }) => {
+  const changes = topicChanges(view, values);
+  const isDefault = values.resource.type === configResourceType.broker;
+  return compactionProblem(view, changes, isDefault) ?? staleObjectsProblem(view, changes, isDefault);
+}
+
+function compactionProblem(
+  view: ControllerView,
+  changes: readonly TopicChange[],
+  isDefault: boolean,
+): string | undefined {
+  const refused = changes.find(({ topic, before, after }) => {
     const mayHaveObjects = uploads(before) || notesIn(view).has(topic.id);
-    const deletesObjects = !after.remoteStorageEnable && after.remoteLogDeleteOnDisable;
-    return !isCompacted(before) && isCompacted(after) && mayHaveObjects && !deletesObjects;
+    return !isCompacted(before) && isCompacted(after) && mayHaveObjects && !givesUpBucket(after);
   });
   if (refused === undefined) return undefined;
-  const isDefault = values.resource.type === configResourceType.broker;
   return [
     `Topic ${refused.topic.name} may have records in the bucket, where compaction cannot remove deleted values.`,
     isDefault
       ? 'To change the default for the other topics, first set cleanup.policy=delete on this one.'
       : 'To keep all records, copy them into a new compacted topic.',
-    'To delete the records that only the bucket has, set remote.storage.enable=false and remote.log.delete.on.disable=true on the topic. It can then be compacted.',
+    'To delete the records that only the bucket has, set remote.storage.enable=false and remote.log.delete.on.disable=true on the topic. It can then be compacted, but not tiered again.',
   ].join(' ');
 }
 
-/** Notes the topics whose tiering ends. With these notes, those of purged topics are removed. */
+function staleObjectsProblem(
+  view: ControllerView,
+  changes: readonly TopicChange[],
+  isDefault: boolean,
+): string | undefined {
+  const refused = changes.find(
+    ({ topic, before, after }) =>
+      !uploads(before) && uploads(after) && notesIn(view).get(topic.id) === 'was-compacted',
+  );
+  if (refused === undefined) return undefined;
+  return [
+    `Topic ${refused.topic.name} was compacted after its records were uploaded. If it were tiered again, its old objects could bring deleted values back.`,
+    isDefault
+      ? 'To change the default for the other topics, first set remote.storage.enable=false and cleanup.policy on this one.'
+      : 'Keep remote.storage.enable=false, or copy the records into a new tiered topic.',
+  ].join(' ');
+}
+
+/** Returns the note that the topic needs after the change, if it lacks it. */
+function newNoteOf(view: ControllerView, { topic, before, after }: TopicChange): Note | undefined {
+  const note = notesIn(view).get(topic.id);
+  if (note === 'was-compacted') return undefined;
+  // A compacted topic with remote.storage.enable may have objects from an older release, which wrote no note.
+  const mayHaveObjects = before.remoteStorageEnable || note !== undefined;
+  if (mayHaveObjects && isCompacted(after) && givesUpBucket(after)) return 'was-compacted';
+  return note === undefined && uploads(before) && !uploads(after) ? 'was-tiered' : undefined;
+}
+
+/** Notes the topics whose tiering ends, or whose objects become stale. With these notes, those of purged topics are removed. */
 export function formerlyTieredRecords(view: ControllerView, values: ResourceValues): MetadataRecord[] {
-  const ended = topicChanges(view, values).filter(({ before, after }) => uploads(before) && !uploads(after));
-  if (ended.length === 0) return [];
+  const added = topicChanges(view, values).flatMap((change) => {
+    const note = newNoteOf(view, change);
+    return note === undefined ? [] : [noteOf(change.topic.id, note)];
+  });
+  if (added.length === 0) return [];
   const purged = [...notesIn(view).keys()].filter(
     (id) => storedTopic(view.image.topics, id as TopicId) === undefined,
   );
-  return [
-    ...purged.map((id) => noteOf(id, null)),
-    ...ended.map(({ topic }) => noteOf(topic.id, 'was-tiered')),
-  ];
+  return [...purged.map((id) => noteOf(id, null)), ...added];
 }
