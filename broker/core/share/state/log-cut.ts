@@ -7,18 +7,15 @@
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import { isFinished } from './state-batches.ts';
-import { offsetsEpochField } from './state-tags.ts';
 
 type Progress = Pick<ShareSnapshotValue, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>;
 
 /** Returns the progress without the offsets that the log has lost. Undefined if it has lost none of them. */
 export function progressAfterCut(
   state: ShareSnapshotValue,
+  offsetsEpoch: number,
   history: readonly EpochStart[],
 ): Progress | undefined {
-  const offsetsEpoch = offsetsEpochField.in(state);
-  // A reset by Kafka or an older release keeps an old leader epoch, although its offset is from a later log.
-  if (offsetsEpoch === undefined) return undefined;
   const knownEpoch = Math.max(offsetsEpoch, state.leaderEpoch);
   const cut = history.find(({ epoch }) => epoch > knownEpoch)?.startOffset;
   const end = Math.max(state.startOffset, (state.stateBatches.at(-1)?.lastOffset ?? -1) + 1);

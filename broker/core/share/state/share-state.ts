@@ -1,7 +1,12 @@
 // The stored state of a share partition, and the five operations on it. The fields are those of Kafka's requests and responses.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
-import type { Tagged } from './state-tags.ts';
+import type { UnknownTag } from '../../../../common/protocol/reader.ts';
+
+/** May have the tagged fields of `state-tags.ts`. */
+export interface Tagged {
+  readonly unknownTags?: readonly UnknownTag[];
+}
 
 /** One partition, as one share group sees it. */
 export interface SharePartitionKey {

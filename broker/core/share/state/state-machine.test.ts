@@ -3,9 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { offset, type TopicId, wallMs } from '../../../../common/base/brand.ts';
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
-import { shareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
+import {
+  type ShareSnapshotValue,
+  shareSnapshotValue,
+} from '../../../../common/protocol/generated/record/share-snapshot-value.ts';
 import { errorName } from '../../../../common/protocol/error-codes.ts';
-import { Reader } from '../../../../common/protocol/reader.ts';
+import { Reader, type UnknownTag } from '../../../../common/protocol/reader.ts';
 import { Writer } from '../../../../common/protocol/writer.ts';
 import type { ReadStateResult, StateBatch, StateResult, WriteStateCommand } from './share-state.ts';
 import { ShareStateMachine, type StateCommands } from './state-machine.ts';
@@ -233,3 +236,24 @@ test('a reset that an older release has stored is kept by the first read, and fo
   assert.equal(readAs(state, 10, 40).startOffset, 100);
   assert.equal(readAs(state, 11, 90).startOffset, 90);
 });
+
+/** Release 0.1.0 writes the tagged fields back from a buffer that it has used again meanwhile. */
+const reusedBuffers: Record<string, (own: UnknownTag, other: UnknownTag) => Uint8Array> = {
+  'other bytes': (own) => new Uint8Array(own.bytes.length).fill(0x61),
+  'the fields of another share partition': (_, other) => other.bytes,
+};
+
+for (const [content, bytesOf] of Object.entries(reusedBuffers))
+  test(`after a rollback has left ${content} in a snapshot, the state follows cuts again`, () => {
+    const state = new Fixture();
+    state.leaderEpochs[1] = 50;
+    state.ask('initialize', { ...key, partition: 1, stateEpoch: 3, startOffset: 10 });
+    const [own, other] = state.log.map(({ value }) => value as ShareSnapshotValue);
+    const unknownTags = own!.unknownTags!.map((field, at) => ({
+      tag: field.tag,
+      bytes: bytesOf(field, other!.unknownTags![at]!),
+    }));
+    state.machine.apply({ type: 'snapshot', key, value: { ...own!, unknownTags } }, offset(2));
+    assert.equal(readAs(state, 10, 40).startOffset, 10);
+    assert.equal(readAs(state, 11, 5).startOffset, 5);
+  });

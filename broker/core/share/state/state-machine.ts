@@ -106,11 +106,14 @@ function adaptedToLog(
   if (history === undefined) return undefined;
   const { leaderEpoch } = command;
   const next = { ...state, leaderEpoch, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now };
-  if (offsetsEpochField.in(state) === undefined) {
-    const tags = [...(state.unknownTags ?? []), offsetsEpochField.of(leaderEpoch)];
+  const offsetsEpoch = offsetsEpochField.in(command, state);
+  // A reset by Kafka or an older release keeps an old leader epoch, although its offset is from a later log. So this read drops nothing.
+  if (offsetsEpoch === undefined) {
+    const field = offsetsEpochField.of(command, state.stateEpoch, leaderEpoch);
+    const tags = [...(state.unknownTags ?? []).filter(({ tag }) => tag !== field.tag), field];
     return { ...next, unknownTags: tags.sort((left, right) => left.tag - right.tag) };
   }
-  const progress = progressAfterCut(state, history);
+  const progress = progressAfterCut(state, offsetsEpoch, history);
   return progress && { ...next, ...progress };
 }
 
@@ -191,9 +194,11 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     if (before !== undefined && stateEpoch < before.stateEpoch) return refusal(errorCode.FENCED_STATE_EPOCH);
     if (before?.stateEpoch === stateEpoch) {
       // A repeated request must not drop what the leader has written since the first one.
-      const isRepeat = [before.startOffset, initialOffsetField.in(before), uninitializedOffset].includes(
-        startOffset,
-      );
+      const isRepeat = [
+        before.startOffset,
+        initialOffsetField.in(command, before),
+        uninitializedOffset,
+      ].includes(startOffset);
       if (isRepeat) return { records: [this.#recordOf(entry!, {}, now)], response: success };
     } else {
       // A partition that a fold has removed may return with lower leader epochs. The new state epoch fences all earlier leaders.
@@ -208,7 +213,10 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
       createTimestamp: now,
       writeTimestamp: now,
       stateBatches: [],
-      unknownTags: [offsetsEpochField.of(currentEpoch), initialOffsetField.of(startOffset)],
+      unknownTags: [
+        offsetsEpochField.of(command, stateEpoch, currentEpoch),
+        initialOffsetField.of(command, stateEpoch, startOffset),
+      ],
     };
     return { records: [snapshotOf(command, state)], response: success };
   }
