@@ -4,21 +4,41 @@ import { test } from 'node:test';
 
 import { createTopics } from '../../../client/admin/admin.ts';
 import { describeQuorum } from '../../../client/admin/quorum-description.ts';
-import { caudalPeer } from '../../support/caudal.ts';
+import { type CaudalPeer, caudalPeer } from '../../support/caudal.ts';
 import { ownClient } from '../../support/own-client.ts';
 import { reservePort } from '../../support/reserved-port.ts';
+import { eventually } from '../traps/trial.ts';
 
 test('when three new brokers are ready, all of them vote, and the first one may be killed', async (context) => {
   const controllers = await Promise.all([1, 2, 3].map(async () => `127.0.0.1:${await reservePort()}`));
-  const brokers = await Promise.all(
-    controllers.map((controller, at) =>
-      caudalPeer({
-        args: ['--node-id', String(at + 1), '--controller', controller, '--peers', controllers.join()],
-      }),
-    ),
-  );
-  context.after(() => Promise.all(brokers.map((broker) => broker.remove())));
-  await Promise.all(brokers.map((broker) => broker.start()));
+  const peerOf = (id: number, ...more: string[]): Promise<CaudalPeer> =>
+    caudalPeer({
+      args: [
+        '--node-id',
+        String(id),
+        '--controller',
+        controllers[id - 1]!,
+        '--peers',
+        controllers.join(),
+        ...more,
+      ],
+    });
+  const brokers = await Promise.all([1, 2, 3].map((id) => peerOf(id)));
+  // This node lets the cluster be founded, but does not join it. So the time without voters lasts until the test ends it.
+  const stranger = await peerOf(3, '--cluster-id', 'AAAAAAAAAAAAAAAAAAAABQ');
+  context.after(() => Promise.all([stranger, ...brokers].map((broker) => broker.remove())));
+  const strangerEnded = assert.rejects(stranger.start(), /ended before it was ready/);
+  const firstTwo = Promise.all([brokers[0]!.start(), brokers[1]!.start()]);
+  const waits = (text: string): boolean => text.includes('the new cluster has 1 of its 3 voters');
+  const readiness = (): Promise<string> =>
+    fetch(`http://${brokers[0]!.admin}/readyz`).then(
+      async (response) => (response.ok ? 'ready' : response.text()),
+      () => 'not listening',
+    );
+  assert.notEqual(await eventually(readiness, (text) => text === 'ready' || waits(text)), 'ready');
+  await stranger.kill();
+  await strangerEnded;
+  await Promise.all([firstTwo, brokers[2]!.start()]);
   await brokers[0]!.kill();
   const client = ownClient(brokers[1]!.bootstrap);
   context.after(() => client.close());
