@@ -1,7 +1,7 @@
 /** The only replica of a queue is lost. After `caudal topic elect-leader`, Java's share consumer gets all new records. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { caudalFor } from '../../process/cli/caudal-command.ts';
+import { caudalFor, succeeds } from '../../process/cli/caudal-command.ts';
 import { eventually } from '../../process/traps/trial.ts';
 import { skipWithout } from '../../support/toolchain.ts';
 import { brief } from './java-client.contract.ts';
