@@ -167,6 +167,8 @@ export interface BucketLimits {
   readonly smallResponseBytes: number;
   /** On a fuller disk, uploaded segments are dropped before the end of their local retention. */
   readonly diskPercentMax: number;
+  /** The restore of a tiered topic waits while a partition has this many bytes to upload. */
+  readonly restoredPendingBytesMax: number;
   /** A put that seemed to fail, or one of a former leader, may still create an object. A listing after this time finds it. */
   readonly lateRequestMs: number;
 }
@@ -178,6 +180,7 @@ export const bucketLimits: BucketLimits = {
   responseBytesMax: 128 * mib,
   smallResponseBytes: 256 * kib,
   diskPercentMax: 80,
+  restoredPendingBytesMax: 128 << 20,
   lateRequestMs: 3_600_000,
 };
 

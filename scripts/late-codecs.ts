@@ -11,7 +11,7 @@ const lateSchemas = [
   'describe-tiers',
   '*{share,txn,transactions,fold,acls,scram,quotas}*',
   '{describe-deleted,purge,undelete}-topics',
-  '{save-partitions,take-restore-point,restore-topic,fill-partitions,describe-saved-topics}',
+  '{save-partitions,take-restore-point,restore-topic,fill-partitions,describe-saved-*}',
   'record/share-group-*-value',
 ];
 

@@ -11,10 +11,12 @@ import type { TopicRestores } from '../host/remote/topic-restore/topic-restores.
 import type { TieredStorage } from '../host/remote/tiered-storage.ts';
 import { remoteMetrics as metrics } from '../observe/tables/remote-metrics.ts';
 import { restoreStateOf } from '../core/metadata/restore-state.ts';
+import { describeSavedOffsetsRoute } from '../server/api/remote/describe-saved-offsets.ts';
 import { describeSavedTopicsRoute } from '../server/api/remote/describe-saved-topics.ts';
 import { fillPartitionsRoute } from '../server/api/remote/fill-partitions.ts';
 import { savePartitionsRoute } from '../server/api/remote/save-partitions.ts';
 import { describeTiersRoute } from '../server/api/remote/describe-tiers.ts';
+import type { AnyRoute } from '../server/route.ts';
 import type { BrokerContext } from './context.ts';
 import type { Part } from './part.ts';
 import type { PartitionsPart } from './partitions.ts';
@@ -51,12 +53,7 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
   };
   return {
     tiered,
-    routes: [
-      savePartitionsRoute(points?.jobs),
-      fillPartitionsRoute(restores?.jobs),
-      describeSavedTopicsRoute(points?.catalog),
-      describeTiersRoute({ replicas, lookUps, tiered }),
-    ],
+    routes: [...pointRoutes(points, restores), describeTiersRoute({ replicas, lookUps, tiered })],
     bucketStatus() {
       const totals = tiered?.totals();
       return {
@@ -95,6 +92,13 @@ export function remotePart(context: BrokerContext, { replicas, lookUps }: Partit
     ...(tiered && { finish: () => tiered.finish() }),
   };
 }
+
+const pointRoutes = (points: RestorePoints | undefined, restores: TopicRestores | undefined): AnyRoute[] => [
+  savePartitionsRoute(points?.jobs),
+  fillPartitionsRoute(restores?.jobs),
+  describeSavedTopicsRoute(points?.catalog),
+  describeSavedOffsetsRoute(restores),
+];
 
 const isActiveController = ({ node }: BrokerContext): boolean => node?.quorum?.isHere ?? true;
 

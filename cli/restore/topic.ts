@@ -1,4 +1,5 @@
 /** `caudal restore topic`: restores one topic, lists the points that have it, or cancels its restore. */
+import { type RestoredGroup, restoreGroupOffsets } from '../../client/groups/restored-groups.ts';
 import {
   cancelTopicRestore,
   type MissingOffsets,
@@ -10,11 +11,13 @@ import {
   type TopicRestoreProgress,
 } from '../../client/admin/topic-restore.ts';
 import type { Cluster } from '../../client/cluster.ts';
-import { ApiError } from '../../client/errors.ts';
+import { ApiError, KafkaClientError } from '../../client/errors.ts';
+import { printable } from '../../common/base/printable.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
 import { CommandError, printMessage } from '../terminal/failure.ts';
 import { countText } from '../terminal/progress.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
+import { shellWord } from '../terminal/shell-word.ts';
 import { table } from '../terminal/table.ts';
 import { withProgress } from './progress.ts';
 
@@ -40,7 +43,29 @@ function progressText({ plan, restoredOffsets, totalOffsets, problem }: TopicRes
   return `restoring ${plan.name} from point ${plan.point}: ${counts}${problem === '' ? '' : `; ${problem}`}`;
 }
 
-function resultText(restored: RestoredTopic): string {
+function groupText(topic: string, { groupId, offsets, problem }: RestoredGroup): string {
+  if (problem === null) return `Group ${printable(groupId)} continues at its offsets of the point.`;
+  const rows = offsets.map(({ partition, offset }) => `${topic},${partition},${offset}`).join(' ');
+  return [
+    `The offsets of group ${printable(groupId)} are not set: ${printable(problem)}. To set them, stop its members and run:`,
+    String.raw`  printf '%s\n' ${rows} | caudal group reset --from-file - --execute -- ${shellWord(groupId)}`,
+  ].join('\n');
+}
+
+/** Null if the offsets cannot be read. The topic is restored by then, so the command still prints its result. */
+async function groupsOf(cluster: Cluster, restored: RestoredTopic): Promise<RestoredGroup[] | null> {
+  try {
+    return await restoreGroupOffsets(cluster, restored);
+  } catch (error) {
+    if (!(error instanceof KafkaClientError)) throw error;
+    printMessage(
+      `the offsets of groups are not restored; set them with 'caudal group reset': ${error.message}`,
+    );
+    return null;
+  }
+}
+
+function resultText(restored: RestoredTopic, groups: readonly RestoredGroup[]): string {
   const { name, source, point, timeMs, replicationFactor, wasFolding, partitions, missing } = restored;
   const rows = partitions.map((one) => [
     one.partition,
@@ -53,7 +78,7 @@ function resultText(restored: RestoredTopic): string {
     ...(wasFolding
       ? ['The point was written during a fold, so a key may have records in two partitions.']
       : []),
-    `No group has offsets in ${name}. Set them with \`caudal group reset\`, or consumers start by auto.offset.reset.`,
+    ...groups.map((group) => groupText(name, group)),
   ];
   return [
     `Restored ${source}${name === source ? '' : ` as ${name}`} from restore point ${point} of ${isoTime(timeMs)}.`,
@@ -87,6 +112,7 @@ async function restoreCommand(cluster: Cluster, topic: string, options: RestoreT
   ).catch((error: unknown) => {
     throw explained(error);
   });
+  const groups = await groupsOf(cluster, restored);
   const { timeMs, partitions, ...rest } = restored;
   const value = {
     ...rest,
@@ -95,9 +121,14 @@ async function restoreCommand(cluster: Cluster, topic: string, options: RestoreT
       ...one,
       time: savedMs === 0 ? null : isoTime(savedMs),
     })),
+    groups,
   };
   process.stdout.write(
-    await render(options.output, { value, names: () => [restored.name], text: () => resultText(restored) }),
+    await render(options.output, {
+      value,
+      names: () => [restored.name],
+      text: () => resultText(restored, groups ?? []),
+    }),
   );
 }
 

@@ -7,6 +7,7 @@ import {
   undeleteMs,
   undeleteTopic,
 } from '../../client/admin/deleted-topics.ts';
+import { isFinalized } from '../../client/admin/features.ts';
 import type { Cluster } from '../../client/cluster.ts';
 import { ApiError } from '../../client/errors.ts';
 import { timeText } from '../commands/time.ts';
@@ -100,10 +101,16 @@ export async function undeleteCommand(
     );
 }
 
+const staysInBucket = [
+  'The bucket may keep its records for caudal.remote.deleted.topics.ms, by default a day.',
+  "To erase them now, set that to 0 for the cluster, and run 'caudal restore point' twice.",
+].join(' ');
+
 export async function purgeCommand(cluster: Cluster, name: string, options: PurgeOptions): Promise<void> {
   const { topicId, bytes } = await chosenTopic(cluster, name, options);
   if (!options.yes && !(await confirmed(`Remove the deleted topic ${name} (${bytesText(bytes)}) for good?`)))
     throw new CommandError('nothing was purged');
   await purgeTopic(cluster, topicId);
   await report(options.output, [{ name, text: `Purged the deleted topic ${name}.`, value: { topicId } }], []);
+  if (await isFinalized(cluster, 'caudal.remote.version')) printMessage(staysInBucket);
 }

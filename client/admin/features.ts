@@ -1,7 +1,11 @@
 /** Features of the cluster (KIP-584): their finalized levels, and the levels that a broker supports. */
 import { version as softwareVersion } from '../../common/base/version.ts';
 import { errorCode } from '../../common/protocol/error-codes.ts';
-import { apiVersionsApi, apiVersionsRequest } from '../../common/protocol/generated/api-versions.ts';
+import {
+  apiVersionsApi,
+  apiVersionsRequest,
+  type ApiVersionsResponse,
+} from '../../common/protocol/generated/api-versions.ts';
 import {
   updateFeaturesApi,
   updateFeaturesRequest,
@@ -24,8 +28,8 @@ type FeatureSource = Pick<Cluster, 'any' | 'askAdmin'>;
 const upgrade = 1;
 const safeDowngrade = 2;
 
-/** Sorted by name. Any broker knows the levels. */
-export async function describeFeatures(cluster: FeatureSource): Promise<FeatureDescription[]> {
+/** Any broker knows the levels. */
+async function askForFeatures(cluster: FeatureSource): Promise<ApiVersionsResponse> {
   const connection = await cluster.any();
   const request = apiVersionsRequest({
     clientSoftwareName: 'caudal',
@@ -33,6 +37,16 @@ export async function describeFeatures(cluster: FeatureSource): Promise<FeatureD
   });
   const response = await connection.request(apiVersionsApi, request);
   if (response.errorCode !== errorCode.NONE) throw new ApiError(response.errorCode, 'the cluster');
+  return response;
+}
+
+/** It also knows Caudal's own features, which brokers do not list as supported. */
+export const isFinalized = async (cluster: FeatureSource, feature: string): Promise<boolean> =>
+  (await askForFeatures(cluster)).finalizedFeatures.some(({ name }) => name === feature);
+
+/** Sorted by name. */
+export async function describeFeatures(cluster: FeatureSource): Promise<FeatureDescription[]> {
+  const response = await askForFeatures(cluster);
   const levels = new Map(
     response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]),
   );

@@ -257,6 +257,10 @@ export class TieredStorage implements Tiering {
     return this.recoveries.mayLead(replica, epoch);
   }
 
+  get isDiskFilling(): boolean {
+    return this.#local.isDiskFilling;
+  }
+
   /** Only the active controller reports them, so that an alert fires once. */
   get invalidObjects(): number {
     return this.#options.isActiveController() ? this.review.count : 0;

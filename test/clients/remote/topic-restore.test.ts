@@ -32,10 +32,14 @@ const loginOf = (user: string): string[] =>
     ...passwordLogin(mechanism, user, `${user}-secret`),
   }).map(([key, value]) => `${key}=${value}`);
 
-async function caudalRestore(args: string, user = 'node'): Promise<Output> {
+async function connectionOf(user: string): Promise<string[]> {
   const file = join(nodes[0]!.dataFolder, `../${user}.properties`);
   await writeFile(file, loginOf(user).join('\n'));
-  const connection = ['--bootstrap-server', bootstrapOf(nodes), '--command-config', file];
+  return ['--bootstrap-server', bootstrapOf(nodes), '--command-config', file];
+}
+
+async function caudalRestore(args: string, user = 'node'): Promise<Output> {
+  const connection = await connectionOf(user);
   return run(caudalCommand, ['restore', ...args.split(' '), ...connection], { timeoutMs: patienceMs });
 }
 
@@ -62,6 +66,18 @@ async function readByAlice(topic: string): Promise<string[]> {
   return stdout.toString().trimEnd().split('\n');
 }
 
+async function commit(groupId: string, topic: string, offset: number): Promise<void> {
+  const place = ['--topic', topic, '--to', `offset:${offset}`];
+  const args = ['group', 'reset', ...place, '--execute', ...(await connectionOf('node')), '--', groupId];
+  const { code, stderr } = await run(caudalCommand, args, { timeoutMs: patienceMs });
+  assert.equal(code, 0, stderr);
+}
+
+async function offsetOf(groupId: string, topic: string): Promise<string | undefined> {
+  const [found] = await admin.fetchOffsets({ groupId, topics: [topic] });
+  return found?.partitions[0]?.offset;
+}
+
 async function createTopic(topic: string, configs: Record<string, string>): Promise<void> {
   const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }));
   await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3, configEntries }] });
@@ -71,7 +87,11 @@ suite('the restore of one topic', { skip }, () => {
   before(async () => {
     process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
     server = await startSeaweedFs();
-    const settings = ['log.cleaner.backoff.ms=200', 'transaction.state.log.num.partitions=1'];
+    const settings = [
+      'log.cleaner.backoff.ms=200',
+      'transaction.state.log.num.partitions=1',
+      'caudal.topic.undelete.ms=3600000',
+    ];
     nodes = await newNodes(await server.newBucket({ prefix: 'shop' }), [
       ...scramArguments('alice', 'alice-secret'),
       ...settings.flatMap((one) => ['--set', one]),
@@ -116,8 +136,14 @@ suite('the restore of one topic', { skip }, () => {
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '1' }] });
     const records = ['1 a', '2 b', '6 c'];
     await eventually(async () => assert.deepEqual(await readByAlice(topic), records));
+    await commit('billing', topic, 2);
     const { time } = JSON.parse(await outputOf('point -o json')) as { time: string };
     await admin.deleteTopics({ topics: [topic] });
+    const purge = ['topic', 'purge', topic, '--yes', ...(await connectionOf('node'))];
+    await eventually(async () => {
+      const { stderr } = await run(caudalCommand, purge, { timeoutMs: patienceMs });
+      assert.match(stderr, /The bucket may keep its records .* To erase them now/);
+    });
 
     for (const args of [`topic ${topic}`, `topic ${topic} --list`])
       assert.match((await caudalRestore(args, 'alice')).stderr, /CLUSTER_AUTHORIZATION_FAILED/);
@@ -135,7 +161,9 @@ suite('the restore of one topic', { skip }, () => {
       wasFolding: false,
       partitions: [{ partition: 0, startOffset: 1, endOffset: 8, time }],
       missing: [],
+      groups: [{ groupId: 'billing', offsets: [{ partition: 0, offset: 2 }], problem: null }],
     });
+    assert.equal(await offsetOf('billing', topic), '2');
     assert.deepEqual(await readByAlice(topic), records);
     // The producer is the one that has written to the deleted topic.
     const transaction = await producer.transaction();
@@ -168,11 +196,21 @@ suite('the restore of one topic', { skip }, () => {
       records = await readByAlice(topic);
       assert.deepEqual(records.slice(0, 3), ['1 a', '4 b', '5 c']);
     });
+    const groupId = "-Ann's $group";
+    await commit(groupId, topic, 4);
     await outputOf('point');
-    assert.match(
-      await outputOf(`topic ${topic} --as shop-copy`),
-      /^Restored shop-prices as shop-copy from restore point \d /,
+    const output = await outputOf(`topic ${topic} --as shop-copy`);
+    assert.match(output, /^Restored shop-prices as shop-copy from restore point \d /);
+    assert.equal(await offsetOf(groupId, 'shop-copy'), '-1');
+    const printed = /^ +(printf .*)$/m.exec(output)![1]!;
+    const connection = (await connectionOf('node')).join(' ');
+    const reset = await run(
+      'sh',
+      ['-c', printed.replace('caudal group reset', `${caudalCommand} group reset ${connection}`)],
+      { timeoutMs: patienceMs },
     );
+    assert.equal(reset.code, 0, reset.stderr);
+    assert.equal(await offsetOf(groupId, 'shop-copy'), '4');
     const ends = (all: readonly string[]): string[] => [...all.slice(0, 3), all.at(-1)!];
     assert.deepEqual(ends(await readByAlice('shop-copy')), ends(records));
     const consumer = client.consumer({ groupId: 'prices' });

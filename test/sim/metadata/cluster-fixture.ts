@@ -20,13 +20,18 @@ type Response<Name extends ControllerCommandName> = ControllerCommands[Name]['re
 
 export class ClusterFixture {
   readonly #prng = new Prng(77);
-  readonly #controller = new Controller({ brokerId: 1 as BrokerId, staticConfigs: new Map() }, emptyImage);
+  readonly #controller: Controller;
   nextOffset = 0;
   image: MetadataImage = emptyImage;
   /** Records of the last command. */
   records: readonly MetadataRecord[] = [];
 
-  constructor(brokers = 5, configs: Readonly<Record<string, string>> = {}) {
+  constructor(
+    brokers = 5,
+    configs: Readonly<Record<string, string>> = {},
+    staticConfigs: ReadonlyMap<string, string> = new Map(),
+  ) {
+    this.#controller = new Controller({ brokerId: 1 as BrokerId, staticConfigs }, emptyImage);
     for (let id = 1; id <= brokers; id++) {
       this.register(id);
       this.heartbeat(id);

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { topicRestoresIn } from '../../../broker/core/metadata/topic-restores.ts';
+import { bucketLimits } from '../../../broker/limits.ts';
 import { listDeletedTopics, undeleteTopic } from '../../../client/admin/deleted-topics.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import {
@@ -14,6 +15,7 @@ import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { startBroker } from '../world/sim-broker.ts';
 import { SimClient } from '../world/sim-client.ts';
+import { eraseAndElect } from './election-stage.ts';
 import { clientOf, keysIn, loseAll, restore, takePoint } from './restore-stage.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 import { hiddenTopic, type PlacedRecord, recordsOf, restoreOrders } from './topic-restore-stage.ts';
@@ -222,6 +224,72 @@ scenario('a restore that would fill a disk fails, and the other topics take writ
   await cluster.client.produce(orders, ['next']);
   await cluster.until(() => cluster.replica(2).highWatermark === 41);
 });
+
+scenario('a tiered topic that is larger than the disks waits for slow uploads', async (stage) => {
+  const { cluster, admin, bucket } = stage;
+  await cluster.create(orders, [1], tiered);
+  for (let objects = 0; objects < 24; objects++) {
+    await stage.write(1, 900_000);
+    await stage.untilRemote(1);
+  }
+  await takePoint(stage);
+  await admin.deleteTopic();
+  for (const id of [1, 2, 3]) {
+    const { disk } = cluster.machine(id);
+    disk.capacityBytes = disk.usedBytes + 16_000_000;
+  }
+  bucket.latencyMs = 1_000;
+  bucket.onRequest = (operation) => {
+    if (operation === 'put') throw new ObjectStoreError('unavailable', 'uploads are withheld');
+  };
+  const ended = restoreOrders(stage);
+  ended.catch(() => undefined);
+  await stage.sleep(90_000);
+  bucket.onRequest = () => {};
+  bucket.latencyMs = 200;
+  await ended;
+  await stage.untilLeads(stage.leader);
+  await stage.assertWhole();
+});
+
+scenario('a restore does not wait for the copy lag of its topic', async (stage) => {
+  const before = await save(stage);
+  const { restoredPendingBytesMax } = bucketLimits;
+  Object.assign(bucketLimits, { restoredPendingBytesMax: 1 });
+  const configs = new Map([
+    ['local.retention.ms', '86400000'],
+    ['remote.copy.lag.ms', '86400000'],
+  ]);
+  const ended = restoreOrders(stage, { as: 'copy', configs });
+  await stage.sleep(20_000);
+  Object.assign(bucketLimits, { restoredPendingBytesMax });
+  assert.equal(stage.cluster.partitions('copy').length, 1, 'the restore waits');
+  await ended;
+  assert.deepEqual(await recordsOf(stage, 'copy'), before);
+});
+
+scenario(
+  'records that an election has made invalid do not come back below a later log start',
+  async (stage) => {
+    const { cluster, admin, bucket } = stage;
+    await cluster.create(orders, [3], tiered);
+    await takePoint(stage);
+    await stage.writeObjects(1, 3);
+    bucket.refusal = 'unavailable';
+    await eraseAndElect(stage, 3);
+    await stage.untilLeads(3);
+    await stage.write(4);
+    await stage.deleteBefore(2);
+    bucket.heal();
+    await stage.untilRemote(3);
+    const before = await recordsOf(stage);
+    await admin.deleteTopic();
+    const { missing } = await restoreOrders(stage, { allowsMissing: true });
+    assert.deepEqual(await recordsOf(stage), before);
+    assert.deepEqual(missing, [{ partition: 0, from: 0, end: 2 }]);
+  },
+  ({ cluster }) => cluster.settings.push('caudal.remote.election.wait.ms=0'),
+);
 
 scenario('a partition that loses its only replica during the restore is filled again', async (stage) => {
   const { cluster, admin } = stage;

@@ -156,6 +156,22 @@ scenario(
     cluster.settings.push('caudal.remote.interval.ms=60000', 'log.segment.delete.delay.ms=1000'),
 );
 
+scenario('without a time for deleted topics, two points erase a topic from the bucket', async (stage) => {
+  const { cluster, admin, bucket } = stage;
+  await cluster.create(orders, 1);
+  await stage.write(2);
+  await takePoint(stage);
+  const { id } = cluster.image.topics.byName.get(orders)!;
+  const isInBucket = (): boolean => bucket.keys().some((key) => key.includes(id));
+  await admin.deleteTopic();
+  assert.ok(isInBucket());
+  await admin.set('broker', 'caudal.remote.deleted.topics.ms', 0);
+  await takePoint(stage);
+  await takePoint(stage);
+  await stage.sleep(2_000);
+  assert.deepEqual([isInBucket(), await savedTopics(admin.client, orders)], [false, []]);
+});
+
 scenario('offsets whose objects are gone are named before anything is created', async (stage) => {
   const { cluster, bucket } = stage;
   await cluster.create(orders, 1, tiered);

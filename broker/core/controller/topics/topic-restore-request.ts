@@ -8,7 +8,7 @@ import {
   type RestoreTopicResponse,
   restoreTopicResponse,
 } from '../../../../common/protocol/generated/restore-topic.ts';
-import { undeleteVersion } from '../../metadata/features.ts';
+import { maxLevelOf, ownApisVersion, undeleteVersion } from '../../metadata/features.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { isInternalTopic, topicNameProblem } from '../../metadata/topic-name.ts';
 import {
@@ -36,6 +36,9 @@ type RestoreDecision = Decision<MetadataRecord, RestoreTopicResponse>;
 
 /** The order is a part of one string in a metadata record. */
 const orderLengthMax = 8_000;
+
+/** The level of `caudal.api.version` that has FillPartitions. */
+const fillLevel = 3;
 
 const refusal = (error: ApiError): RestoreDecision => ({
   records: [],
@@ -108,6 +111,12 @@ function orderError(view: ControllerView, command: RestoreTopicCommand): ApiErro
     return apiError('INVALID_REQUEST', 'Internal topics come back only with the whole cluster.');
   if (JSON.stringify(orderOf(command)).length > orderLengthMax)
     return apiError('INVALID_REQUEST', `The settings have more than ${orderLengthMax} characters.`);
+  // An older broker would never fill its partitions, and it would offer the hidden topic for an undelete.
+  const older = [...image.brokers.values()].find(
+    ({ features }) => maxLevelOf(features, ownApisVersion) < fillLevel,
+  );
+  if (older !== undefined)
+    return apiError('POLICY_VIOLATION', `Broker ${older.id} cannot restore topics. Upgrade all nodes first.`);
   // Hidden topics came with this feature.
   const unsupported = supportProblem(image, { feature: undeleteVersion, maxVersionLevel: 1 }, voterIds);
   if (unsupported !== undefined)

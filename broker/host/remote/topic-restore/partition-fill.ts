@@ -15,6 +15,7 @@ import {
 } from '../../../../common/protocol/record-batch.ts';
 import { encodeMarker } from '../../../../common/protocol/transaction-marker.ts';
 import { isRestoring, type RestoredOffsets } from '../../../core/metadata/topic-restores.ts';
+import { bucketLimits } from '../../../limits.ts';
 import { emptyBatches, restoredBatch } from './restored-batches.ts';
 import { committed } from '../../replication/append/transaction-end.ts';
 import type { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
@@ -46,8 +47,8 @@ export class FillInterrupted extends Error {
 
 /** The fill waits for a commit after this many bytes, so that the write-ahead log keeps room for producers. */
 const stepBytesMax = 512 << 10;
-/** A tiered topic may be larger than the disk, so its fill waits for the uploads. */
-const notUploadedBytesMax = 128 << 20;
+/** On a disk that fills, a partition may have this many bytes to upload. */
+const scarcePendingBytesMax = 1 << 20;
 const pollMs = 100;
 
 export class PartitionFill {
@@ -64,13 +65,13 @@ export class PartitionFill {
 
   /** Resolves when all in-sync replicas have the partition. Rejects with FillInterrupted, RestoreError, ObjectStoreError and DiskError. */
   async run(): Promise<void> {
-    const { bucket, filling, tiered } = this.#context;
+    const { bucket, filling } = this.#context;
     const { leader, offsets, source } = this.#order;
     const { startOffset, endOffset } = offsets;
     const from = Math.max(this.#next, startOffset);
     if (from < endOffset)
       for await (const run of savedRuns(bucket, await source(), { from, end: endOffset })) {
-        await this.#until(() => (tiered.objectsOf(leader)?.pendingBytes ?? 0) < notUploadedBytesMax);
+        await this.#awaitUploads();
         await filling.run(async () => {
           this.#requireLeader();
           await this.#appendRun(await run.download(), run.end);
@@ -104,6 +105,7 @@ export class PartitionFill {
       stepBytes += batch.length;
       if (stepBytes < stepBytesMax) continue;
       await this.#commit();
+      await this.#awaitUploads();
       stepBytes = 0;
     }
     await this.#commit();
@@ -155,6 +157,20 @@ export class PartitionFill {
     }
     if (this.#next >= offsets.startOffset)
       await replicas.store.deleteRecordsBefore(leader.stored, offsets.startOffset as Offset);
+  }
+
+  /** A tiered topic may be larger than the disk, and only uploaded records can leave it. */
+  async #awaitUploads(): Promise<void> {
+    const { tiered } = this.#context;
+    const { leader } = this.#order;
+    await this.#until(() => {
+      const objects = tiered.objectsOf(leader);
+      const bytesMax = tiered.isDiskFilling ? scarcePendingBytesMax : bucketLimits.restoredPendingBytesMax;
+      if (objects === undefined || objects.pendingBytes < bytesMax) return true;
+      // The topic may have a copy lag, which would hold back its uploads.
+      objects.hurry(leader.lastStableOffset);
+      return false;
+    });
   }
 
   async #until(isTrue: () => boolean): Promise<void> {

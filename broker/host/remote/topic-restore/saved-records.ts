@@ -5,13 +5,17 @@ import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
 import { decodeTrailer, isIntactBlock, type ObjectBlock } from '../../../core/remote/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
+import { startAfterInvalid } from '../../../core/remote/object-runs.ts';
 import { copyKey } from '../../../core/remote/point-key.ts';
 import { type ValidOffsets, validOffsets } from '../../../core/remote/valid-offsets.ts';
+import type { BrokerPorts } from '../../../ports.ts';
 import type { ListedRemoteObject } from '../bucket-calls.ts';
+import { InvalidationStore } from '../invalid/invalidation-store.ts';
 import type { PointStore } from '../points/point-store.ts';
 import { RestoreError, type RestoreRun } from '../restore/restore-run.ts';
 
-export interface SourceBucket extends Pick<RestoreRun, 'ports' | 'calls' | 'retry'> {
+export interface SourceBucket extends Pick<RestoreRun, 'calls' | 'retry'> {
+  readonly ports: BrokerPorts;
   readonly store: PointStore;
 }
 
@@ -29,6 +33,23 @@ const runBytesMax = 8 << 20;
 
 const lost = (key: string): RestoreError => new RestoreError(`${key} is missing or damaged`);
 
+/** The leader epochs of a later trailer may begin above the start of the point. Below them, only invalidations tell which objects are invalid. */
+async function firstValidOffset(
+  { ports, calls, retry, store }: SourceBucket,
+  { topicId, index, startOffset, epochs }: SavedPartition,
+  objects: readonly RemoteObject[],
+): Promise<number> {
+  if ((epochs[0]?.startOffset ?? 0) <= startOffset) return startOffset;
+  const invalidations = new InvalidationStore({
+    calls,
+    retry,
+    crc32c: ports.crc32c,
+    clusterId: store.clusterId,
+  });
+  const known = await invalidations.list(topicId, index);
+  return Math.max(startOffset, startAfterInvalid(objects, epochs as EpochStart[], known));
+}
+
 /** The objects with the records below `copiedOffset`, sorted by their first valid offset. They may overlap, or leave gaps. */
 export async function validObjects(bucket: SourceBucket, saved: SavedPartition): Promise<ValidObject[]> {
   const { startOffset, copiedOffset } = saved;
@@ -39,10 +60,9 @@ export async function validObjects(bucket: SourceBucket, saved: SavedPartition):
     for await (const page of bucket.calls.objects(prefix, startOffset, 1_000)) all.push(...page);
     return all;
   });
+  const validFrom = await firstValidOffset(bucket, saved, listed);
   const found = listed.flatMap((object) => {
-    const valid = object.isWhole
-      ? validOffsets(object, saved.epochs as EpochStart[], startOffset)
-      : undefined;
+    const valid = object.isWhole ? validOffsets(object, saved.epochs as EpochStart[], validFrom) : undefined;
     return valid === undefined || valid.from >= copiedOffset
       ? []
       : [{ object, from: valid.from, end: Math.min(valid.end, copiedOffset) }];

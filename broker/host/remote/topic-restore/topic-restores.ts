@@ -1,12 +1,23 @@
 // The restores of single topics on one broker. It fills the partitions that it leads, and drives the restores while it is the active
 // controller.
 
+import { DecompressionError } from '../../../../common/port/compression.ts';
+import { ObjectStoreError } from '../../../../common/port/object-store.ts';
+import { errorCode } from '../../../../common/protocol/error-codes.ts';
+import {
+  type DescribeSavedOffsetsRequest,
+  type DescribeSavedOffsetsResponse,
+  describeSavedOffsetsResponse,
+} from '../../../../common/protocol/generated/describe-saved-offsets.ts';
 import { fillPartitionsApi } from '../../../../common/protocol/generated/fill-partitions.ts';
+import { ProtocolError } from '../../../../common/protocol/protocol-error.ts';
 import { BrokerCalls } from '../../protection/broker-calls.ts';
 import { ConcurrencyLimit } from '../../replication/concurrency-limit.ts';
 import type { RestorePoints, RestorePointsOptions } from '../points/restore-points.ts';
+import { RestoreError } from '../restore/restore-run.ts';
 import { FillJobs } from './fill-jobs.ts';
 import { TopicRestoreDriver } from './restore-driver.ts';
+import { savedOffsets } from './saved-offsets.ts';
 import type { SourceBucket } from './saved-records.ts';
 
 const tickMs = 1_000;
@@ -38,6 +49,17 @@ export class TopicRestores {
       ask: (broker, request) =>
         this.#brokers.ask(broker, fillPartitionsApi, request, (own) => this.jobs.answer(own)),
     });
+  }
+
+  async describeOffsets(request: DescribeSavedOffsetsRequest): Promise<DescribeSavedOffsetsResponse> {
+    try {
+      return describeSavedOffsetsResponse(await savedOffsets(this.#bucket, request));
+    } catch (error) {
+      const expected = [RestoreError, ObjectStoreError, ProtocolError, DecompressionError];
+      if (!expected.some((kind) => error instanceof kind)) throw error;
+      const errorMessage = (error as Error).message;
+      return describeSavedOffsetsResponse({ errorCode: errorCode.UNKNOWN_SERVER_ERROR, errorMessage });
+    }
   }
 
   /** Resolves when the calls to the bucket are closed. */

@@ -58,6 +58,10 @@ function PurgeDialog({ topic: { name, topicId, sizeBytes }, onClose }: KeptProps
   return (
     <ConfirmByName title="Purge the topic" name={name} label="Purge topic" run={run} onClose={onClose}>
       <p>The brokers remove its records ({formatBytes(sizeBytes)}) now. This cannot be undone.</p>
+      <p>
+        If the cluster has a bucket, the records stay there for caudal.remote.deleted.topics.ms, by default a
+        day.
+      </p>
     </ConfirmByName>
   );
 }
