@@ -138,6 +138,23 @@ scenario('during an outage, the election of a topic that is not tiered takes sec
   await assertWithin(cluster, 8_000, stage.untilLeads(3));
 });
 
+for (const flushMode of ['durable', 'replicated'])
+  scenario(
+    `an only replica with flush.mode=${flushMode} leads after a crash during an outage`,
+    async (stage) => {
+      const { cluster, bucket } = stage;
+      await cluster.create(orders, [3], { ...tiered, 'flush.mode': flushMode });
+      await stage.writeObjects(1, 3);
+      bucket.refusal = 'unavailable';
+      for (const crash of ['kill', 'cutPower'] as const) {
+        cluster[crash](3);
+        await cluster.start([3]);
+        await assertWithin(cluster, 5_000, stage.untilLeads(3));
+        await stage.write(1);
+      }
+    },
+  );
+
 scenario('a power cut at any write of the continuation loses no record', async (stage) => {
   const { cluster } = stage;
   await cluster.create(orders, [3], tiered);

@@ -2,12 +2,14 @@
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { removalsIn } from '../../../broker/core/metadata/removals.ts';
+import { choosePoint } from '../../../broker/host/remote/restore/point-choice.ts';
+import { writePlan } from '../../../broker/host/remote/restore/restore-plan.ts';
 import { bucketLimits } from '../../../broker/limits.ts';
 import { takeRestorePoint } from '../../../client/admin/restore-points.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { eraseAndElect, startLeaderless } from './election-stage.ts';
-import { exported, invalidObjects } from './invalid-stage.ts';
+import { exported, invalidObjects, withBucket } from './invalid-stage.ts';
 import { clientOf, keysIn, loseAll, restore, restoring, takePoint } from './restore-stage.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 
@@ -212,6 +214,53 @@ scenario(
     assert.deepEqual([await exported(stage), await exported(stage, 'later')], [[], []]);
   },
   shortPeriod,
+);
+
+scenario('the copies of a topic that a restore leaves empty stay, and can be exported', async (stage) => {
+  const { cluster } = stage;
+  await cluster.create(orders, 1);
+  await stage.write(3);
+  await takePoint(stage);
+  loseAll(stage);
+  await withBucket(stage, async (run) => writePlan(run, await choosePoint(run, 'latest'), [orders]));
+
+  // The second restore begins with a point that has only the empty log.
+  for (let restores = 0; restores < 2; restores++) {
+    loseAll(stage);
+    await restore(stage);
+    for (let count = 0; count < 3; count++) await takeRestorePoint(clientOf(stage).cluster);
+    await stage.sleep(1_000);
+    assert.equal(cluster.log(stage.leader).logStartOffset, 3);
+    assert.deepEqual(await exported(stage), stage.values);
+  }
+});
+
+scenario(
+  'after a restore, the review stops listing a partition that has no invalid object',
+  async (stage) => {
+    const { cluster, bucket } = stage;
+    await cluster.create(orders, 1, tiered);
+    await stage.writeObjects(1, stage.leader);
+    await takePoint(stage);
+    loseAll(stage);
+    await restore(stage);
+    const [key] = stage.keys as [string];
+    const prefix = key.slice(0, key.lastIndexOf('/') + 1);
+    let listings = 0;
+    bucket.onRequest = (operation, listed) =>
+      void (listings += Number(operation === 'list' && listed === prefix));
+    const listingsOfPoint = async (): Promise<number> => {
+      listings = 0;
+      await takeRestorePoint(clientOf(stage).cluster);
+      await stage.sleep(1_000);
+      return listings;
+    };
+    await listingsOfPoint();
+    assert.equal(await listingsOfPoint(), 1, 'a put of the lost cluster may still arrive');
+    await stage.sleep(20_000);
+    assert.deepEqual([await listingsOfPoint(), await listingsOfPoint()], [1, 0]);
+    assert.equal(invalidationKeys(stage).length, 1);
+  },
 );
 
 scenario('a missing object that is put back ends the problem without a restart', async (stage) => {

@@ -10,7 +10,7 @@ import { batchPayload, decodeRecords } from '../../../common/protocol/record.ts'
 import { orders } from '../scenario/scripted-cluster.ts';
 import type { TieredStage } from './tiered-stage.ts';
 
-function withBucket<T>(
+export function withBucket<T>(
   { cluster, bucket }: TieredStage,
   work: (run: RestoreRun, clusterId: string) => Promise<T>,
 ): Promise<T> {

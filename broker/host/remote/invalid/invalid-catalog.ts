@@ -1,6 +1,7 @@
 // The invalid objects of a bucket with the names of their topics, for `caudal restore list` and `caudal restore export`. It needs no cluster.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
+import { processInParallel } from '../../../log/parallel-work.ts';
 import type { RestoreRun } from '../restore/restore-run.ts';
 import { findInvalidObjects, type InvalidObject, readPoints } from './invalid-objects.ts';
 
@@ -9,6 +10,8 @@ export interface NamedInvalidObject extends InvalidObject {
   /** The name at the time of the newest invalidation. */
   readonly topic: string;
 }
+
+const downloadsInFlight = 16;
 
 /** `topic` is a name or an id. Without it, the result has all topics. Rejects with ObjectStoreError. */
 export async function invalidObjectsIn(
@@ -20,8 +23,11 @@ export async function invalidObjectsIn(
   const invalidationStore = run.invalidationsOf(clusterId);
   const allInvalidations = await invalidationStore.list();
   const names = new Map<TopicId, string>();
-  for (const [topicId, own] of Map.groupBy(allInvalidations, (invalidation) => invalidation.topicId))
-    names.set(topicId, await invalidationStore.topicName(topicId, own));
+  await processInParallel(
+    Map.groupBy(allInvalidations, (invalidation) => invalidation.topicId),
+    () => downloadsInFlight,
+    async ([topicId, own]) => void names.set(topicId, await invalidationStore.topicName(topicId, own)),
+  );
   const invalidations = allInvalidations.filter(({ topicId }) =>
     [undefined, topicId, names.get(topicId)].includes(topic),
   );

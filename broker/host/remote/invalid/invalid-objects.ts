@@ -48,6 +48,8 @@ export interface InvalidSearch {
   readonly invalidations: readonly ListedInvalidation[];
   /** Oldest first. */
   readonly points: readonly PointWithContent[];
+  /** False spares the listing of a partition. Its copies are still found. */
+  readonly mayHaveObjects?: (invalidation: ListedInvalidation) => boolean;
 }
 
 const listingsInFlight = 16;
@@ -137,8 +139,9 @@ async function invalidObjectsOf(
 export async function findInvalidObjects(search: InvalidSearch): Promise<InvalidObject[]> {
   const invalidationsByPartition = Map.groupBy(search.invalidations, partitionKey);
   const found = invalidCopies(search, invalidationsByPartition);
+  const { mayHaveObjects = () => true } = search;
   await processInParallel(
-    invalidationsByPartition.values(),
+    invalidationsByPartition.values().filter((invalidations) => invalidations.some(mayHaveObjects)),
     () => listingsInFlight,
     async (invalidations) => {
       for (const one of await search.retry(() => invalidObjectsOf(search, invalidations))) found.push(one);

@@ -50,6 +50,8 @@ export class InvalidReview {
   count = 0;
   readonly #options: InvalidReviewOptions;
   #logged: ReadonlySet<string> = new Set();
+  /** The keys of the invalidations whose partitions had no invalid object when no late put could come any more. */
+  #withoutObjects: ReadonlySet<string> = new Set();
 
   constructor(options: InvalidReviewOptions) {
     this.#options = options;
@@ -61,14 +63,13 @@ export class InvalidReview {
 
   /** `points` are all intact points, oldest first. Resolves to those that must stay. Rejects with ObjectStoreError. */
   async run(points: readonly PointWithContent[]): Promise<ListedPoint[]> {
-    const { calls, clusterId, ports } = this.#options;
+    const { calls, ports } = this.#options;
     const listed = await this.#options.invalidations.list();
     const invalidations = await this.#withPresentPeriod([
       ...listed,
-      ...(await this.#invalidationCopies(points, listed)),
+      ...(await this.#invalidateCopies(points, listed)),
     ]);
-    const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
-    const invalid = await findInvalidObjects({ calls, clusterId, retry, invalidations, points });
+    const invalid = await this.#findInvalid(invalidations, points);
     this.count = new Set(invalid.map(({ key }) => key)).size;
     await this.#log(invalid, invalidations);
     const now = ports.clock.wall();
@@ -76,7 +77,7 @@ export class InvalidReview {
     await processInParallel(
       expired,
       () => changesInFlight,
-      (one) => retry(() => this.#deleteIfLeftOut(one)),
+      (one) => calls.retry(attempts, () => this.#deleteIfLeftOut(one)),
     );
     // A late put of the former leader can still bring an object for a young invalidation.
     const isOld = (invalidation: ListedInvalidation): boolean =>
@@ -92,8 +93,39 @@ export class InvalidReview {
     );
   }
 
+  /** A restore writes an invalidation for each tiered partition, and few of them affect an object. The others are not listed at each review. */
+  async #findInvalid(
+    invalidations: readonly ListedInvalidation[],
+    points: readonly PointWithContent[],
+  ): Promise<InvalidObject[]> {
+    const { calls, clusterId, ports } = this.#options;
+    const beganMs = ports.clock.wall();
+    const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
+    // One last listing precedes the deletion of an invalidation.
+    const mayHaveObjects = ({ key, untilMs }: ListedInvalidation): boolean =>
+      !this.#withoutObjects.has(key) || untilMs <= beganMs;
+    const invalid = await findInvalidObjects({
+      calls,
+      clusterId,
+      retry,
+      invalidations,
+      points,
+      mayHaveObjects,
+    });
+    const withObjects = new Set(
+      invalid
+        .filter(({ source }) => source.kind === 'object')
+        .map(({ invalidation }) => partitionKey(invalidation)),
+    );
+    const settled = invalidations.filter(({ sinceMs }) => sinceMs + bucketLimits.lateRequestMs <= beganMs);
+    this.#withoutObjects = new Set(
+      settled.filter((invalidation) => !withObjects.has(partitionKey(invalidation))).map(({ key }) => key),
+    );
+    return invalid;
+  }
+
   /** Writes the invalidations for copies that the newest point contradicts. A leader may have ended before it could write its invalidation. */
-  async #invalidationCopies(
+  async #invalidateCopies(
     points: readonly PointWithContent[],
     listed: readonly ListedInvalidation[],
   ): Promise<ListedInvalidation[]> {

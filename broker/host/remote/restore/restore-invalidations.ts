@@ -90,6 +90,14 @@ function invalidationsOfPlanned(
   highestEpoch: number,
 ): Invalidation[] {
   const { tail, missedEpochs } = invalidationsOfNewEpoch(saved, saved.epochs.at(-1)!.epoch);
+  // A log that comes back empty has also lost the copies below its end.
+  if (saved.isLeftOut && saved.startOffset === saved.endOffset && stored.copies.length > 0) {
+    const offset = stored.copies.reduce(
+      (lowest, { baseOffset }) => Math.min(lowest, baseOffset),
+      tail.offset,
+    );
+    return [{ ...tail, offset }];
+  }
   const affectsCopy = (invalidation: Invalidation): boolean =>
     stored.copies.some((range) => affects(invalidation, range));
   const invalidations = stored.mayHaveObjects || affectsCopy(tail) ? [tail] : [];
