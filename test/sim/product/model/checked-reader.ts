@@ -184,7 +184,8 @@ export class CheckedReader {
 
   #checkOutcome(history: PartitionHistory, record: WrittenRecord, isShown: boolean): void {
     if (!isTransactional(record) || record.isReleased) return;
-    if (outcomeOf(record, history.records) !== (isShown ? 'commit' : 'abort'))
+    const outcome = isShown ? 'commit' : 'abort';
+    if (outcomeOf(record, history.records) !== outcome && !record.formerOutcomes.has(outcome))
       throw new Violation(
         `read_committed ${isShown ? 'shows' : 'hides'} offset ${record.offset} of ${history.name}`,
       );

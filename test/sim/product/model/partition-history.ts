@@ -12,7 +12,7 @@ import type { PartitionLog } from '../../../../broker/log/partition-log.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { SimMachine } from '../../world/sim-machine.ts';
-import { isShown, type WrittenRecord, WrittenRecords } from './written-records.ts';
+import { isShown, isTransactional, outcomeOf, type WrittenRecord, WrittenRecords } from './written-records.ts';
 
 export interface HistoryWatcher {
   nowMs(): number;
@@ -83,6 +83,7 @@ export class PartitionHistory {
   /** All disks are lost. The restored log must have `promised`, and may have more. */
   expectRestore(promised: readonly WrittenRecord[]): void {
     this.beforeRestore ??= this.records;
+    this.#keepOutcomes();
     for (const record of this.records)
       if (record !== undefined && promised[record.offset] !== record) this.#lose(record);
     this.records = promised.slice();
@@ -106,6 +107,10 @@ export class PartitionHistory {
     return this.records
       .slice(log.logStartOffset)
       .filter((record) => this.written.in(log, record.offset) !== record && !this.isRemovable(record));
+  }
+
+  #keepOutcomes(): void {
+    for (const record of this.records.filter(isTransactional)) record.formerOutcomes.add(outcomeOf(record, this.records));
   }
 
   #lose(record: WrittenRecord): void {
@@ -145,6 +150,7 @@ export class PartitionHistory {
     const formerEnd = this.records.length;
     const end = Math.min(missing[0]?.offset ?? formerEnd, log.logEndOffset);
     if (end < formerEnd) {
+      this.#keepOutcomes();
       for (const record of this.records.slice(end)) if (record !== undefined) this.#lose(record);
       this.records = this.records.slice(0, end);
       this.#branches.push({ firstEpoch: leaderEpoch, records: this.records });

@@ -28,6 +28,8 @@ export interface WrittenRecord {
   isLost: boolean;
   /** Simulated time of its last loss. */
   lostAtMs: number;
+  /** How its transaction has ended in former histories. An object keeps that outcome, also if the log has lost the marker. */
+  readonly formerOutcomes: Set<string | undefined>;
 }
 
 export const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();
@@ -121,6 +123,7 @@ export class WrittenRecords {
         isReleased: false,
         isLost: false,
         lostAtMs: 0,
+        formerOutcomes: new Set(),
       };
   }
 }

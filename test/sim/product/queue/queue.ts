@@ -134,7 +134,7 @@ export class Queue implements QueueScene {
       .allAt(offset)
       .find((one) => one.value === value && one.committedAtMs !== undefined);
     if (record === undefined) throw new Violation(`${nameOf(delivery)} is delivered before it is committed`);
-    if (this.rules.isCommitted && records[offset] === record && !isShown(record, records))
+    if (this.rules.isCommitted && records[offset] === record && !isShown(record, records) && !record.formerOutcomes.has('commit'))
       throw new Violation(`${nameOf(delivery)} is delivered, but its transaction is open or aborted`);
     this.#done.add(record);
   }
@@ -165,7 +165,7 @@ export class Queue implements QueueScene {
   #checkNoSkip(): void {
     for (const history of this.histories) {
       const skipped = jobsIn(history, this.rules.isCommitted).find(
-        (job) => !job.isReleased && !this.#done.has(job),
+        (job) => !job.isReleased && !job.formerOutcomes.has('abort') && !this.#done.has(job),
       );
       if (skipped !== undefined)
         throw new Violation(`the share group skips offset ${skipped.offset} of ${history.name}`);
