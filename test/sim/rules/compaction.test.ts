@@ -219,3 +219,23 @@ story(
     await topic.assertServed({ kept: 'first' });
   },
 );
+
+story(
+  'a replica gets a key back that it had compacted because of a record that an unclean election has lost',
+  async (topic, { cluster, admin }) => {
+    await topic.create([1, 2]);
+    await admin.set('topic', 'min.insync.replicas', 1);
+    await topic.write('kept', 'old');
+    await topic.write('filler', 'x');
+    await topic.write('last', 'shared');
+    await cluster.stop(2);
+    await topic.write('kept', 'lost');
+    await topic.keepCompacting();
+    cluster.kill(1);
+    await cluster.start([2]);
+    await cluster.until(() => cluster.partition().leader === -1 && !cluster.isFenced(2));
+    await admin.elect('unclean');
+    await cluster.start([1]);
+    await topic.assertServed({ kept: 'old', last: 'shared' });
+  },
+);

@@ -263,7 +263,7 @@ export class PartitionFollower implements ReadablePartition {
     if (response.errorCode === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) return this.#resume(response);
     if (response.errorCode !== errorCode.NONE) return this.#onError(response);
     const { divergingEpoch } = response;
-    if (divergingEpoch.endOffset >= 0) return this.#truncate(this.#endOfCommonLog(divergingEpoch));
+    if (divergingEpoch.endOffset >= 0) return this.#onDivergence(this.#endOfCommonLog(divergingEpoch));
     try {
       return this.#copy(response, chunk);
     } catch (error) {
@@ -397,6 +397,20 @@ export class PartitionFollower implements ReadablePartition {
       await store.truncator.restartAt(stored, logStartOffset as Offset, { offset, epochs, producers });
       if (!log.closed) this.#replica.advanceHighWatermark(offset);
     });
+  }
+
+  /**
+   * After an unclean election, the leader may lack records that have replaced older ones in a compaction of this log. Their keys would be
+   * missing here for ever, so the follower then copies the whole log again. Only committed records are compacted, so a clean election never
+   * causes this.
+   */
+  async #onDivergence(commonEnd: Offset): Promise<FollowerStep> {
+    const { stored } = this;
+    const hasCompactedLostRecords = commonEnd < Math.max(stored.log.cleanedOffset, stored.cleaningEnd);
+    const end = hasCompactedLostRecords ? Math.min(commonEnd, stored.log.localStartOffset) : commonEnd;
+    const step = await this.#truncate(end as Offset);
+    stored.cleaningEnd = Math.min(stored.cleaningEnd, stored.log.logEndOffset);
+    return step;
   }
 
   #truncate(offset: Offset): Promise<FollowerStep> {
