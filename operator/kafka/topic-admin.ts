@@ -20,7 +20,7 @@ import { affectedGroups, forecastDrain } from '../../client/admin/fold-plan.ts';
 import { foldPartitions } from '../../client/admin/folds.ts';
 import { describeGroup } from '../../client/groups/group-description.ts';
 import { committedOffsets } from '../../client/groups/group-offsets.ts';
-import { listGroups } from '../../client/groups/groups.ts';
+import { listGroupsChecked } from '../../client/groups/complete-listing.ts';
 import { BrokersUnavailableError } from '../runtime/brokers.ts';
 import { keyText, type ObjectKey } from '../runtime/kubernetes.ts';
 import {
@@ -145,7 +145,9 @@ export class KafkaTopicAdmin implements TopicAdmin {
   groupsOn(cluster: ObjectKey, name: string): Promise<readonly string[]> {
     return withBrokerErrors(async () => {
       const kafka = this.#kafka(cluster);
-      const groups = await listGroups(kafka);
+      const { groups, isComplete } = await listGroupsChecked(kafka, name);
+      if (!isComplete)
+        throw new ApiError(errorCode.COORDINATOR_NOT_AVAILABLE, name, 'a group coordinator is away');
       const users: string[] = [];
       for (let at = 0; at < groups.length; at += groupsAtATime) {
         const part = groups.slice(at, at + groupsAtATime);

@@ -2,8 +2,9 @@
 import type { Long } from '../../../common/base/long.ts';
 import type { Cluster } from '../../cluster.ts';
 import { KafkaClientError } from '../../errors.ts';
+import { listGroupsChecked } from '../../groups/complete-listing.ts';
 import { committedOffsets } from '../../groups/group-offsets.ts';
-import { type GroupListing, listGroups } from '../../groups/groups.ts';
+import type { GroupListing } from '../../groups/groups.ts';
 import { shareOffsets } from '../../share/share-offsets.ts';
 
 export interface GroupPosition {
@@ -73,8 +74,9 @@ async function startsIn(
 }
 
 export async function positionsIn(cluster: Cluster, topic: string): Promise<TopicPositions> {
-  const groups = await unlessFailed(listGroups(cluster));
-  if (groups === undefined) return { consumerGroups: undefined, shareGroups: undefined };
+  const listing = await unlessFailed(listGroupsChecked(cluster, topic));
+  if (listing?.isComplete !== true) return { consumerGroups: undefined, shareGroups: undefined };
+  const { groups } = listing;
   const sharing = groups.filter(({ type }) => type === 'share');
   const committing = groups.filter(({ type }) => type !== 'share');
   return {

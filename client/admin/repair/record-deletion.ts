@@ -7,8 +7,9 @@ import { errorCode } from '../../../common/protocol/error-codes.ts';
 import { deleteRecordsApi } from '../../../common/protocol/generated/delete-records.ts';
 import type { Cluster } from '../../cluster.ts';
 import { ApiError, PartitionError } from '../../errors.ts';
+import { listGroupsChecked } from '../../groups/complete-listing.ts';
 import { committedOffsets } from '../../groups/group-offsets.ts';
-import { type GroupListing, listGroups } from '../../groups/groups.ts';
+import type { GroupListing } from '../../groups/groups.ts';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../offsets.ts';
 import { shareOffsets } from '../../share/share-offsets.ts';
 import { describeTopicConfigs } from '../configs.ts';
@@ -103,9 +104,11 @@ async function unreadOf(
   cluster: Cluster,
   topic: string,
   ranges: readonly DeletedRange[],
-): Promise<UnreadRange[]> {
+): Promise<Pick<RecordDeletionPlan, 'unread' | 'hasAllGroups'>> {
+  if (ranges.length === 0) return { unread: [], hasAllGroups: true };
+  const { groups, isComplete } = await listGroupsChecked(cluster, topic);
   const unread: UnreadRange[] = [];
-  for (const group of await listGroups(cluster)) {
+  for (const group of groups) {
     const positions = await positionsOf(cluster, group, topic);
     if (positions === undefined) continue;
     for (const { partition, first, last } of ranges) {
@@ -113,7 +116,7 @@ async function unreadOf(
       if (next <= last) unread.push({ group: group.groupId, partition, first: next, last });
     }
   }
-  return unread;
+  return { unread, hasAllGroups: isComplete };
 }
 
 /** Changes nothing. Rejects with ApiError. */
@@ -128,10 +131,7 @@ export async function planRecordDeletion(
     throw new ApiError(errorCode.INVALID_PARTITIONS, `topic ${topic}`, `there is no partition ${partition}`);
   await requireDeletePolicy(cluster, topic);
   const ranges = await rangesOf(cluster, query, partition === undefined ? all : [partition]);
-  const unread = ranges.length === 0 ? [] : await unreadOf(cluster, topic, ranges);
-  const [offsetsTopic] = (await cluster.metadata(['__consumer_offsets'])).topics;
-  const hasAllGroups = (offsetsTopic?.partitions ?? []).every(({ leaderId }) => leaderId >= 0);
-  return { topic, topicId: route.topicId, ranges, unread, hasAllGroups };
+  return { topic, topicId: route.topicId, ranges, ...(await unreadOf(cluster, topic, ranges)) };
 }
 
 /** Deletes one range of a plan. Rejects with ApiError, also if the name belongs to another topic by now. */

@@ -12,7 +12,13 @@ import type { PartitionLog } from '../../../../broker/log/partition-log.ts';
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { Violation } from '../../../support/violation.ts';
 import type { SimMachine } from '../../world/sim-machine.ts';
-import { isShown, isTransactional, outcomeOf, type WrittenRecord, WrittenRecords } from './written-records.ts';
+import {
+  isShown,
+  isTransactional,
+  outcomeOf,
+  type WrittenRecord,
+  WrittenRecords,
+} from './written-records.ts';
 
 export interface HistoryWatcher {
   nowMs(): number;
@@ -110,7 +116,8 @@ export class PartitionHistory {
   }
 
   #keepOutcomes(): void {
-    for (const record of this.records.filter(isTransactional)) record.formerOutcomes.add(outcomeOf(record, this.records));
+    for (const record of this.records.filter(isTransactional))
+      record.formerOutcomes.add(outcomeOf(record, this.records));
   }
 
   #lose(record: WrittenRecord): void {

@@ -134,7 +134,12 @@ export class Queue implements QueueScene {
       .allAt(offset)
       .find((one) => one.value === value && one.committedAtMs !== undefined);
     if (record === undefined) throw new Violation(`${nameOf(delivery)} is delivered before it is committed`);
-    if (this.rules.isCommitted && records[offset] === record && !isShown(record, records) && !record.formerOutcomes.has('commit'))
+    if (
+      this.rules.isCommitted &&
+      records[offset] === record &&
+      !isShown(record, records) &&
+      !record.formerOutcomes.has('commit')
+    )
       throw new Violation(`${nameOf(delivery)} is delivered, but its transaction is open or aborted`);
     this.#done.add(record);
   }
