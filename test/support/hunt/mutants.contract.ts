@@ -12,7 +12,7 @@ export function findsEachBug(caller: string, bugs: readonly HuntedBug[], seedsMa
   hunt(caller, bugs, { seedsMax });
 }
 
-/** For a slow simulation: plants `count` bugs, which change with the commit. CAUDAL_MUTANTS sets another count; `make hunts` plants all. */
+/** For a slow simulation: plants `count` bugs, which change with the day of the commit. CAUDAL_MUTANTS sets another count; `make hunts` plants all. */
 export function findsSomeBugs(
   caller: string,
   bugs: readonly HuntedBug[],

@@ -6,9 +6,9 @@ import { bugsOfRun, rotationSeed } from './rotation.ts';
 
 const bugs = ['a', 'b', 'c', 'd', 'e'];
 
-test('each seed plants the same number of bugs, and each bug is planted equally often', () => {
+test('each seed continues where the one before it has ended, so each bug is planted equally often', () => {
   const choices = [10, 11, 12, 13, 14].map((seed) => bugsOfRun(bugs, 2, seed).join(''));
-  assert.deepEqual(choices, ['ab', 'bc', 'cd', 'de', 'ea']);
+  assert.deepEqual(choices, ['ab', 'cd', 'ea', 'bc', 'de']);
 });
 
 test('a count above the number of bugs plants each bug once', () => {

@@ -1,15 +1,20 @@
-/** Chooses the planted bugs of one run. The choice follows the commit, so a run can be repeated, and many runs together plant all bugs. */
+/**
+ * Chooses the planted bugs of one run. The choice follows the day of the commit, so a developer can run what CI will run, also after one more
+ * commit. Each day continues in the list where the day before has ended, so that all bugs get their turn.
+ */
 import { spawnSync } from 'node:child_process';
 import { countOfRun } from '../seed.ts';
 
-/** CAUDAL_HUNT_SEED, or the first 32 bits of the commit's hash. It is 0 in a copy of the source without Git. */
+const daySeconds = 86_400;
+
+/** CAUDAL_HUNT_SEED, or the number of the commit's day. It is 0 in a copy of the source without Git. */
 export function rotationSeed(): number {
-  const git = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: import.meta.dirname, encoding: 'utf8' });
-  return countOfRun('CAUDAL_HUNT_SEED', git.status === 0 ? Number.parseInt(git.stdout.slice(0, 8), 16) : 0);
+  const git = spawnSync('git', ['log', '-1', '--format=%at'], { cwd: import.meta.dirname, encoding: 'utf8' });
+  return countOfRun('CAUDAL_HUNT_SEED', git.status === 0 ? Math.floor(Number(git.stdout) / daySeconds) : 0);
 }
 
 /** The chosen bugs are neighbours in the list, because neighbours often share their control run. */
 export function bugsOfRun<Bug>(bugs: readonly Bug[], count: number, seed: number): Bug[] {
-  const first = seed % bugs.length;
+  const first = (seed * count) % bugs.length;
   return [...bugs.slice(first), ...bugs.slice(0, first)].slice(0, count);
 }
