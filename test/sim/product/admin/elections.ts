@@ -9,7 +9,7 @@ import { Violation } from '../../../support/violation.ts';
 import type { SimServer } from '../../brokers/sim-server.ts';
 import { replicaOn } from '../model/ledger.ts';
 import type { PartitionHistory } from '../model/partition-history.ts';
-import { insist, type Scene } from '../scene.ts';
+import { attempted, insist, type Scene } from '../scene.ts';
 import { type Action, type Desk, withChangedHistory } from './desk.ts';
 import { resetGroupTo } from './group-changes.ts';
 
@@ -73,7 +73,8 @@ async function elect(desk: Desk, topic: string, history: PartitionHistory): Prom
   checkChoice(scene, history, plan);
   history.namedLossFrom = fromOffset;
   if (consumerGroups === undefined) group.announceSkip(history, Infinity);
-  const [elected] = await electWithLoss(cluster, topic, { partition, acceptLoss: true });
+  const accepted = { partition, acceptLoss: true, lossFrom: fromOffset };
+  const [elected] = (await attempted(electWithLoss(cluster, topic, accepted))) ?? [];
   if (elected?.kind === 'elected') scene.count('election with loss');
   if (consumerGroups !== undefined && consumerGroups.length > 0)
     await resetGroupTo(desk, history, fromOffset);
