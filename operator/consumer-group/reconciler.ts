@@ -94,7 +94,8 @@ export class GroupReconciler {
       return this.#updateStatus(pass, { outcome: { kind: 'unavailable', why: error.message }, scaling });
     }
     const all = usersOf(this.#dependencies.stores.of<ConsumerGroup>(consumerGroups), pass.cluster);
-    const acting = actingResource(pass.group, all);
+    const allowed = all.filter((other) => availabilityFor(other, cluster) !== 'missing');
+    const acting = actingResource(pass.group, allowed);
     if (acting.metadata.uid !== pass.group.metadata.uid) {
       return this.#updateStatus(pass, { outcome: { kind: 'conflict', other: acting.metadata.name }, facts });
     }

@@ -122,3 +122,26 @@ test('a group is not deleted while a ConsumerGroup of another allowed namespace 
     assert.equal(world.brokers.groups.has('payments'), allowed.length > 0);
   }
 });
+
+test('an older ConsumerGroup of a namespace that the cluster does not allow holds back no reset', async () => {
+  for (const allowed of [[], [team]]) {
+    const world = new GroupWorld();
+    const { kubernetes } = world;
+    world.createCluster();
+    allow(kubernetes, groupClusterKey, allowed);
+    const group = world.brokers.add('payments', [[5, 10]]);
+    kubernetes.create<KubeObject>(consumerGroups, {
+      apiVersion: consumerGroups.apiVersion,
+      kind: consumerGroups.kind,
+      metadata: { namespace: team, name: 'payments' },
+      spec: { clusterRef: groupClusterKey },
+    } as KubeObject);
+    await world.driver.elapse(60_000);
+    world.createGroup('payments', { reset: { id: 'a', to: 'Earliest', dryRun: false } });
+    await world.driver.elapse(60_000);
+    assert.deepEqual(
+      [world.condition('payments', 'Ready'), group.offsets[0]?.committed],
+      allowed.length === 0 ? ['True Reconciled', 0] : ['False Conflict', 5],
+    );
+  }
+});
