@@ -156,6 +156,11 @@ export class UserReconciliation {
   async #apply(cluster: BrokerCluster, permission: Permission): Promise<Summary> {
     const { access, quotas } = permission;
     const user = this.#user;
+    if (this.#owner !== undefined && !isOwner(user, this.#owner)) {
+      // The credential of the former owner must not get the rights of this User.
+      await this.#revokeCredentials(this.#owner.certificateIds);
+      this.#owner = undefined;
+    }
     await this.#keepOwner(this.#owner?.secretVersion);
     await this.#admin.setQuotas(this.#clusterKey, userNameOf(user), quotas);
     const isEnforced = await this.#admin.setAccess(this.#clusterKey, principalOf(user), access);
@@ -214,15 +219,19 @@ export class UserReconciliation {
     if (claimed === undefined && !(isOwner(user, this.#owner) && this.#claims.take(user))) return;
     // A forged status could name `User:*`, and so remove the rules that deny something to everybody.
     const principal = principalOf(user);
-    for (const id of certificateIdsOf(user, this.#owner))
-      await this.#admin.setCertificateId(this.#clusterKey, id, false);
-    if (user.spec.authentication.type !== 'tls')
-      await this.#admin.setPassword(this.#clusterKey, user.metadata.name, undefined);
+    await this.#revokeCredentials(certificateIdsOf(user, this.#owner));
     await this.#admin.setAccess(this.#clusterKey, principal, []);
     await this.#admin.setQuotas(this.#clusterKey, userNameOf(user), {});
     await this.#admin.setOwner(this.#clusterKey, userNameOf(user), undefined);
     this.#status = others;
     this.#deps.events.normal(user, 'Revoked', `Revoked ${principal}`);
+  }
+
+  async #revokeCredentials(certificateIds: readonly string[]): Promise<void> {
+    const { spec, metadata } = this.#user;
+    for (const id of certificateIds) await this.#admin.setCertificateId(this.#clusterKey, id, false);
+    if (spec.authentication.type !== 'tls')
+      await this.#admin.setPassword(this.#clusterKey, metadata.name, undefined);
   }
 
   /** Revokes a User that the cluster does not allow. Without a claim, it learns nothing about the brokers, not even that they are down. */

@@ -30,6 +30,8 @@ export interface UserBroker {
   readonly folder: string;
   /** Returns a client that knows only the `client.properties` of a Secret. */
   connect(texts: StringMap): Promise<Cluster>;
+  /** Restarts the broker with the `caudal` command of another release. */
+  restartAs(program: readonly string[]): Promise<void>;
   remove(): Promise<void>;
 }
 
@@ -49,7 +51,13 @@ const authorization = {
   'super.users': 'User:ANONYMOUS',
 };
 
-export async function startUserBroker({ hasAuthorizer }: { hasAuthorizer: boolean }): Promise<UserBroker> {
+interface UserBrokerOptions {
+  readonly hasAuthorizer: boolean;
+  /** The `caudal` command of another release. */
+  readonly program?: readonly string[];
+}
+
+export async function startUserBroker({ hasAuthorizer, program }: UserBrokerOptions): Promise<UserBroker> {
   const folder = await temporaryFolder('users');
   const current = { cluster: await issue('cluster'), clients: await issue('clients') };
   const server = await issue('broker', current.cluster);
@@ -58,6 +66,7 @@ export async function startUserBroker({ hasAuthorizer }: { hasAuthorizer: boolea
   const address = async (): Promise<string> => `127.0.0.1:${await reservePort()}`;
   const [scram, mutual] = [await address(), await address()];
   const peer = await startCaudal({
+    ...(program && { program }),
     args: ['--listener', scram, '--listener', mutual],
     settings: {
       'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,PLAINTEXT2:SASL_SSL,PLAINTEXT3:SSL',
@@ -101,6 +110,11 @@ export async function startUserBroker({ hasAuthorizer }: { hasAuthorizer: boolea
       const ports = await securePorts(systemClientPorts(), settings);
       clients.push(ownClient(settings.get('bootstrap.servers')!, { ports, retryTimeoutMs: 0 }));
       return clients.at(-1)!;
+    },
+    async restartAs(other) {
+      await peer.stop();
+      peer.program = other;
+      await peer.start();
     },
     async remove() {
       for (const client of clients) client.close();

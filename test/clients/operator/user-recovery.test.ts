@@ -66,6 +66,25 @@ test('Users are ready again after their namespaces are lost, and another tenant 
   }
 });
 
+test('a User that adopts the user of a tenant does not give its rights to the credential of that tenant', async (context) => {
+  // The Secret of this password is missing, so the new password does not replace the old one.
+  const adopters = { ned: { passwordSecretRef: { name: 'missing' } }, max: { type: 'tls' } };
+  const first = new UserWorld(context, guarded);
+  await first.editCluster(tenants);
+  await first.apply('shop/max', { authentication: { type: 'tls' } });
+  await first.apply('shop/ned');
+
+  const second = new UserWorld(context, guarded);
+  const seen = [];
+  for (const [name, authentication] of Object.entries(adopters)) {
+    await second.apply(name, { access: [reading('orders')], authentication });
+    seen.push(await second.seenWith(first.secret(`shop/${name}`)));
+  }
+  assert.notEqual(second.user('max')?.metadata.uid, first.user('shop/max')?.metadata.uid);
+  assert.deepEqual(seen, ['refused', 'refused']);
+  assert.equal(await second.seenWith(second.secret('max')), 'orders');
+});
+
 test('a User without its status is revoked when it is deleted, or when its namespace is no longer allowed', async (context) => {
   const world = new UserWorld(context, guarded);
   await world.editCluster(tenants);
