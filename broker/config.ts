@@ -62,6 +62,8 @@ export interface LoadedConfig {
   readonly unusedDirectories?: readonly string[];
   /** Keys that were given, but are no settings. */
   readonly unusedKeys?: readonly string[];
+  /** The unused keys that begin with `zookeeper.`, with their values. */
+  readonly zooKeeperSettings?: ReadonlyMap<string, string>;
   /** Undefined when the admin listener is disabled. */
   readonly admin: HostPort | undefined;
   /** The users of `--add-scram`. */
@@ -306,11 +308,11 @@ function unknownKeyProblem({ key, text, isForKafka }: Setting): string | undefin
     : brokerConfigProblem(key, text);
 }
 
-/** Returns the valid settings, and the keys that are left out. */
+/** Returns the valid settings, and those that are left out. */
 function validSettings(
   input: ConfigInput,
   { settings, problems }: Collected,
-): { given: Map<string, string>; unusedKeys: string[] } {
+): { given: Map<string, string>; unused: ReadonlyMap<string, string> } {
   const [given, unknown] = [new Map<string, string>(), new Map<string, string>()];
   const { substitute = (setting: Setting): Setting => setting, hostName = 'localhost' } = input;
   for (const setting of settings.flatMap((one) => substitute(one) ?? [])) {
@@ -326,14 +328,14 @@ function validSettings(
     for (const [key, text] of old.settings) if (!given.has(key)) given.set(key, text);
     for (const key of old.used) unknown.delete(key);
   }
-  return { given, unusedKeys: [...unknown.keys()] };
+  return { given, unused: unknown };
 }
 
 /** Returns the settings of the broker. Throws ConfigError with all problems. */
 export function loadConfig(input: ConfigInput): LoadedConfig {
   const collected = collect(input);
   const { problems } = collected;
-  const { given, unusedKeys } = validSettings(input, collected);
+  const { given, unused } = validSettings(input, collected);
   const twoIds = joinNodeId(given);
   if (twoIds !== undefined) problems.push(twoIds);
   const layers: BrokerConfigLayers = { ...noConfigLayers, static: given };
@@ -350,6 +352,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
     ...addresses,
     dataDirectories: folders.slice(0, 1),
     unusedDirectories: folders.slice(1),
-    unusedKeys,
+    unusedKeys: [...unused.keys()],
+    zooKeeperSettings: new Map([...unused].filter(([key]) => key.startsWith('zookeeper.'))),
   };
 }

@@ -64,7 +64,7 @@ export async function runBroker(given: BrokerArguments): Promise<void> {
     // See common/os/mailbox.ts. An import of that file would slow down each start.
     const usersFolder = process.env['BROKER_NEW_USERS_FOLDER'];
     if (usersFolder !== undefined && loaded.unusedKeys?.includes('zookeeper.connect') === true)
-      await running.watchNewUsers({ folder: usersFolder, given, ofImage: image?.settings ?? [] });
+      await running.watchNewUsers(usersFolder);
   } catch (error) {
     logger.flush();
     return reportStartError(error);

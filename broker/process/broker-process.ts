@@ -37,7 +37,6 @@ import { startTelemetry } from '../telemetry/sdk.ts';
 import type { Telemetry } from '../telemetry/telemetry.ts';
 import { portsFor } from './adaptors.ts';
 import { bucketSettingsOf, openBucket } from './bucket.ts';
-import type { NewUsersOptions } from './new-users.ts';
 import type { Addresses } from './ready-message.ts';
 import type { ShutdownRequest } from '../../common/os/shutdown.ts';
 import { settingsProblems } from './settings.ts';
@@ -197,15 +196,11 @@ export class BrokerProcess {
   }
 
   /** Creates the users of `kafka-configs --zookeeper`, until the broker stops. */
-  async watchNewUsers(source: Pick<NewUsersOptions, 'folder' | 'given' | 'ofImage'>): Promise<void> {
+  async watchNewUsers(folder: string): Promise<void> {
     const { watchNewUsers } = await import('./new-users.ts');
+    const { loaded, logger } = this.#options;
     const { controller } = this.#broker!.cluster;
-    await watchNewUsers({
-      ...source,
-      controller,
-      logger: this.#options.logger,
-      signal: this.#stopping.signal,
-    });
+    await watchNewUsers({ folder, loaded, controller, logger, signal: this.#stopping.signal });
   }
 
   /** Starts telemetry. Called only after the broker is ready, because loading takes a while. */

@@ -1,7 +1,7 @@
 // A mailbox in a ZooKeeper server: each message is a sequential child of one node. Compose files for Kafka create users in a container of
 // their own, and ZooKeeper is the only address that this container and the broker both know.
 //
-// This file has the four requests of ZooKeeper's protocol that a mailbox needs, without TLS or a login. It touches no node of Kafka.
+// This file has the four requests of ZooKeeper's protocol that a mailbox needs, without TLS or a login. It changes no data of Kafka.
 
 import { connect, type Socket } from 'node:net';
 import type { Mailbox } from './mailbox.ts';
@@ -98,11 +98,11 @@ export class ZooKeeperMailbox implements Mailbox {
   #session: ZooKeeperSession | undefined;
   #failures = 0;
 
-  /** `zooKeeperConnect` is HOST:PORT,HOST:PORT/CHROOT. Each chroot has a mailbox of its own. */
+  /** `zooKeeperConnect` is HOST:PORT,HOST:PORT/CHROOT. The mailbox is beside Kafka's `/config/users`, so the same ACLs guard its creation. */
   constructor(zooKeeperConnect: string) {
     const [hosts = '', ...chroot] = zooKeeperConnect.trim().split('/');
     this.#addresses = hosts.split(',').map((address) => address.trim());
-    this.#path = ['/caudal-new-users', ...chroot.filter((name) => name !== '')].join('-');
+    this.#path = ['', ...chroot.filter((name) => name !== ''), 'config', 'caudal-new-users'].join('/');
   }
 
   /** After a failure, the next request goes to the next server. */
@@ -131,7 +131,11 @@ export class ZooKeeperMailbox implements Mailbox {
   }
 
   async put(message: Uint8Array): Promise<void> {
-    await this.#create(this.#path, new Uint8Array(), createModes.persistent);
+    let path = '';
+    for (const name of this.#path.split('/').slice(1)) {
+      path += `/${name}`;
+      await this.#create(path, new Uint8Array(), createModes.persistent);
+    }
     await this.#create(`${this.#path}/message-`, message, createModes.sequential);
   }
 

@@ -3,7 +3,9 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import kafkajs from 'kafkajs';
@@ -24,6 +26,7 @@ import { mavenJars, smallJvm } from '../../../support/programs/java.ts';
 import { reservePort } from '../../../support/reserved-port.ts';
 import { skipWithoutJava } from '../../conformance/fixture.ts';
 
+const skip = await skipWithoutJava();
 const root = await temporaryFolder('zookeeper');
 after(() => removeFolder(root));
 /** 127.0.0.1 would mean the container of the broker. */
@@ -34,13 +37,19 @@ const variablesOf = (container: string, zooKeeper: string): Record<string, strin
   KAFKA_ZOOKEEPER_CONNECT: zooKeeper,
 });
 
-async function brokerIn(context: TestContext, container: string, zooKeeper: string): Promise<CaudalPeer> {
+async function brokerIn(
+  context: TestContext,
+  container: string,
+  zooKeeper: string,
+  settings: Readonly<Record<string, string>> = {},
+): Promise<CaudalPeer> {
   const variables = Object.entries(variablesOf(container, zooKeeper)).map((pair) => pair.join('='));
   const broker = await caudalPeer({
     program: ['env', ...variables, caudalCommand],
     settings: {
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
       'sasl.enabled.mechanisms': 'SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
+      ...settings,
     },
   });
   context.after(() => broker.remove());
@@ -118,7 +127,7 @@ test("in the broker's container, the tool creates users before and after the sta
 });
 
 test('another container creates users through ZooKeeper, before and after the start of the broker', {
-  skip: await skipWithoutJava(),
+  skip,
 }, async (context) => {
   const jars = await mavenJars('zookeeper', join(import.meta.dirname, 'pom.xml'));
   const port = await reservePort();
@@ -147,6 +156,40 @@ test('another container creates users through ZooKeeper, before and after the st
     () => mailbox.list(),
     (names) => names.length === 0,
   );
+});
+
+test('a broker asks ZooKeeper only if Kafka would take users from everybody there', async (context) => {
+  const port = await reservePort();
+  let connections = 0;
+  const server = createServer((socket) => {
+    connections++;
+    socket.destroy();
+  });
+  await once(server.listen(port, otherHost), 'listening');
+  context.after(() => server.close());
+  const cases: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+    kraft: { 'process.roles': 'broker,controller' },
+    acls: {
+      'config.providers': 'file',
+      'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
+      'zookeeper.set.acl': `\${file:${root}/provided:isSecure}`,
+    },
+    tls: { 'zookeeper.ssl.client.enable': 'true' },
+    bitnamiTls: { 'zookeeper.protocol': 'SASL_SSL' },
+    noScram: { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT', 'sasl.enabled.mechanisms': 'PLAIN' },
+    open: { 'zookeeper.set.acl': 'false' },
+  };
+  await writeFile(join(root, 'provided'), 'isSecure=true\n');
+  const asking: string[] = [];
+  for (const [name, settings] of Object.entries(cases)) {
+    const before = connections;
+    const broker = await brokerIn(context, name, `${otherHost}:${port}`, settings);
+    // The first poll comes before the broker is ready.
+    await broker.start();
+    await broker.stop();
+    if (connections > before) asking.push(name);
+  }
+  assert.deepEqual(asking, ['open']);
 });
 
 test('all other uses of --zookeeper are refused', async () => {
