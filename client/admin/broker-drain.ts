@@ -41,9 +41,12 @@ export function setDraining(cluster: Cluster, id: number, isDraining: boolean): 
   return alterConfigs(cluster, { type: 'broker', name: String(id) }, change);
 }
 
-/** A broker that is not registered is no error, so a retry is safe. Rejects with ApiError. */
+/** A broker that is not registered is no error, so a retry is safe. Rejects with ApiError, also if the broker is active. */
 export function unregisterBroker(cluster: Cluster, id: number): Promise<void> {
   return cluster.retry(async () => {
+    // The controller would also remove an active broker, and this one may have returned since the caller looked.
+    if ((await describeCluster(cluster)).brokers.some((one) => one.id === id && !one.isFenced))
+      throw new ApiError(errorCode.INVALID_REQUEST, `broker ${id}`, 'it is active');
     const { errorCode: code, errorMessage } = await cluster.askAdmin(unregisterBrokerApi, { brokerId: id });
     if (code !== errorCode.NONE && code !== errorCode.BROKER_ID_NOT_REGISTERED)
       throw new ApiError(code, `broker ${id}`, errorMessage);

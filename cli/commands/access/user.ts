@@ -6,6 +6,7 @@ import {
   scramIterationsMin,
   scramMechanisms,
 } from '../../../common/protocol/scram-credential.ts';
+import { UsageError } from '../../terminal/failure.ts';
 import type { SetPasswordOptions, UserDeleteOptions } from '../../user/users.ts';
 import {
   newClientCommand as verb,
@@ -48,7 +49,11 @@ function setPasswordVerb(): Command {
       parseInteger({ min: scramIterationsMin, max: scramIterationsMax }),
       scramIterationsMin,
     )
-    .action(async (name: string, options: Common & SetPasswordOptions) => {
+    .allowExcessArguments()
+    .action(async (name: string, options: Common & SetPasswordOptions, command: Command) => {
+      // The message of the parser would repeat a second argument, which is probably the password.
+      if (command.args.length > 1)
+        throw new UsageError('the password is no argument; give it on stdin or with --password-file');
       const { setPasswordCommand } = await import('../../user/users.ts');
       await withCluster(options, (cluster) => setPasswordCommand(cluster, name, options));
     });

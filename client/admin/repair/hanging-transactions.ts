@@ -15,6 +15,7 @@ import {
 import type { Cluster } from '../../cluster.ts';
 import { ApiError, PartitionError } from '../../errors.ts';
 import { byLeader, routeOf } from '../../route.ts';
+import { describeAcls } from '../acls.ts';
 import { describeTransaction, listTransactions, type TransactionDescription } from '../transactions.ts';
 
 const stateTopic = '__transaction_state';
@@ -105,15 +106,31 @@ async function coordinatorEpochs(cluster: Cluster): Promise<string> {
   return partitions.map(({ leaderEpoch }) => leaderEpoch).join();
 }
 
-/** ListTransactions silently leaves out the ids that the user may not describe. Their transactions would seem to hang. */
+/** Returns one transactional id for each pattern of the access rules. */
+async function idsOfRules(cluster: Cluster): Promise<string[]> {
+  try {
+    const rules = await describeAcls(cluster, { resourceType: 'TransactionalId' });
+    // A literal rule may allow the prefix itself, so the id for a prefix is longer.
+    return rules.map(({ resourceName, patternType }) =>
+      patternType === 'prefixed' ? `${resourceName}*` : resourceName,
+    );
+  } catch (error) {
+    if (error instanceof ApiError && error.code === errorCode.SECURITY_DISABLED) return [];
+    throw error;
+  }
+}
+
+/**
+ * ListTransactions silently leaves out the ids that the user may not describe. Their transactions would seem to hang. The right to `*` is
+ * not enough: a rule can deny one id, or end `allow.everyone.if.no.acl.found` for it.
+ */
 async function requireRightToAllIds(cluster: Cluster): Promise<void> {
+  const transactionalIds = [...new Set(['*', ...(await idsOfRules(cluster))])];
   const connection = await cluster.any();
-  const { transactionStates } = await connection.request(describeTransactionsApi, {
-    transactionalIds: ['*'],
-  });
-  const code = transactionStates[0]?.errorCode;
-  if (code === errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-    throw new ApiError(code, 'all transactional ids');
+  const { transactionStates } = await connection.request(describeTransactionsApi, { transactionalIds });
+  const denied = errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+  if (transactionStates.some((one) => one.errorCode === denied))
+    throw new ApiError(denied, 'all transactional ids');
 }
 
 /** Returns the transactions that the coordinators have for these producers. */
@@ -137,11 +154,23 @@ async function coordinatorViews(
 /** After a fold, a partition has batches under the ids of lanes. The coordinator knows only the real id. */
 const realProducerId = ({ producerId }: OpenTransaction): number => producerId % laneSize;
 
-function willEnd(view: TransactionDescription, open: OpenTransaction): boolean {
+/** True if the coordinator will send a marker to the partition of `open`. `all` has the open transactions of all partitions. */
+export function willEnd(
+  view: Pick<TransactionDescription, 'state' | 'topics'>,
+  open: OpenTransaction,
+  all: readonly OpenTransaction[],
+): boolean {
   if (view.state.startsWith('Prepare')) return true;
   const partitions = view.topics.find(({ topic }) => topic === open.topic)?.partitions ?? [];
-  const isInLane = open.producerId >= laneSize;
-  return view.state === 'Ongoing' && (isInLane ? partitions.length > 0 : partitions.includes(open.partition));
+  // A marker for the real id also ends its lanes. So the real id does not hang beside a lane that is in use.
+  const hasLane = all.some(
+    (one) =>
+      one.producerId >= laneSize &&
+      realProducerId(one) === realProducerId(open) &&
+      one.topic === open.topic &&
+      one.partition === open.partition,
+  );
+  return view.state === 'Ongoing' && (hasLane ? partitions.length > 0 : partitions.includes(open.partition));
 }
 
 const keyOf = ({ topic, partition, producerId, startOffset }: OpenTransaction): string =>
@@ -162,7 +191,7 @@ export async function surveyTransactions(cluster: Cluster, topic?: string): Prom
     const coordinated: TransactionSurvey['coordinated'][number][] = [];
     for (const one of open.filter((candidate) => openBefore.has(keyOf(candidate)))) {
       const view = views.get(realProducerId(one));
-      if (view !== undefined && willEnd(view, one))
+      if (view !== undefined && willEnd(view, one, open))
         coordinated.push({ ...one, transactionalId: view.transactionalId });
       else hanging.push(one);
     }
@@ -170,7 +199,7 @@ export async function surveyTransactions(cluster: Cluster, topic?: string): Prom
   });
 }
 
-/** Writes an abort marker into the partition. Does nothing if the transaction has ended. Rejects with ApiError. */
+/** Writes an abort marker into the partition. Does nothing if the transaction has ended. Rejects with ApiError, also if it no longer hangs. */
 export function abortHangingTransaction(cluster: Cluster, hanging: OpenTransaction): Promise<void> {
   const { topic, partition, producerId, producerEpoch } = hanging;
   const topics = [{ name: topic, partitionIndexes: [partition] }];
@@ -182,6 +211,15 @@ export function abortHangingTransaction(cluster: Cluster, hanging: OpenTransacti
     topics,
   });
   return cluster.retry(async () => {
+    // Since the survey of the caller, the producer may have added the partition to a new transaction. That one continues the hanging one.
+    const { coordinated } = await surveyTransactions(cluster, topic);
+    if (coordinated.some((one) => keyOf(one) === keyOf(hanging)))
+      throw new PartitionError(
+        errorCode.INVALID_TXN_STATE,
+        topic,
+        partition,
+        'the transaction does not hang, because its coordinator knows it',
+      );
     const route = await cluster.route(topic);
     const leaderId = route.partitions.find((one) => one.partition === partition)?.leaderId ?? -1;
     if (leaderId < 0) throw new PartitionError(errorCode.LEADER_NOT_AVAILABLE, topic, partition);

@@ -6,6 +6,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import kafkajs from 'kafkajs';
+import { createAcls, deleteAcls } from '../../../client/admin/acls.ts';
+import { unregisterBroker } from '../../../client/admin/broker-drain.ts';
+import {
+  abortHangingTransaction,
+  surveyTransactions,
+} from '../../../client/admin/repair/hanging-transactions.ts';
 import { commitOffsets } from '../../../client/groups/group-offsets.ts';
 import { startCaudal } from '../../support/caudal.ts';
 import { Authority } from '../../support/certificates.ts';
@@ -94,6 +100,9 @@ test('a user gets its password from a pipe or a file, and kafkajs logs in until 
   assert.deepEqual(await json('user list'), [{ user: 'ada', mechanism: 'SCRAM-SHA-512', iterations: 8192 }]);
   assert.deepEqual([await logsIn('ada', 'first secret'), await logsIn('ada', 'second')], [false, true]);
   await fails('user set-password ada', 2, /the password is empty/);
+  const misplaced = await caudal(['user', 'set-password', 'ada', 'hunter2']);
+  assert.equal(misplaced.code, 2);
+  assert.doesNotMatch(misplaced.stderr, /hunter2/);
   await output('user delete ada');
   assert.equal(await logsIn('ada', 'second'), false);
   await fails('user delete ada', 1, /there is no user ada/);
@@ -173,6 +182,10 @@ test('the settings of a broker and the defaults of all brokers change while it r
   await fails('broker unregister 1', 1, /broker 1 is active/);
 });
 
+test('a broker that has returned while the command waited for its confirmation stays registered', async () => {
+  await assert.rejects(unregisterBroker(cluster, 1), /it is active/);
+});
+
 test('delete-records names the consumer groups and share groups that have not read the records, and asks', async () => {
   await fillQueue(cluster, 'jobs', { values: ['a', 'b', 'c', 'd'] });
   await commitOffsets(cluster, 'behind', [{ topic: 'jobs', partition: 0, offset: 2 }]);
@@ -204,7 +217,7 @@ test('delete-records names the consumer groups and share groups that have not re
   await fails('topic delete-records wide --before offset:0', 2, /an offset needs --partition/);
 });
 
-test('find-hanging fails for a user who may not see all transactions, because those would seem to hang', async (context) => {
+test('a transaction that its coordinator will end is never aborted as hanging', async (context) => {
   const client = await WireClient.connect(broker.bootstrap);
   context.after(() => client.close());
   await client.createTopic('paid');
@@ -213,6 +226,23 @@ test('find-hanging fails for a user who may not see all transactions, because th
   const identity = await producer.init({ timeoutMs: 900_000 });
   await producer.add(identity, { paid: [0] });
   assert.equal(await producer.produce(identity, { topic: 'paid', value: 'open' }, 11), 'NONE');
+  await context.test('the abort looks again, because the survey may be old', async () => {
+    const { coordinated } = await surveyTransactions(cluster, 'paid');
+    await assert.rejects(abortHangingTransaction(cluster, coordinated[0]!), /its coordinator knows it/);
+    assert.deepEqual((await surveyTransactions(cluster, 'paid')).coordinated, coordinated);
+  });
+  await context.test('the survey fails if a rule hides some transactional ids', async () => {
+    for (const [resourceName, patternType] of [
+      ['payments', 'literal'],
+      ['pay', 'prefixed'],
+    ] as const) {
+      const pattern = { resourceType: 'TransactionalId', resourceName, patternType } as const;
+      const entry = { principal: 'User:ada', host: '*', operation: 'All', permission: 'allow' } as const;
+      await createAcls(cluster, [{ ...pattern, ...entry }]);
+      await assert.rejects(surveyTransactions(cluster, 'paid'), /TRANSACTIONAL_ID_AUTHORIZATION_FAILED/);
+      await deleteAcls(cluster, [pattern]);
+    }
+  });
   await output('acl allow ada --transactional-id * --operation all');
   await fails('transaction find-hanging', 1, /all transactional ids: TRANSACTIONAL_ID_AUTHORIZATION_FAILED/);
   await fails('transaction abort-hanging paid --partition 0 --start-offset 0', 1, /AUTHORIZATION_FAILED/);
