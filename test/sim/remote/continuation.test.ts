@@ -1,12 +1,13 @@
 /** After an unclean election of a replica that has less than the bucket, the log continues after its newest object. */
 import assert from 'node:assert/strict';
 import { continuationOn } from '../../../client/admin/log-continuation.ts';
+import { restoreTopic } from '../../../client/admin/topic-restore.ts';
 import { assertWithin } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SimProducer } from '../transactions/sim-producer.ts';
 import { eraseAndElect, startLeaderless } from './election-stage.ts';
 import { exported, invalidObjects } from './invalid-stage.ts';
-import { takePoint } from './restore-stage.ts';
+import { served, takePoint } from './restore-stage.ts';
 import { scenario, tiered, type TieredStage } from './tiered-stage.ts';
 
 const twoReplicas = { ...tiered, 'min.insync.replicas': '1' };
@@ -191,6 +192,34 @@ scenario('transactions in the objects keep their outcome, and their producer goe
   await stage.sleep(1_000);
   assert.deepEqual(await stage.read(3), ['committed', 'new']);
 });
+
+for (const commits of [true, false])
+  scenario(
+    `a transaction keeps its outcome when its ${commits ? 'commit' : 'abort'} marker is lost`,
+    async (stage) => {
+      const { cluster, admin } = stage;
+      await cluster.create(orders, [3], tiered);
+      const producer = new SimProducer(admin.client, 'payments');
+      const other = new SimProducer(admin.client, 'refunds');
+      let identity = await producer.init(600_000);
+      await producer.write(identity, { topic: orders, key: 'first', value: 'first' });
+      // This transaction stays open, so the object ends before the marker of the first one.
+      await other.write(await other.init(600_000), { topic: orders, key: 'open', value: 'open' });
+      identity = await producer.end(identity, commits);
+      await cluster.until(() => stage.keys.length === 1);
+      await eraseAndElect(stage, 3);
+      await stage.untilLeads(3);
+      await producer.write(identity, { topic: orders, key: 'second', value: 'second' });
+      await producer.end(identity, !commits);
+      await stage.sleep(1_000);
+      const expected = [commits ? 'first' : 'second'];
+      assert.deepEqual(await stage.read(3), expected);
+      await takePoint(stage);
+      const configs = new Map([['remote.storage.enable', 'false']]);
+      await restoreTopic(admin.client, { topic: orders, as: 'copy', configs });
+      assert.deepEqual(await served(stage, 'copy'), expected);
+    },
+  );
 
 scenario(
   'a second election does not bring back the records that the first one has given up',

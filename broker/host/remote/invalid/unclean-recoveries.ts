@@ -167,7 +167,7 @@ export class UncleanRecoveries {
     if (this.#isWaiting(recovery)) this.#release(recovery);
   }
 
-  /** Objects end at or below the last stable offset, so no transaction is open at their end. They have no state of producers. */
+  /** Objects end at or below the last stable offset, so their trailers have the outcome of each transaction. They have no state of producers. */
   async #continue(replica: Replica, { startOffset, endOffset, epochs }: Continuation): Promise<void> {
     const { ports, replicas } = this.#options;
     const { stored } = replica;

@@ -23,7 +23,7 @@ import type { PartitionLeader } from '../../replication/partition-leader.ts';
 import type { HostedTopic, ReplicaManager } from '../../replication/replica-manager.ts';
 import { RestoreError } from '../restore/restore-run.ts';
 import type { TieredStorage } from '../tiered-storage.ts';
-import { savedRuns, type SourceBucket } from './saved-records.ts';
+import { type SavedRun, savedRuns, type SourceBucket } from './saved-records.ts';
 
 export interface FillContext {
   readonly bucket: SourceBucket;
@@ -74,7 +74,7 @@ export class PartitionFill {
         await this.#awaitUploads();
         await filling.run(async () => {
           this.#requireLeader();
-          await this.#appendRun(await run.download(), run.end);
+          await this.#appendRun(await run.download(), run);
         });
       }
     this.#fillGap(endOffset, -1);
@@ -89,7 +89,7 @@ export class PartitionFill {
     assert(leader.lastStableOffset === log.logEndOffset, 'a filled log has no open transaction');
   }
 
-  async #appendRun(bytes: Uint8Array, end: number): Promise<void> {
+  async #appendRun(bytes: Uint8Array, { end, outcomes }: SavedRun): Promise<void> {
     const { leader, offsets } = this.#order;
     let stepBytes = 0;
     for (let at = 0; at < bytes.length && batchBaseOffset(bytes, at) < end; at += batchBytes(bytes, at)) {
@@ -100,8 +100,11 @@ export class PartitionFill {
         if (batchRecordsCount(batch, 0) === 0) continue;
         throw new RestoreError(`two batches have offset ${batchBaseOffset(batch, 0)}`);
       }
+      const { leaderEpoch } = leader;
+      const restored = restoredBatch(batch, { leaderEpoch, outcomes }, this.#context.bucket.ports.crc32c);
+      if (restored === undefined) continue;
       this.#fillGap(batchBaseOffset(batch, 0), batchNewestTime(batch, 0));
-      this.#append(restoredBatch(batch, leader.leaderEpoch, this.#context.bucket.ports.crc32c));
+      this.#append(restored);
       stepBytes += batch.length;
       if (stepBytes < stepBytesMax) continue;
       await this.#commit();

@@ -2,20 +2,26 @@
 //
 // - A batch loses its producer. The producer may still run, and its next batch would count as a duplicate, or as out of order.
 // - A batch of a transaction needs a producer id, because consumers find aborted records by it. It gets an id that no producer has.
+// - A transaction in an object may have lost its marker, and the next marker of its producer would then decide it. So its committed batches
+//   become plain ones. Its aborted batches are left out if the marker may be lost.
 // - An empty batch stands for offsets without records. Followers and the write-ahead log accept no gap at the end of a log.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import {
+  attribute,
+  batchBaseOffset,
   batchHeader,
   batchHeaderBytes,
   batchProducerId,
   buildBatch,
   type BatchHeader,
   crcStart,
+  isControlBatch,
   isTransactionalBatch,
   setBatchCrc,
 } from '../../../../common/protocol/record-batch.ts';
 import { laneSize } from '../../../../common/protocol/fold.ts';
+import type { ObjectOutcomes } from './saved-records.ts';
 
 /** The controller assigns producer ids from 0 upwards, so it never reaches the upper half of a lane. */
 const unusedIds = laneSize / 2;
@@ -35,16 +41,31 @@ function sealed(header: BatchHeader, payload: Uint8Array, crc32c: Crc32c): Uint8
   return batch;
 }
 
-/** `batch` must be verified, because the result has a new checksum. */
-export function restoredBatch(batch: Uint8Array, leaderEpoch: number, crc32c: Crc32c): Uint8Array {
-  const producer = isTransactionalBatch(batch, 0)
-    ? { producerId: restoredProducerId(batchProducerId(batch, 0)) }
-    : noProducer;
-  return sealed(
-    { ...batchHeader(batch, 0), ...producer, leaderEpoch },
-    batch.subarray(batchHeaderBytes),
-    crc32c,
-  );
+/** `batch` must be verified, because the result has a new checksum. Undefined if the batch is left out. */
+export function restoredBatch(
+  batch: Uint8Array,
+  { leaderEpoch, outcomes }: { readonly leaderEpoch: number; readonly outcomes: ObjectOutcomes | undefined },
+  crc32c: Crc32c,
+): Uint8Array | undefined {
+  const header = { ...batchHeader(batch, 0), leaderEpoch };
+  const payload = batch.subarray(batchHeaderBytes);
+  const asPlain = (): Uint8Array =>
+    sealed(
+      { ...header, ...noProducer, attributes: header.attributes & ~attribute.transactional },
+      payload,
+      crc32c,
+    );
+  if (!isTransactionalBatch(batch, 0)) return asPlain();
+  const producerId = batchProducerId(batch, 0);
+  if (outcomes !== undefined && !isControlBatch(batch, 0)) {
+    const offset = batchBaseOffset(batch, 0);
+    const aborted = outcomes.aborted.find(
+      (one) => Number(one.producerId) === producerId && one.firstOffset <= offset && offset <= one.lastOffset,
+    );
+    if (aborted === undefined) return asPlain();
+    if (aborted.lastOffset >= outcomes.epochEnd) return undefined;
+  }
+  return sealed({ ...header, producerId: restoredProducerId(producerId) }, payload, crc32c);
 }
 
 export interface OffsetGap {

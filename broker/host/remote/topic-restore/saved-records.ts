@@ -3,6 +3,7 @@
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
+import type { AbortedTxn } from '../../../../common/protocol/generated/record/aborted-txn.ts';
 import { decodeTrailer, isIntactBlock, type ObjectBlock } from '../../../core/remote/object-format.ts';
 import { partitionPrefix, type RemoteObject } from '../../../core/remote/object-key.ts';
 import { startAfterInvalid } from '../../../core/remote/object-runs.ts';
@@ -27,6 +28,15 @@ export interface ValidObject extends ValidOffsets {
 export interface SavedRun {
   readonly end: number;
   readonly download: () => Promise<Uint8Array>;
+  /** Undefined for a copy. */
+  readonly outcomes: ObjectOutcomes | undefined;
+}
+
+/** Each transaction of an object has ended. But its marker may be after the object, and a restore or an unclean election may have lost it. */
+export interface ObjectOutcomes {
+  readonly aborted: readonly AbortedTxn[];
+  /** The start of the next leader epoch. The log has all markers below it. */
+  readonly epochEnd: number;
 }
 
 const runBytesMax = 8 << 20;
@@ -101,7 +111,9 @@ export async function* savedRuns(
   for (const valid of next < saved.copiedOffset ? await validObjects(bucket, saved) : []) {
     if (valid.from > next || next >= end) break;
     if (valid.end <= next) continue;
-    yield* objectRuns(bucket, { object: valid.object, from: next, end: Math.min(end, valid.end) });
+    const { object } = valid;
+    const epochEnd = saved.epochs.find(({ epoch }) => epoch > object.leaderEpoch)?.startOffset ?? Infinity;
+    yield* objectRuns(bucket, { object, from: next, end: Math.min(end, valid.end) }, epochEnd);
     next = valid.end;
   }
   if (next < Math.min(end, saved.copiedOffset))
@@ -112,18 +124,20 @@ export async function* savedRuns(
       if (content === undefined) throw lost(copyKey(store.clusterId, saved, copy));
       return content;
     };
-    yield { end, download };
+    yield { end, download, outcomes: undefined };
   }
 }
 
 async function* objectRuns(
   bucket: SourceBucket,
   { object, from, end }: ValidObject,
+  epochEnd: number,
 ): AsyncGenerator<SavedRun> {
   const trailer = await bucket.store.download(object.key, [object.dataBytes, object.trailerBytes], (bytes) =>
     decodeTrailer(bytes, object, bucket.ports.crc32c),
   );
   if (trailer === undefined) throw lost(object.key);
+  const outcomes = { aborted: trailer.aborted, epochEnd };
   let position = 0;
   let run: ObjectBlock[] = [];
   for (const block of trailer.blocks) {
@@ -135,7 +149,7 @@ async function* objectRuns(
     const isLast = block.endOffset >= end || block === trailer.blocks.at(-1);
     if (!isLast && bytesOf(run) < runBytesMax) continue;
     const range = { key: object.key, position, blocks: run };
-    yield { end, download: () => downloadBlocks(bucket, range) };
+    yield { end, download: () => downloadBlocks(bucket, range), outcomes };
     if (isLast) return;
     position += bytesOf(run);
     run = [];
