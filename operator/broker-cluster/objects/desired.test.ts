@@ -166,6 +166,13 @@ test('a changed setting changes only the settings annotation, not the template a
   assert.equal(marksOf({ replicas: 0 })[1], template, 'the number of brokers does not change the template');
 });
 
+test('a new operator restarts no broker with a bucket whose image stays', () => {
+  const { annotations } = setOf({ image: 'caudal:0.1.0', bucket: { url: 's3://logs/main' } }).spec.template
+    .metadata;
+  // The operator of the release e26475b8 gives the same spec this fingerprint.
+  assert.equal(annotations[templateAnnotation], 'e6a9a10377');
+});
+
 test('with keepSettings, the template refers to the old ConfigMap and no new one is created', () => {
   const { around, statefulSets } = desiredFor(cluster(), {
     defaultImage: 'x',

@@ -42,6 +42,11 @@ export interface TemplateOptions {
   readonly security: StringMap;
 }
 
+interface PodOptions extends TemplateOptions {
+  /** True for the pod whose fingerprint decides about a restart. */
+  readonly isForFingerprint: boolean;
+}
+
 export const podSecurity = ({ hasFixedUser }: Pick<TemplateOptions, 'hasFixedUser'>): JsonObject => ({
   runAsNonRoot: true,
   ...(hasFixedUser === false ? {} : fixedUser),
@@ -92,12 +97,12 @@ const fromAnnotation = (name: string, annotation: string): JsonObject => ({
 });
 
 /** Pods may be deleted without the operator, as with their namespace. So the broker itself writes a last restore point, in half of its grace period. */
-const lastPointVariables = ({ spec }: BrokerCluster): JsonObject[] =>
-  spec.bucket === undefined
+const lastPointVariables = ({ spec }: BrokerCluster, { isForFingerprint }: PodOptions): JsonObject[] =>
+  spec.bucket === undefined || isForFingerprint
     ? []
     : [{ name: names.stopWaitVariable, value: String((spec.terminationGracePeriodSeconds * 1000) / 2) }];
 
-function brokerContainer(cluster: BrokerCluster, member: Member, options: TemplateOptions): JsonObject {
+function brokerContainer(cluster: BrokerCluster, member: Member, options: PodOptions): JsonObject {
   const { defaultImage, advertisedOf } = options;
   const { image = defaultImage, imagePullPolicy, resources, listeners } = cluster.spec;
   return {
@@ -115,7 +120,7 @@ function brokerContainer(cluster: BrokerCluster, member: Member, options: Templa
       fromAnnotation(names.peersVariable, names.peersAnnotation),
       fromAnnotation(names.clusterIdVariable, names.clusterIdAnnotation),
       { name: names.tokensVariable, value: `${names.tokensFolder}/${names.tokensFile}` },
-      ...lastPointVariables(cluster),
+      ...lastPointVariables(cluster, options),
     ],
     ports: [
       ...listeners.map((listener) => ({
@@ -171,7 +176,7 @@ function withZones(spec: JsonObject, cluster: BrokerCluster, { zone }: Member): 
   return values.length === 0 ? spec : withRequirement(spec, { key: names.zoneLabel, operator: 'In', values });
 }
 
-function podSpec(cluster: BrokerCluster, member: Member, options: TemplateOptions): JsonObject {
+function podSpec(cluster: BrokerCluster, member: Member, options: PodOptions): JsonObject {
   const { metadata, spec } = cluster;
   const labelSelector = { matchLabels: names.selectorLabels(metadata.name) };
   const spread = (topologyKey: string): JsonObject => ({
@@ -203,9 +208,9 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
   const { metadata, spec } = cluster;
   const { labels = {}, annotations = {} } = spec.template?.metadata ?? {};
   const restart = metadata.annotations?.[restartAnnotation];
-  const mergedWith = (settings: string): JsonObject =>
-    mergeOver(podSpec(cluster, member, { ...options, settings }), spec.template?.spec);
-  const templateWith = (settings: string): PodTemplate => ({
+  const mergedWith = (variant: PodOptions): JsonObject =>
+    mergeOver(podSpec(cluster, member, variant), spec.template?.spec);
+  const templateWith = (variant: PodOptions): PodTemplate => ({
     metadata: {
       labels: {
         ...labels,
@@ -218,17 +223,18 @@ export function podTemplate(cluster: BrokerCluster, member: Member, options: Tem
         ...(restart === undefined ? {} : { [restartAnnotation]: restart }),
         ...(member.zone === undefined ? {} : { [names.zoneAnnotation]: member.zone }),
         ...options.security,
-        [names.settingsAnnotation]: settings,
+        [names.settingsAnnotation]: variant.settings,
       },
     },
     spec: withNodeAddressWait(
       cluster,
-      withRequests(withZones(mergedWith(settings), cluster, member), names.brokerContainer, defaultRequests),
+      withRequests(withZones(mergedWith(variant), cluster, member), names.brokerContainer, defaultRequests),
     ),
   });
-  const template = templateWith(options.settings);
+  const template = templateWith({ ...options, isForFingerprint: false });
   // The settings have their own fingerprint, since most of them change without a restart.
-  const fingerprint = fingerprintOf(templateWith(''));
+  // The wait for a last restore point is left out too. Older images ignore it, so a new operator must not restart them for it.
+  const fingerprint = fingerprintOf(templateWith({ ...options, settings: '', isForFingerprint: true }));
   const { clusterId, peers } = options;
   return {
     ...template,
