@@ -3,10 +3,11 @@
 import assert from 'node:assert/strict';
 import { ConnectError } from '../../../common/port/network.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
-import { commit, committed, restore, served, takePoint } from './restore-stage.ts';
+import { commit, committed, keysIn, restore, served, takePoint } from './restore-stage.ts';
 import { scenario, type TieredStage } from './tiered-stage.ts';
 
 const waitMs = 30_000;
+const intervalMs = 60_000;
 const withLastPoint = ({ cluster }: TieredStage): number =>
   cluster.settings.push(`caudal.remote.stop.wait.ms=${waitMs}`);
 const withoutPoint = (id: number): string => `${id}: the broker stops without a last restore point`;
@@ -67,6 +68,44 @@ scenario(
   (stage) => {
     withLastPoint(stage);
     stage.cluster.settings.push('connections.max.idle.ms=30000');
+  },
+);
+
+scenario(
+  'a rolling restart keeps the point from before it for two intervals',
+  async (stage) => {
+    const { cluster } = stage;
+    await fill(stage);
+    const [before] = keysIn(stage, 'points');
+    for (const id of [1, 2, 3]) {
+      await cluster.stop(id);
+      await cluster.start([id]);
+      await stage.sleep(5_000);
+    }
+    assert.ok(keysIn(stage, 'points').includes(before!));
+    await stage.sleep(2 * intervalMs);
+    await takePoint(stage);
+    await cluster.until(() => !keysIn(stage, 'points').includes(before!));
+  },
+  (stage) => {
+    withLastPoint(stage);
+    stage.cluster.settings.push(`caudal.remote.interval.ms=${intervalMs}`);
+  },
+);
+
+scenario(
+  'without a time for deleted topics, two new points replace all earlier ones',
+  async (stage) => {
+    await fill(stage);
+    const [before] = keysIn(stage, 'points');
+    await takePoint(stage);
+    await takePoint(stage);
+    await stage.sleep(5_000);
+    assert.ok(!keysIn(stage, 'points').includes(before!));
+  },
+  (stage) => {
+    withLastPoint(stage);
+    stage.cluster.settings.push('caudal.remote.deleted.topics.ms=0');
   },
 );
 

@@ -53,6 +53,8 @@ class PointError extends Error {
 /** A new controller gives the brokers this time to start. After a failure, it waits as long. */
 const restMs = 60_000;
 const deletionsInFlight = 8;
+/** Regular points are deleted when they are two intervals old. This age is a little lower, because points are not exactly on time. */
+const earlierPointIntervals = 1.9;
 
 export class PointDriver {
   readonly #options: PointDriverOptions;
@@ -189,6 +191,22 @@ export class PointDriver {
     return [...last.filter(({ timeMs }) => timeMs > oldestMs), ...points.filter(isInUse)];
   }
 
+  /**
+   * In a rolling restart, each broker asks for a last point. These points must not replace the earlier ones, which a user needs after a
+   * mistake. So the two oldest points of the last two intervals stay. An administrator who erases a topic turns this off, with the
+   * time for deleted topics.
+   */
+  #earlierPoints(points: readonly ListedPoint[]): ListedPoint[] {
+    const { caudalRemoteStopWaitMs, caudalRemoteIntervalMs, caudalRemoteDeletedTopicsMs } =
+      this.#options.config();
+    if (caudalRemoteStopWaitMs === 0) return [];
+    const ageMsMax = Math.min(earlierPointIntervals * caudalRemoteIntervalMs, caudalRemoteDeletedTopicsMs);
+    const oldestMs = points.at(-1)!.timeMs - ageMsMax;
+    return points
+      .filter(({ timeMs, failedPartitions }) => timeMs > oldestMs && failedPartitions === 0)
+      .slice(0, 2);
+  }
+
   /** Points go before their copies. `copies` were listed before the newest point began. */
   async #deleteOthers(
     points: readonly ListedPoint[],
@@ -199,6 +217,7 @@ export class PointDriver {
     const last = points.at(-1)!;
     const intact = [...(await readPoints(store, points.slice(0, -1))), { listed: last, point: newest }];
     const kept = new Set([...pointsToKeep(points), ...points.filter(({ key }) => key === this.#state.plan)]);
+    for (const listed of this.#earlierPoints(points)) kept.add(listed);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
     for (const listed of await review.run(intact)) kept.add(listed);
     const needless = new Set(copies.keys().filter((key) => (writerOfCopy(key) ?? last.id) < last.id));
