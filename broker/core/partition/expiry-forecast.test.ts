@@ -128,6 +128,41 @@ test('a slow group is warned without a break, long before its loss and with abou
       }
 });
 
+test('a group that is only a little too slow is warned without a break in the last day before its loss', () => {
+  for (const limits of [byTime(day), bySize(day)])
+    for (const speed of [0.97, 0.99, 0.995])
+      for (const commitSeconds of [7, 2 * minute]) {
+        const lossAt = (12 * hour) / (1 - speed);
+        const reader = committingEach(commitSeconds, (second) => speed * second - 12 * hour);
+        // The pause between two commits brings the loss forward.
+        const seconds = lossAt - commitSeconds / (1 - speed);
+        const missed = [...forecastsOf(reader, { limits, seconds, every: 301 })].filter(
+          ([second, left]) => second > seconds - day && left > 2 * (lossAt - second),
+        );
+        assert.deepEqual(missed.slice(0, 1), [], `speed ${speed}, commits each ${commitSeconds} s`);
+      }
+});
+
+test('a group that keeps its new distance after an outage has no forecast in the following weeks', () => {
+  const delayed: Reader = (second) => Math.max(0, second - 5 * hour);
+  for (const reader of [committingEach(47, delayed), committingEach(607, delayed)]) {
+    const found = warnings(reader, { limits: byTime(day), seconds: 14 * day, every: 5 * minute });
+    assert.ok(found.at(-1)! < 12 * hour, `the last forecast is at second ${found.at(-1)}`);
+  }
+});
+
+test('a stuck group is warned although the estimate of its age jumps when other readers load an index', () => {
+  const forecast = new ExpiryForecast();
+  for (let second = 0; second <= 20 * hour; second += minute) {
+    // Without the index, the record counts as being as new as its segment.
+    const hasIndex = second % hour < 10 * minute;
+    const ageMs = 1000 * (hasIndex ? second + 2 * hour : second);
+    forecast.add({ atMs: second * 1000, offset: 0, records: 1 + second, bytes: 1, ageMs }, byTime(day));
+    if (second >= 16 * hour)
+      assert.ok(forecast.msUntilExpiry(byTime(day), true) <= 1000 * (day - second) * 1.5, `at second ${second}`);
+  }
+});
+
 test('near the limit, a slow group is warned from the first sample on, and a steady one only until it has committed', () => {
   const watch = { limits: byTime(6 * hour), seconds: hour };
   const slow = committingEach(3, (second) => second / 4 - 5 * hour);

@@ -38,6 +38,8 @@ const nearShare = 0.8;
 const fallMemoryFactor = 10;
 /** A backlog still grows if its peak rises at this share of the speed of a group that has stopped. */
 const growthShareMin = 0.02;
+/** Below this share of that speed, the growth is smaller than the noise of the commits. It then shows only over a long time. */
+const slowGrowthShare = 0.1;
 const pointsMax = 24;
 
 interface HistoryPoint {
@@ -49,6 +51,8 @@ interface HistoryPoint {
   /** The largest fall before that highest value. */
   readonly fall: number;
 }
+
+const peakOf = (points: readonly HistoryPoint[]): number => Math.max(0, ...points.map(({ high }) => high));
 
 /** The history of the age or the size of one backlog. */
 class BacklogHistory {
@@ -132,21 +136,35 @@ class BacklogHistory {
     const now = this.#points.at(-1)!;
     const toleranceAt = (point: HistoryPoint): number =>
       Math.min((limit - point.value) / 2, Math.max(2 * this.#fall, this.#pause(limit, point)));
-    const base = this.#recent(
-      this.#points.filter(
-        (point) =>
-          point.atMs < now.atMs && point.value < limit && now.value - point.value > toleranceAt(point),
-      ),
+    const lower = this.#points.filter(
+      (point) => point.atMs < now.atMs && point.value < limit && now.value - point.value > toleranceAt(point),
     );
-    if (base === undefined) return undefined;
+    const base = this.#recent(lower);
+    if (base !== undefined && this.#growsNow(base)) return base;
+    return lower.findLast((point) => this.#growsSlowly(point));
+  }
+
+  /** True if the newest points have the highest value since `base`. */
+  #growsNow(base: HistoryPoint): boolean {
+    const now = this.#points.at(-1)!;
     const since = this.#points.filter(({ atMs }) => atMs > base.atMs);
     const peak = since.reduce((highest, point) => (point.high > highest.high ? point : highest));
     // After a usual fall, the backlog needs some time and some samples to reach a new peak.
     const intervalMs = now.atMs - this.#points.at(-2)!.atMs;
     const lateMs = Math.max(spanMs, 4 * this.#asMs(peak.fall) + 2 * intervalMs);
-    const earlier = since.filter(({ atMs }) => now.atMs - atMs > lateMs).map(({ high }) => high);
-    const rise = peak.high - Math.max(0, ...earlier);
-    return rise > growthShareMin * lateMs * this.#stoppedRate ? base : undefined;
+    const earlier = since.filter(({ atMs }) => now.atMs - atMs > lateMs);
+    return peak.high - peakOf(earlier) > growthShareMin * lateMs * this.#stoppedRate;
+  }
+
+  /** True if the group is only a little too slow: the last quarter of the time since `base` has at least an eighth of the growth. */
+  #growsSlowly(base: HistoryPoint): boolean {
+    const now = this.#points.at(-1)!;
+    const growth = now.value - base.value;
+    const elapsedMs = now.atMs - base.atMs;
+    if (growth >= slowGrowthShare * elapsedMs * this.#stoppedRate) return false;
+    const since = this.#points.filter(({ atMs }) => atMs > base.atMs);
+    const earlier = since.filter(({ atMs }) => now.atMs - atMs >= elapsedMs / 4);
+    return earlier.length > 0 && peakOf(since) - peakOf(earlier) > growth / 8;
   }
 
   /** True if the history is too short for `#grownSince`, and has not shown that the group keeps up. */
@@ -171,7 +189,9 @@ export class ExpiryForecast {
     if (sample.offset !== last.offset) this.#hasAdvanced = sample.offset > last.offset;
     // A backlog cannot age faster than the clock. So the group was reset, or has got records with old timestamps.
     const hasJumped = sample.ageMs - last.ageMs > sample.atMs - last.atMs + spanMsMin;
-    const restarts = hasJumped || sample.offset < last.offset || isUsual(sample, limits);
+    // The age of the same record jumps only because its estimate changes, as when another reader loads the index of its segment.
+    const isSameRecord = sample.offset === last.offset && last.records > 0;
+    const restarts = (hasJumped && !isSameRecord) || sample.offset < last.offset || isUsual(sample, limits);
     this.#ages.add(sample, restarts);
     this.#sizes.add(sample, restarts);
     this.#last = sample;
