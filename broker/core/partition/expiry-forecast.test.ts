@@ -159,7 +159,10 @@ test('a stuck group is warned although the estimate of its age jumps when other 
     const ageMs = 1000 * (hasIndex ? second + 2 * hour : second);
     forecast.add({ atMs: second * 1000, offset: 0, records: 1 + second, bytes: 1, ageMs }, byTime(day));
     if (second >= 16 * hour)
-      assert.ok(forecast.msUntilExpiry(byTime(day), true) <= 1000 * (day - second) * 1.5, `at second ${second}`);
+      assert.ok(
+        forecast.msUntilExpiry(byTime(day), true) <= 1000 * (day - second) * 1.5,
+        `at second ${second}`,
+      );
   }
 });
 
