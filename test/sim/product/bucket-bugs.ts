@@ -28,6 +28,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     replace: 'const { fetchOffset } = position; if (led.uploaded === undefined) return [];',
     expects: /during an outage, all brokers serve with all replicas in sync/,
     words,
+    seed: 4,
   },
   {
     name: 'a reader skips the records of a missing or damaged object',
@@ -36,6 +37,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     replace: 'return this.poll({ ...wanted, offset: offset + 3 });',
     expects: /a reader gets other bytes/,
     words,
+    seed: 2,
   },
   {
     name: 'a leader deletes an object that begins below the start and ends above it',
@@ -60,6 +62,7 @@ export const bucketBugs: readonly PlantedBug[] = [
     replace: '',
     expects: /has passed offset \d+, which is within retention/,
     words,
+    seed: 5,
   },
   {
     name: 'an upload is not read back from a server that ignores checksums',

@@ -24,6 +24,7 @@ const bugs: readonly PlantedBug[] = [
     find: 'return { ...part, deadline: this.#deadlineAt(now + this.#settings.recordLockDurationMs) };',
     replace: 'return part;',
     expects: /has two owners/,
+    seed: 2,
   },
   {
     name: '2: a leader confirms an acknowledgement before its state is committed',
@@ -61,6 +62,7 @@ const bugs: readonly PlantedBug[] = [
     replace:
       'leader.lastStableOffset < leader.highWatermark ? leader.lastStableOffset : leader.stored.log.writtenOffset',
     expects: /is delivered before it is committed/,
+    seed: 2,
   },
   {
     name: '6: with read_committed, a leader delivers aborted records',
@@ -76,6 +78,7 @@ const bugs: readonly PlantedBug[] = [
     replace: 'uninitializedOffset',
     expects: /is stored as finished after 0 deliveries/,
     words: ['queue', 'latest', 'add partitions'],
+    seed: 25,
   },
   {
     name: '8: a leader takes in the whole backlog',

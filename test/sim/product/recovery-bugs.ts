@@ -12,6 +12,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
     replace: 'afterFold',
     expects: /two processes lead/,
     words: ['tiered', 'add partitions', 'restore an older point'],
+    seed: 4,
   },
   {
     name: 'the command elects the replica with the fewest bytes',
@@ -37,6 +38,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
     replace: 'true',
     expects: /the share group skips offset/,
     words: ['queue', loseLeader],
+    seed: 2,
   },
   {
     name: 'the plan of an election names no consumer group',
@@ -45,6 +47,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
     replace: 'false',
     expects: /the consumer group skips offset/,
     words: ['group', loseLeader],
+    seed: 2,
   },
   {
     name: 'a leader deletes the objects of a lost cluster at once',
@@ -53,6 +56,7 @@ export const recoveryBugs: readonly PlantedBug[] = [
     replace: 'const isKept = false;',
     expects: /the last copy of the lost offset \d+ of \S+ is deleted from the bucket/,
     words: ['tiered', 'add partitions', 'restore an older point'],
+    seed: 11,
   },
   {
     name: 'a restore point leaves out the newest records of a plain topic',

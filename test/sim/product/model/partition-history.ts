@@ -131,6 +131,8 @@ export class PartitionHistory {
     this.written.copy(log, machine.disk, 0);
     const isNewest = leaderEpoch > (this.newest?.leader.leaderEpoch ?? -1);
     if (isNewest) this.#adopt(log, leaderEpoch);
+    // A log that continues after its objects may have all records, but has no state of producers.
+    this.hasChanged ||= leader.isUnclean;
     const { records } = this.#branches.findLast(({ firstEpoch }) => firstEpoch <= leaderEpoch)!;
     const term = { leader, machine, records, written: log.writtenOffset, start: 0 };
     this.#terms.set(leader, term);
