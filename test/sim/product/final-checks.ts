@@ -12,7 +12,7 @@ import type { Desk } from './admin/desk.ts';
 import { abortHanging } from './admin/elections.ts';
 import { untilAllLead } from './admin/restores.ts';
 import { deleteBefore } from './admin/topic-changes.ts';
-import { retentionMs } from './admin/topic-lives.ts';
+import { retentionBytes, retentionMs } from './admin/topic-lives.ts';
 import type { Traffic } from './clients/traffic.ts';
 import { newestTime, type Read } from './model/checked-reader.ts';
 import { replicaOn } from './model/ledger.ts';
@@ -93,8 +93,9 @@ export class FinalChecks {
     const { acknowledged } = this.#traffic;
     const message = 'during an outage, all brokers serve with all replicas in sync';
     await scene.until(message, () => scene.hasAllCopies);
-    // These leaders have never listed their objects.
-    for (const one of scene.prng.shuffle([...scene.servers]).slice(0, scene.prng.between(1, 3))) one.kill(0);
+    // The next leaders have never listed their objects. An automatic unclean election would wait for the bucket.
+    const kills = scene.ledger.electsUncleanly ? 0 : scene.prng.between(1, 3);
+    for (const one of scene.prng.shuffle([...scene.servers]).slice(0, kills)) one.kill(0);
     await scene.until(message, () => scene.hasAllCopies);
     await scene.until('during an outage, producers go on', () => this.#traffic.acknowledged > acknowledged);
     if (scene.setup.features.has('retention by time')) {
@@ -105,9 +106,24 @@ export class FinalChecks {
         20_000,
       );
     }
+    for (const history of scene.setup.features.has('retention by size') ? this.#histories : [])
+      await scene.until(
+        `during an outage, ${history.name} obeys retention.bytes`,
+        () => this.#obeysSize(history),
+        20_000,
+      );
     server.heal();
   }
 
+  /** Retention deletes the oldest segment if the others still have `retention.bytes`. */
+  #obeysSize(history: PartitionHistory): boolean {
+    return this.#replicasOf(history).every(({ stored: { log } }) => {
+      const { cleanupPolicy } = log.config;
+      return !cleanupPolicy.includes('delete') || log.size - log.segments[0]!.size < retentionBytes;
+    });
+  }
+
+  /** Compaction joins old records with new ones in one segment, which then expires with the new ones, as in Kafka. */
   #obeysRetention(history: PartitionHistory): boolean {
     const now = this.#scene.machines[0]!.clock.wall();
     return this.#replicasOf(history).every(({ stored: { log } }) => {
@@ -115,7 +131,7 @@ export class FinalChecks {
         .slice(log.localStartOffset)
         .find((one) => one?.batch.isControl === false);
       const ageMs = now - (oldest?.content.timestamp ?? now);
-      return !log.config.cleanupPolicy.includes('delete') || ageMs < retentionMs + retentionSlackMs;
+      return history.wasCompacted || ageMs < retentionMs + retentionSlackMs;
     });
   }
 

@@ -72,7 +72,7 @@ async function elect(desk: Desk, topic: string, history: PartitionHistory): Prom
   );
   checkChoice(scene, history, plan);
   history.namedLossFrom = fromOffset;
-  if (consumerGroups === undefined) group.announceSkip(history, Infinity);
+  if (consumerGroups === undefined) group.announceSkip(history);
   const accepted = { partition, acceptLoss: true, lossFrom: fromOffset };
   const [elected] = (await attempted(electWithLoss(cluster, topic, accepted))) ?? [];
   if (elected?.kind === 'elected') scene.count('election with loss');

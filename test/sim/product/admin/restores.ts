@@ -26,7 +26,7 @@ function reportReader({ scene, group }: Desk): Logger {
     'a partition is older than the restore point, so groups may be ahead of it': ({ partition }) => {
       for (const history of named((name) => name === partition)) {
         history.namedLossFrom = 0;
-        group.announceSkip(history, Infinity);
+        group.announceSkip(history);
       }
     },
     'a group is beyond the end of a log that has lost records: reset it to that end, or it may skip new records':

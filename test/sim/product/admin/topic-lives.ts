@@ -12,6 +12,7 @@ import { usualTiering } from './topic-changes.ts';
 
 export const compactedTopic = 'accounts';
 export const retentionMs = 12_000;
+export const retentionBytes = 2_000;
 
 function settingsOf({ setup: { features, actions } }: Scene, name: string): Record<string, string> {
   return {
@@ -23,7 +24,7 @@ function settingsOf({ setup: { features, actions } }: Scene, name: string): Reco
     ...(name === orders.topic && features.has('tiered') && usualTiering),
     ...(name === compactedTopic && { 'cleanup.policy': 'compact' }),
     ...(features.has('retention by time') && { 'retention.ms': String(retentionMs) }),
-    ...(features.has('retention by size') && { 'retention.bytes': '2000' }),
+    ...(features.has('retention by size') && { 'retention.bytes': String(retentionBytes) }),
     ...(actions.includes(loseLeader) && { 'min.insync.replicas': '1' }),
     ...(features.has('automatic elections') && { 'unclean.leader.election.enable': 'true' }),
   };

@@ -59,7 +59,8 @@ export class ReadingGroup {
     this.#running = undefined;
   }
 
-  announceSkip(history: PartitionHistory, below: number): void {
+  /** Without `below`, the group may skip each offset that a record has had so far. */
+  announceSkip(history: PartitionHistory, below: number = history.written.end): void {
     this.#announced.set(history, Math.max(below, this.#announced.get(history) ?? 0));
   }
 

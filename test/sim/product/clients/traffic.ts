@@ -10,7 +10,7 @@ import { SimProducer } from '../../transactions/sim-producer.ts';
 import { simEpochMs } from '../../world/sim-clock.ts';
 import { newestTime } from '../model/checked-reader.ts';
 import { replicaOn } from '../model/ledger.ts';
-import { isShown, isTransactional } from '../model/written-records.ts';
+import { isShown, isTransactional, outcomeOf } from '../model/written-records.ts';
 import { locksMax } from '../queue/queue-rules.ts';
 import { attempted, type Scene } from '../scene.ts';
 
@@ -28,6 +28,8 @@ export class Traffic {
   readonly #scene: Scene;
   /** The values of transactions that no producer has asked to commit. */
   readonly #uncommitted = new Set<string | null>();
+  /** The values of transactions whose commit the coordinator has confirmed. */
+  readonly #committed = new Set<string | null>();
   #tasks: readonly Promise<void>[] = [];
   #isFinishing = false;
   #count = 0;
@@ -55,7 +57,7 @@ export class Traffic {
   }
 
   /**
-   * No record is stored twice, and no transaction commits without its producer. A changed history has lost the state of producers and
+   * No record is stored twice, and each transaction ends as its producer was told. A changed history has lost the state of producers and
    * perhaps a marker, and a fold of a compacted topic copies keys.
    */
   check(): void {
@@ -67,6 +69,8 @@ export class Traffic {
         for (const record of records.filter(({ batch, value }) => !batch.isControl && value !== null)) {
           if (values.has(record.value)) throw new Violation(`${name} has ${record.value} twice`);
           values.add(record.value);
+          if (this.#committed.has(record.value) && outcomeOf(record, records) === 'abort')
+            throw new Violation(`${record.value} is aborted, although its commit was confirmed`);
           if (isTransactional(record) && this.#uncommitted.has(record.value) && isShown(record, records))
             throw new Violation(`${record.value} is committed, although its producer has not asked for that`);
         }
@@ -141,6 +145,7 @@ export class Traffic {
       const commits = prng.chance(0.6);
       if (commits) for (const value of values) this.#uncommitted.delete(value);
       idle = await producer.end(identity, commits);
+      if (commits) for (const value of values) this.#committed.add(value);
       this.#scene.count(commits ? 'committed transaction' : 'aborted transaction');
     };
   }

@@ -128,7 +128,7 @@ export class Ledger implements HistoryWatcher {
     for (const history of this.#histories.values()) {
       if (existing.has(history) || this.purgedTopics.has(history.topicId)) continue;
       const needed = history.records.find(
-        (record) => record !== undefined && !record.isReleased && !record.isLost,
+        (record) => record?.batch.isControl === false && !record.isReleased && !record.isLost,
       );
       if (needed !== undefined)
         throw new Violation(`${history.name} is gone, with its offset ${needed.offset}`);
@@ -151,7 +151,9 @@ export class Ledger implements HistoryWatcher {
     const { fold } = term.leader;
     const isClosed = fold !== undefined && history.index >= fold.to;
     const target = isClosed ? this.of(history.topicId, history.index % fold.to) : undefined;
-    if (!this.abandoningTopics.has(history.topicId)) checkStart({ history, term, target }, passed);
+    const mayAbandon = this.abandoningTopics.has(history.topicId);
+    const needed = mayAbandon ? passed.filter((record) => !this.isInBucket(history, record)) : passed;
+    checkStart({ history, term, target }, needed);
     for (const listener of this.startListeners) listener(history, term.start);
   }
 

@@ -17,9 +17,9 @@ function exceedsSize({ term: { leader, records }, target }: StartMove): boolean 
   // A closed partition shares the limit with its target.
   if (target !== undefined) return true;
   const batches = new Set(records.slice(logStartOffset).flatMap((record) => record.batch));
-  const keptBytes = size + [...batches].reduce((sum, { bytes }) => sum + bytes.length, 0);
+  const committedBytes = [...batches].reduce((sum, { bytes }) => sum + bytes.length, 0);
   // The size of a part of an object is an estimate.
-  return keptBytes >= config.retentionBytes / 2;
+  return Math.max(size, committedBytes) >= config.retentionBytes / 2;
 }
 
 function mayGo({ history, term, target }: StartMove, record: WrittenRecord): boolean {

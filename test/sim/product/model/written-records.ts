@@ -89,6 +89,11 @@ export class WrittenRecords {
     return [...this.#epochs.values()].flatMap((records) => records[offset] ?? []);
   }
 
+  /** The offset after the highest one that a record has had. */
+  get end(): number {
+    return Math.max(0, ...this.#epochs.values().map(({ length }) => length));
+  }
+
   all(): WrittenRecord[] {
     return [...this.#epochs.values()].flat();
   }
