@@ -14,3 +14,19 @@ test("the name of one of Kafka's tools, used as a command, points to `caudal kaf
       });
   assert.equal(buildProgram({} as Runs, 'kafka-tool').commands[0]?.name(), 'kafka-tool');
 });
+
+test('a mistyped subcommand gets a suggestion, also if its command can run alone', () => {
+  for (const [line, intended] of [
+    ['broker descibe 1', 'describe'],
+    ['broker descibe 1 --all', 'describe'],
+    ['operator relase', 'release'],
+    ['topic descibe orders', 'describe'],
+  ] as const) {
+    const words = line.split(' ');
+    const program = buildProgram({ tasks: {} } as Runs, words[0], words[1]);
+    let message = '';
+    program.commands[0]!.configureOutput({ writeErr: (text) => void (message += text) });
+    assert.throws(() => program.parse(words, { from: 'user' }), { code: 'commander.unknownCommand' });
+    assert.ok(message.includes(`unknown command '${words[1]}' (Did you mean ${intended}?)`), message);
+  }
+});

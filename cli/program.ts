@@ -78,13 +78,30 @@ export function buildProgram(runs: Runs, firstWord = '', secondWord = ''): Comma
   const program = new Command('caudal')
     .description('a log broker that speaks the Kafka protocol, and its tools')
     .version(version, '-V, --version', 'print the version');
-  for (const name of Object.hasOwn(commands, firstWord) ? [firstWord] : Object.keys(commands))
-    program.addCommand(commands[name]!(runs));
+  if (Object.hasOwn(commands, firstWord)) {
+    const command = commands[firstWord]!(runs);
+    program.addCommand(isUnknownSubcommand(command, secondWord) ? withoutAction(command) : command);
+  } else {
+    for (const define of Object.values(commands)) program.addCommand(define(runs));
+  }
   // `caudal broker` has its own --config. It would take that of `caudal broker alter`, unless options belong to the word before them.
   if (firstWord === 'broker' && secondWord === 'alter')
     for (const command of [program, ...program.commands]) command.enablePositionalOptions();
   for (const { command, path } of allCommands(program)) configure(command, path);
   return program;
+}
+
+const isUnknownSubcommand = (command: Command, word: string): boolean =>
+  /^\w/.test(word) &&
+  command.commands.length > 0 &&
+  command.registeredArguments.length === 0 &&
+  !command.commands.some((child) => child.name() === word || child.aliases().includes(word));
+
+/** Commander suggests a similar subcommand only if the command cannot run alone, as `caudal broker` and `caudal operator` can. */
+function withoutAction(command: Command): Command {
+  const group = new Command(command.name()).description(command.description());
+  for (const child of command.commands) group.addCommand(child);
+  return group;
 }
 
 /** Returns `command` and all its subcommands, each with its full name, such as `caudal topic create`. */

@@ -12,6 +12,8 @@ import { isoTime } from '../host/remote/restore/iso-time.ts';
 import { RestoreError, type RestoreRun } from '../host/remote/restore/restore-run.ts';
 import { type BucketArguments, withBucket } from './restore.ts';
 
+export { isInternalTopic } from '../core/metadata/topic-name.ts';
+
 export interface InvalidRow {
   readonly clusterId: string;
   readonly topic: string;

@@ -6,6 +6,7 @@ import { createLogger } from '../../common/telemetry/logs.ts';
 import type { LoadedConfig } from '../config.ts';
 import { ConfigCache } from '../core/config/config-cache.ts';
 import { restoreStateOf } from '../core/metadata/restore-state.ts';
+import { isRestorePlan } from '../core/remote/point-key.ts';
 import { imageOf } from '../core/remote/restored-metadata.ts';
 import { readSnapshot, snapshotName } from '../host/metadata-log/metadata-snapshot.ts';
 import { firstSnapshot, foundFromBucket } from '../host/remote/restore/founding.ts';
@@ -39,6 +40,8 @@ export interface PointRow {
   readonly failedPartitions: number;
   /** The size of all objects of the cluster. */
   readonly clusterBytes: number;
+  /** A restore has written the point, with the time of the point that it restored. */
+  readonly isPlan: boolean;
 }
 
 export interface RestoreResult extends RestoreReport {
@@ -88,8 +91,11 @@ export const listPoints = (given: BucketArguments): Promise<PointRow[]> =>
     const rows: PointRow[] = [];
     for (const { clusterId, points } of await savedClusters(run)) {
       const clusterBytes = await bytesOfCluster(run, clusterId);
-      for (const { number, timeMs, failedPartitions } of points)
-        rows.push({ clusterId, number, time: isoTime(timeMs), failedPartitions, clusterBytes });
+      for (const [index, point] of points.entries()) {
+        const { number, timeMs, failedPartitions } = point;
+        const isPlan = isRestorePlan(point, points[index - 1]);
+        rows.push({ clusterId, number, time: isoTime(timeMs), failedPartitions, clusterBytes, isPlan });
+      }
     }
     return rows;
   });

@@ -1,4 +1,5 @@
 /** `caudal broker describe`, `alter` and `log-level`: the settings of one broker, or the defaults of all brokers. */
+import { brokerSettingNameProblem } from '../../broker/offline/setting-names.ts';
 import { parseJavaProperties, PropertiesError } from '../../common/os/java-properties.ts';
 import { readTextFile } from '../../common/os/text-file.ts';
 import type { LogLevel } from '../../common/port/logger.ts';
@@ -21,6 +22,7 @@ export interface BrokerDescribeOptions {
 
 export interface BrokerAlterOptions extends ConfigOptions {
   readonly configFile?: string;
+  readonly allowUnknown: boolean;
   readonly dryRun: boolean;
   readonly output: OutputForm;
 }
@@ -72,6 +74,13 @@ function settingsIn(file: string | undefined): [key: string, value: string][] {
   }
 }
 
+function requireKnown(name: string): void {
+  const problem = brokerSettingNameProblem(name);
+  if (problem === undefined) return;
+  const sentence = problem.endsWith('?') ? problem : `${problem}.`;
+  throw new CommandError(`${sentence} If the name is right, add --allow-unknown`);
+}
+
 export async function alterCommand(
   cluster: Cluster,
   broker: BrokerChoice,
@@ -82,6 +91,7 @@ export async function alterCommand(
     ...options,
     config: new Map([...settingsIn(options.configFile), ...(options.config ?? [])]),
   });
+  if (!options.allowUnknown) for (const name of [...change.set.keys(), ...change.remove]) requireKnown(name);
   const atBroker = broker !== 'default' && (await isActive(cluster, broker));
   const resource = { type: 'broker', name: resourceNameOf(broker) } as const;
   await cluster.retry(() => alterConfigs(cluster, resource, change, { validateOnly: dryRun, atBroker }));

@@ -48,6 +48,8 @@ export async function metricsCommand(prefixes: readonly string[], options: Check
     text: () => lines.map((line) => `${line}\n`).join(''),
   });
   process.stdout.write(text);
+  if (prefixes.length > 0 && samples.length === 0)
+    throw new CommandError(`no metric matches ${prefixes.join(' or ')}; \`caudal check metrics\` shows all`);
 }
 
 async function printSafety(answer: SafetyAnswer, withoutProblems: string, output: OutputForm): Promise<void> {

@@ -1,11 +1,15 @@
 /** Formats the status of a cluster as tables. */
-import type { ClusterStatus } from '../../client/admin/cluster-status.ts';
+import type { ClusterStatus, WeakPartition } from '../../client/admin/cluster-status.ts';
 import type { Move } from '../../client/admin/moves.ts';
 import type { QuorumDescription } from '../../client/admin/quorum-description.ts';
 import { type Cell, table } from '../terminal/table.ts';
 
 /** Maximum number of rows for partitions. `--output json` has all of them. */
 const rowsMax = 20;
+
+/** Partitions without a leader come first, then those with the fewest replicas in sync. */
+const worstFirst = (left: WeakPartition, right: WeakPartition): number =>
+  Number(right.state === 'offline') - Number(left.state === 'offline') || left.isr.length - right.isr.length;
 
 export function statusText(status: ClusterStatus): string {
   const { quorum, brokers, partitions, weakPartitions: weak, moves } = status;
@@ -23,7 +27,7 @@ export function statusText(status: ClusterStatus): string {
       ? `All ${partitions} partitions are replicated.\n`
       : `Partitions that need attention: ${weak.length} of ${partitions}\n${bounded(
           ['TOPIC', 'PARTITION', 'STATE', 'LEADER', 'REPLICAS', 'ISR'],
-          weak.map(({ topic, partition, state, leader, replicas, isr }) => {
+          weak.toSorted(worstFirst).map(({ topic, partition, state, leader, replicas, isr }) => {
             const leaderText = leader < 0 ? 'none' : String(leader);
             return [topic, partition, state, leaderText, replicas.join(), isr.join() || '-'];
           }),

@@ -108,6 +108,11 @@ function alterVerb(): Command {
     .option('-c, --config <key=value>', 'setting to change, repeatable', collectPairs)
     .option('--config-file <file>', 'a properties file with settings to change; use it for passwords')
     .option('--delete-config <key>', 'setting to reset, repeatable', collect)
+    .option(
+      '--allow-unknown',
+      'accept names that this command does not know, such as those of a newer release',
+      false,
+    )
     .option('--dry-run', 'let the broker validate the request, but change nothing', false)
     .action(async (broker: BrokerChoice, options: Common & BrokerAlterOptions) => {
       const { alterCommand } = await import('../broker/settings.ts');

@@ -2,6 +2,7 @@
 import { printable } from '../../common/base/printable.ts';
 import { alterQuotas, describeQuotas, listQuotas, type QuotaOwner } from '../../client/admin/quotas.ts';
 import type { Cluster } from '../../client/cluster.ts';
+import { ApiError } from '../../client/errors.ts';
 import { CommandError, UsageError } from '../terminal/failure.ts';
 import { report } from '../terminal/outcome.ts';
 import { type OutputForm, render } from '../terminal/render.ts';
@@ -72,6 +73,17 @@ function quotaOf(text: string): [key: string, value: number] {
   return [key, Number(value)];
 }
 
+/** The broker refuses an unknown key with Kafka's message, which names no valid one. */
+function withValidKeys(error: unknown, owner: QuotaOwner): unknown {
+  if (!(error instanceof ApiError) || error.detail?.startsWith('Invalid configuration key') !== true)
+    return error;
+  const valid =
+    owner.ip === undefined
+      ? 'a user or a client id can have producer_byte_rate, consumer_byte_rate, request_percentage and controller_mutation_rate'
+      : 'an IP address can have only connection_creation_rate';
+  return new CommandError(`${error.detail}; ${valid}`);
+}
+
 export async function setCommand(
   cluster: Cluster,
   pairs: readonly string[],
@@ -79,7 +91,11 @@ export async function setCommand(
 ): Promise<void> {
   const owner = requiredOwnerOf(options);
   const quotas = Object.fromEntries(pairs.map(quotaOf));
-  await cluster.retry(() => alterQuotas(cluster, owner, quotas));
+  await cluster
+    .retry(() => alterQuotas(cluster, owner, quotas))
+    .catch((error: unknown) => {
+      throw withValidKeys(error, owner);
+    });
   const name = ownerText(owner);
   const text = `Set ${Object.keys(quotas).join(', ')} of ${name}.`;
   await report(options.output, [{ name, text, value: { owner, quotas } }], []);

@@ -1,10 +1,18 @@
 /** The invalid objects of a bucket as text, for `caudal restore list`. */
-import type { InvalidRow } from '../../broker/offline/invalid-objects.ts';
+import { type InvalidRow, isInternalTopic } from '../../broker/offline/invalid-objects.ts';
 import { table } from '../terminal/table.ts';
 
 const columns = ['CLUSTER', 'TOPIC', 'PARTITION', 'EPOCH', 'OFFSETS', 'KEPT UNTIL'];
 
-const advice = 'These records have left their logs. Save them with `caudal restore export TOPIC`.\n';
+function adviceFor(objects: readonly InvalidRow[]): string {
+  const topics = [...new Set(objects.map(({ topic }) => topic))];
+  const internal = topics.filter(isInternalTopic);
+  return [
+    'These records have left their logs.',
+    internal.length < topics.length ? ' Save them with `caudal restore export TOPIC`.\n' : '\n',
+    internal.length > 0 ? `Internal topics need no export: ${internal.join(', ')}.\n` : '',
+  ].join('');
+}
 
 function cellsOf(objects: readonly InvalidRow[]): (string | number)[] {
   const { clusterId, topic, partition, leaderEpoch, keptUntil } = objects[0]!;
@@ -19,10 +27,10 @@ export function invalidTable(objects: readonly InvalidRow[]): string {
     [clusterId, topicId, partition, leaderEpoch, keptUntil].join(' '),
   );
   const rows = Array.from(groups.values(), (group) => [...cellsOf(group), group.length]);
-  return advice + table([...columns, 'INVALID OBJECTS'], rows);
+  return adviceFor(objects) + table([...columns, 'INVALID OBJECTS'], rows);
 }
 
 export function wideInvalidTable(objects: readonly InvalidRow[]): string {
   const rows = objects.map((object) => [...cellsOf([object]), object.key]);
-  return advice + table([...columns, 'INVALID OBJECT'], rows);
+  return adviceFor(objects) + table([...columns, 'INVALID OBJECT'], rows);
 }

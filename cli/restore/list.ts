@@ -1,6 +1,7 @@
 /** Lists the restore points of a bucket, and its invalid objects. JSON, YAML and names have only one of the two lists. */
 import { listInvalidObjects } from '../../broker/offline/invalid-objects.ts';
 import { listPoints, type PointRow } from '../../broker/offline/restore.ts';
+import { printable } from '../../common/base/printable.ts';
 import { sizeText } from '../../common/base/text/size-text.ts';
 import { render } from '../terminal/render.ts';
 import { table } from '../terminal/table.ts';
@@ -21,7 +22,13 @@ function pointTable(points: readonly PointRow[]): string {
     failedPartitions,
     sizeText(clusterBytes),
   ]);
-  return table(['CLUSTER', 'POINT', 'TIME', 'FAILED PARTITIONS', 'CLUSTER SIZE'], rows);
+  const notes = points
+    .filter(({ isPlan }) => isPlan)
+    .map(
+      ({ clusterId, number }) =>
+        `Point ${number} of ${printable(clusterId)} was written by a restore. It is the state in which the restored cluster began, so it has the time of the restored point.\n`,
+    );
+  return table(['CLUSTER', 'POINT', 'TIME', 'FAILED PARTITIONS', 'CLUSTER SIZE'], rows) + notes.join('');
 }
 
 async function renderInvalid(options: ListOptions): Promise<string> {
@@ -42,7 +49,7 @@ export async function listCommand(options: ListOptions): Promise<void> {
   const points = await withProgress((onProgress) => listPoints({ ...bucketArguments(options), onProgress }));
   process.stdout.write(
     await render(options.output, {
-      value: points,
+      value: points.map((point) => ({ ...point, isPlan: undefined })),
       names: () => points.map(({ clusterId, number }) => `${clusterId}@${number}`),
       text: () => pointTable(points),
     }),

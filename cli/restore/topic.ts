@@ -7,6 +7,7 @@ import {
   type RestoredTopic,
   restoreTopic,
   savedTopics,
+  type TopicInPoint,
   TopicRestoreError,
   type TopicRestoreProgress,
 } from '../../client/admin/topic-restore.ts';
@@ -31,6 +32,8 @@ export interface RestoreTopicOptions {
   readonly cancel?: boolean;
   readonly output: OutputForm;
 }
+
+type PointRow = Omit<TopicInPoint, 'timeMs'> & { readonly time: string };
 
 const isoTime = (ms: number): string => new Date(ms).toISOString();
 
@@ -65,7 +68,44 @@ async function groupsOf(cluster: Cluster, restored: RestoredTopic): Promise<Rest
   }
 }
 
-function resultText(restored: RestoredTopic, groups: readonly RestoredGroup[]): string {
+const pointRowOf = ({ point, timeMs, topicId, isDeleted, partitions, offsets }: TopicInPoint): PointRow => ({
+  point,
+  time: isoTime(timeMs),
+  topicId,
+  isDeleted,
+  partitions,
+  offsets,
+});
+
+/** The other topics that had the name, each in its newest point. Null if the points cannot be read. */
+async function otherTopicsOf(cluster: Cluster, restored: RestoredTopic): Promise<PointRow[] | null> {
+  try {
+    const others = (await savedTopics(cluster, restored.source)).filter(
+      ({ topicId }) => topicId !== restored.sourceTopicId && topicId !== restored.topicId,
+    );
+    return Array.from(Map.groupBy(others, ({ topicId }) => topicId).values(), ([newest]) =>
+      pointRowOf(newest!),
+    );
+  } catch (error) {
+    if (!(error instanceof KafkaClientError)) throw error;
+    printMessage(`other topics may have had this name; look for them with --list: ${error.message}`);
+    return null;
+  }
+}
+
+function otherTopicText(name: string, { topicId, offsets, point, time }: PointRow): string {
+  const size = `${countText(offsets)} ${offsets === 1 ? 'offset' : 'offsets'}`;
+  return [
+    `Another topic named ${name}, with the ID ${topicId}, has ${size} in point ${point} of ${time}. To restore it, run:`,
+    `  caudal restore topic --id ${topicId} --as NEW-NAME ${name.startsWith('-') ? '-- ' : ''}${name}`,
+  ].join('\n');
+}
+
+function resultText(
+  restored: RestoredTopic,
+  groups: readonly RestoredGroup[],
+  otherTopics: readonly PointRow[],
+): string {
   const { name, source, point, timeMs, replicationFactor, wasFolding, partitions, missing } = restored;
   const rows = partitions.map((one) => [
     one.partition,
@@ -79,6 +119,7 @@ function resultText(restored: RestoredTopic, groups: readonly RestoredGroup[]): 
       ? ['The point was written during a fold, so a key may have records in two partitions.']
       : []),
     ...groups.map((group) => groupText(name, group)),
+    ...otherTopics.map((other) => otherTopicText(source, other)),
   ];
   return [
     `Restored ${source}${name === source ? '' : ` as ${name}`} from restore point ${point} of ${isoTime(timeMs)}.`,
@@ -113,6 +154,7 @@ async function restoreCommand(cluster: Cluster, topic: string, options: RestoreT
     throw explained(error);
   });
   const groups = await groupsOf(cluster, restored);
+  const otherTopics = await otherTopicsOf(cluster, restored);
   const { timeMs, partitions, ...rest } = restored;
   const value = {
     ...rest,
@@ -122,33 +164,25 @@ async function restoreCommand(cluster: Cluster, topic: string, options: RestoreT
       time: savedMs === 0 ? null : isoTime(savedMs),
     })),
     groups,
+    otherTopics,
   };
   process.stdout.write(
     await render(options.output, {
       value,
       names: () => [restored.name],
-      text: () => resultText(restored, groups ?? []),
+      text: () => resultText(restored, groups ?? [], otherTopics ?? []),
     }),
   );
 }
 
 async function listCommand(cluster: Cluster, topic: string, output: OutputForm): Promise<void> {
-  const points = (await savedTopics(cluster, topic)).map(
-    ({ point, timeMs, topicId, isDeleted, partitions, offsets }) => ({
-      point,
-      time: isoTime(timeMs),
-      topicId,
-      isDeleted,
-      partitions,
-      offsets,
-    }),
-  );
+  const points = (await savedTopics(cluster, topic)).map(pointRowOf);
   const rows = points.map((one) => [
     one.point,
     one.time,
     one.partitions,
     one.offsets,
-    one.isDeleted ? 'deleted' : 'live',
+    one.isDeleted ? 'deleted' : 'in use',
     one.topicId,
   ]);
   process.stdout.write(
@@ -158,7 +192,7 @@ async function listCommand(cluster: Cluster, topic: string, output: OutputForm):
       text: () =>
         rows.length === 0
           ? 'No restore point has a topic of this name.\n'
-          : table(['POINT', 'TIME', 'PARTITIONS', 'OFFSETS', 'STATE', 'TOPIC-ID'], rows),
+          : table(['POINT', 'TIME', 'PARTITIONS', 'OFFSETS', 'AT-THAT-TIME', 'TOPIC-ID'], rows),
     }),
   );
 }

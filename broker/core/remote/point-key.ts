@@ -78,3 +78,10 @@ export function pointsToKeep(points: readonly ListedPoint[]): ListedPoint[] {
   const complete = points.filter(({ failedPartitions }) => failedPartitions === 0).slice(-2);
   return points.filter((point) => complete.includes(point) || point === points.at(-1));
 }
+
+/**
+ * True for the point that a restore has written as its plan. It is the first point of a new owner, and has the time of the restored point.
+ * `before` is the previous point of the listing.
+ */
+export const isRestorePlan = (point: ListedPoint, before: ListedPoint | undefined): boolean =>
+  before !== undefined && point.generation > before.generation && point.timeMs <= before.timeMs;

@@ -147,7 +147,7 @@ suite('the restore of one topic', { skip }, () => {
 
     for (const args of [`topic ${topic}`, `topic ${topic} --list`])
       assert.match((await caudalRestore(args, 'alice')).stderr, /CLUSTER_AUTHORIZATION_FAILED/);
-    assert.match(await outputOf(`topic ${topic} --list`), new RegExp(`^ +1 +${time} +1 +7 +live `, 'm'));
+    assert.match(await outputOf(`topic ${topic} --list`), new RegExp(`^ +1 +${time} +1 +7 +in use `, 'm'));
     const { topicId, sourceTopicId, ...restored } = JSON.parse(
       await outputOf(`topic ${topic} -o json`),
     ) as Record<string, unknown>;
@@ -161,6 +161,7 @@ suite('the restore of one topic', { skip }, () => {
       wasFolding: false,
       partitions: [{ partition: 0, startOffset: 1, endOffset: 8, time }],
       missing: [],
+      otherTopics: [],
       groups: [{ groupId: 'billing', offsets: [{ partition: 0, offset: 2 }], problem: null }],
     });
     assert.equal(await offsetOf('billing', topic), '2');

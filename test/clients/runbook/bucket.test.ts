@@ -241,6 +241,39 @@ scenario(
   skip,
 );
 
+/** A tombstone, and a record without a key. A format of plain text would change both. */
+const awkwardRecords = [
+  { key: 'gone', value: null },
+  { key: null, value: 'two\nlines' },
+].map((record) =>
+  JSON.stringify({ ...record, headers: [{ key: 'trace', value: '7' }], timestamp: Date.now() - 60_000 }),
+);
+
+async function recordsIn(broker: CaudalPeer, topic: string): Promise<Record<string, unknown>[]> {
+  const lines = await succeed(broker, `caudal consume ${topic} --from start --exit --format json`);
+  return lines
+    .trimEnd()
+    .split('\n')
+    .map((line) => {
+      const { key, value, headers, timestamp } = JSON.parse(line) as Record<string, unknown>;
+      return { key, value, headers, timestamp };
+    });
+}
+
+/** Two deleted topics had one name. The restore takes the newer one, and prints the command for the older one. */
+async function reusedName(page: RunbookSection, broker: CaudalPeer): Promise<void> {
+  for (const values of [['x', 'y', 'z'], ['stray']]) {
+    await newTopic(broker, 'solo', values);
+    await succeed(broker, 'caudal restore point && caudal topic delete solo');
+  }
+  assert.match(await succeed(broker, 'caudal restore topic solo --list'), /AT-THAT-TIME[^]* in use /);
+  const output = await page.run(broker, 'caudal restore topic NAME', { NAME: 'solo' });
+  assert.deepEqual(await valuesOf(broker, 'solo'), ['stray']);
+  const [, command] = /has 3 offsets .*\n +(caudal restore topic .*)/.exec(output) ?? assert.fail(output);
+  await succeed(broker, command!.replace('NEW-NAME', 'first'));
+  assert.deepEqual(await valuesOf(broker, 'first'), ['x', 'y', 'z']);
+}
+
 scenario(
   'Records are gone, but the bucket has them',
   async (page, context) => {
@@ -258,12 +291,22 @@ scenario(
     await new BucketTrial(new RunbookSection('The bucket'), broker, server, bucket).untilWorking();
     await newTopic(broker, 'orders', ['a']);
     await succeed(broker, 'caudal restore point && caudal topic delete orders');
-    await page.run(broker, 'caudal restore topic NAME', { NAME: 'orders' });
+    assert.doesNotMatch(await page.run(broker, 'caudal restore topic NAME', { NAME: 'orders' }), /--id/);
     assert.deepEqual(await valuesOf(broker, 'orders'), ['a']);
+    await reusedName(page, broker);
 
-    // A restore of the older point cuts the record b from the log.
+    // A restore of the older point cuts the later records from the log.
     const [, older] = /point (\d+)/.exec(await succeed(broker, 'caudal restore point'))!;
     await append(broker, 'orders', ['b']);
+    await succeed(
+      broker,
+      `printf '%s\\n' '${awkwardRecords.join("' '")}' | caudal produce orders --format json`,
+    );
+    const written = await recordsIn(broker, 'orders');
+    assert.deepEqual(written.map(({ key, value }) => [key, value]).slice(2), [
+      ['gone', null],
+      [null, 'two\nlines'],
+    ]);
     await succeed(broker, 'caudal restore point');
     const { clusterId } = await withClient(broker, describeCluster);
     await broker.stop();
@@ -283,13 +326,13 @@ scenario(
     await eventually(async () =>
       assert.match(await page.run(broker, 'caudal restore list --bucket URL --invalid', words), /orders/),
     );
-    await page.run(
-      broker,
-      String.raw`caudal restore export TOPIC --bucket URL --format '%k\t%s\n' > FILE`,
-      words,
+    assert.match(
+      await succeed(broker, `caudal restore list --bucket ${words.URL}`),
+      new RegExp(`^Point ${Number(older) + 2} of ${clusterId} was written by a restore`, 'm'),
     );
-    await page.run(broker, String.raw`caudal produce TOPIC --key-delimiter '\t' --file FILE`, words);
-    assert.deepEqual(await valuesOf(broker, 'orders'), ['a', 'b']);
+    await page.run(broker, 'caudal restore export TOPIC --bucket URL --format json > FILE', words);
+    await page.run(broker, 'caudal produce TOPIC --format json --file FILE', words);
+    assert.deepEqual(await recordsIn(broker, 'orders'), written);
   },
   skip,
 );

@@ -157,7 +157,12 @@ test('quotas are set, listed and deleted for each kind of owner', async () => {
   await fails('quota delete --ip 10.1.2.3', 1, /ip 10.1.2.3 has no quotas/);
   await fails('quota set producer_byte_rate=1', 2, /name the owner/);
   await fails('quota set --user ada producer_byte_rate=1MB', 2, /is not QUOTA=NUMBER/);
-  await fails('quota set --user ada rate=1', 1, /rate/);
+  await fails(
+    'quota set --user ada producer_rate=5',
+    1,
+    /producer_rate.*producer_byte_rate, consumer_byte_rate/,
+  );
+  await fails('quota set --ip 10.1.2.3 producer_byte_rate=5', 1, /IP address .* connection_creation_rate/);
 });
 
 test('the settings of a broker and the defaults of all brokers change while it runs', async () => {
@@ -180,6 +185,22 @@ test('the settings of a broker and the defaults of all brokers change while it r
   await fails('broker alter 1 --config node.id=2', 1, /Cannot update these configs dynamically/);
   await fails('broker log-level 1 loud', 2, /Allowed choices/);
   await fails('broker unregister 1', 1, /broker 1 is active/);
+});
+
+test('a mistyped setting of a broker is refused, unless the user allows unknown names', async () => {
+  const hint = /log\.retention\.mss\. Did you mean log\.retention\.ms\? .*--allow-unknown/;
+  const file = await fileWith('mistyped.properties', 'log.retention.mss=5');
+  for (const change of [
+    '--config log.retention.mss=5',
+    `--config-file ${file}`,
+    '--delete-config log.retention.mss',
+  ])
+    await fails(`broker alter default ${change}`, 1, hint);
+  assert.deepEqual(await json('broker describe default'), []);
+  await output('broker alter default --config plugin.color=red --allow-unknown');
+  assert.match(await output('broker describe default'), /^plugin\.color /m);
+  await output('broker alter default --delete-config plugin.color --allow-unknown');
+  assert.deepEqual(await json('broker describe default'), []);
 });
 
 test('a broker that has returned while the command waited for its confirmation stays registered', async () => {
@@ -257,6 +278,9 @@ test("a check uses TLS and a token, and sends the broker's own token to no other
   assert.match(await output(`check ready --admin ${broker.admin}`), /^broker +ok$/m);
   for (const file of [tokens, await fileWith('token', `${token}\n`)])
     assert.deepEqual(await json(`${check} --token-file ${file}`), { recovered: true, problems: [] });
+  const metrics = `check metrics --admin https://${broker.admin} --command-config ${trust} --token-file ${tokens}`;
+  assert.match(await output(`${metrics} nope caudal_disk_state`), /^caudal_disk_state/);
+  await fails(`${metrics} nope`, 1, /no metric matches nope/);
   const { code, stderr } = await caudal(check.split(' '), { env: { CAUDAL_ADMIN_TOKEN_FILE: tokens } });
   assert.equal(code, 1);
   assert.match(stderr, /status 401/);

@@ -78,6 +78,28 @@ test('shows moves with their progress and the remaining time, at most 20 of them
   assert.ok(lines.includes('and 2 more'));
 });
 
+test('the worst partitions come first, so that the limit of rows never hides them', () => {
+  const replicas = [1, 2, 3];
+  const behind = { partition: 0, state: 'under-replicated', leader: 1, replicas, isr: [1, 2] } as const;
+  const weakPartitions = [
+    ...Array.from({ length: 50 }, (_, partition) => ({ ...behind, topic: '__consumer_offsets', partition })),
+    { ...behind, topic: 'last-copy', isr: [1] },
+    { ...behind, topic: 'solo', state: 'offline', leader: -1, replicas: [3], isr: [3] } as const,
+  ];
+  const status = {
+    clusterId: 'a',
+    quorum: undefined,
+    brokers: [],
+    partitions: 52,
+    weakPartitions,
+    moves: [],
+  };
+  assert.match(
+    statusText(status),
+    /ISR\nsolo +0 +offline .*\nlast-copy .*\n__consumer_offsets +0 [^]*and 32 more/,
+  );
+});
+
 test('the remaining time follows from the speed of the copies, and is unknown while they stand still', () => {
   const first = { atMs: 1_000, copiedBytes: 100 };
   assert.equal(remainingMs(first, { atMs: 3_000, copiedBytes: 300 }, 1_300), 10_000);
