@@ -1,6 +1,7 @@
-// The effective settings of a share group: its own values within the bounds of the broker, or else the broker's values.
+// The effective settings of a share group. A value that the group sets is clamped to the broker's minimum and maximum. For the
+// other settings, the defaults apply.
 //
-// Kafka does not start with broker values that contradict each other. Caudal accepts them, and limits their effect here.
+// Kafka refuses to start if these broker settings contradict each other. Caudal starts, and limits their effect here.
 
 import { groupOverridesOf } from '../config/config-layers.ts';
 import type { BrokerConfig, GroupConfigs } from '../config/config-tables.ts';
@@ -12,7 +13,7 @@ import type { MetadataImage } from '../metadata/image.ts';
 
 export interface ShareSettings {
   readonly sessionTimeoutMs: number;
-  /** Less than the session timeout. */
+  /** Always less than the session timeout. */
   readonly heartbeatIntervalMs: number;
   readonly assignmentIntervalMs: number;
   readonly recordLockDurationMs: number;
@@ -23,7 +24,7 @@ export interface ShareSettings {
   readonly autoOffsetReset: AutoOffsetReset;
   /** Undefined if the group names no topic, or the level of `share.version` has no dead letters. */
   readonly deadLetters: { readonly topicName: string; readonly copyRecord: boolean } | undefined;
-  /** The wait before the second delivery. 0: no wait. */
+  /** The wait before the second delivery of a record. It doubles with each further one, up to `backoffMaxMs`. 0 means no wait. */
   readonly backoffMs: number;
   readonly backoffMaxMs: number;
   readonly ordering: GroupConfigs['caudalShareOrdering'];

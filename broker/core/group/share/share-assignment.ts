@@ -1,4 +1,5 @@
-// Raises the epoch of a share group when it needs a new assignment, and computes the target. Only initialized partitions are assigned.
+// Raises the epoch of a share group when it needs a new assignment, and computes the target assignment of each member. Only
+// initialized partitions are assigned.
 
 import { assignSimple } from '../assignors/simple.ts';
 import { noPartitions, samePartitions } from '../consumer/partitions.ts';
@@ -8,6 +9,7 @@ import type { ShareDraft } from './share-draft.ts';
 import { targetEpochRecord, targetRecord } from './share-group.ts';
 import { forgetGonePartitions, partitionRange, requestState } from './share-state-work.ts';
 
+/** True if nothing that `refreshShareSubscription` reads has changed since its last run. Most heartbeats can then skip that work. */
 function isChecked({ group, view }: ShareDraft): boolean {
   const last = view.checks.get(group.groupId);
   return (
@@ -40,7 +42,7 @@ export function refreshShareSubscription(draft: ShareDraft, isChanged: boolean):
   checks.set(groupId, { version: catalog.version, subscribers, shareTopics: topics, metadataHash });
 }
 
-/** Returns the time until the next target may be computed. The first target with partitions does not wait. */
+/** Returns the time until the next target assignment may be computed. While no member has a partition, there is no wait. */
 export function shareAssignmentWaitMs({ group, view, now }: ShareDraft): number {
   const { assignmentIntervalMs } = view.config.shareSettings(group.groupId);
   const waitMs = waitAfterTargetMs(now - group.targetTimestamp, assignmentIntervalMs);

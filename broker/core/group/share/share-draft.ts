@@ -1,4 +1,5 @@
-// Collects the records of one decision about a share group.
+// Collects the records of one decision about a share group. Each record is applied to the draft's `group` at once, so later steps
+// of the decision see it. The coordinator's own state changes only when it applies the decision.
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { EpochDraft } from '../consumer/consumer-draft.ts';
@@ -19,6 +20,7 @@ export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
     return withShareRecord(this.group, record);
   }
 
+  /** Adds the record that stores the changed `topics`, with the current names of the topics. */
   putTopics(changes: Partial<ShareTopics>): void {
     const topics = { ...this.group.topics, ...changes };
     const names = new Map(topics.names);
@@ -29,7 +31,7 @@ export class ShareDraft extends EpochDraft<ShareGroup, ShareRecord> {
     this.put(topicsRecord(this.group.groupId, { ...topics, names }));
   }
 
-  /** A group without members needs no assignment, so its target follows at once. */
+  /** Raises the group epoch. A group without members needs no assignment, so its target epoch follows at once. */
   raiseEpoch(changes: Partial<Pick<ShareGroup, 'epoch' | 'metadataHash' | 'targetTimestamp'>> = {}): void {
     const group = { ...this.group, epoch: this.group.epoch + 1, ...changes };
     this.put(epochRecord(group));

@@ -1,4 +1,4 @@
-// Removes members of share groups, and prepares the groups of a coordinator that has just loaded them.
+// Removes members of share groups that leave or whose session expires, and resumes a group after the coordinator has loaded it.
 
 import type { WallMs } from '../../../../common/base/brand.ts';
 import { memberOfDeadline } from '../consumer/consumer-deadlines.ts';
@@ -23,12 +23,13 @@ export function decideShareExpiry(view: GroupView, group: ShareGroup, now: WallM
   return draft.decision(undefined);
 }
 
+/** Resumes a group after a load. Deadlines are not stored, so each member gets a whole session timeout. */
 export function shareGroupLoaded(view: GroupView, group: ShareGroup, now: WallMs): GroupDecision<void> {
   const draft = new ShareDraft(view, group, now);
   const { sessionTimeoutMs } = view.config.shareSettings(group.groupId);
   for (const [memberId] of group.members.entries()) draft.expect('session', memberId, sessionTimeoutMs);
   forgetGonePartitions(draft);
-  // An initialization by the last coordinator may still be on its way. The higher epoch fences it.
+  // An initialization by the previous coordinator may still be in flight. The higher epoch fences it.
   if (hasStateWork(draft.group.topics)) draft.raiseEpoch();
   return draft.decision(undefined);
 }

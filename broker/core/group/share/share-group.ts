@@ -1,7 +1,30 @@
-// A share group (KIP-932), as an immutable value. Only records change it (`withShareRecord`), live and in a replay.
+// A share group (KIP-932) in the group coordinator, as an immutable value. Only records of `__consumer_offsets` change it
+// (`withShareRecord`), both live and in a replay.
 //
-// Members own no partitions, so they revoke none: a member takes its target at its next heartbeat. The group is Empty or Stable. It has no
-// committed offsets, and does not expire.
+// The group coordinator decides only which member fetches from which partitions. Partition leaders lock the records
+// (`broker/core/share/partition`), and share coordinators store the progress (`broker/core/share/state`). A partition is assigned
+// only when a share coordinator has state for it:
+//
+//   a member subscribes to a topic                          share-heartbeat.ts
+//       |
+//       v
+//   its partitions are `initializing`                       share-topics.ts, share-state-work.ts
+//       |   the host sends InitializeShareGroupState        broker/host/share/group/state-worker.ts
+//       v
+//   they are `initialized`
+//       |   the next heartbeat raises the group epoch       share-assignment.ts
+//       v
+//   each member has a new target assignment
+//       |   the member's own heartbeat                      share-heartbeat.ts
+//       v
+//   the target is the member's current assignment
+//
+// The epochs follow each other as in a consumer group (KIP-848): group epoch, target epoch, member epoch. But several members may
+// have the same partition, so no member has to revoke one first. The group is therefore only Empty or Stable. It has no committed
+// offsets, and does not expire.
+//
+// Each decision collects its records in a `ShareDraft`. A reset or a deletion of offsets needs an empty group
+// (`share-offsets.ts`), and also reaches the share coordinators through the host.
 
 import { SortedMap } from '../../../../common/base/sorted-map.ts';
 import type { ShareGroupMemberMetadataValue } from '../../../../common/protocol/generated/record/share-group-member-metadata-value.ts';
@@ -26,16 +49,18 @@ export interface ShareMember {
 
 export interface ShareGroup {
   readonly groupId: string;
-  /** Also the state epoch of the partitions that the group initializes. */
+  /** The group epoch. It is also the state epoch of the partitions that the group initializes. */
   readonly epoch: number;
   /** Hash of the subscribed topics and their initialized partitions when the epoch was last raised. */
   readonly metadataHash: number;
   readonly members: SortedMap<ShareMember>;
   /** Number of members per topic name. */
   readonly subscribers: SortedMap<number>;
+  /** The group epoch for which `targets` were computed. While it is below `epoch`, a new assignment is due. */
   readonly targetEpoch: number;
-  /** Time at which the target was computed. Without members: time of the last leave or reset. */
+  /** Time at which `targets` were computed. In a group without members, it is the time of the last leave or reset. */
   readonly targetTimestamp: number;
+  /** The target assignment of each member, by member id. */
   readonly targets: SortedMap<TopicPartitions>;
   readonly topics: ShareTopics;
 }
@@ -52,11 +77,13 @@ export const emptyShareGroup = (groupId: string): ShareGroup => ({
   topics: noShareTopics,
 });
 
+/** Maximum number of deleted groups whose epochs are remembered. */
 const deletionsMax = 1_000;
 
 /**
- * Nobody tells a partition leader that a group was deleted. A new group with the same id therefore continues the epochs of the old one,
- * which fences the writes of that leader. Leaders drop the old state within minutes, so the epoch may be lost with a later compaction.
+ * Remembers the last epoch of a deleted group. Partition leaders are not told of the deletion, and may still write the old state.
+ * A new group with the same id continues from this epoch, so its state epoch fences those writes. Compaction may later remove the
+ * epoch from the log. That is harmless, because leaders drop the old state within minutes.
  */
 export function rememberDeletion(epochs: Map<string, number>, { groupId, epoch }: ShareGroup): void {
   epochs.delete(groupId);
@@ -157,7 +184,7 @@ export function currentRecord(groupId: string, { memberId, current }: ShareMembe
   };
 }
 
-/** Returns the records of a whole group. */
+/** Returns the records from which a replay rebuilds the whole group. */
 export function shareRecordsOf(group: ShareGroup): ShareRecord[] {
   const { groupId } = group;
   const members = [...group.members.values()];
@@ -177,7 +204,7 @@ export const memberTombstones = (groupId: string, memberId: string): ShareRecord
   { type: 'ShareGroupMemberMetadata', key: { groupId, memberId }, value: null },
 ];
 
-/** For a group without members, in the order that Kafka's replay requires. */
+/** Returns the tombstones that delete a group without members, in the order that Kafka's replay requires. */
 export const shareGroupTombstones = (groupId: string): ShareRecord[] => [
   { type: 'ShareGroupTargetAssignmentMetadata', key: { groupId }, value: null },
   { type: 'ShareGroupStatePartitionMetadata', key: { groupId }, value: null },

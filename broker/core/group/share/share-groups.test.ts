@@ -70,7 +70,8 @@ const countOf = ({ assignment }: ShareGroupHeartbeatResponse): number | undefine
   assignment?.topicPartitions.flatMap(({ partitions }) => partitions).length;
 
 function throughBytes(record: StoredRecord): StoredRecord {
-  const [key, value] = [new Writer(), new Writer()];
+  const key = new Writer();
+  const value = new Writer();
   writeRecordKey(key, record);
   return readRecord(key.toBytes(), writeRecordValue(value, record) ? value.toBytes() : null)!;
 }
@@ -200,7 +201,8 @@ test('the log, its compacted form and a snapshot give the same group, with its l
 });
 
 test('a consumer group that an older release has created with the id of a share group of Kafka keeps the id', () => {
-  const [shares, consumers] = [new Workers().started(), new Workers()];
+  const shares = new Workers().started();
+  const consumers = new Workers();
   consumers.commit({ topic: 'jobs', topicId: jobs, offsets: [3] });
   consumers.log.unshift(...shares.log);
   consumers.reload();

@@ -70,6 +70,7 @@ function leave(view: GroupView, { groupId, memberId }: ShareGroupHeartbeatReques
   return draft.decision(shareGroupHeartbeatResponse({ memberId, memberEpoch: leaveEpoch }));
 }
 
+/** Handles a join, or a heartbeat of a member that stays in the group. */
 function stay(view: GroupView, command: ShareHeartbeatCommand, now: WallMs): Result {
   const { request } = command;
   const { groupId, memberId, memberEpoch } = request;
@@ -103,7 +104,7 @@ function stay(view: GroupView, command: ShareHeartbeatCommand, now: WallMs): Res
   );
 }
 
-/** Returns the member as it was before this request. */
+/** Checks the size of the group and the member epoch. Returns the member as it was before this request, or a new one. */
 function admit({ group, view }: ShareDraft, request: ShareGroupHeartbeatRequest): ShareMember | GroupRefusal {
   const { memberId, memberEpoch } = request;
   const member = group.members.get(memberId);
@@ -117,19 +118,21 @@ function admit({ group, view }: ShareDraft, request: ShareGroupHeartbeatRequest)
     return memberEpoch === joinEpoch ? newShareMember(memberId) : unknownMember(group.groupId, memberId);
   }
   const { memberEpoch: known, previousMemberEpoch: previous } = member.current;
-  // With the previous epoch, the member has missed the response with the new one.
+  // The previous epoch is accepted, because the member may have missed the response with the new one.
   if ([joinEpoch, known, previous].includes(memberEpoch)) return member;
-  const [size, detail] =
-    memberEpoch > known
-      ? ['greater', '']
-      : ['smaller', `, and it does not match the previous member epoch (${previous})`];
+  const isAhead = memberEpoch > known;
+  const size = isAhead ? 'greater' : 'smaller';
+  const detail = isAhead ? '' : `, and it does not match the previous member epoch (${previous})`;
   return new GroupRefusal(
     'FENCED_MEMBER_EPOCH',
     `The share group member has a ${size} member epoch (${memberEpoch}) than the one known by the group coordinator (${known})${detail}. The member must abandon all its partitions and rejoin.`,
   );
 }
 
-/** Fields that are null in the request are unchanged. Returns true if the subscription has changed. */
+/**
+ * Stores the member's metadata if it has changed. Null fields of the request keep their value. Returns true if the subscription
+ * has changed.
+ */
 function storeMetadata(draft: ShareDraft, member: ShareMember, command: ShareHeartbeatCommand): boolean {
   const { request, clientId, clientHost, principal } = command;
   const before = member.metadata;
@@ -151,7 +154,10 @@ function storeMetadata(draft: ShareDraft, member: ShareMember, command: ShareHea
   return hasOtherTopics;
 }
 
-/** Gives the member its target. The target may be older than the subscription of the member, or than the deletion of a topic. */
+/**
+ * Makes the member's target its current assignment. The target may be outdated, so topics that were deleted or that the member no
+ * longer subscribes to are left out.
+ */
 function reconcile(draft: ShareDraft, memberId: string, hasOtherTopics: boolean): void {
   const { groupId, members, targets, targetEpoch } = draft.group;
   const member = members.get(memberId)!;
@@ -169,7 +175,11 @@ function reconcile(draft: ShareDraft, memberId: string, hasOtherTopics: boolean)
   draft.put(currentRecord(groupId, { ...member, current }));
 }
 
-/** Returns the time after which the group may have another assignment. An initialization takes milliseconds, unless a broker is away. */
+/**
+ * Returns the time after which the group may have a new assignment, or Infinity if none is pending. The response shortens the
+ * heartbeat interval to it, so that the member gets its partitions early. An initialization takes milliseconds, unless a broker
+ * is down.
+ */
 function nextNewsMs(draft: ShareDraft, isNewEpoch: boolean): number {
   const { epoch, targetEpoch, topics } = draft.group;
   if (epoch > targetEpoch) return Math.max(shareAssignmentWaitMs(draft), shortestHeartbeatMs);

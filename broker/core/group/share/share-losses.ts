@@ -1,5 +1,5 @@
-// Accounts for records that expire before a share group has finished them, like `offsets/lost-records.ts`. The count is an upper bound:
-// it includes finished records above the start offset.
+// Counts the records that expire before a share group has finished them, as `../offsets/lost-records.ts` does for other groups.
+// The count is an upper bound, because it includes finished records above the group's start offset.
 
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { AnnounceChangesRequestExpiry as Expiry } from '../../../../common/protocol/generated/announce-changes.ts';
@@ -11,7 +11,7 @@ import { ShareDraft } from './share-draft.ts';
 export interface ShareLossesCommand {
   readonly groupId: string;
   readonly expiries: readonly Expiry[];
-  /** By topic and partition. */
+  /** The start offsets of the group, by topic and partition. The host has read them from the share coordinators. */
   readonly startOffsets: ReadonlyMap<TopicId, ReadonlyMap<number, number>>;
 }
 
@@ -30,7 +30,9 @@ export function decideShareLosses(
     const before = losses.get(topicId)?.get(partition) ?? { topicId, records: 0, losses: [] };
     const after = startOffset < 0 ? before : afterExpiry(before, startOffset, expiry, now);
     if (after === before) continue;
-    losses.set(topicId, (losses.get(topicId) ?? new Map()).set(partition, after));
+    const marks = losses.get(topicId) ?? new Map();
+    marks.set(partition, after);
+    losses.set(topicId, marks);
     hasLost = true;
   }
   const draft = new ShareDraft(view, group, now);

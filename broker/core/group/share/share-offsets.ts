@@ -25,7 +25,10 @@ const ifEmpty = (draft: ShareDraft | GroupRefusal): ShareDraft | GroupRefusal =>
     ? draft
     : new GroupRefusal('NON_EMPTY_GROUP', 'The group is not empty.');
 
-/** Creates the group if necessary. Returns the state epoch for the new offsets, which fences the leaders that have the old state. */
+/**
+ * Begins a reset, and creates the group if necessary. Returns the state epoch for the new start offsets. That epoch fences the
+ * leaders that still have the old state.
+ */
 export function decideResetShares(
   view: GroupView,
   { groupId, partitions }: ResetSharesCommand,
@@ -40,7 +43,7 @@ export function decideResetShares(
   return draft.decision(draft.group.epoch);
 }
 
-/** Returns those of the topics for which the group has state. */
+/** Requests the deletion of the group's state for these topics. Returns those of them for which the group has state. */
 export function decideDeleteShares(
   view: GroupView,
   { groupId, topicIds }: DeleteSharesCommand,

@@ -1,8 +1,9 @@
-// Decides which state of share partitions must be initialized or deleted. The host does this work at the share coordinators, and reports
-// it. The work is in the log before it begins, so the next coordinator finishes it.
+// Decides for which share partitions the state must be initialized or deleted. The host (`StateWorker`) does this work at the
+// share coordinators, and reports the result. The request for the work is committed before the work begins, so the next group
+// coordinator can finish it after a failover.
 //
-// A partition is assigned only when its initialization is in the log. So one that is still initializing has no progress to lose, and may be
-// initialized again.
+// A partition is assigned only after its initialization is recorded in the group. So a partition that is still `initializing` has
+// no progress to lose, and may be initialized again.
 
 import type { TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { AnnounceChangesRequestGrowth } from '../../../../common/protocol/generated/announce-changes.ts';
@@ -21,29 +22,34 @@ export interface StartOffsets {
   readonly partitions: readonly { readonly partition: number; readonly startOffset: number }[];
 }
 
+/** The calls to share coordinators that one group waits for. */
 export interface StateWork {
   readonly stateEpoch: number;
   readonly initializing: readonly StartOffsets[];
   readonly deleting: readonly { readonly topicId: TopicId; readonly partitions: readonly number[] }[];
 }
 
+/** The host's report of the calls that have succeeded. The rest stays pending. */
 export interface StateWorkDone {
   readonly groupId: string;
   readonly initialized: TopicPartitions;
   readonly deleted: ReadonlySet<TopicId>;
-  /** The epoch of a stored state that has refused its initialization or deletion. An earlier group with the same id has left it. */
+  /**
+   * The highest state epoch that has fenced one of the calls. An earlier group with the same id has left that state behind. The
+   * group raises its epoch above it, so that the retry succeeds.
+   */
   readonly fencingEpoch?: number | undefined;
   /** The id of the reset that this work has completed. */
   readonly resetId?: string | undefined;
 }
 
-/** With this start offset, the leader of the partition chooses one. */
+/** With this start offset, the leader of the partition selects one by `share.auto.offset.reset`. */
 const uninitializedOffset = -1;
 
 export const partitionRange = (from: number, to: number): Set<number> =>
   new Set(Array.from({ length: to - from }, (_, at) => from + at));
 
-/** Requests state for those of the partitions that have none. Returns true if there are any. */
+/** Marks the partitions that have no state as `initializing`, unless their topic is `deleting`. Returns true if it has marked any. */
 export function requestState(draft: ShareDraft, partitions: TopicPartitions): boolean {
   const { initializing, initialized, deleting } = draft.group.topics;
   const missing = filtered(
@@ -64,7 +70,10 @@ export function requestDeletion(draft: ShareDraft, topicIds: ReadonlySet<TopicId
   });
 }
 
-/** Deletes a group without members. While it has state, this only requests the deletion of the state. */
+/**
+ * Deletes a group without members. If the group still has state, this only requests the deletion of that state, and `isDone` is
+ * false.
+ */
 export function shareGroupDeletion(draft: ShareDraft): {
   readonly isDone: boolean;
   readonly records: readonly GroupRecord[];
@@ -75,7 +84,10 @@ export function shareGroupDeletion(draft: ShareDraft): {
   return { isDone: false, records: draft.decision(undefined).records };
 }
 
-/** Forgets topics that are deleted for good, and partitions that a fold has hidden. The share coordinators delete their state by themselves. */
+/**
+ * Removes purged topics from the group, and partitions that a fold has hidden. It requests no deletion, because the share
+ * coordinators delete the state of such partitions by themselves.
+ */
 export function forgetGonePartitions(draft: ShareDraft): void {
   const { catalog } = draft.view;
   const { topics } = draft.group;
@@ -89,8 +101,8 @@ export function forgetGonePartitions(draft: ShareDraft): void {
 }
 
 /**
- * Follows a change of topics in share groups. New partitions of a topic with state get state at once, also in a group without members. So
- * their records count as its backlog.
+ * Updates all share groups after topics have changed. If a topic with state has grown, its new partitions get state at once, also
+ * in a group without members. So their records count as the backlog of the group.
  */
 export function followTopics(
   view: GroupView,
@@ -137,7 +149,8 @@ export function decideStateWorkDone(view: GroupView, done: StateWorkDone, now: W
   if (group === undefined) return answered(undefined);
   const draft = new ShareDraft(view, group, now);
   const { initializing, initialized, deleting } = group.topics;
-  // The topic may have been deleted meanwhile, or its offsets.
+  // Only partitions that are still `initializing` count. The topic, or the group's offsets for it, may have been deleted
+  // meanwhile.
   const added = filtered(done.initialized, (id, partition) => hasPartition(initializing, id, partition));
   if (added.size > 0 || !deleting.isDisjointFrom(done.deleted))
     draft.putTopics({

@@ -1,12 +1,13 @@
-// The partitions for which a share group has state at the share coordinators, and their record.
+// The partitions for which a share group has state at the share coordinators, and the record that lists them
+// (ShareGroupStatePartitionMetadata).
 //
 //   initializing   the state is requested, and may exist
 //   initialized    the state exists, so the partition may be assigned
 //   deleting       the state of the whole topic must be deleted, and may still exist
 //
-// Lost records are a tagged field of an initialized topic, which Apache Kafka ignores. Other groups store them as offsets. But Kafka
-// cannot load a share group whose offsets come before its other records, and compaction would produce that order. The id of the last reset is a
-// tagged field for the same reason.
+// Caudal adds two tagged fields to this record, which Apache Kafka ignores: the records that the group has lost, and the id of
+// its last reset. Other types of groups store these in offset commit records. A share group cannot: compaction would put such
+// records before the other records of the group, and Kafka could then not load it.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { ShareGroupStatePartitionMetadataValue } from '../../../../common/protocol/generated/record/share-group-state-partition-metadata-value.ts';
@@ -19,11 +20,11 @@ export interface ShareTopics {
   readonly initializing: TopicPartitions;
   readonly initialized: TopicPartitions;
   readonly deleting: ReadonlySet<TopicId>;
-  /** By topic and partition. */
+  /** The records that expired before the group had finished them, by topic and partition (`share-losses.ts`). */
   readonly losses: ReadonlyMap<TopicId, ReadonlyMap<number, LossMark>>;
-  /** Only for the record. A topic is identified by its id. */
+  /** Topic names, which Kafka's record format requires. The code identifies a topic only by its id. */
   readonly names: ReadonlyMap<TopicId, string>;
-  /** The id of the last complete reset that had one. */
+  /** The id that the caller gave to the last completed reset. A repeated reset with the same id changes nothing. */
   readonly lastResetId?: string;
 }
 
@@ -57,7 +58,8 @@ export function topicsFromValue(value: ShareGroupStatePartitionMetadataValue): S
   const all = [...initializingTopics, ...initializedTopics, ...deletingTopics];
   const resetId = value.unknownTags?.find(({ tag }) => tag === resetIdTag)?.bytes;
   return {
-    // Kafka has a partition in both lists while it resets its offset. Another initialization would lose that offset.
+    // Kafka has a partition in both lists while it resets the start offset. It counts as initialized here, because a second
+    // initialization would overwrite that offset.
     initializing: difference(partitionsOf(initializingTopics), initialized),
     initialized,
     deleting: new Set(deletingTopics.map(({ topicId }) => topicId)),

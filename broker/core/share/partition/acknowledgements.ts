@@ -1,8 +1,8 @@
-// The acknowledgements of one partition in a request, and the checks that need no state.
+// The acknowledgements that a ShareFetch or ShareAcknowledge request has for one partition, and the checks that need no state.
 
 import type { OffsetSpan } from './offset-ranges.ts';
 
-/** The index of a type is its number in requests. */
+/** The index of a type is its code in requests. With `gap`, a member reports an acquired offset that has no record. */
 export const acknowledgeTypes = ['gap', 'accept', 'release', 'reject', 'renew'] as const;
 export type AcknowledgeType = (typeof acknowledgeTypes)[number];
 
@@ -17,7 +17,7 @@ export interface Acknowledgement extends OffsetSpan {
   readonly type: AcknowledgeType;
 }
 
-/** Returns why the batches are invalid, or undefined. `mayRenew`: the request says that it renews locks. */
+/** Returns why the batches are invalid, or undefined. `mayRenew` is the field IsRenewAck of the request. */
 export function batchesProblem(
   batches: readonly AcknowledgementBatch[],
   mayRenew: boolean,
@@ -37,7 +37,7 @@ export function batchesProblem(
   return undefined;
 }
 
-/** Returns the runs of equal types in a valid batch. */
+/** Splits a valid batch into runs of consecutive offsets with the same type. */
 export function runsOf({
   firstOffset,
   lastOffset,

@@ -1,7 +1,8 @@
-// The records that one fetch acquires from one share partition.
+// A claim collects the records that one fetch acquires from one share partition.
 //
-// A record that has used half of its deliveries may be the one that crashes its workers. It comes only with records of the same delivery
-// count, and with half as many as the last time. Its last attempt is alone. So few records fail with it.
+// A record that has used half of its deliveries is a *suspect*: it may be the one that crashes its consumers. A claim with
+// suspects has only records of the same delivery count, and half as many as their last delivery had. For its last attempt, a
+// suspect is delivered alone. So few healthy records reach the delivery count limit together with a bad one.
 
 import type { Delivery, OffsetRange } from './offset-ranges.ts';
 
@@ -12,11 +13,12 @@ export interface AcquiredRange {
 }
 
 export interface ClaimTerms {
+  /** The share session that gets the locks. */
   readonly owner: string;
-  /** The members that share the locks of the partition, including this one. */
+  /** Number of members that share the locks of the partition, including this one. */
   readonly members: number;
   readonly recordsMax: number;
-  /** False: the last batch is acquired whole, also beyond `recordsMax`. */
+  /** True in the acquire mode `record_limit`. Otherwise the last batch is acquired whole, also beyond `recordsMax`. */
   readonly isExact: boolean;
 }
 
@@ -24,11 +26,13 @@ export class Claim {
   readonly terms: ClaimTerms;
   /** Sorted by offset. */
   readonly acquired: AcquiredRange[] = [];
+  /** All ranges that this claim locks refer to this object, so they see its final size. */
   readonly delivery: { -readonly [Field in keyof Delivery]: Delivery[Field] };
-  /** It takes no more records. */
+  /** True when the claim takes no more records. */
   isFull = false;
-  /** The delivery count of its records if they are suspects, or else 0. */
+  /** The delivery count of the claim's records if they are suspects, or else 0. */
   #suspectCount = 0;
+  /** Maximum number of records in a claim of suspects. */
   #sizeMax = Infinity;
 
   constructor(terms: ClaimTerms) {

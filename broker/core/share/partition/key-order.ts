@@ -1,9 +1,10 @@
-// Order per key: the unfinished offsets of each key, oldest first. Only the oldest one may be delivered.
+// Order per key (`caudal.share.ordering=key`): the unfinished offsets of each record key, oldest first. Only the oldest may be
+// delivered.
 //
-// A key is a hash. Two keys with the same hash wait for each other, which keeps the order of both.
+// A key is represented by its hash. Two keys with the same hash wait for each other, which keeps the order of both.
 
 export class KeyOrder {
-  /** The keys of all unfinished records below it are known. */
+  /** The keys of all unfinished records below this offset are known. Records from here on are not delivered yet. */
   scannedOffset = 0;
   readonly #offsetsOfKey = new Map<number, number[]>();
   readonly #keyOfOffset = new Map<number, number>();
@@ -17,7 +18,7 @@ export class KeyOrder {
     return offsets !== undefined;
   }
 
-  /** The finish of a record is committed. Returns the offset that has waited for it. */
+  /** Removes a record whose final state is committed. Returns the offset that may be delivered now, if one has waited for it. */
   remove(offset: number): number | undefined {
     const key = this.#keyOfOffset.get(offset);
     if (key === undefined) return undefined;

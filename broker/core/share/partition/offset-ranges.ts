@@ -1,5 +1,6 @@
-// The unfinished offsets of a share partition, as sorted ranges that do not overlap. Equal neighbours are joined. A change costs a binary
-// search and the ranges that it touches.
+// The unfinished offsets of a share partition, as sorted ranges that do not overlap. Adjacent ranges with equal fields are
+// joined, so the records of one fetch usually need one entry. The cost of a change is a binary search, plus the ranges that it
+// touches.
 
 import { assert } from '../../../../common/base/assert.ts';
 
@@ -16,17 +17,18 @@ export interface Delivery {
 }
 
 export interface OffsetRange extends OffsetSpan {
-  /** `delayed` is stored as available: the records wait for their back-off. */
+  /** `delayed` records wait for their back-off. Kafka's format has no such state, so they are stored as `available`. */
   readonly state: 'available' | 'delayed' | 'acquired' | 'archiving';
   readonly deliveryCount: number;
   /** The last delivery. It names the owner of acquired records. */
   readonly delivery: Delivery | undefined;
-  /** The end of the lock or of the back-off. Infinity in other states. */
+  /** The time at which the lock or the back-off ends. Infinity in other states. */
   readonly deadline: number;
-  /** An earlier record with the same key is unfinished. */
+  /** True while an earlier record with the same key is unfinished. Only a group with order per key sets it. */
   readonly isBlocked: boolean;
 }
 
+/** The state of a range, with `available` split by `isBlocked`. A fetch can acquire only `ready` records. */
 type RangeKind = 'ready' | 'blocked' | Exclude<OffsetRange['state'], 'available'>;
 
 const kindOf = ({ state, isBlocked }: OffsetRange): RangeKind =>
@@ -73,9 +75,10 @@ export class OffsetRanges {
     acquired: 0,
     archiving: 0,
   };
+  /** Number of acquired offsets, by owner. */
   readonly #locks = new Map<string, number>();
   #size = 0;
-  /** No offset below it is ready. */
+  /** No offset below this one is ready. `firstReady` starts here, so that it does not scan the locked ranges each time. */
   #readyFrom = Infinity;
 
   get all(): readonly OffsetRange[] {
@@ -87,7 +90,7 @@ export class OffsetRanges {
     return this.#counts;
   }
 
-  /** Number of offsets. */
+  /** Number of offsets in all ranges. */
   get size(): number {
     return this.#size;
   }
@@ -103,7 +106,8 @@ export class OffsetRanges {
 
   /** Returns the index of the first range that ends after `offset`. */
   indexAt(offset: number): number {
-    let [low, high] = [0, this.#ranges.length];
+    let low = 0;
+    let high = this.#ranges.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#ranges[middle]!.end <= offset) low = middle + 1;
@@ -143,6 +147,7 @@ export class OffsetRanges {
   update(first: number, end: number, change: (part: OffsetRange) => OffsetRange | undefined): void {
     if (first >= end) return;
     const ranges = this.#ranges;
+    // The loop includes a neighbour on each side, because a changed part may join it.
     const low = Math.max(0, this.indexAt(first) - 1);
     const high = Math.min(ranges.length, this.indexAt(end) + 1);
     const next: OffsetRange[] = [];
@@ -163,6 +168,7 @@ export class OffsetRanges {
     ranges.splice(low, high - low, ...next);
   }
 
+  /** Adds the range to all counters (`sign` 1), or subtracts it (-1). */
   #count(range: OffsetRange, sign: 1 | -1): void {
     const size = sign * (range.end - range.first);
     const kind = kindOf(range);

@@ -1,10 +1,30 @@
-// One partition, as the members of one share group consume it. It keeps only the unfinished offsets below `endOffset`. All others below
-// it are finished, and those from it on were never delivered.
+// The delivery rules of a share partition: one partition as one share group consumes it (KIP-932). `SharePartition` is pure, with
+// no log, clock or network. On the partition's leader, a `LoadedPartition` (`broker/host/share/leader`) connects it to those.
+//
+// The leader locks each record for one member, who then accepts, releases or rejects it:
+//
+//   available --fetch--> acquired --accept------------------------------------------------> acknowledged
+//       ^                 |    |
+//       |    release, or  |    | reject, or the last allowed delivery fails
+//       |    lock expires |    |
+//       +---- delayed <---+    +--> archiving --dead letter is committed------------------> archived
+//            (back-off)
+//
+// A group without a back-off skips `delayed`, and one without a dead-letter topic skips `archiving`. An acknowledged or archived
+// record is *finished*. This class keeps only the unfinished offsets, so its memory does not grow with the backlog:
+//
+//        finished      |   unfinished (`#ranges`) and finished, mixed   |   never delivered
+//   -------------- startOffset ------------------------------------ #endOffset --------------> offsets
+//
+// Locks live only in memory. Other changes collect in `StateChanges`, and `beginWrite` hands them to the host. The host sends
+// them to the share coordinator (`../state/state-machine.ts`), and calls `commitWrite` when they are committed. The next leader
+// builds its `SharePartition` from that stored state.
 //
 // - A record has at most one owner, and only that owner can acknowledge it.
 // - The start offset is the first unfinished offset. It never falls.
-// - A change takes effect at once, and is stored by the next write. If a write fails, the host drops this object.
-// - The lock limit counts the unfinished records, and the finished ones until their write is committed.
+// - A change takes effect in memory at once, and is never undone. If a write fails, the host drops this object.
+// - The lock limit (`partitionMaxRecordLocks`) counts the unfinished records, and the finished ones until their write is
+//   committed.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -37,9 +57,9 @@ export interface StateWrite extends PartitionState {
   readonly deliveryCompleteCount: number;
 }
 
-/** Numbers of unfinished records. */
+/** The unfinished records of a share partition, counted by what they wait for. */
 export interface QueueDepth {
-  /** Includes the records beyond the lock limit, which the leader has not looked at. */
+  /** Records that wait only for a fetch. Includes those beyond the lock limit, which the leader has not looked at. */
   readonly ready: number;
   readonly locked: number;
   readonly waitingForBackoff: number;
@@ -51,7 +71,7 @@ export interface QueueDepth {
   readonly busyWorkers: number;
 }
 
-/** Numbers of records. */
+/** Counters for metrics: the records with each type of acknowledgement, and those whose lock has expired. */
 export type DeliveryCounts = Record<AcknowledgeType | 'expired', number>;
 
 const invalidState = (errorMessage: string): StateResult => ({
@@ -65,17 +85,20 @@ export class SharePartition {
   readonly #ranges = new OffsetRanges();
   readonly #counts: DeliveryCounts;
   #settings: DeliverySettings;
+  /** Undefined unless the group has order per key. */
   #keys: KeyOrder | undefined;
+  /** The first offset that this object does not track yet. Records from here on count as never delivered. */
   #endOffset: number;
+  /** The changes that the next write will store. */
   #changes = new StateChanges();
   /** The changes of the write in flight. */
   #writing: StateChanges | undefined;
   #writtenStartOffset: number;
-  /** Their state `archiving` is committed. */
+  /** Records whose dead letters may be written, because their state `archiving` is committed. */
   readonly #dead: DeadRange[] = [];
   #nextDeadline = Infinity;
 
-  /** `counts` gets the events of this partition. */
+  /** The partition increments `counts`. The caller owns these counters, so that they outlive a reload of the state. */
   constructor(stored: PartitionState, settings: DeliverySettings, counts: DeliveryCounts, now: number) {
     this.#settings = settings;
     this.#counts = counts;
@@ -87,7 +110,8 @@ export class SharePartition {
 
   #load(batch: StateBatch, now: number): void {
     const { deliveryCount, deliveryState: state } = batch;
-    const [first, end] = [Math.max(batch.firstOffset, this.#endOffset), batch.lastOffset + 1];
+    const first = Math.max(batch.firstOffset, this.#endOffset);
+    const end = batch.lastOffset + 1;
     if (first >= end) return;
     if (first > this.#endOffset) this.#ranges.append(undelivered(this.#endOffset, first));
     this.#endOffset = end;
@@ -95,7 +119,7 @@ export class SharePartition {
     const range = { ...undelivered(first, end), deliveryCount };
     if (state !== deliveryState.archiving) return this.#ranges.append(this.#delayed(range, now));
     this.#ranges.append({ ...range, state: 'archiving' });
-    // The cause is not stored.
+    // The stored state does not say why a record was given up. With deliveries left, a member must have rejected it.
     this.#dead.push({
       first,
       end,
@@ -117,7 +141,7 @@ export class SharePartition {
     return this.#ranges.all[0]?.first ?? this.#endOffset;
   }
 
-  /** Number of finished offsets from the start offset on. Its field has 32 bits. */
+  /** Number of finished offsets from the start offset on. It is capped, because its field in requests has 32 bits. */
   get deliveryCompleteCount(): number {
     return Math.min(this.#endOffset - this.startOffset - this.#ranges.size, 2 ** 31 - 1);
   }
@@ -131,7 +155,7 @@ export class SharePartition {
     return this.#nextDeadline;
   }
 
-  /** True if a new load of the stored state would lose nothing. */
+  /** True if the host can drop this object: it has no locks, no waiting dead letters and no uncommitted changes. */
   get isAtRest(): boolean {
     const { acquired, archiving } = this.#ranges.counts;
     return acquired + archiving === 0 && this.#writing === undefined && !this.hasChanges;
@@ -154,21 +178,21 @@ export class SharePartition {
     return Math.min(limit - this.#ranges.counts.acquired, share - this.#ranges.locksOf(owner));
   }
 
-  /** Returns the first offsets within the span that a member could acquire. */
+  /** Returns the first run of offsets from `from` up to `limit` that a member could acquire. */
   nextReady(from: number, limit: number): OffsetSpan | undefined {
     const next = this.#ranges.firstReady(from) ?? this.#newOffsets(from, limit);
     const end = Math.min(next?.end ?? 0, limit, this.#keys?.scannedOffset ?? Infinity);
     return next !== undefined && next.first < end ? { first: next.first, end } : undefined;
   }
 
-  /** With order per key, new offsets come only through `addKey`. */
+  /** Returns the never delivered offsets that fit under the lock limit. With order per key, only `addKey` admits those. */
   #newOffsets(from: number, limit: number): OffsetRange | undefined {
     const first = this.#endOffset;
     const end = Math.min(limit, first + this.#roomForNew);
     return this.#keys === undefined && from <= first && first < end ? undelivered(first, end) : undefined;
   }
 
-  /** Acquires ready offsets of one batch of the log. Returns true if there were any. The batches of a claim must ascend. */
+  /** Locks the ready offsets of one record batch for the claim. Returns true if there were any. Call it in offset order. */
   acquire(claim: Claim, { first, end }: OffsetSpan, now: number): boolean {
     const { recordsMax } = claim.terms;
     const known = Math.min(end, this.#keys?.scannedOffset ?? Infinity);
@@ -179,9 +203,9 @@ export class SharePartition {
     const isExact = claim.terms.isExact || this.#keys !== undefined;
     const room = Math.min(this.roomOf(claim.terms), isExact ? recordsMax - claim.size : Infinity);
     const before = claim.size;
-    // The rest of a batch would be sent again with all its bytes, so only the first batch is split.
-    const isSplit =
-      (fresh?.end ?? end) < end || parts.reduce((sum, part) => sum + part.end - part.first, 0) > room;
+    // A batch that is acquired only in part is sent again for its other records. So a claim splits only its first batch.
+    const isCutByLockLimit = (fresh?.end ?? end) < end;
+    const isSplit = isCutByLockLimit || parts.reduce((sum, part) => sum + part.end - part.first, 0) > room;
     if (isSplit && !isExact && before > 0) claim.isFull = true;
     for (const part of parts) {
       if (claim.isFull) break;
@@ -205,14 +229,15 @@ export class SharePartition {
     assert(this.#ranges.counts.acquired <= this.#settings.partitionMaxRecordLocks, 'too many locks');
   }
 
+  /** Makes sure that `nextDeadline` is not later than this deadline, and returns the deadline. */
   #deadlineAt(deadline: number): number {
     this.#nextDeadline = Math.min(this.#nextDeadline, deadline);
     return deadline;
   }
 
   /**
-   * These offsets have nothing to deliver: they are deleted, compacted, aborted or markers. A member that holds one of them can still
-   * acknowledge it, and a dead letter is still written.
+   * Archives offsets that have nothing to deliver: deleted, compacted or aborted records, and transaction markers. Locked records
+   * stay, so that their owner can acknowledge them. So do records that wait for their dead letter.
    */
   skip(first: number, end: number): void {
     this.#ranges.update(first, Math.min(end, this.#endOffset), (part) =>
@@ -234,17 +259,18 @@ export class SharePartition {
     return this.#roomForNew > 0 ? this.#endOffset : undefined;
   }
 
-  /** Gives the key of the record at `scanOffset`. Undefined is the null key, which has no order. */
+  /** Takes the key hash of the record at `scanOffset`. A record without a key (undefined) waits for no other record. */
   addKey(offset: number, key: number | undefined): void {
     assert(this.#keys !== undefined && offset === this.scanOffset, 'a key was added out of order');
     this.#keys.scannedOffset = offset + 1;
     const isBlocked = key !== undefined && this.#keys.add(offset, key);
-    if (offset === this.#endOffset)
-      this.#ranges.append({ ...undelivered(offset, ++this.#endOffset), isBlocked });
-    else if (isBlocked) this.#ranges.update(offset, offset + 1, (part) => ({ ...part, isBlocked }));
+    if (offset === this.#endOffset) {
+      this.#endOffset++;
+      this.#ranges.append({ ...undelivered(offset, this.#endOffset), isBlocked });
+    } else if (isBlocked) this.#ranges.update(offset, offset + 1, (part) => ({ ...part, isBlocked }));
   }
 
-  /** Applies all batches, which must be valid. Or returns an error, and changes nothing. */
+  /** Applies all acknowledgements, or returns an error and applies none. The batches must have passed `batchesProblem`. */
   acknowledge(owner: string, batches: readonly AcknowledgementBatch[], now: number): StateResult | undefined {
     for (const { firstOffset, lastOffset } of batches) {
       const refusal = this.#ownerRefusal(owner, firstOffset, lastOffset + 1);
@@ -287,6 +313,7 @@ export class SharePartition {
     }
   }
 
+  /** Notes the final state for the next write. Returns undefined, which makes `OffsetRanges.update` remove the range. */
   #finished(part: OffsetRange, state: number): undefined {
     this.#changes.add(part, state, part.deliveryCount);
     this.#changes.finished.push(part);
@@ -294,13 +321,14 @@ export class SharePartition {
     return undefined;
   }
 
-  /** A delivery has ended without success. */
+  /** Handles a failed delivery, such as a release or an expired lock. The records are retried up to the delivery count limit. */
   #failed(part: OffsetRange, now: number): OffsetRange | undefined {
     if (part.deliveryCount >= this.#settings.deliveryCountLimit) return this.#givenUp(part, false);
     this.#changes.add(part, deliveryState.available, part.deliveryCount);
     return this.#delayed(part, now);
   }
 
+  /** Starts the back-off before the next delivery, if the group has one. It doubles with each delivery. */
   #delayed(part: OffsetRange, now: number): OffsetRange {
     const { backoffMs, backoffMaxMs } = this.#settings;
     if (backoffMs === 0 || part.deliveryCount === 0)
@@ -309,6 +337,7 @@ export class SharePartition {
     return { ...part, state: 'delayed', deadline: this.#deadlineAt(now + waitMs) };
   }
 
+  /** Ends the deliveries of the records. With a dead-letter topic, they stay unfinished until `archive` is called. */
   #givenUp(part: OffsetRange, isRejected: boolean): OffsetRange | undefined {
     if (this.#settings.deadLetters === undefined) return this.#finished(part, deliveryState.archived);
     const { first, end, deliveryCount } = part;
@@ -318,15 +347,16 @@ export class SharePartition {
   }
 
   /**
-   * Releases the records of a member whose session has ended. It may not have seen them, so the delivery does not count. But with dead
-   * letters, a lost connection counts: the record may have crashed the member, and nothing is lost if it is given up.
+   * Releases the records of a member whose session has ended. The member may not have seen them, so the delivery does not count.
+   * It does count after a lost connection (`isLost`) in a group with a dead-letter topic. The record may have crashed the member,
+   * and its dead letter remains if it is given up.
    */
   releaseAll(owner: string, isLost: boolean, now: number): void {
     if (this.#ranges.locksOf(owner) === 0) return;
-    const counts = isLost && this.#settings.deadLetters !== undefined;
+    const countsAsFailure = isLost && this.#settings.deadLetters !== undefined;
     this.#ranges.update(0, this.#endOffset, (part) => {
       if (part.state !== 'acquired' || part.delivery!.owner !== owner) return part;
-      if (counts) return this.#failed(part, now);
+      if (countsAsFailure) return this.#failed(part, now);
       return { ...part, state: 'available', deliveryCount: part.deliveryCount - 1, deadline: Infinity };
     });
   }
@@ -351,7 +381,7 @@ export class SharePartition {
     return this.#dead;
   }
 
-  /** The first `count` records of `dead` need no dead letter any more. */
+  /** Finishes the first `count` records of `dead`. Their dead letters are committed, or the group no longer wants any. */
   archive(count: number): void {
     for (let left = count; left > 0; ) {
       const range = this.#dead[0]!;
@@ -370,7 +400,7 @@ export class SharePartition {
     return this.#changes.batches.length > 0;
   }
 
-  /** Returns all changes since the last write. */
+  /** Returns the changes since the last write. Only one write may be in flight, so `commitWrite` must come before the next call. */
   beginWrite(): StateWrite {
     const { startOffset } = this;
     assert(this.#writing === undefined, 'two state writes are in flight');
@@ -384,7 +414,7 @@ export class SharePartition {
     return { startOffset, stateBatches, deliveryCompleteCount: this.deliveryCompleteCount };
   }
 
-  /** The write in flight is committed. */
+  /** Starts what has waited for the commit of the write: dead letters, and the next record of each finished key. */
   commitWrite(): void {
     assert(this.#writing !== undefined, 'no state write is in flight');
     const { finished, dead } = this.#writing;

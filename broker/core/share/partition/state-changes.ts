@@ -1,4 +1,4 @@
-// The changes of a share partition that one state write stores.
+// The changes of a share partition that go to the share coordinator in one WriteShareGroupState request.
 
 import type { StateBatch } from '../state/share-state.ts';
 import type { OffsetSpan } from './offset-ranges.ts';
@@ -6,16 +6,21 @@ import type { OffsetSpan } from './offset-ranges.ts';
 /** Records that wait for their dead letters. */
 export interface DeadRange extends OffsetSpan {
   readonly deliveryCount: number;
-  /** False: they have used all their deliveries. */
+  /** True if a member has rejected the records. False if they have reached the delivery count limit. */
   readonly isRejected: boolean;
 }
 
 export class StateChanges {
-  /** In the order of the changes. Of two batches with the same offset, the later one wins the merge of the coordinator. */
+  /**
+   * The new states, in the order of the changes. An offset may occur twice. The coordinator then keeps the higher delivery count
+   * or state, which is the later change.
+   */
   readonly batches: StateBatch[] = [];
-  /** The ranges that have finished, and the number of their offsets. */
+  /** The ranges that were acknowledged or archived. With order per key, the commit unblocks the next records of their keys. */
   readonly finished: OffsetSpan[] = [];
+  /** Number of offsets in `finished`. */
   finishedCount = 0;
+  /** Records that have become `archiving`. Their dead letters are written after the commit. */
   readonly dead: DeadRange[] = [];
 
   add({ first, end }: OffsetSpan, state: number, deliveryCount: number): void {

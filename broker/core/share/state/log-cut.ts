@@ -1,8 +1,9 @@
-// Adapts the state of a share partition to a log that has lost its end, by an unclean election, a restore or a power cut. New records get the
-// lost offsets, so the group must not count these offsets as finished.
+// Adapts the state of a share partition to a log that was *cut*: it has lost its end by an unclean election, a restore or a power
+// failure. New records get the lost offsets, so the group must not count these offsets as finished.
 //
-// The state refers to the log of the last leader that has read it. The log of a new leader agrees with that log up to the offset at which
-// a later leader epoch begins (KIP-101). After a clean election, the state ends at or below that offset, and nothing changes.
+// The state refers to the log of the last leader that has read it. The log of a new leader agrees with that log up to the offset
+// at which a later leader epoch begins (KIP-101). After a clean election, the state ends at or below that offset, and nothing
+// changes.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { ShareSnapshotValue } from '../../../../common/protocol/generated/record/share-snapshot-value.ts';

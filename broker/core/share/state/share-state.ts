@@ -1,9 +1,13 @@
-// The stored state of a share partition, and the five operations on it. The fields are those of Kafka's requests and responses.
+// The state of a share partition that the share coordinator stores, and the five operations on it: initialize, read, write,
+// delete and read a summary. The fields are those of Kafka's requests and responses, such as WriteShareGroupState.
+//
+// Two epochs fence outdated writers. The *leader epoch* is that of the last partition leader that has read the state. The *state
+// epoch* is the epoch that the group had when it initialized or reset the state.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { UnknownTag } from '../../../../common/protocol/reader.ts';
 
-/** May have the tagged fields of `state-tags.ts`. */
+/** A request or record that may have the tagged fields of `state-tags.ts`. */
 export interface Tagged {
   readonly unknownTags?: readonly UnknownTag[];
 }
@@ -15,6 +19,7 @@ export interface SharePartitionKey {
   readonly partition: number;
 }
 
+/** Kafka's codes for the state of a record. Their order matters: at the same delivery count, the higher code wins a merge. */
 export const deliveryState = {
   available: 0,
   acquired: 1,
@@ -23,7 +28,7 @@ export const deliveryState = {
   archived: 4,
 } as const;
 
-/** Offsets with the same state and count. Both ends are included. */
+/** Consecutive offsets with the same state and delivery count. Both ends are included. This is not a record batch of the log. */
 export interface StateBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
@@ -31,7 +36,7 @@ export interface StateBatch {
   readonly deliveryCount: number;
 }
 
-/** The start offset until the leader has applied `share.auto.offset.reset`. */
+/** The start offset of a share partition whose leader has not applied `share.auto.offset.reset` yet. */
 export const uninitializedOffset = -1;
 
 export interface InitializeStateCommand extends SharePartitionKey {
@@ -48,7 +53,7 @@ export type DeleteStateCommand = SharePartitionKey & Tagged;
 export interface WriteStateCommand extends SharePartitionKey {
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
-  /** -1: unchanged. */
+  /** -1 keeps the stored start offset. */
   readonly startOffset: number;
   /** Number of finished offsets from the start offset on (KIP-1226). -1: unknown. */
   readonly deliveryCompleteCount: number;
@@ -86,7 +91,7 @@ export type StateOperation = keyof StateOperations;
 export type StateCommand<Name extends StateOperation> = StateOperations[Name]['command'];
 export type StateResponse<Name extends StateOperation> = StateOperations[Name]['response'];
 
-/** The result of any operation that has failed. */
+/** Builds the result of a failed operation. It has the fields of all five responses, so it fits each of them. */
 export const stateFailure = (
   errorCode: number,
   errorMessage: string | null = null,

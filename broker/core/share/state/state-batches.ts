@@ -1,11 +1,15 @@
-// Merges the batches of a write into the stored ones. For each offset, the higher delivery count wins, and then the higher state. So the
-// order of writes does not matter, and a late or repeated write is harmless.
+// Merges the state batches of a write into the stored ones. For each offset, the higher delivery count wins, and at equal counts
+// the higher state. So the order of writes does not matter, and a late or repeated write is harmless.
 
 import { deliveryState, type StateBatch } from './share-state.ts';
 
-/** Above this number of batches, finished neighbours become one batch. One unfinished record could otherwise keep millions. */
+/**
+ * Above this number of batches, adjacent finished ones are joined, even if their counts differ. Otherwise one unfinished record
+ * could hold the start offset back while millions of batches collect after it.
+ */
 export const exactBatchesMax = 1_000;
 
+/** Of two batches with the same offset, the one with the higher rank wins. */
 const rankOf = (batch: StateBatch): number => batch.deliveryCount * 256 + batch.deliveryState;
 
 export const isFinished = ({ deliveryState: state }: StateBatch): boolean =>
@@ -18,14 +22,17 @@ const partOf = (batch: StateBatch, firstOffset: number, lastOffset: number): Sta
   deliveryCount: batch.deliveryCount,
 });
 
-/** Both lists and the result are sorted and have no overlaps. Offsets below `startOffset` are dropped. */
+/** Merges two lists by rank, and drops offsets below `startOffset`. Both lists and the result are sorted and have no overlaps. */
 function overlay(
   left: readonly StateBatch[],
   right: readonly StateBatch[],
   startOffset: number,
 ): StateBatch[] {
   const merged: StateBatch[] = [];
-  let [inLeft, inRight, next] = [0, 0, startOffset];
+  let inLeft = 0;
+  let inRight = 0;
+  // The first offset that is not merged yet.
+  let next = startOffset;
   for (;;) {
     while (inLeft < left.length && left[inLeft]!.lastOffset < next) inLeft++;
     while (inRight < right.length && right[inRight]!.lastOffset < next) inRight++;
@@ -36,8 +43,9 @@ function overlay(
     const otherFirst = Math.max(next, other?.firstOffset ?? Infinity);
     const isOne = oneFirst === otherFirst ? rankOf(one!) >= rankOf(other!) : oneFirst < otherFirst;
     const winner = isOne ? one! : other!;
-    const [first, laterFirst] = isOne ? [oneFirst, otherFirst] : [otherFirst, oneFirst];
-    // The winner holds until the other batch begins. If both begin here, it holds until its own end or that of the other one.
+    const first = isOne ? oneFirst : otherFirst;
+    const laterFirst = isOne ? otherFirst : oneFirst;
+    // The winner applies until it ends or the other batch begins. If both begin at `first`, it applies until either one ends.
     const last =
       first === laterFirst
         ? Math.min(one!.lastOffset, other!.lastOffset)
@@ -51,7 +59,7 @@ function overlay(
   }
 }
 
-/** Takes batches in any order, also overlapping ones. The result has no reference to them. */
+/** Sorts and merges batches that may overlap. The result has copies, so the stored state keeps no object of a request alive. */
 function sorted(batches: readonly StateBatch[], startOffset: number): StateBatch[] {
   if (batches.length <= 1) return batches.map((one) => partOf(one, one.firstOffset, one.lastOffset));
   const half = batches.length >> 1;
@@ -62,7 +70,7 @@ function sorted(batches: readonly StateBatch[], startOffset: number): StateBatch
   );
 }
 
-/** No count and no state falls, and finished records stay finished. */
+/** Joins adjacent finished batches. The joined batch gets the higher count and the higher state, so that neither ever falls. */
 function joinFinished(batches: readonly StateBatch[]): StateBatch[] {
   const joined: StateBatch[] = [];
   for (const batch of batches) {
@@ -79,7 +87,7 @@ function joinFinished(batches: readonly StateBatch[]): StateBatch[] {
   return joined;
 }
 
-/** `stored` is an earlier result. The result is sorted, has no overlaps, and has no offset below `startOffset`. */
+/** `stored` must be a result of this function. The result is sorted, has no overlaps, and has no offset below `startOffset`. */
 export function mergeBatches(
   stored: readonly StateBatch[],
   written: readonly StateBatch[],
@@ -90,8 +98,10 @@ export function mergeBatches(
 }
 
 /**
- * Drops the offsets that are finished in `stored`. Both lists are results of a merge. After a reload, a leader counts deliveries again
- * from the stored number. So a write from before the reload can have a higher count than the acknowledgement that it would replace.
+ * Returns `written` without the offsets that are finished in `stored`. Both lists must be results of `mergeBatches`.
+ *
+ * The merge alone would not keep a record finished. After a reload, a leader counts deliveries again from the stored count. So a
+ * delayed write from before the reload can have a higher count than the acknowledgement, and would replace it.
  */
 export function withoutFinished(written: readonly StateBatch[], stored: readonly StateBatch[]): StateBatch[] {
   const finished = stored.filter(isFinished);

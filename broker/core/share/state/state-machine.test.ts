@@ -25,7 +25,8 @@ const accepted = (firstOffset: number, lastOffset: number): StateBatch => ({
 const nameOf = ({ errorCode }: StateResult): string => errorName(errorCode);
 
 function decoded(record: StateRecord): StateRecord {
-  const [keyWriter, value] = [new Writer(), new Writer()];
+  const keyWriter = new Writer();
+  const value = new Writer();
   writeStateKey(keyWriter, record);
   const hasValue = writeStateValue(value, record);
   return readStateRecord(new Reader(keyWriter.toBytes()), hasValue ? new Reader(value.toBytes()) : null)!;

@@ -1,8 +1,10 @@
-// The share coordinator of one partition of `__share_group_state`, as a replicated machine (`common/base/machine.ts`).
+// The share coordinator of one partition of `__share_group_state`, as a replicated machine (`common/base/machine.ts`). For each
+// of its share partitions, it stores the start offset, and the state and delivery count of later records.
 //
-// Only `initialize` changes the state epoch, and only `read` raises the leader epoch. The start offset falls only by `initialize`, or by the
-// first `read` of a leader whose log was cut (`log-cut.ts`). Each successful operation except `readSummary` has a record, even if nothing
-// changes. So a coordinator that was replaced cannot confirm it.
+// - Only `initialize` changes the state epoch, and only `read` raises the leader epoch.
+// - The start offset falls only by `initialize`, or by the first `read` of a leader whose log was truncated (`log-cut.ts`).
+// - Each successful operation except `readSummary` writes a record, even if nothing changes. A coordinator that was replaced
+//   cannot commit that record, so it cannot confirm the operation from outdated state.
 
 import type { Offset, TopicId, WallMs } from '../../../../common/base/brand.ts';
 import type { Decision, ReplicatedMachine } from '../../../../common/base/machine.ts';
@@ -31,9 +33,15 @@ import { deletedEpochField, initialOffsetField, logHistoryField, offsetsEpochFie
 import { commandProblem } from './state-validation.ts';
 
 export type StateCommands = StateOperations & {
-  /** Writes new snapshots. Those of partitions that no longer exist are tombstones. */
+  /**
+   * Writes a new snapshot of each share partition, so that older records can be pruned. A partition that no longer exists gets a
+   * tombstone.
+   */
   readonly rewrite: { readonly command: readonly SharePartitionKey[]; readonly response: null };
-  /** Takes the log end offset. Returns the offset below which a load needs no record. */
+  /**
+   * Returns the offset of the oldest current snapshot: a load needs no record below it. The command is the log end offset, which
+   * is the result if there is no state.
+   */
   readonly firstNeeded: { readonly command: Offset; readonly response: Offset };
   readonly expire: { readonly command: undefined; readonly response: undefined };
 };
@@ -49,7 +57,7 @@ interface Entry {
   /** The last snapshot is at this offset of the log, or shortly after it. */
   readonly snapshotOffset: Offset;
   state: ShareSnapshotValue;
-  /** Since the last snapshot. */
+  /** Number of update records since the last snapshot. */
   updates: number;
 }
 
@@ -86,7 +94,10 @@ function updated(state: ShareSnapshotValue, update: ShareUpdateValue): ShareSnap
   };
 }
 
-/** The count belongs to a start offset. While that stays, the count only grows. */
+/**
+ * Returns the `deliveryCompleteCount` after a write. The count is relative to the start offset, so a write with a higher start
+ * offset replaces it. A late write with a lower one is ignored. Otherwise the count only grows.
+ */
 function completeCountAfter(
   state: ShareSnapshotValue,
   { startOffset, deliveryCompleteCount }: WriteStateCommand,
@@ -96,7 +107,10 @@ function completeCountAfter(
   return isLate ? state.deliveryCompleteCount : Math.max(state.deliveryCompleteCount, deliveryCompleteCount);
 }
 
-/** Returns the state for the log of this leader, if an update cannot express it: offsets are dropped, or the state lacks its tagged field. */
+/**
+ * Returns a new snapshot if a read must change more than an update record can express, or else undefined. That is the case if the
+ * leader's log has lost offsets of the state, or if the state has no valid `offsetsEpochField` yet.
+ */
 function adaptedToLog(
   state: ShareSnapshotValue,
   command: ReadStateCommand,
@@ -107,7 +121,8 @@ function adaptedToLog(
   const { leaderEpoch } = command;
   const next = { ...state, leaderEpoch, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: now };
   const offsetsEpoch = offsetsEpochField.in(command, state);
-  // A reset by Kafka or an older release keeps an old leader epoch, although its offset is from a later log. So this read drops nothing.
+  // Without the field, a truncation cannot be detected: a reset by Kafka or an older release keeps an old leader epoch, although
+  // its offset is from a later log. So this read only adds the field, and drops nothing.
   if (offsetsEpoch === undefined) {
     const field = offsetsEpochField.of(command, state.stateEpoch, leaderEpoch);
     const tags = [...(state.unknownTags ?? []).filter(({ tag }) => tag !== field.tag), field];
@@ -119,7 +134,7 @@ function adaptedToLog(
 
 export class ShareStateMachine implements ReplicatedMachine<StateCommands, StateRecord> {
   readonly #config: StateMachineConfig;
-  /** By coordinator key, in the order of their last snapshots. */
+  /** The share partitions by coordinator key. `firstNeeded` relies on their order: the one with the oldest snapshot is first. */
   readonly #entries = new Map<string, Entry>();
 
   readonly #deciders: {
@@ -221,7 +236,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     return { records: [snapshotOf(command, state)], response: success };
   }
 
-  /** The network may deliver a copy of a deletion after the group has begun to use the partition again. */
+  /** Refuses a deletion that is older than the state: a delayed copy may arrive after the group has begun to use the partition again. */
   #delete(command: DeleteStateCommand): Decided<StateResult> {
     const entry = this.#entries.get(coordinatorKeyOf(command));
     const deletedEpoch = deletedEpochField.in(command) ?? Infinity;
@@ -269,7 +284,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
     return { ...success, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount };
   }
 
-  /** An update, or a snapshot after enough updates. */
+  /** Returns the record that stores a change: an update, or a full snapshot after `updatesPerSnapshot` updates. */
   #recordOf({ key, state, updates }: Entry, change: Change, now: WallMs): StateRecord {
     const { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = state;
     const value = {
@@ -306,7 +321,7 @@ export class ShareStateMachine implements ReplicatedMachine<StateCommands, State
       return;
     }
     const entry = this.#entries.get(name);
-    // The snapshot of this update was pruned. So a later snapshot or tombstone follows.
+    // The snapshot before this update was pruned. A later snapshot or tombstone follows in the log, so the update is not needed.
     if (entry === undefined) return;
     entry.state = updated(entry.state, value);
     entry.updates++;

@@ -28,7 +28,7 @@ export type StateRecord =
 const typeCode = { snapshot: 0, update: 1 } as const;
 const version = 0;
 
-/** The keys of both types have the same fields. */
+/** The keys of snapshots and updates have the same fields, so one codec writes both. */
 export function writeStateKey(writer: Writer, { type, key }: StateRecord): void {
   writer.int16(typeCode[type]);
   writeShareSnapshotKey(writer, key, version);

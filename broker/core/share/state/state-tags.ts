@@ -1,12 +1,12 @@
 // The tagged fields that Caudal adds to the requests and records of share state. Apache Kafka and older releases skip them.
 //
-//   partition of ReadShareGroupState     10000  the leader epochs of the leader's log
-//   partition of DeleteShareGroupState   10000  state epoch i32: a state with a later epoch stays
-//   ShareSnapshot                        10000  leader epoch i64: the offsets refer to the log of this leader, or of a later one that has read them
-//                                        10001  offset i64: the start offset with which the state epoch began
+//   partition of ReadShareGroupState     10000  `logHistoryField`
+//   partition of DeleteShareGroupState   10000  `deletedEpochField` (i32)
+//   ShareSnapshot                        10000  `offsetsEpochField` (i64)
+//                                        10001  `initialOffsetField` (i64)
 //
-// Each field of a snapshot ends with a checksum (i32) of its value and its share partition. Release 0.1.0 writes unknown fields back from a
-// read buffer that it has used again, so they may have any content after a rollback.
+// Each field of a snapshot ends with a checksum (i32) of its value, its share partition and its state epoch. Release 0.1.0 writes
+// unknown fields back from a read buffer that it has reused. So after a rollback to that release, they may have any content.
 
 import type { LeaderEpoch, Offset } from '../../../../common/base/brand.ts';
 import { murmur2 } from '../../../../common/base/hash/murmur2.ts';
@@ -17,8 +17,9 @@ import { Writer } from '../../../../common/protocol/writer.ts';
 import { coordinatorKeyOf, type SharePartitionKey, type Tagged } from './share-state.ts';
 
 interface TaggedField<Value> {
+  /** Encodes the value, for the `unknownTags` of a message. */
   of(value: Value): UnknownTag;
-  /** Undefined if the field is missing or too short. */
+  /** Decodes the field from a message. Returns undefined if it is missing or too short. */
   in(message: Tagged): Value | undefined;
 }
 
@@ -59,11 +60,13 @@ const readEpochs = (reader: Reader): EpochStart[] =>
     startOffset: reader.int64() as Offset,
   }));
 
+/** The leader epochs of the leader's log, with their first offsets. The coordinator detects a truncation with them (`log-cut.ts`). */
 export const logHistoryField: TaggedField<readonly EpochStart[]> = taggedField<readonly EpochStart[]>(
   10_000,
   writeEpochs,
   readEpochs,
 );
+/** The group epoch at a deletion. A state with a higher state epoch stays, so a delayed request cannot delete a newer state. */
 export const deletedEpochField: TaggedField<number> = taggedField(
   10_000,
   (writer, epoch) => writer.int32(epoch),
@@ -97,5 +100,7 @@ function snapshotField(tag: number): SnapshotField {
   };
 }
 
+/** The leader epoch of the log to which the offsets of the state refer. If a later leader has read the state, they refer to its log. */
 export const offsetsEpochField: SnapshotField = snapshotField(10_000);
+/** The start offset with which the state epoch began. It identifies a repeated initialization after the start offset has moved. */
 export const initialOffsetField: SnapshotField = snapshotField(10_001);
