@@ -58,7 +58,7 @@ const bugs: readonly PlantedBug[] = [
   {
     name: '6: a leader delivers records above the high watermark',
     file: `${leader}/share-log.ts`,
-    find: 'this.isCommitted ? leader.lastStableOffset : leader.highWatermark',
+    find: 'this.isReadCommitted ? leader.lastStableOffset : leader.highWatermark',
     replace:
       'leader.lastStableOffset < leader.highWatermark ? leader.lastStableOffset : leader.stored.log.writtenOffset',
     expects: /is delivered before it is committed/,

@@ -140,7 +140,8 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   readonly #idle: IdleTargets<Target> | undefined;
   #resolve: ((results: FetchResult[]) => void) | undefined;
   #deadline = Infinity;
-  #bucket = 0;
+  /** The timer slot of this fetch in `RequestDeadlines`, which is needed to remove it there. */
+  #deadlineSlot = 0;
   #parked = false;
   #checkScheduled = false;
   /** The deadline is near, because a follower does not know the high watermark or the log start offset. */
@@ -261,9 +262,9 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
     const { clock, deadlines } = this.#dependencies;
     const at = monotonicAdd(clock.monotonic(), waitMs);
     if (at >= this.#deadline) return;
-    if (this.#deadline < Infinity) deadlines.remove(this, this.#bucket);
+    if (this.#deadline < Infinity) deadlines.remove(this, this.#deadlineSlot);
     this.#deadline = at;
-    this.#bucket = deadlines.add(this, at);
+    this.#deadlineSlot = deadlines.add(this, at);
   }
 
   /**
@@ -286,7 +287,7 @@ export class DelayedFetch<Target extends FetchTarget = FetchTarget> implements W
   #unpark(): boolean {
     if (!this.#parked) return false;
     this.#parked = false;
-    this.#dependencies.deadlines.remove(this, this.#bucket);
+    this.#dependencies.deadlines.remove(this, this.#deadlineSlot);
     for (const { partition } of this.#targets) partition.fetches.remove(this);
     return true;
   }

@@ -20,12 +20,12 @@ export interface BacklogDependencies
   readonly describe: (key: SharePartitionKey) => Promise<QueueStatus | StateResult>;
 }
 
-/** The status of other groups waits for this one, and the operator gives a request 10 s. */
+/** The timeout is short, because the status of other groups waits for this one, and the operator gives the whole request 10 s. */
 const timeoutMs = 3_000;
 
 type Depth = Omit<QueueStatus, 'startOffset' | 'members'>;
 
-/** Resolves to the progress of each partition, in their order. */
+/** Resolves to the progress of each partition, in the order of `places`. */
 export async function progressOf(
   dependencies: BacklogDependencies,
   groupId: string,
@@ -60,7 +60,8 @@ export async function progressOf(
   await Promise.race([Promise.all(lookups), timeout]);
   timer.cancel();
   return places.map((place) => {
-    const [startOffset, depth] = [startOffsets.get(place), depths.get(place)];
+    const startOffset = startOffsets.get(place);
+    const depth = depths.get(place);
     if (startOffset === undefined) return { startOffset, backlog: undefined };
     return {
       startOffset: startOffset < 0 ? undefined : startOffset,
@@ -69,6 +70,7 @@ export async function progressOf(
   });
 }
 
+/** Asks another broker for the unfinished records of partitions that it leads. Partitions that fail are left out. */
 async function depthsAt(
   peers: BrokerPeers,
   leader: BrokerId,

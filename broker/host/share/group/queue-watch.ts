@@ -1,5 +1,6 @@
-// Keeps the metrics of queues without workers alive. A leader measures a share partition only while it is loaded, and only the group
-// coordinator knows which ones exist. So the coordinator describes them regularly, which makes their leaders load them.
+// Keeps the metrics of share groups without members up to date. A leader measures a share partition only while it is loaded, and
+// only the group coordinator knows which share partitions exist. So the coordinator describes them all in periodic rounds, which
+// makes their leaders load them.
 
 import type { BrokerId, TopicId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
@@ -27,7 +28,7 @@ export interface QueueWatchOptions {
   readonly describeHere: (key: SharePartitionKey) => Promise<boolean>;
 }
 
-/** Well below the time after which a leader drops an idle share partition. */
+/** The pause between two rounds. It is well below `shareLimits.idlePartitionMs`, after which a leader drops an unused share partition. */
 const pauseMs = 30_000;
 const timeoutMs = 10_000;
 
@@ -36,7 +37,7 @@ export class QueueWatch {
   #isRunning = false;
   #isStopped = false;
   #timer: TimerHandle | undefined;
-  /** The partitions that their leader did not describe in the last round. */
+  /** Number of partitions that their leader did not describe in the last round. */
   unmeasured = 0;
 
   constructor(options: QueueWatchOptions) {
@@ -58,7 +59,8 @@ export class QueueWatch {
     const { groups, timers } = this.#options;
     const all = [...groups.shards()].flatMap(({ machine }) => [...(machine?.shareGroups() ?? [])]);
     this.#isRunning = all.length > 0;
-    // A leader that hangs must not cost its timeout for each group.
+    // Leaders that have failed to respond are skipped for the rest of the round. Otherwise each group would wait for the timeout
+    // again.
     const silent = new Set<BrokerId>();
     let unmeasured = 0;
     for (const group of all) {
@@ -84,17 +86,11 @@ export class QueueWatch {
     const here = places
       .filter(({ isHere }) => isHere)
       .map(async ({ topicId, partition }) => Number(await describeHere({ groupId, topicId, partition })));
-    const elsewhere = Array.from(
-      Map.groupBy(
-        places.filter(({ isHere }) => !isHere),
-        ({ leaderId }) => leaderId,
-      ),
-      ([leaderId, led]) => this.#ask(leaderId, groupId, led, silent),
-    );
-    return (await Promise.all([...here, ...elsewhere])).reduce(
-      (left, described) => left - described,
-      places.length,
-    );
+    const ledElsewhere = places.filter(({ isHere }) => !isHere);
+    const byLeader = Map.groupBy(ledElsewhere, ({ leaderId }) => leaderId);
+    const elsewhere = Array.from(byLeader, ([leaderId, led]) => this.#ask(leaderId, groupId, led, silent));
+    const describedCounts = await Promise.all([...here, ...elsewhere]);
+    return describedCounts.reduce((left, described) => left - described, places.length);
   }
 
   /** Returns the number of partitions that the leader has described. */

@@ -1,5 +1,8 @@
-// Resets of share groups that an administrator requests. Members of a share group cannot be fenced at the leaders, so the group must be
-// empty. The partitions are reset one by one. The id of the reset is stored after the last one, so a reset that has failed halfway is repeated.
+// Resets the start offsets of a share group for the admin API. Partition leaders cannot fence the members of a share group, so
+// the group must be empty.
+//
+// Each partition is reset on its own, so a reset can fail halfway. The id of the reset is stored only when all have succeeded. A
+// retry with the same id therefore repeats a partial reset, and skips a complete one.
 
 import {
   ControlRefusal,
@@ -42,7 +45,7 @@ export async function resetShareGroup(
   const { groupId } = group;
   const { dryRun, id } = request;
   if (!dryRun && id !== undefined && id === group.topics.lastResetId) {
-    // The worker responds when the id is committed.
+    // The id in memory may not be committed yet. So the response goes through the worker, behind the job that stores the id.
     const result = await stateWorker.reset(groupId, [], id);
     const isDone = !Array.isArray(result) && result.errorCode === errorCode.NONE;
     return isDone ? alreadyDone : refusalOf(groupId, errorCode.COORDINATOR_NOT_AVAILABLE);

@@ -1,4 +1,4 @@
-// Reads the progress of share groups from the share coordinators.
+// Reads the start offsets of share groups from the share coordinators.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
@@ -13,7 +13,7 @@ export interface SummaryDependencies {
   readonly clock: Clock;
 }
 
-/** Less than the time for which another broker waits for the response. */
+/** Retries end after this time. Another broker may wait for the result, and its timeout is longer. */
 const waitMs = 2_000;
 
 export function summaryOf(

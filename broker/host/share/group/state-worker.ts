@@ -1,8 +1,9 @@
-// Initializes and deletes the state of share partitions for the groups of this coordinator. The machine says what must be done
-// (`core/group/share/share-state-work.ts`).
+// Initializes and deletes the state of share partitions at the share coordinators, for the groups that this broker coordinates.
+// The group machine decides what must be done (`broker/core/group/share/share-state-work.ts`).
 //
-// - The jobs of one group run one after the other, because calls to a share coordinator that overlap have no order.
-// - A job calls a share coordinator only after its reason is committed, and gives up when the machine of its group is replaced.
+// - The jobs of one group run one after the other, because concurrent calls to a share coordinator may take effect in any order.
+// - A job calls a share coordinator only after the records that request the work are committed.
+// - A job gives up when the machine of its group is replaced, for example because another broker has become the coordinator.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
@@ -35,8 +36,9 @@ const isDone = ({ errorCode: code }: StateResult): boolean => code === errorCode
 
 export class StateWorker {
   readonly #dependencies: StateWorkerDependencies;
-  /** The last job of each group that has one. */
+  /** The last queued job of each group. The next job of that group waits for it. */
   readonly #jobs = new Map<string, Promise<unknown>>();
+  /** The groups for which `#workUntilDone` runs. */
   readonly #working = new Set<string>();
   readonly #resetting = new Set<string>();
 
@@ -48,7 +50,7 @@ export class StateWorker {
     if (!this.#working.has(groupId) && this.#hasWork(groupId)) void this.#workUntilDone(groupId);
   }
 
-  /** No member may join then: it would get records of the old state. */
+  /** True while a reset of the group runs. No member may join then, because it would get records by the old state. */
   isResetting(groupId: string): boolean {
     return this.#resetting.has(groupId);
   }
@@ -69,7 +71,9 @@ export class StateWorker {
           groupId,
           error: errorName(code),
         });
-      await sleep(timers, Math.min(retryMsMax, retryMs * 2 ** failures++));
+      const backoffMs = Math.min(retryMsMax, retryMs * 2 ** failures);
+      failures++;
+      await sleep(timers, backoffMs);
     }
     this.#working.delete(groupId);
   }
@@ -87,7 +91,7 @@ export class StateWorker {
     return result;
   }
 
-  /** Tries once to do all work of the group. Resolves to the first error code. */
+  /** Tries once to do all pending work of the group. Resolves to the first error code, or NONE. */
   work(groupId: string): Promise<number> {
     const { groups } = this.#dependencies;
     return this.#enqueue(groupId, async (isWanted) => {
@@ -100,8 +104,8 @@ export class StateWorker {
   }
 
   /**
-   * Replaces the state of partitions. Resolves to the result of each, or to the error of the whole group. That error is NONE, and
-   * nothing changes, if the last complete reset had the id `resetId`.
+   * Sets new start offsets. Resolves to the results by topic and partition, or to one error code for the whole group. That code
+   * is NONE if the last complete reset already had the id `resetId`. Nothing changes then.
    */
   reset(
     groupId: string,
@@ -116,7 +120,8 @@ export class StateWorker {
         groups.machineOf(groupId)?.shareGroup(groupId)?.topics.lastResetId === resetId
       )
         return { errorCode: errorCode.NONE };
-      // The decision is made at once, but its response waits for the commit.
+      // Joins are refused from here on. The machine decides at once, and a member could otherwise join while the response waits
+      // for its commit.
       if ((groups.machineOf(groupId)?.anyGroup(groupId)?.members.size ?? 0) === 0)
         this.#resetting.add(groupId);
       const stateEpoch = await groups.ask(groupId, 'resetShares', { groupId, partitions });
@@ -136,8 +141,12 @@ export class StateWorker {
   }
 
   /**
-   * Resolves to the results by topic and partition. A new topic is reported only as a whole. Otherwise its other partitions would count as
-   * new partitions of a known topic, and start at their first record.
+   * Calls the share coordinators, and reports to the group machine what has succeeded. Resolves to the results by topic and
+   * partition.
+   *
+   * With `reported` set to 'whole topics', a topic is reported only if all its partitions have succeeded. Otherwise the failed
+   * ones would later count as new partitions of a known topic, and start at their first record instead of by
+   * `share.auto.offset.reset`.
    */
   async #run(
     groupId: string,

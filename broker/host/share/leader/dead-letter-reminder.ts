@@ -1,5 +1,6 @@
-// A new leader writes the waiting dead letters of a share partition when it loads the state. If the workers are gone, no fetch causes that
-// load. So the share coordinator asks for a description of the partition, which loads it too. After a failure, its next reminder follows.
+// Reminds leaders of records that wait for their dead letters. A new leader finds such records only when it loads the state, and
+// without members no fetch causes that load. So the broker of the share coordinator asks the leader to describe the partition,
+// which also loads it. Failures are ignored, because the coordinator repeats the reminder periodically.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
@@ -21,7 +22,7 @@ async function remindPeer(
   try {
     for (const [groupId, ofGroup] of Map.groupBy(keys, (key) => key.groupId)) {
       const request = { groupId, partitions: ofGroup.slice(0, shareLimits.describedPartitionsMax) };
-      // A broker of Apache Kafka lacks this API, and would close the connection.
+      // The call negotiates versions first. A broker of Apache Kafka lacks this API, and would close the connection.
       await peers?.call(to, describeSharePartitionsApi, { request, timeoutMs, negotiates: true });
     }
   } catch (error) {

@@ -1,5 +1,6 @@
-// Appends dead letters to their topic (KIP-1191), on this broker or on another one. The topic must have the prefix of the cluster, and
-// must allow dead letters. So the settings of a group cannot make the broker write to any other topic.
+// Appends dead letters to their topic (KIP-1191), on this broker or on another one. The name of the topic must have the
+// configured prefix, and the topic must have `errors.deadletterqueue.group.enable=true`. So the settings of a group cannot make
+// the broker write to any other topic.
 
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
 import { errorCode, errorName } from '../../../../common/protocol/error-codes.ts';
@@ -51,7 +52,7 @@ export interface LetterBatch {
   readonly hasAllKeys: boolean;
 }
 
-/** Resolves with undefined when the batch is committed, or else with the reason. */
+/** Resolves with undefined when the batch is committed, or else with the reason for the failure. */
 export async function appendLetters(
   dependencies: ShareLeaderDependencies,
   { topic, sourcePartition, bytes, hasAllKeys }: LetterBatch,
@@ -81,6 +82,7 @@ export async function appendLetters(
 const problemOf = (code: number): string | undefined =>
   code === errorCode.NONE ? undefined : errorName(code);
 
+/** Appends to a partition that this broker leads, like a Produce request with acks=all. Returns the error code. */
 function appendHere(
   { replicas }: ShareLeaderDependencies,
   leader: PartitionLeader,

@@ -1,5 +1,8 @@
-// Writes the dead letters of one share partition, with the headers of Kafka (KIP-1191). A record is archived only when its dead letter is
-// committed. A failed write is repeated without end, so a dead letter may exist twice.
+// Writes the dead letters of one share partition (KIP-1191). A dead letter reports a record that was rejected or has used all its
+// deliveries. It has Kafka's headers, and optionally a copy of the key and the value.
+//
+// A record is archived only when its dead letter is committed. A failed write is retried without limit, so a dead letter may
+// exist twice.
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { batchHeaderBytes, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
@@ -23,14 +26,14 @@ export interface DeadLettersOptions {
   readonly partition: SharePartition;
   readonly log: ShareLog;
   readonly counts: DeadLetterCounts;
-  /** Records were archived, or `advance` can try again. */
+  /** Called when records were archived, or when the back-off after a failure has ended. The listener calls `advance` again. */
   readonly onChange: () => void;
 }
 
 type DeadLetterSettings = NonNullable<ShareSettings['deadLetters']>;
 type RecordContent = Pick<KafkaRecord, 'key' | 'value'>;
 
-/** The contents of the records of one read, which ends at `end`. */
+/** The keys and values from one read of the log, for the offsets from `first` up to `end`. */
 interface RecordContents {
   readonly first: number;
   readonly end: number;
@@ -39,7 +42,7 @@ interface RecordContents {
 
 const noContent: RecordContent = { key: null, value: null };
 const retryMs = { first: 100, max: 5_000 } as const;
-/** Upper bound of the lengths and deltas of a record and its six headers. */
+/** Upper bound of the bytes that the length and delta fields of a record and its six headers take. */
 const framingBytes = 64;
 const encoder = new TextEncoder();
 
@@ -50,6 +53,7 @@ export class DeadLetters {
   #isWriting = false;
   #isClosed = false;
   #retry: TimerHandle | undefined;
+  /** Number of failed writes in a row. Each doubles the back-off. */
   #failures = 0;
   /** Why the last write has failed. */
   problem: string | undefined;
@@ -96,13 +100,12 @@ export class DeadLetters {
     if (result !== this.problem)
       dependencies.logger.warn('dead letters cannot be written: their records wait', fields);
     this.problem = result;
-    this.#retry = dependencies.timers.after(
-      Math.min(retryMs.first * 2 ** this.#failures++, retryMs.max),
-      () => {
-        this.#retry = undefined;
-        onChange();
-      },
-    );
+    const backoffMs = Math.min(retryMs.first * 2 ** this.#failures, retryMs.max);
+    this.#failures++;
+    this.#retry = dependencies.timers.after(backoffMs, () => {
+      this.#retry = undefined;
+      onChange();
+    });
   }
 
   /** Returns the number of committed dead letters, or the reason why there are none. */
@@ -139,7 +142,7 @@ export class DeadLetters {
           framingBytes,
         );
         const whole = contents?.byOffset.get(offset) ?? noContent;
-        // The headers still tell where a record is that the topic would never take.
+        // A record that is too large for the dead-letter topic is not copied. The headers still tell where to find it.
         const content = headerBytes + bytesOf(whole) > bytesMax ? noContent : whole;
         bytes += headerBytes + bytesOf(content);
         if (letters.length > 0 && bytes > Math.min(bytesMax, shareLimits.deadLetterBatchBytes))
@@ -152,7 +155,7 @@ export class DeadLetters {
   async #contentsFrom(first: number): Promise<RecordContents> {
     const { log } = this.#options;
     const byOffset = new Map<number, RecordContent>();
-    // One batch only, because few records of a log are dead.
+    // A limit of 1 byte reads exactly one batch. More would be wasted, because few records of a log are dead.
     const read = await log.read(first, 1, log.leader.highWatermark);
     for (const batch of read.batches)
       await log.visitRecords(batch, (offset, { bytes, keyStart, keyEnd, valueStart, valueEnd }) => {

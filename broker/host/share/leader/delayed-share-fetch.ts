@@ -1,4 +1,5 @@
-// A fetch of a share session, with long polling. It acquires records only when it is about to answer, and keeps no memory while it waits.
+// The long poll of one ShareFetch request. It acquires records only when it is about to respond, so it holds no locks and no
+// buffers while it waits for records.
 
 import { monotonicAdd } from '../../../../common/base/brand.ts';
 import type { Waiter } from '../../replication/request-deadlines.ts';
@@ -14,7 +15,7 @@ export interface ShareFetchTerms {
   readonly minBytes: number;
   readonly maxBytes: number;
   readonly maxRecords: number;
-  /** The mode `record_limit`. */
+  /** True in the acquire mode `record_limit`: the member gets at most `maxRecords` records. */
   readonly isExact: boolean;
 }
 
@@ -24,11 +25,14 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
   readonly #terms: ShareFetchTerms;
   readonly #budget: FetchBudget;
   readonly #results = new Map<LedSharePartition, FetchedRecords>();
+  /** For each result, the loaded state that holds its locks. */
   readonly #sources = new Map<LedSharePartition, LoadedPartition>();
-  /** The partitions that may have records. */
+  /** The partitions that may have new records since the last attempt. */
   #changed: Set<LedSharePartition>;
+  /** True when the fetch must respond after one more attempt, even without records. */
   #isDue: boolean;
-  #bucket: number | undefined;
+  /** The timer slot of this fetch in `RequestDeadlines`. Undefined until the fetch has to wait. */
+  #deadlineSlot: number | undefined;
   #wake: (() => void) | undefined;
 
   constructor(
@@ -51,16 +55,17 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     for (const partition of this.#partitions) partition.waiters.add(this);
     for (;;) {
       const isLast = this.#isDue;
-      if (isLast || this.#hasMinBytes()) await this.#acquire(isLast ? this.#partitions : this.#takeChanged());
+      if (isLast) await this.#acquire(this.#partitions);
+      else if (this.#hasMinBytes()) await this.#acquire(this.#takeChanged());
       else this.#changed.clear();
       if (isLast || this.#results.size > 0) break;
-      this.#bucket ??= deadlines.add(this, deadline);
+      this.#deadlineSlot ??= deadlines.add(this, deadline);
       if (this.#changed.size === 0 && !this.#isDue)
         await new Promise<void>((resolve) => (this.#wake = resolve));
     }
     for (const partition of this.#partitions) partition.waiters.delete(this);
-    if (this.#bucket !== undefined) deadlines.remove(this, this.#bucket);
-    // A partition may have lost its locks while another one was read.
+    if (this.#deadlineSlot !== undefined) deadlines.remove(this, this.#deadlineSlot);
+    // A state may have been closed while the fetch read another partition. Its locks are gone, so its records must not be sent.
     for (const [partition, loaded] of this.#sources) {
       if (!loaded.isClosed) continue;
       releaseChunks(this.#results.get(partition)!);
@@ -69,6 +74,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     return this.#results;
   }
 
+  /** Returns the partitions to try next. With `minBytes` above 1 these are all, because unchanged ones count towards that sum too. */
   #takeChanged(): Iterable<LedSharePartition> {
     const changed = this.#changed;
     this.#changed = new Set();
@@ -114,7 +120,7 @@ export class DelayedShareFetch implements Waiter, ShareWaiter {
     this.cancel();
   }
 
-  /** The fetch ends, and acquires no more records. */
+  /** Makes the fetch respond without acquiring more records. */
   cancel(): void {
     this.#budget.isCancelled = true;
     this.onDeadline();

@@ -1,18 +1,19 @@
-// Order per key: reads the keys of the records that fit under the lock limit. It keeps the further keys of its last read, so that a batch
-// is decompressed once.
+// Reads record keys ahead of delivery, for a group with order per key. The `SharePartition` takes keys only up to its lock limit.
+// The scanner keeps the remaining keys of its last read, so that it decompresses each batch once.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import type { SharePartition } from '../../../core/share/partition/share-partition.ts';
 import { shareLimits } from '../../../limits.ts';
 import { type BatchRead, releaseChunks, type ShareLog } from './share-log.ts';
 
-/** The records of the log from `first` up to `end`. Offsets that are missing have nothing to deliver. */
+/** The key hashes of the records from `first` up to `end`. An offset that is not in `offsets` has nothing to deliver. */
 interface ScannedKeys {
   first: number;
   readonly end: number;
   readonly offsets: number[];
+  /** The key hash for each entry of `offsets`. Undefined for a record without a key. */
   readonly keys: (number | undefined)[];
-  /** Index of the next record. */
+  /** Index in `offsets` of the first record that the partition may still need. */
   next: number;
 }
 
@@ -31,7 +32,7 @@ export class KeyScanner {
     this.#crc32c = crc32c;
   }
 
-  /** The current read, unless it waits for the bucket. */
+  /** The read in flight, for callers that want to wait for it. Undefined if it reads from the bucket, which may take long. */
   get reading(): Promise<void> | undefined {
     return this.#log.leader.stored.log.isRemote(this.#partition.scanOffset ?? Infinity)
       ? undefined
@@ -55,14 +56,14 @@ export class KeyScanner {
       if (found === offset) partition.addKey(offset, scanned.keys[scanned.next]);
       else {
         partition.skip(offset, found);
-        // A member still holds the offset, or its dead letter is due.
+        // `skip` leaves an offset that is locked or waits for its dead letter. The scan passes it as a record without a key.
         if (partition.scanOffset === offset) partition.addKey(offset, undefined);
       }
     }
   }
 
   async #read(offset: number, onRead: () => void): Promise<void> {
-    // A deleted record is still unfinished while a member holds it.
+    // `offset` may be below the start of the log, because a deleted record stays unfinished while a member holds its lock.
     const first = Math.max(offset, this.#log.startOffset);
     const read = await this.#log.read(first, shareLimits.scanBytes);
     const scanned = await this.#keysOf(read);
@@ -82,7 +83,7 @@ export class KeyScanner {
         offsets.push(offset);
         keys.push(keyStart < 0 ? undefined : this.#crc32c(bytes, keyStart, keyEnd));
       });
-      // Such records are delivered without order. Their members report the fault.
+      // Records that cannot be decoded count as records without a key. They are delivered, and the client reports the error.
       if (!isDecoded) {
         const from = Math.max(first, batch.first, (offsets.at(-1) ?? -1) + 1);
         for (let offset = from; offset < Math.min(batch.end, from + shareLimits.scanRecords); offset++) {

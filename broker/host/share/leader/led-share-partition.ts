@@ -1,8 +1,9 @@
-// A share partition during one leader epoch, with the members that fetch from it. It loads the state, and loads it again when it has
-// changed.
+// One share partition that this broker leads, for at most one leader epoch. `LedSharePartition` has what outlives a reload of the
+// state: the members, the waiting fetches and the counters. The state itself is in a `LoadedPartition`, which this class loads,
+// and replaces when it is outdated.
 //
-// Nobody tells a leader that a group was reset or deleted. That happens only to an empty group, so the leader compares its state with the
-// stored one before a new member gets records.
+// A leader is not told when a group is reset or deleted. Both need an empty group. So the leader runs a *check* before a new
+// member gets records: it compares its state with the one at the share coordinator, and reloads if that has been replaced.
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -27,6 +28,7 @@ export interface QueueStatus extends QueueDepth {
   readonly deadLetterError: string | null;
 }
 
+/** A fetch that waits for records of a share partition. */
 export interface ShareWaiter {
   /** The partition has ready records, or has ended. */
   onReady(partition: LedSharePartition): void;
@@ -53,19 +55,21 @@ export class LedSharePartition implements FetchWaiter {
     deadLetters: 0,
     failedDeadLetterWrites: 0,
   };
-  /** In the order of their arrival, so the longest wait ends first. */
+  /** The waiting fetches. They are woken in the order of their arrival, so the one that has waited longest gets records first. */
   readonly waiters: Set<ShareWaiter> = new Set();
-  /** The owners whose sessions have this partition. */
+  /** The members (`ShareSession.owner`) that fetch from this partition. */
   readonly #members = new Set<string>();
-  /** Those that came after the last check of the state had begun. */
+  /** Members that get no records yet. Each waits for the end of a check that began after it had joined. */
   readonly #newMembers = new Set<string>();
   #settings: ShareSettings;
   #loaded: LoadedPartition | undefined;
   #isChecking = false;
+  /** The check that is requested and has not begun. Callers cannot share a running check, which may have read an older state. */
   #nextCheck: PromiseWithResolvers<void> | undefined;
   #idleTimer: TimerHandle;
+  /** True if a member has left, or `inspect` was called, in the current idle period. The partition then stays for one more. */
   #wasUsed = false;
-  /** Set when the partition has ended. The next request creates a new one. */
+  /** Why this object has ended, or undefined while it is in use. After the end, the next request creates a new one. */
   error: StateResult | undefined;
 
   constructor(options: LedSharePartitionOptions) {
@@ -104,19 +108,22 @@ export class LedSharePartition implements FetchWaiter {
     };
   }
 
-  /** Why a fetch gets no records. Acknowledgements are still accepted without a session: the share coordinator fences a replaced leader. */
+  /**
+   * The error for a fetch, if there is one. A broker whose session with the controller has expired delivers nothing. It still
+   * accepts acknowledgements, because the share coordinator fences their write if another leader has read the state.
+   */
   get fetchError(): StateResult | undefined {
     return this.error ?? (this.log.mayBeReplaced ? notLeader : undefined);
   }
 
-  /** Undefined while the member must wait for the state. */
+  /** Returns the state from which this member may fetch. Undefined while the member waits for a load or a check. */
   loadedFor(owner: string): LoadedPartition | undefined {
     return this.#members.has(owner) && !this.#newMembers.has(owner) ? this.#loaded : undefined;
   }
 
   configure(settings: ShareSettings): void {
     this.#settings = settings;
-    this.log.isCommitted = settings.isolationLevel === 'read_committed';
+    this.log.isReadCommitted = settings.isolationLevel === 'read_committed';
     this.#loaded?.configure(settings);
   }
 
@@ -126,7 +133,7 @@ export class LedSharePartition implements FetchWaiter {
     void this.check();
   }
 
-  /** The member keeps its locks. The shares of the others grow. */
+  /** Removes a member, which keeps the locks that it has. The other members get a larger share of the lock limit. */
   detach(owner: string): void {
     this.#members.delete(owner);
     this.#newMembers.delete(owner);
@@ -135,19 +142,23 @@ export class LedSharePartition implements FetchWaiter {
     this.abandonLoad();
   }
 
-  /** Ends a load for which no member waits. While the share coordinator is away, requests could otherwise pile them up. */
+  /**
+   * Ends this object if its state is not loaded and no member waits for it. Otherwise pending loads could pile up while the share
+   * coordinator is unavailable.
+   */
   abandonLoad(): void {
     if (this.#loaded === undefined && this.#members.size === 0) this.end(notLeader);
   }
 
-  /** Resolves when the partition has the state that is stored now, or has ended. */
+  /** Loads the state, or reloads it if it is outdated. Resolves when the state is current, or this object has ended. */
   check(): Promise<void> {
-    const { promise } = (this.#nextCheck ??= Promise.withResolvers());
+    this.#nextCheck ??= Promise.withResolvers();
+    const { promise } = this.#nextCheck;
     if (!this.#isChecking) void this.#runChecks();
     return promise;
   }
 
-  /** Like `check`, for a reader that is no member. */
+  /** Like `check`, for a caller that only describes the partition. It also keeps the partition from being dropped as idle. */
   inspect(): Promise<void> {
     this.#wasUsed = true;
     return this.check();
@@ -170,7 +181,11 @@ export class LedSharePartition implements FetchWaiter {
 
   readonly #isWanted = (): boolean => this.error === undefined;
 
-  /** With a group coordinator of Kafka, a group that was deleted may return with the same state epoch. It then lacks the committed progress. */
+  /**
+   * True if the stored state is still the one that `loaded` has read and written. The state epoch alone does not prove that: with
+   * a group coordinator of Kafka, a deleted group may return with the same epoch. So the stored state must also have the progress
+   * that this leader has committed.
+   */
   async #isCurrent(loaded: LoadedPartition): Promise<boolean> {
     if (loaded.isPreview) return false;
     const { committed } = loaded.writer;
@@ -216,6 +231,7 @@ export class LedSharePartition implements FetchWaiter {
       errorCode: result.errorCode,
     };
     if (!isFenced(result)) dependencies.logger.warn('the state of a share partition was not stored', fields);
+    // A fenced state epoch means that the group was reset or created again. This broker still leads, so it only reloads.
     if (result.errorCode !== errorCode.FENCED_STATE_EPOCH) return this.end(clientErrorOf(result));
     this.#unload(notLeader);
     void this.check();
@@ -235,13 +251,15 @@ export class LedSharePartition implements FetchWaiter {
     else this.#loaded?.onChange();
   }
 
+  /** Starts an idle period. At its end, an unused partition is dropped, and any other one is checked. */
   #afterIdleTime(): TimerHandle {
     return this.#options.dependencies.timers.after(shareLimits.idlePartitionMs, () => {
       const isIdle = !this.#wasUsed && this.#members.size === 0 && this.#loaded?.partition.isAtRest !== false;
       if (isIdle) return this.end(notLeader);
       this.#wasUsed = false;
       this.#idleTimer = this.#afterIdleTime();
-      // A session may outlive the membership of its client, and dead letters may wait for a group that was deleted.
+      // The group may have been reset or deleted although this partition is in use. A session can outlive the membership of its
+      // client, and dead letters can wait without any member.
       void this.check();
     });
   }

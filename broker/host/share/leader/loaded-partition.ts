@@ -1,5 +1,8 @@
-// A share partition with the state that was read once. It connects the pure partition with the log, the clock and the share coordinator.
-// It never returns to an earlier state: after a failed write it is closed, and the state is loaded again.
+// One load of the stored state of a share partition. `LoadedPartition` owns the pure `SharePartition`, which has the delivery
+// rules, and does its I/O: it reads the log, runs the timer of locks and back-offs, and sends changes to the share coordinator.
+//
+// It never undoes a change. After a failed write or a reset, its `LedSharePartition` closes it, and all its locks are gone. The
+// next load creates a new one.
 
 import type { TimerHandle } from '../../../../common/port/timers.ts';
 import type { AcknowledgementBatch } from '../../../core/share/partition/acknowledgements.ts';
@@ -27,12 +30,13 @@ export interface LoadedPartitionOptions {
   readonly key: SharePartitionKey;
   readonly log: ShareLog;
   readonly stored: ReadStateResult;
-  /** The group has no start offset yet. The partition shows where it would start, and stores nothing. */
+  /** True if the state was loaded only for a description, and the group has no start offset yet. A preview stores nothing. */
   readonly isPreview: boolean;
   readonly settings: ShareSettings;
   readonly counts: ShareCounts;
-  /** Records are ready. */
+  /** Called when a fetch could acquire records. */
   readonly onReady: () => void;
+  /** Called when a write of the state has failed. The listener must close this object. */
   readonly onFailed: (result: StateResult) => void;
 }
 
@@ -44,11 +48,13 @@ export class LoadedPartition {
   readonly deadLetters: DeadLetters;
   #settings: ShareSettings;
   #timer: TimerHandle | undefined;
+  /** The time at which `#timer` fires. Infinity if none is set. */
   #timerAt = Infinity;
+  /** True while a call of `settle` is queued. */
   #isScheduled = false;
-  /** One read of files runs at a time. Two would find the same records, and only one could acquire them. */
+  /** The disk read in flight. There is at most one, because two would find the same records, and only one could acquire them. */
   #reading: Promise<void> | undefined;
-  /** Sizes of the last batch that was read. They tell how much to read next. */
+  /** The average record size and the total size of the last batch that was read. They estimate the size of the next read. */
   #recordBytes = 0;
   #batchBytes = 0;
   isClosed = false;
@@ -92,7 +98,7 @@ export class LoadedPartition {
     this.onChange();
   }
 
-  /** The partition or its log has changed. Several calls in a row cause one `settle`. */
+  /** Schedules `settle` after a change of the partition or its log. Several changes in a row share one call. */
   readonly onChange = (): void => {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -102,7 +108,7 @@ export class LoadedPartition {
     });
   };
 
-  /** Starts all work that is due. */
+  /** Starts all work that is due: the scan of keys, dead letters, the state write, the timer, and the waiting fetches. */
   settle(): void {
     const { log, isPreview, onReady } = this.#options;
     if (this.isClosed || log.leader.hasEnded) return;
@@ -115,8 +121,10 @@ export class LoadedPartition {
     if (partition.nextReady(0, log.limit) !== undefined) onReady();
   }
 
+  /** Archives the offsets that retention or DeleteRecords has removed from the log. */
   #skipDeleted(): void {
-    const [{ startOffset }, { log }] = [this.partition, this.#options];
+    const { startOffset } = this.partition;
+    const { log } = this.#options;
     if (startOffset < log.startOffset) this.partition.skip(startOffset, log.startOffset);
   }
 
@@ -150,12 +158,15 @@ export class LoadedPartition {
     return next === undefined ? 0 : (bytesFrom(log.leader.stored.log, next.first) ?? Infinity);
   }
 
-  /** Acquires records. If it returns a promise, the caller waits for it, and then calls again. */
+  /**
+   * Reads ready records and acquires them into `fetched`. Returns a promise if it must wait for the disk. The caller awaits it,
+   * and calls again until the result is undefined.
+   */
   fill(fetched: FetchedRecords): Promise<void> | undefined {
     const { log } = this.#options;
     const { claim, budget } = fetched;
     fetched.hasFailed ||= this.scanner.hasFailed;
-    // Repeats a read of keys that has found nothing.
+    // A scan of keys that has failed or found nothing has no timer of its own, so each fetch retries it.
     this.scanner.advance(this.onChange);
     while (
       !this.isClosed &&
@@ -169,8 +180,10 @@ export class LoadedPartition {
       if (next === undefined || room <= 0) break;
       if (this.#reading !== undefined) return this.#reading;
       fetched.reads++;
-      const wantedBytes = (Math.min(room, next.end - next.first) - 1) * this.#recordBytes + this.#batchBytes;
-      const read = log.poll(next.first, Math.max(1, Math.min(Math.ceil(wantedBytes), budget.bytes)));
+      const wantedRecords = Math.min(room, next.end - next.first);
+      const wantedBytes = (wantedRecords - 1) * this.#recordBytes + this.#batchBytes;
+      const maxBytes = Math.max(1, Math.min(Math.ceil(wantedBytes), budget.bytes));
+      const read = log.poll(next.first, maxBytes);
       if (read === undefined) break;
       if (!(read instanceof Promise)) this.#acquire(fetched, read);
       else {
@@ -184,6 +197,7 @@ export class LoadedPartition {
     return undefined;
   }
 
+  /** Locks the records of a read, and archives the offsets between its batches. The chunks go to `fetched`, or are released. */
   #acquire(fetched: FetchedRecords, read: BatchRead): void {
     const { claim, budget } = fetched;
     const { log, dependencies } = this.#options;
@@ -193,7 +207,9 @@ export class LoadedPartition {
       claim.isFull = true;
       return releaseChunks(read);
     }
-    const [now, bytesBefore, { limit }] = [this.#now, fetched.bytes, log];
+    const now = this.#now;
+    const bytesBefore = fetched.bytes;
+    const { limit } = log;
     let offset = read.first;
     for (const batch of read.batches) {
       if (batch.first > offset) this.partition.skip(offset, batch.first);
@@ -213,7 +229,7 @@ export class LoadedPartition {
     this.onChange();
   }
 
-  /** `refusal` answers the acknowledgements that wait. */
+  /** Stops all work. Acknowledgements that wait for their write get `refusal`, with the exception in `StateWriter.close`. */
   close(refusal: StateResult): void {
     this.isClosed = true;
     this.#timer?.cancel();

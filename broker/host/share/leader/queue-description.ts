@@ -1,4 +1,5 @@
-// The unfinished records of a share partition, for people and for the operator.
+// Describes the unfinished records of a share partition that this broker leads, for DescribeSharePartitions and the status of a
+// group.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { SharePartitionKey, StateResult } from '../../../core/share/state/share-state.ts';
@@ -6,7 +7,7 @@ import { LedSharePartition, type QueueStatus } from './led-share-partition.ts';
 import type { ShareLeaderDependencies } from './share-dependencies.ts';
 import type { SharePartitions } from './share-partitions.ts';
 
-/** Longest wait for the share coordinator. */
+/** Maximum wait for the share coordinator and for the scan of keys. */
 const checkTimeoutMs = 5_000;
 
 /** Loads the share partition if necessary, so it also answers for a group without members. */
@@ -21,6 +22,7 @@ export async function describeQueue(
   const timer = timers.after(checkTimeoutMs, resolve);
   const inspect = async (): Promise<void> => {
     await led.inspect();
+    // With order per key, a record counts as ready until its key is known. So the description waits for the scan.
     while (led.loaded?.scanner.reading !== undefined) {
       await led.loaded.scanner.reading;
       if (led.loaded?.scanner.hasFailed === true) return;

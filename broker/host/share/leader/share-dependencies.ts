@@ -1,4 +1,4 @@
-// What the share partitions of a broker use.
+// The ports and the other parts of the broker that the leader of share partitions uses.
 
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
 import type { MetadataImage } from '../../../core/metadata/image.ts';
@@ -21,7 +21,7 @@ export interface ShareLeaderDependencies
   readonly lookUps: TimestampLookups;
   readonly deadlines: RequestDeadlines;
   readonly internalTopics: InternalTopics;
-  /** Takes dead letters to other brokers. Undefined if this broker is a cluster of its own. */
+  /** Sends dead letters and reminders to other brokers. Undefined if this broker is a cluster of its own. */
   readonly peers: BrokerPeers | undefined;
   readonly image: () => MetadataImage;
   readonly config: () => BrokerConfig;

@@ -1,4 +1,27 @@
-// This broker as the leader of share partitions: applies the requests of members to their sessions and to the partitions.
+// This broker as the leader of share partitions (KIP-932). `ShareLeader` applies the ShareFetch and ShareAcknowledge requests of
+// members to their sessions and to the partitions. Each object below contains those under it, and lives at least as long:
+//
+//   ShareLeader                    one per broker
+//     +- ShareSessions             a `ShareSession` per member: its partitions, and the owner name of its locks
+//     +- SharePartitions           the registry of all share partitions that this broker leads
+//          +- LedSharePartition    one group and partition, for one leader epoch: members, waiting fetches
+//               +- ShareLog        reads the log, or the bucket
+//               +- LoadedPartition one load of the stored state; replaced after a reset of the group
+//                    +- SharePartition   the pure delivery rules (`broker/core/share/partition`)
+//                    +- KeyScanner       reads record keys, for order per key
+//                    +- DeadLetters      writes records that were given up to the dead-letter topic
+//                    +- StateWriter ---> ShareStates ---> the share coordinator, on any broker (`../state`)
+//
+// 1. The group coordinator initializes the state at the share coordinator (`../group/state-worker.ts`), and assigns the
+//    partition.
+// 2. The first fetch creates the `LedSharePartition`. That reads the stored state, which fences earlier leaders.
+// 3. A `DelayedShareFetch` waits for ready records, reads them from the log, and locks them for the member. Locks are not stored.
+// 4. An acknowledgement changes the `SharePartition` at once. Its response waits until the share coordinator has committed the
+//    change.
+// 5. If that write fails or the leader epoch ends, the leader drops its state and all locks. The next load starts from the stored
+//    state, so records without a stored acknowledgement are delivered again.
+//
+// `docs/internals/share-groups.md` has the invariants and the reasons for this design.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
@@ -18,14 +41,15 @@ import { partitionId, type SessionPartition, type ShareSession } from './share-s
 import { type SessionConnection, type SessionName, sessionEpoch, ShareSessions } from './share-sessions.ts';
 import { succeeded } from './state-writer.ts';
 
-/** A partition in a response. */
+/** The result for one partition in a ShareFetch or ShareAcknowledge response. */
 export interface PartitionOutcome {
   readonly topicId: TopicId;
   readonly partition: number;
+  /** The result of the acknowledgements that the request had for this partition. */
   acknowledged?: StateResult;
   /** Why nothing could be fetched. */
   error?: StateResult;
-  /** The caller releases their chunks. */
+  /** The acquired records. The caller must release their chunks. */
   fetched?: FetchedRecords;
 }
 
@@ -36,12 +60,16 @@ type AcknowledgingRequest = Pick<ShareAcknowledgeRequest, 'shareSessionEpoch' | 
 export interface ShareFetchCall {
   readonly mayRead: MayRead;
   readonly maxBytes: number;
+  /** True in the acquire mode `record_limit`: the member gets at most `maxRecords` records. */
   readonly isExact: boolean;
   /** Calls back if the connection of the request closes. */
   readonly onClose: (callback: () => void) => void;
 }
 
-/** A fetch reports a new error at once. One that the member knows waits this long, so that its retries do not spin. */
+/**
+ * A fetch reports a new error at once. If the member already got the same error, the fetch waits this long, so that retries do
+ * not spin.
+ */
 const knownErrorWaitMs = 100;
 
 const denied: StateResult = { errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: null };
@@ -60,7 +88,8 @@ export class ShareLeader {
   }
 
   lockDurationOf(session: ShareSession): number {
-    return (session.lockDurationMs ??= this.partitions.settingsOf(session.groupId).recordLockDurationMs);
+    session.lockDurationMs ??= this.partitions.settingsOf(session.groupId).recordLockDurationMs;
+    return session.lockDurationMs;
   }
 
   /** Opens or continues the session of a fetch, and adds the partitions of the request. */
@@ -79,12 +108,16 @@ export class ShareLeader {
       for (const { partitionIndex } of partitions) session.add(topicId, partitionIndex);
     for (const { topicId, partitions } of request.forgottenTopicsData)
       for (const partition of partitions) session.forget(partitionId(topicId, partition));
-    if (session.partitions.size <= size || !sessions.hasTooManyPartitions) return session;
+    const hasGrown = session.partitions.size > size;
+    if (!hasGrown || !sessions.hasTooManyPartitions) return session;
     sessions.close(session, false);
     return errorCode.SHARE_SESSION_LIMIT_REACHED;
   }
 
-  /** Applies the acknowledgements at once, and resolves when they are committed. The last request of a session then closes it. */
+  /**
+   * Applies the acknowledgements at once, and resolves when they are committed. The final request of a session (epoch -1) closes
+   * the session after they are applied, which releases the member's other locks.
+   */
   async acknowledge(
     session: ShareSession,
     request: AcknowledgingRequest,
@@ -122,7 +155,10 @@ export class ShareLeader {
     return this.partitions.get(key)?.loaded?.acknowledge(owner, batches) ?? notAcquired;
   }
 
-  /** Returns the partitions that have something to tell. */
+  /**
+   * Applies the acknowledgements of a ShareFetch request, and then acquires records. Returns only the partitions that belong in
+   * the response: those with acknowledgements, records or an error, and those that are new or whose error has ended.
+   */
   async shareFetch(
     session: ShareSession,
     request: ShareFetchRequest,
@@ -137,12 +173,14 @@ export class ShareLeader {
     return [...outcomes.values()];
   }
 
+  /** Fetches from the partitions of the session, and adds the results to `outcomes`. */
   async #acquire(
     session: ShareSession,
     { maxWaitMs, minBytes, maxRecords }: ShareFetchRequest,
     { mayRead, maxBytes, isExact, onClose }: ShareFetchCall,
     outcomes: PartitionOutcomes,
   ): Promise<void> {
+    // The results of acknowledgements must not wait for a long poll.
     let waitMs = outcomes.size > 0 ? 0 : maxWaitMs;
     const sources = new Map<SessionPartition, LedSharePartition | StateResult>();
     for (const one of session.partitions.values()) {
@@ -150,13 +188,14 @@ export class ShareLeader {
       if (source === denied) session.leave(one);
       const error = source instanceof LedSharePartition ? source.fetchError : source;
       if (error !== undefined)
-        waitMs = Math.min(waitMs, error.errorCode === one.toldCode ? knownErrorWaitMs : 0);
+        waitMs = Math.min(waitMs, error.errorCode === one.lastErrorCode ? knownErrorWaitMs : 0);
       sources.set(one, source);
     }
     const partitions = [...sources.values()].filter((source) => source instanceof LedSharePartition);
     const terms = { owner: session.owner, maxWaitMs: waitMs, minBytes, maxBytes, maxRecords, isExact };
     const fetch = new DelayedShareFetch(this.#dependencies, partitions, terms);
     const cancel = (): void => fetch.cancel();
+    // A session has one fetch at a time, so this one ends the previous one.
     session.cancelFetch?.();
     session.cancelFetch = cancel;
     onClose(cancel);
@@ -165,9 +204,13 @@ export class ShareLeader {
     for (const [one, source] of sources) {
       const isLed = source instanceof LedSharePartition;
       let fetched = isLed ? results.get(source) : undefined;
+      // The fetch returns a partition without records only after a failed read.
       const hasFailed = fetched?.claim.size === 0;
-      // Records that were acquired before the session ended are sent, because the member has their locks.
-      const refusal = isLed ? (fetched === undefined ? source.fetchError : source.error) : source;
+      // Acquired records are sent despite a `fetchError`, because the member holds their locks. They are dropped only if the
+      // partition or the session has ended, which has released those locks.
+      let refusal: StateResult | undefined;
+      if (!isLed) refusal = source;
+      else refusal = fetched === undefined ? source.fetchError : source.error;
       const error = refusal ?? (hasFailed ? unreadable : undefined);
       if (fetched !== undefined && (error !== undefined || session.isClosed)) {
         releaseChunks(fetched);
@@ -176,9 +219,9 @@ export class ShareLeader {
       const code = error?.errorCode ?? errorCode.NONE;
       if (error !== undefined) outcomeOf(outcomes, one.key).error = error;
       else if (fetched !== undefined) outcomeOf(outcomes, one.key).fetched = fetched;
-      else if (one.toldCode !== code) outcomeOf(outcomes, one.key);
+      else if (one.lastErrorCode !== code) outcomeOf(outcomes, one.key);
       if (fetched !== undefined) session.onServed(one);
-      one.toldCode = code;
+      one.lastErrorCode = code;
     }
   }
 
@@ -190,7 +233,7 @@ export class ShareLeader {
     this.#isReminding = false;
   }
 
-  /** The settings of groups may have changed. */
+  /** Applies the current settings of all groups. Call it when they may have changed. */
   configure(): void {
     this.partitions.configure();
     for (const session of this.sessions.all()) session.lockDurationMs = undefined;
@@ -202,6 +245,7 @@ export class ShareLeader {
   }
 }
 
+/** Returns the outcome of the partition. If there is none, it adds an empty one, so that the response lists the partition. */
 function outcomeOf(
   outcomes: PartitionOutcomes,
   { topicId, partition }: Pick<PartitionOutcome, 'topicId' | 'partition'>,

@@ -1,5 +1,6 @@
-// The log of a partition, as a share group sees it. Members get no aborted transactions from the broker, so the leader leaves their
-// records out.
+// Reads the log of a partition for a share group. It returns only batches with records to deliver. A consumer filters aborted
+// transactions itself, but a ShareFetch response has no list of them. So with `read_committed`, the leader leaves their records
+// out.
 
 import type { Chunk } from '../../../../common/base/chunk.ts';
 import { DecompressionError } from '../../../../common/port/compression.ts';
@@ -30,10 +31,13 @@ export interface DataBatch extends OffsetSpan {
   readonly length: number;
 }
 
-/** Within its span, only the batches have records to deliver. The span is empty if nothing could be read. */
+/**
+ * The result of one read. Offsets of the span that are in none of its batches have nothing to deliver. The span is empty if
+ * nothing could be read.
+ */
 export interface BatchRead extends OffsetSpan {
   readonly batches: readonly DataBatch[];
-  /** They own the memory of the batches. The reader releases each one once. */
+  /** The buffers that hold the batches. The caller must release each one exactly once. */
   readonly chunks: readonly Chunk[];
   readonly hasFailed: boolean;
 }
@@ -53,8 +57,8 @@ const emptyRead = (first: number, hasFailed: boolean): BatchRead => ({
 export class ShareLog {
   readonly #dependencies: ShareLeaderDependencies;
   readonly leader: PartitionLeader;
-  /** The group has the isolation level read_committed. */
-  isCommitted = false;
+  /** True if the group has the isolation level `read_committed`. */
+  isReadCommitted = false;
 
   constructor(dependencies: ShareLeaderDependencies, leader: PartitionLeader) {
     this.#dependencies = dependencies;
@@ -65,21 +69,21 @@ export class ShareLog {
     return this.leader.stored.log.logStartOffset;
   }
 
-  /** True if the session of this broker has ended. Another replica may lead by now, and may have confirmed any record. */
+  /** True if this broker's session with the controller has expired. Another replica may lead by now, and may have finished any record. */
   get mayBeReplaced(): boolean {
     return this.leader.hasFollowers && this.#dependencies.membership.mayBeReplaced;
   }
 
-  /** The end of the records that members may get. */
+  /** The end of the records that members may get: the high watermark or the last stable offset, or an order barrier below it. */
   get limit(): number {
     const { leader } = this;
     return Math.min(
-      this.isCommitted ? leader.lastStableOffset : leader.highWatermark,
+      this.isReadCommitted ? leader.lastStableOffset : leader.highWatermark,
       leader.fetches.withheldFrom,
     );
   }
 
-  /** Reads at least one batch from `first` on. Returns a promise, which never rejects, if it is not in memory. */
+  /** Reads at least one batch from `first` on. If the bytes are not in memory, it returns a promise. A failed read sets `hasFailed`. */
   read(first: number, maxBytes: number, limit: number = this.limit): BatchRead | Promise<BatchRead> {
     const { log } = this.leader.stored;
     const read = this.#dependencies.readPath.read(log, this.#rangeFrom(first, maxBytes));
@@ -102,7 +106,10 @@ export class ShareLog {
     }
   }
 
-  /** An empty batch that compaction has left may begin below the limit and end above it. */
+  /**
+   * The range goes beyond `limit`, because an empty batch that compaction has left may span that offset. `#batchesOf` applies the
+   * limit.
+   */
   #rangeFrom(offset: number, maxBytes: number): ReadRange {
     return { offset, limitOffset: this.leader.stored.log.writtenOffset, maxBytes, minOneBatch: true };
   }
@@ -115,7 +122,7 @@ export class ShareLog {
       return emptyRead(from, false);
     }
     const to = Math.max(from, Math.min(limit, nextOffsetOf(read.parts)));
-    const aborted = this.isCommitted ? abortedIn(log, read, from, to) : [];
+    const aborted = this.isReadCommitted ? abortedIn(log, read, from, to) : [];
     const batches: DataBatch[] = [];
     for (const bytes of read.parts)
       for (let start = 0; start < bytes.length; start += batchBytes(bytes, start)) {
@@ -124,12 +131,10 @@ export class ShareLog {
         if (isControlBatch(bytes, start) || batchRecordsCount(bytes, start) === 0) continue;
         if (aborted.length > 0 && isTransactionalBatch(bytes, start)) {
           const id = batchProducerId(bytes, start);
-          if (
-            aborted.some(
-              (one) => one.producerId === id && one.firstOffset <= first && first <= one.lastOffset,
-            )
-          )
-            continue;
+          const isAborted = aborted.some(
+            (one) => one.producerId === id && one.firstOffset <= first && first <= one.lastOffset,
+          );
+          if (isAborted) continue;
         }
         const end = Math.min(to, batchLastOffset(bytes, start) + 1);
         batches.push({ first, end, bytes, start, length: batchBytes(bytes, start) });
@@ -137,6 +142,7 @@ export class ShareLog {
     return { first: from, end: to, batches, chunks: read.chunks, hasFailed: false };
   }
 
+  /** Turns an error of the disk, the log or the bucket into an empty read. Other errors are bugs, and are thrown again. */
   #failed(first: number, error: unknown): BatchRead {
     if (!(error instanceof DiskError) && !(error instanceof CorruptLogError)) throw error;
     const { log } = this.leader.stored;

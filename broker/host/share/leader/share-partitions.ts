@@ -1,4 +1,6 @@
-// The share partitions that this broker leads. One exists from the first request for it until its leader epoch ends or it is idle.
+// The registry of all share partitions that this broker leads. It has one `LedSharePartition` for each group and partition, and
+// no delivery state of its own. An entry is created by the first request for it. It is removed when its leader epoch ends, when
+// it is idle, or after a failed read or write of its state.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import { type ShareSettings, shareSettingsOf } from '../../../core/share/share-settings.ts';
@@ -29,6 +31,7 @@ export class SharePartitions {
     return shareSettingsOf(config(), image(), groupId);
   }
 
+  /** Returns the leader of the underlying partition, or the error for the client if this broker does not lead it. */
   leaderOf({ topicId, partition }: SharePartitionKey): PartitionLeader | StateResult {
     const { replicas } = this.#dependencies;
     const topic = replicas.topicById(topicId);
@@ -57,7 +60,7 @@ export class SharePartitions {
     return partition;
   }
 
-  /** The settings of groups may have changed. */
+  /** Applies the current settings of each group to its share partitions. */
   configure(): void {
     for (const [groupId, partitions] of Map.groupBy(this.all(), ({ key }) => key.groupId)) {
       const settings = this.settingsOf(groupId);

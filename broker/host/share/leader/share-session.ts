@@ -7,9 +7,10 @@ import type { SharePartitions } from './share-partitions.ts';
 
 export interface SessionPartition {
   readonly key: SharePartitionKey;
+  /** The share partition that the member has joined. Undefined before the first fetch, and while the member cannot fetch from it. */
   led: LedSharePartition | undefined;
-  /** The error code in the last response. Undefined before the first one. */
-  toldCode: number | undefined;
+  /** The error code of this partition after the last fetch. Undefined before the first one. */
+  lastErrorCode: number | undefined;
 }
 
 const epochMax = 2 ** 31 - 1;
@@ -18,20 +19,20 @@ export const partitionId = (topicId: TopicId, partition: number): string => `${t
 
 export class ShareSession {
   readonly groupId: string;
-  /** Identifies the session, and owns its locks. */
+  /** Identifies the session by principal, group and member id. It is also the owner name of the member's locks. */
   readonly owner: string;
   /** The epoch of the next request. */
   epoch = 0;
-  /** The connection that has opened it. */
+  /** The connection that has opened the session. The session ends when it closes. */
   connectionId = -1;
-  /** From the settings of the group. Undefined after they have changed. */
+  /** The cached lock duration of the group, for responses. Undefined after the settings may have changed. */
   lockDurationMs: number | undefined;
-  /** In the order in which the next fetch reads them. */
+  /** The partitions of the session by `partitionId`, in the order in which the next fetch reads them. */
   readonly partitions: Map<string, SessionPartition> = new Map();
-  /** Ends the current fetch. It acquires no more records. */
+  /** Ends the pending fetch of this session, if there is one. */
   cancelFetch: (() => void) | undefined;
   isClosed = false;
-  /** Includes partitions that the member has left. */
+  /** The partitions in which the member may hold locks, including those that it has left. `close` releases these locks. */
   readonly #visited = new Map<string, LedSharePartition>();
 
   constructor(groupId: string, owner: string) {
@@ -46,9 +47,10 @@ export class ShareSession {
   add(topicId: TopicId, partition: number): void {
     const id = partitionId(topicId, partition);
     const key = { groupId: this.groupId, topicId, partition };
-    if (!this.partitions.has(id)) this.partitions.set(id, { key, led: undefined, toldCode: undefined });
+    if (!this.partitions.has(id)) this.partitions.set(id, { key, led: undefined, lastErrorCode: undefined });
   }
 
+  /** Removes a partition from the session. The member keeps its locks there, and can still acknowledge them. */
   forget(id: string): void {
     this.partitions.get(id)?.led?.detach(this.owner);
     this.partitions.delete(id);
@@ -72,13 +74,13 @@ export class ShareSession {
     return led;
   }
 
-  /** The member may not read the partition at the moment, so it needs no share of the locks. */
+  /** Undoes `join` for a member that is not authorized to read the topic, so that it takes no share of the lock limit. */
   leave(one: SessionPartition): void {
     one.led?.detach(this.owner);
     one.led = undefined;
   }
 
-  /** The partition has delivered records, so the next fetch reads it last. */
+  /** Moves a partition that has delivered records to the end of the order, so that it cannot starve the others. */
   onServed(one: SessionPartition): void {
     const id = partitionId(one.key.topicId, one.key.partition);
     if (this.partitions.get(id) !== one) return;
@@ -86,7 +88,7 @@ export class ShareSession {
     this.partitions.set(id, one);
   }
 
-  /** Releases the records of the member. `isLost`: the member has not asked for it. */
+  /** Releases the member's locks. `isLost` is true if the connection has closed while the session was open. */
   close(isLost: boolean): void {
     this.isClosed = true;
     this.forgetAll();

@@ -1,7 +1,8 @@
-// The share sessions of this broker. A session ends when its member closes it, or with the connection that has opened it.
+// The share sessions of this broker. A session ends when its member closes it, or when the connection that has opened it closes.
 //
-// A client selects its member id, and others can see it. So a session belongs to a principal: the same id from another principal is
-// another member. Other connections of the same principal may use the session, because some clients acknowledge on a second one.
+// A client selects its own member id, and other clients can see it. So a session belongs to a principal: the same id from another
+// principal is another member. Other connections of the same principal may use the session, because some clients acknowledge on a
+// second one.
 
 import { errorCode, type ErrorCode } from '../../../../common/protocol/error-codes.ts';
 import { shareLimits } from '../../../limits.ts';
@@ -18,8 +19,10 @@ export interface SessionConnection {
   whenClosed(callback: () => void): void;
 }
 
+/** The values of ShareSessionEpoch with which a request opens or closes its session. */
 export const sessionEpoch = { open: 0, close: -1 } as const;
 
+/** The length prefixes keep two different names from giving the same text. */
 const ownerOf = ({ principal, groupId, memberId }: SessionName): string =>
   `${principal.length}:${principal}${memberId.length}:${memberId}${groupId}`;
 
@@ -68,7 +71,7 @@ export class ShareSessions {
     return sessions;
   }
 
-  /** Returns the session of a later request, and advances its epoch. */
+  /** Returns the open session that a request continues. It checks and advances the epoch, unless the request closes the session. */
   resume(name: SessionName, epoch: number): ShareSession | ErrorCode {
     const session = this.#sessions.get(ownerOf(name));
     if (session === undefined) return errorCode.SHARE_SESSION_NOT_FOUND;

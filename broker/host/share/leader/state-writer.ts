@@ -1,4 +1,5 @@
-// Stores the changes of a share partition. One write is in flight, and the changes that are made meanwhile form the next one.
+// Sends the changes of a share partition to its share coordinator. At most one write is in flight. The changes that are made
+// meanwhile form the next one.
 
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
 import type { SharePartition, StateWrite } from '../../../core/share/partition/share-partition.ts';
@@ -22,8 +23,11 @@ export class StateWriter {
   readonly #options: StateWriterOptions;
   /** The values of the last committed write. */
   committed: Omit<StateWrite, 'stateBatches'>;
+  /** Resolves with the result of the write in flight. */
   #inFlight: Confirmation | undefined;
+  /** Resolves with the result of the next write. Undefined while none is requested. */
   #next: Confirmation | undefined;
+  /** The error for all further callers, once the writer is closed. */
   #refusal: StateResult | undefined;
 
   constructor(options: StateWriterOptions) {
@@ -32,13 +36,13 @@ export class StateWriter {
     this.committed = { startOffset, deliveryCompleteCount };
   }
 
-  /** Resolves when the changes that are in no write yet are committed, or with the reason why they may never be. */
+  /** Requests a write of the changes that are in no write yet. Resolves when it is committed, or with an error if it may never be. */
   store(): Promise<StateResult> | StateResult {
     if (this.#refusal !== undefined) return this.#refusal;
     if (!this.#options.partition.hasChanges) return succeeded;
     if (this.#next === undefined) {
       this.#next = Promise.withResolvers();
-      // All requests of this turn share the write.
+      // The write waits for the end of this turn of the event loop, so that all requests of the turn share it.
       if (this.#inFlight === undefined)
         this.#options.dependencies.timers.atEndOfTurn(() => void this.#writeAll());
     }
@@ -68,8 +72,9 @@ export class StateWriter {
   }
 
   /**
-   * Refuses those who wait. If the leader epoch has ended, the write in flight can still be confirmed: the next leader either reads it or
-   * fences it. Within one epoch, nothing orders it before the next load.
+   * Answers the waiting callers with `refusal`. If the leader epoch has ended, the write in flight still gets its real result:
+   * the next leader either reads that write or fences it. A reload in the same epoch fences nothing and may miss the write, so
+   * the write must not be confirmed then.
    */
   close(refusal: StateResult, hasEpochEnded: boolean): void {
     this.#refusal = refusal;

@@ -1,4 +1,5 @@
-// Reads the state of a share partition. If the group has no start offset yet, `share.auto.offset.reset` selects one.
+// Reads the state of a share partition from its share coordinator, for a load by the leader. If the group has no start offset
+// yet, `share.auto.offset.reset` selects one.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -18,7 +19,7 @@ export interface StateRead {
   readonly key: SharePartitionKey;
   readonly leader: PartitionLeader;
   readonly reset: AutoOffsetReset;
-  /** False: no member has asked, so a selected start offset is not stored. */
+  /** True if a member waits for the state. Only then is a selected start offset stored: a description must not start the group. */
   readonly mayStart: boolean;
   readonly isWanted: () => boolean;
 }
@@ -28,7 +29,10 @@ export const isFenced = ({ errorCode: code }: StateResult): boolean =>
 
 export const notLeader: StateResult = { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: null };
 
-/** Returns the error for clients. They fail on most errors of the share coordinator, but retry after these. */
+/**
+ * Maps an error of a state operation to one for clients. Clients treat most errors of the share coordinator as fatal, so expected
+ * failures become errors that they retry.
+ */
 export function clientErrorOf(result: StateResult): StateResult {
   if (isFenced(result)) return notLeader;
   switch (result.errorCode) {
@@ -60,7 +64,10 @@ async function startOffsetOf(
   return typeof found === 'number' ? stateFailure(found) : (found?.offset ?? end);
 }
 
-/** The leader epochs of the log, up to that of the leader. A failed write removes an epoch without records from the log's own list. */
+/**
+ * Returns the leader epochs of the log, always ending with that of this leader. The log's own list may lack it, because a failed
+ * write removes an epoch that has no records.
+ */
 function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStart[] {
   const history = log.epochs.starts.filter(({ epoch }) => epoch <= leaderEpoch);
   if (history.at(-1)?.epoch !== leaderEpoch)
@@ -68,7 +75,10 @@ function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStar
   return history;
 }
 
-/** Fences earlier leaders. The coordinator drops the offsets that the log of this leader has lost. */
+/**
+ * Reads the state, which fences earlier leaders. The coordinator first drops the offsets that the log of this leader has lost.
+ * `isPreview` is true if the start offset was selected here and not stored.
+ */
 export async function readStoredState(
   dependencies: ShareLeaderDependencies,
   read: StateRead,
@@ -85,7 +95,8 @@ export async function readStoredState(
     : stateFailure(notLeader.errorCode);
   if (typeof startOffset !== 'number') return { stored: startOffset, isPreview: false };
   if (!mayStart) return { stored: { ...stored, startOffset }, isPreview: true };
-  // The next leader would select a later offset, and the records between the two would be lost.
+  // The start offset is stored before any delivery. Otherwise the next leader could select a later one, and skip the records
+  // between.
   const start = { stateEpoch: stored.stateEpoch, startOffset, deliveryCompleteCount: 0, stateBatches: [] };
   const written = await shareStates.write({ ...target, ...start }, isWanted);
   return { stored: { ...stored, ...written, startOffset }, isPreview: false };

@@ -1,5 +1,6 @@
-// A member that acquires a small part of a batch gets only these records. Otherwise each retry, and each part of a large batch, would
-// carry all its bytes again. As after compaction, the batch keeps its header, and so the offsets and timestamps of its records.
+// Cuts a record batch down to the records that a member has acquired. Otherwise each retry, and each part of a large batch, would
+// send all bytes of the batch again. As after compaction, the batch keeps its header, so its records keep their offsets and
+// timestamps.
 
 import type { Crc32c } from '../../../../common/port/checksum.ts';
 import { compressionCodec } from '../../../../common/port/compression.ts';
@@ -16,10 +17,13 @@ import { wholeRecordBytes } from '../../../../common/protocol/writer.ts';
 import type { AcquiredRange } from '../../../core/share/partition/claim.ts';
 import type { DataBatch } from './share-log.ts';
 
-/** A smaller batch is sent faster than it is copied. */
+/** A batch below this size is sent whole, because the copy would cost more than it saves. */
 const trimmedBytesMin = 4_096;
 
-/** `count` offsets of the batch are in `acquired`, which ends with them. A compressed batch stays whole. */
+/**
+ * Returns a copy with only the acquired records, or the batch itself if it is small, compressed, or more than half acquired.
+ * `count` is the number of its acquired offsets, which are the last ones in `acquired`.
+ */
 export function trimmedBatch(
   batch: DataBatch,
   acquired: readonly AcquiredRange[],
@@ -41,7 +45,10 @@ export function trimmedBatch(
   return { first, end, bytes: trimmed, start: 0, length: trimmed.length };
 }
 
-/** Returns none if the batch cannot be decoded. The member then reports the fault. */
+/**
+ * Returns the bytes of each acquired record, or none if the batch cannot be decoded. It is then sent whole, and the client
+ * reports the error.
+ */
 function acquiredRecords(
   { bytes, start, first }: DataBatch,
   acquired: readonly AcquiredRange[],

@@ -1,5 +1,7 @@
-// Sends operations on share state to other brokers. Calls of one turn with the same broker, operation and group share a request. So do
-// those that wait because enough requests are in flight.
+// Sends operations on share state to share coordinators on other brokers. ("Remote" means another broker here, not the bucket.)
+//
+// Calls of one turn with the same broker, operation and group share one request. If the limit of requests in flight is reached,
+// further calls queue up and share the next request.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { isPeerFailure } from '../../../../common/peer/peer-connection.ts';
@@ -20,20 +22,21 @@ export interface StateAttempt {
   readonly to: BrokerId;
   readonly name: StateOperation;
   readonly command: StateCommand<StateOperation>;
-  /** Only the first call counts. */
+  /** Completes the attempt. Only the first call has an effect. */
   readonly settle: (response: StateResponse<StateOperation>) => void;
   isSettled: boolean;
 }
 
+/** The queue of the attempts that can share a request: those with the same broker, operation and group. */
 interface Lane {
   waiting: StateAttempt[];
-  /** Loops that send the waiting attempts. */
+  /** Number of running loops that send the waiting attempts. Each has one request in flight. */
   senders: number;
-  /** A new sender waits for the other calls of this turn. */
+  /** True while a new loop waits for the other calls of this turn, before its first request. */
   isGathering: boolean;
 }
 
-/** Removes the first attempt of each share partition, because a request names each one only once. */
+/** Takes the attempts for the next request out of the lane: the first of each share partition, because a request names each only once. */
 function takeNext(lane: Lane): Map<string, StateAttempt> {
   const next = new Map<string, StateAttempt>();
   lane.waiting = lane.waiting.filter((attempt) => {
@@ -50,7 +53,7 @@ function requestOf(groupId: string, attempts: Iterable<StateAttempt>): StateRequ
   const byTopic = Map.groupBy(attempts, ({ command }) => command.topicId);
   const topics = Array.from(byTopic, ([topicId, ofTopic]) => ({
     topicId,
-    // The request for a summary has a leader epoch that no coordinator reads.
+    // ReadShareGroupStateSummary needs a leader epoch, although no coordinator reads it. A command that has one overrides the 0.
     partitions: ofTopic.map(({ command }) => ({ leaderEpoch: 0, ...command })),
   }));
   return { groupId, topics };
@@ -78,7 +81,8 @@ export class RemoteStates {
     void Promise.resolve().then(async () => {
       lane.isGathering = false;
       while (lane.waiting.length > 0) await this.#request(to, takeNext(lane));
-      if (--lane.senders === 0) this.#lanes.delete(id);
+      lane.senders--;
+      if (lane.senders === 0) this.#lanes.delete(id);
     });
   }
 
@@ -86,7 +90,7 @@ export class RemoteStates {
     const [first] = attempts.values();
     if (first === undefined) return;
     const { groupId } = first.command;
-    // Kafka 4.1 has only version 0 of two of these APIs.
+    // The call negotiates its version, because Kafka 4.1 has only version 0 of two of these APIs.
     const call = {
       request: requestOf(groupId, attempts.values()),
       timeoutMs: this.#timeoutMs,
@@ -102,6 +106,7 @@ export class RemoteStates {
       if (!isPeerFailure(error)) throw error;
       failure = stateFailure(errorCode.COORDINATOR_NOT_AVAILABLE, (error as Error).message);
     }
+    // This affects only the attempts that the response has not settled.
     for (const attempt of attempts.values()) attempt.settle(failure);
   }
 }

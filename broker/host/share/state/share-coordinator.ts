@@ -70,7 +70,10 @@ export class ShareCoordinator {
     });
   }
 
-  /** Resolves when the result is committed. Another broker's share partition gets NOT_COORDINATOR. */
+  /**
+   * Runs one operation, and resolves when its result is committed. If another broker coordinates the key, the result is
+   * NOT_COORDINATOR.
+   */
   async ask<Name extends StateOperation>(
     name: Name,
     command: StateCommand<Name>,

@@ -1,5 +1,5 @@
-// Loads the share coordinator and the router of this broker with the first operation on share state, or as soon as `__share_group_state`
-// exists. So a broker without share groups does not load their code.
+// Loads the code of the share coordinator and of the `StateRouter` on demand: at the first operation on share state, or as soon
+// as `__share_group_state` exists. So a broker without share groups never loads it.
 
 import type { MetadataDelta } from '../../../core/metadata/delta.ts';
 import type { StateCommand, StateOperation, StateResponse } from '../../../core/share/state/share-state.ts';
@@ -48,7 +48,7 @@ export class ShareStateHost {
     return (await this.#load()).coordinator;
   }
 
-  /** For metrics. Undefined while the cluster has no share state. */
+  /** The share coordinator if it is loaded, for metrics. Unlike `coordinator`, this does not start the load. */
   get loaded(): ShareCoordinator | undefined {
     return this.#loaded?.coordinator;
   }
@@ -72,7 +72,7 @@ export class ShareStateHost {
     this.#loaded.router.onMetadata(delta);
   }
 
-  /** This broker became the leader of a partition later than the metadata says, because its replica was not ready. */
+  /** Called when this broker starts to lead a partition some time after the metadata said so, because its replica was not ready. */
   onLateLeader(topic: string): void {
     if (topic === shareStateTopicName) this.loaded?.reconcile();
   }

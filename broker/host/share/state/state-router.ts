@@ -1,5 +1,5 @@
-// Brings each operation on share state to its coordinator, and repeats it after retriable errors. When the coordinator changes, a waiting
-// operation goes to the new one at once: the old one may never respond.
+// Routes each operation on share state to its share coordinator, on this broker or another one, and retries it after retriable
+// errors. When the coordinator changes, a pending operation goes to the new one at once, because the old one may never respond.
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import type { Timers } from '../../../../common/port/timers.ts';
@@ -54,7 +54,7 @@ export class StateRouter {
   readonly #remote: RemoteStates | undefined;
   /** Attempts that wait for another broker. */
   readonly #sent = new Set<StateAttempt>();
-  /** Each function ends a back-off. */
+  /** One function for each call that waits in its back-off. The function ends that wait early. */
   readonly #pauses = new Set<() => void>();
   #isStopped = false;
 
@@ -80,7 +80,7 @@ export class StateRouter {
 
   #isRetriable({ errorCode: code }: StateResult, { topicId, partition }: SharePartitionKey): boolean {
     if (code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION) return retriable.has(code);
-    // Either the coordinator or this broker will learn of a change.
+    // If this broker knows the partition, one of the two brokers has outdated metadata. The retries end when it has caught up.
     return storedTopic(this.#options.metadata.image().topics, topicId)?.partitions[partition] !== undefined;
   }
 

@@ -1,7 +1,8 @@
-// The share partitions of one partition of `__share_group_state` that this broker leads.
+// One partition of `__share_group_state` that this broker leads. The shard connects its `ShareStateMachine` to the log.
 //
-// The topic is not compacted, so the shard prunes its log. It writes a new snapshot of each share partition, also of an idle one. When
-// these are committed, it deletes the records before them. The length of the log, and so the time of a load, follows the state.
+// The topic is not compacted, so the shard *prunes* the log itself. It writes a new snapshot of each share partition, also of an
+// idle one. When these are committed, it deletes the records before them. So the length of the log, and the time of a load,
+// depend on the size of the state and not on its age.
 
 import type { Offset, WallMs } from '../../../../common/base/brand.ts';
 import { zeroUuid } from '../../../../common/base/uuid.ts';
@@ -45,13 +46,13 @@ const format: RecordFormat<StateRecord> = {
   writeKey: writeStateKey,
   writeValue: writeStateValue,
   read: readStateRecord,
-  // A snapshot keeps its unknown tagged fields.
+  // A snapshot (key type 0) has unknown tagged fields, which may refer to the bytes of the batch. An update has none.
   isCopied: (bytes, keyStart) => bytes[keyStart + 1] !== 0,
   mayEndBatch: () => true,
 };
 
 export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommands, StateRecord> {
-  /** No share group has an empty id. */
+  /** The probe is a tombstone that deletes nothing, because no share group has an empty id. */
   protected override readonly probe: StateRecord = {
     type: 'snapshot',
     key: { groupId: '', topicId: zeroUuid, partition: 0 },
@@ -78,7 +79,10 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     };
   }
 
-  /** This broker leads since a later change of the metadata than any that an earlier coordinator knew. So a missing topic was deleted. */
+  /**
+   * Removes the state of missing topics. This broker became the leader by a later metadata change than any that an earlier
+   * coordinator knew. So a topic that is missing here was deleted, and is not just too new for this broker.
+   */
   protected override onLoaded(): void {
     this.removeOrphans();
   }
@@ -113,7 +117,7 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     this.pruneAbove(0);
   }
 
-  /** Prunes the log if it has more than two records for each share partition, and `spareRecords`. */
+  /** Prunes the log if it has more records than two per share partition plus `spareRecords`. */
   pruneAbove(spareRecords: number): void {
     const { machine } = this;
     if (machine === undefined || this.#isPruning || this.logRecords <= 2 * machine.size + spareRecords)
@@ -122,13 +126,13 @@ export class StateShard extends CoordinatorShard<ShareStateMachine, StateCommand
     void this.#prune(machine.keys()).finally(() => (this.#isPruning = false));
   }
 
-  /** Ends early after a failure. The log is then still whole. */
+  /** Writes new snapshots, and deletes the records before them. If a snapshot fails, nothing is deleted. */
   async #prune(keys: readonly SharePartitionKey[]): Promise<void> {
     const { snapshotsPerBatch } = shareStateLimits;
     const { stored } = this.partition;
     for (let from = 0; from < keys.length; from += snapshotsPerBatch)
       if ((await this.ask('rewrite', keys.slice(from, from + snapshotsPerBatch))) !== null) return;
-    // As each response, this one waits until all records so far are committed.
+    // Like every response of a shard, this one waits until all earlier records are committed, including the new snapshots.
     const first = await this.ask('firstNeeded', stored.log.logEndOffset);
     if (first instanceof CoordinatorRefusal || this.state !== 'active' || stored.log.closed) return;
     try {
