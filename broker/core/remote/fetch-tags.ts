@@ -11,14 +11,18 @@ import { Reader, type UnknownTag } from '../../../common/protocol/reader.ts';
 import { Writer } from '../../../common/protocol/writer.ts';
 import type { ValidOffsets } from './valid-offsets.ts';
 
-const [bucketTag, uploadedTag, resumptionTag] = [10_000, 10_000, 10_001];
+const bucketTag = 10_000;
+const uploadedTag = 10_000;
+const resumptionTag = 10_001;
 
 type Tags = readonly UnknownTag[] | undefined;
 
-/** A follower continues its log at `offset`. */
+/** Tells a follower to skip the records in the bucket: it empties its log, and continues at `offset`. */
 export interface ResumptionField {
   readonly offset: Offset;
+  /** The leader epochs that begin below `offset`. */
   readonly epochs: readonly EpochStart[];
+  /** The state of the producers at `offset`, as an encoded producer snapshot. */
   readonly snapshot: Uint8Array;
 }
 
@@ -40,7 +44,7 @@ export const readEpochs = (reader: Reader): EpochStart[] =>
     startOffset: reader.int64() as Offset,
   }));
 
-/** Undefined if the field is missing or too short. */
+/** Decodes the tagged field `wanted`. Returns undefined if the field is missing or too short. */
 function read<T>(tags: Tags, wanted: number, decode: (reader: Reader) => T): T | undefined {
   const field = tags?.find(({ tag }) => tag === wanted);
   try {
@@ -69,7 +73,7 @@ export function resumptionTags({ offset, epochs, snapshot }: ResumptionField): U
   return [{ tag: resumptionTag, bytes: writer.toBytes() }];
 }
 
-/** The snapshot is a view of the response. */
+/** The returned snapshot is not a copy: it shares its bytes with the Fetch response. */
 export const resumptionIn = (tags: Tags): ResumptionField | undefined =>
   read(tags, resumptionTag, (reader) => ({
     offset: reader.int64() as Offset,

@@ -1,5 +1,7 @@
-// An invalidation notes in the bucket that records have left the history of a log, by an unclean election or a restore. Objects and copies with such
-// records are invalid, and stay for `caudal.remote.invalid.keep.ms` from the time of the invalidation. They may be the last copy of those records.
+// An invalidation is a small object in the bucket. It notes that an unclean election or a restore has removed records
+// from a log. Objects and copies with these records are invalid, but they may be the last copy of the records. So they
+// are kept for `caudal.remote.invalid.keep.ms` after the invalidation. That time is called the period of the
+// invalidation.
 //
 //   CLUSTER/invalidations/TOPIC-ID/PARTITION/firstEpoch-endEpoch-offset-since-until-crc        content: the name of the topic
 //
@@ -21,9 +23,14 @@ export interface InvalidatedPartition {
   readonly index: number;
 }
 
+/** The fields of the key of an invalidation. */
 export interface InvalidationFacts extends Invalidation, InvalidatedPartition {
+  /** The wall-clock time at which the period begins. */
   readonly sinceMs: number;
-  /** For commands that read only the bucket. Brokers add the present value of the setting to `sinceMs`. */
+  /**
+   * The end of the period, for commands that read only the bucket. Brokers ignore it, and add the present value of the
+   * setting to `sinceMs`.
+   */
   readonly untilMs: number;
   /** CRC-32C of the content. */
   readonly crc: number;
@@ -63,7 +70,7 @@ export function invalidationKey(clusterId: string, invalidation: InvalidationFac
   return `${invalidationsPrefix(clusterId)}${invalidation.topicId}/${invalidation.index}/${fields.join('-')}`;
 }
 
-/** Undefined for a key of another form. */
+/** Returns undefined if the key does not have the form of an invalidation. */
 export function parseInvalidationKey(
   clusterId: string,
   key: string,
@@ -88,6 +95,7 @@ export function parseInvalidationKey(
 
 export const keptUntil = (sinceMs: number, keepMs: number): number => Math.min(untilMsMax, sinceMs + keepMs);
 
+/** True if the invalidation makes at least one record of the range invalid. */
 export const affects = (invalidation: Invalidation, { leaderEpoch, endOffset }: EpochRange): boolean =>
   invalidation.firstEpoch <= leaderEpoch &&
   leaderEpoch < invalidation.endEpoch &&
@@ -98,8 +106,8 @@ export const invalidFrom = (invalidation: Invalidation, range: EpochRange): numb
   Math.max(invalidation.offset, range.baseOffset);
 
 /**
- * The invalidation from whose time the range is kept. It is the one that takes the most records, and the earliest among equals. So a later invalidation
- * begins the period again only if it makes more records of the range invalid.
+ * Returns the invalidation whose period applies to the range. That is the one that makes the most records invalid, and
+ * the earliest among equals. So a later invalidation restarts the period only if it makes more records invalid.
  */
 export function invalidationOf(
   range: EpochRange,
@@ -112,7 +120,7 @@ export function invalidationOf(
     )[0];
 }
 
-/** -1 for a log without records. */
+/** Returns the leader epoch of the last record, or -1 if the log has no record with a known epoch. */
 export function lastRecordEpoch({ epochs, startOffset, endOffset }: LogHistory): number {
   if (startOffset >= endOffset) return -1;
   return epochs.findLast((start) => start.startOffset < endOffset)?.epoch ?? -1;
@@ -125,7 +133,7 @@ export interface InvalidationsOfNewEpoch {
   readonly missedEpochs: Invalidation | undefined;
 }
 
-/** The records that a log loses when `epoch` begins at its end. */
+/** Returns the invalidations for the records that are lost when the leader epoch `epoch` begins at the end of `log`. */
 export function invalidationsOfNewEpoch(log: LogHistory, epoch: number): InvalidationsOfNewEpoch {
   const lastEpoch = lastRecordEpoch(log);
   const hasMissed = lastEpoch >= 0 && lastEpoch + 1 < epoch;
@@ -138,8 +146,8 @@ export function invalidationsOfNewEpoch(log: LogHistory, epoch: number): Invalid
 }
 
 /**
- * The invalidation for a range that reaches beyond the start of a later epoch of the log. Compaction can only delay the start of an epoch, so the
- * result is right for compacted logs too.
+ * Returns the invalidation for a range that reaches beyond the start of a later epoch of the log, and undefined for
+ * other ranges. Compaction can only delay the start of an epoch, so the result is right for compacted logs too.
  */
 export function overlapInvalidation(
   range: EpochRange,

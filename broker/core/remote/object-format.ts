@@ -1,4 +1,5 @@
-// The content of an object: unchanged batches of one leader epoch, then a trailer. All numbers are big-endian.
+// The content of an object: unchanged record batches of one leader epoch, then a trailer with the fields below. All
+// numbers are big-endian.
 //
 //   version i16 = 1 | baseOffset i64 | endOffset i64 | leaderEpoch i32
 //   count i32 | blocks:                endOffset i64, bytes i32, maxTimestamp f64, heads u32
@@ -6,7 +7,8 @@
 //   count i32 | aborted transactions:  as in a `.txnindex` file, without the version
 //   CRC-32C of the trailer before it, u32
 //
-// A block is a run of whole batches. The CRC of a batch leaves out its offset, length and epoch, so `heads` is a checksum of those.
+// A block is a sequence of whole batches, and the smallest unit that a reader downloads and verifies. The CRC of a
+// batch does not cover its base offset, length and leader epoch. So each block has a checksum of those fields, `heads`.
 
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import { type AbortedTxn, abortedTxnSchema } from '../../../common/protocol/generated/record/aborted-txn.ts';
@@ -33,23 +35,25 @@ export interface ObjectBlock {
   readonly endOffset: number;
   readonly bytes: number;
   readonly maxTimestamp: number;
+  /** The checksum of the header fields that the CRCs of the batches do not cover. */
   readonly heads: number;
 }
 
 export interface ObjectTrailer {
   readonly blocks: readonly ObjectBlock[];
-  /** The history of the log up to the end of the object. */
+  /** The leader epochs of the log, up to the end of the object. */
   readonly epochs: readonly EpochStart[];
-  /** All that have records in the object, wherever their markers are. */
+  /** All aborted transactions that have records in the object, even if their markers come after it. */
   readonly aborted: readonly AbortedTxn[];
 }
 
 const version = 1;
 
+/** Adds the batch that begins at `at` to the checksum `heads`. */
 const withHead = (heads: number, bytes: Uint8Array, at: number, crc32c: Checksum): number =>
   (Math.imul(heads, 31) + crc32c(bytes, at, at + crcStart)) >>> 0;
 
-/** `bytes` are verified batches. `dataEndOffset` is -1 if all are markers. */
+/** `bytes` must be verified batches. The returned `dataEndOffset` is -1 if all of them are transaction markers. */
 export function describeBlock(bytes: Uint8Array, crc32c: Checksum): ObjectBlock & { dataEndOffset: number } {
   const block = { endOffset: -1, dataEndOffset: -1, bytes: bytes.length, maxTimestamp: -1, heads: 0 };
   for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
@@ -64,7 +68,8 @@ export function describeBlock(bytes: Uint8Array, crc32c: Checksum): ObjectBlock 
 
 /** True if `bytes` are the batches that `block` describes. */
 export function isIntactBlock(bytes: Uint8Array, block: ObjectBlock, crc32c: Checksum): boolean {
-  let [heads, endOffset] = [0, -1];
+  let heads = 0;
+  let endOffset = -1;
   for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
     const end = at + batchHeaderBytes > bytes.length ? at : at + batchBytes(bytes, at);
     if (end < at + batchHeaderBytes || end > bytes.length) return false;
@@ -98,7 +103,7 @@ export function encodeTrailer(identity: Identity, trailer: ObjectTrailer, crc32c
   return bytes;
 }
 
-/** Undefined if the bytes are damaged, have another version, or do not fit the key. */
+/** Returns undefined if the trailer is damaged, has an unknown version, or disagrees with the key of the object. */
 export function decodeTrailer(
   bytes: Uint8Array,
   object: Identity & Pick<ObjectFacts, 'dataBytes'>,
@@ -108,11 +113,12 @@ export function decodeTrailer(
   if (end < 0 || new Reader(bytes, end).uint32() !== crc32c(bytes, 0, end)) return undefined;
   try {
     const reader = new Reader(bytes, 0, end, Infinity);
-    const identity = [version, object.baseOffset, object.endOffset, object.leaderEpoch];
-    if (
-      [reader.int16(), reader.int64(), reader.int64(), reader.int32()].some((one, at) => one !== identity[at])
-    )
-      return undefined;
+    const isOfObject =
+      reader.int16() === version &&
+      reader.int64() === object.baseOffset &&
+      reader.int64() === object.endOffset &&
+      reader.int32() === object.leaderEpoch;
+    if (!isOfObject) return undefined;
     const blocks = Array.from({ length: reader.arrayLength() }, () => ({
       endOffset: reader.int64(),
       bytes: reader.int32(),
@@ -128,11 +134,13 @@ export function decodeTrailer(
   }
 }
 
+/** True if the blocks have rising offsets within the object, and together have exactly its `dataBytes`. */
 function fillsObject(
   blocks: readonly ObjectBlock[],
   object: Identity & Pick<ObjectFacts, 'dataBytes'>,
 ): boolean {
-  let [offset, total] = [object.baseOffset, 0];
+  let offset = object.baseOffset;
+  let total = 0;
   for (const { endOffset, bytes } of blocks) {
     if (endOffset <= offset || bytes < batchHeaderBytes) return false;
     offset = endOffset;

@@ -1,19 +1,46 @@
-// The keys of objects. A key has all that listings need, so there is no manifest:
+// The keys of objects, and an overview of this folder, which has the formats and rules of object storage. It does no
+// I/O: `broker/host/remote` runs the rules (begin with `tiered-storage.ts` there).
+//
+// A cluster keeps four kinds of data in its bucket:
+//
+//   CLUSTER/TOPIC-ID/PARTITION/...   objects: the batches of tiered topics       object-key.ts, object-format.ts
+//   CLUSTER/points/...               restore points: metadata and log offsets    point-key.ts, point-format.ts
+//   CLUSTER/copies/...               copies: batches of a point in no object     point-key.ts
+//   CLUSTER/invalidations/...        notes about records that a log has lost     invalidation.ts
+//
+// An object never changes, and has the batches of one leader epoch. There is no manifest: a listing of the keys and the
+// leader epochs of the log decide which objects are valid (`valid-offsets.ts`). In this example, an unclean election
+// has begun epoch 5 at offset 200:
+//
+//   offset    0            100          200          300
+//   log       |-------- epoch 4 --------|---- epoch 5 ---->
+//   objects   [ A: epoch 4 ][ B: epoch 4             ]        B is valid only below 200
+//                                       [ C: epoch 5 ]
+//
+// A leader keeps a summary of its valid objects (`object-summary.ts`), and uploads by `tiering-rules.ts`. A restore
+// rebuilds logs from the objects (`object-runs.ts`), and the metadata from a point (`restored-metadata.ts`).
+//
+// The key of an object has everything that a listing must tell:
 //
 //   CLUSTER/TOPIC-ID/PARTITION/end-base-epoch-markers-maxTimestamp-uploadTime-dataBytes-trailerBytes-crc
 //
-// Offsets have 20 digits, so keys sort by their end offset. Keys of another form belong to others: they are ignored, and never deleted.
+// Offsets have 20 digits, so keys sort by their end offset. `markers` is `endOffset - dataEndOffset`. A key of another
+// form was not written by a broker, so it is ignored and never deleted.
 
+/** The fields of the key of an object. */
 export interface ObjectFacts {
   readonly baseOffset: number;
-  /** The offset after the last one. */
+  /** The offset after the last record. */
   readonly endOffset: number;
   /** From here to the end, the object has only transaction markers. */
   readonly dataEndOffset: number;
   readonly leaderEpoch: number;
   /** -1 if no record has a timestamp. */
   readonly maxTimestamp: number;
-  /** Wall clock of the leader. So a late deletion never removes a later upload of the same records. */
+  /**
+   * The leader's wall-clock time of the upload. It gives a second upload of the same records another key, so a delayed
+   * deletion of the first one cannot remove it.
+   */
   readonly uploadTime: number;
   readonly dataBytes: number;
   readonly trailerBytes: number;
@@ -25,7 +52,7 @@ export interface RemoteObject extends ObjectFacts {
   readonly key: string;
 }
 
-/** No upload exceeds these. They limit the memory that a wrong key can claim. */
+/** No upload exceeds these sizes. They limit the memory that a reader allocates because of a wrong key. */
 const dataBytesMax = 256 << 20;
 const trailerBytesMax = 32 << 20;
 
@@ -57,6 +84,7 @@ export function objectKey(prefix: string, facts: ObjectFacts): string {
   return prefix + fields.join('-');
 }
 
+/** Returns undefined if the key does not have the form of an object, or its numbers are impossible. */
 export function parseObjectKey(prefix: string, key: string): RemoteObject | undefined {
   const fields = key.startsWith(prefix) ? keyForm.exec(key.slice(prefix.length)) : null;
   if (fields === null) return undefined;

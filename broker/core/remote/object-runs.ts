@@ -4,7 +4,10 @@ import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import { affects, type EpochRange, type Invalidation } from './invalidation.ts';
 import { type ValidOffsets, validOffsets } from './valid-offsets.ts';
 
-/** The longest runs of offsets that valid objects cover, in order. */
+/**
+ * Returns the ranges of offsets from `start` on that valid objects cover without a gap, in order. Such a range is
+ * called a run.
+ */
 export function runsOf(
   objects: readonly EpochRange[],
   history: readonly EpochStart[],
@@ -21,8 +24,9 @@ export function runsOf(
 }
 
 /**
- * The lowest log start offset at which no invalid object looks valid. A trailer has the leader epochs only from the log start offset of its
- * time on, and `validOffsets` accepts all earlier epochs below that. But invalid objects stay there for days, and only their invalidations tell them apart.
+ * Returns the lowest log start offset at which no invalid object looks valid. A trailer lacks the leader epochs below
+ * the log start offset at the time of its upload, and `validOffsets` accepts every earlier epoch there. But invalid
+ * objects of those epochs are kept for days, and only their invalidations identify them.
  */
 export function startAfterInvalid(
   objects: readonly EpochRange[],
@@ -34,7 +38,8 @@ export function startAfterInvalid(
   const older = objects.filter(
     ({ leaderEpoch, baseOffset }) => leaderEpoch < first.epoch && baseOffset < first.startOffset,
   );
-  // A later invalidation belongs to another history, such as that of a restore from an older point.
+  // An invalidation that reaches beyond the last epoch belongs to another history, such as a restore from an older
+  // point.
   const known = invalidations.filter(({ endEpoch }) => endEpoch <= history.at(-1)!.epoch);
   const invalid = older.filter((object) => known.some((invalidation) => affects(invalidation, object)));
   return invalid.reduce((start, { endOffset }) => Math.max(start, Math.min(endOffset, first.startOffset)), 0);

@@ -1,5 +1,6 @@
-// What a leader keeps of the listing of its partition: the offsets that valid objects cover, as sorted spans without overlap. A span is one
-// object, until there are too many. Then neighbours are joined, so retention deletes about a fiftieth of a long log at a time.
+// A summary of the objects of one partition that needs little memory: the offsets that valid objects cover, as sorted
+// spans that do not overlap. Each span is one object, until there are too many spans. Then neighbours are joined.
+// Retention deletes whole spans, so it deletes about a fiftieth of a long log at a time.
 
 import type { RemoteObject } from './object-key.ts';
 import type { ValidOffsets } from './valid-offsets.ts';
@@ -11,13 +12,14 @@ export interface ObjectSpan extends ValidOffsets {
   readonly maxTimestamp: number;
   /** The time from which retention counts. */
   readonly time: number;
+  /** The number of objects that were joined into this span. */
   readonly objects: number;
 }
 
-/** Only gaps between the spans can make them more. */
+/** The maximum number of spans. Spans with a gap between them cannot be joined, so many gaps can exceed it. */
 export const spansMax = 64;
 
-/** The bytes of a part are estimated. */
+/** Cuts a span to the offsets [from, end). The size of the part is estimated from its share of the offsets. */
 export const partOf = (span: ObjectSpan, from: number, end: number): ObjectSpan => ({
   ...span,
   from,
@@ -26,7 +28,10 @@ export const partOf = (span: ObjectSpan, from: number, end: number): ObjectSpan 
   bytes: Math.round((span.bytes * (end - from)) / (span.end - span.from)),
 });
 
-/** As for a segment, the upload bounds the time of records that are dated ahead, by at most `aheadMsMax`. */
+/**
+ * Returns the span for the valid offsets of an object. As with segments, a timestamp in the future must not delay
+ * retention: the upload time replaces it. But the time is lowered by at most `aheadMsMax`.
+ */
 export function spanOf(object: RemoteObject, { from, end }: ValidOffsets, aheadMsMax: number): ObjectSpan {
   const {
     baseOffset,
@@ -66,19 +71,29 @@ export class ObjectSummary {
     return this.#spans.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** Adds the parts that no span has yet. */
+  /** Adds those offsets of `span` that the summary does not cover yet. */
   add(span: ObjectSpan): void {
-    for (const { from, end } of this.gaps(span.from, span.end))
-      this.#spans.splice(this.#spans.findLastIndex((one) => one.end <= from) + 1, 0, partOf(span, from, end));
-    while (this.#spans.length > spansMax && this.#joinSmallest());
+    for (const { from, end } of this.gaps(span.from, span.end)) {
+      const position = this.#spans.findLastIndex((one) => one.end <= from) + 1;
+      this.#spans.splice(position, 0, partOf(span, from, end));
+    }
+    while (this.#spans.length > spansMax) {
+      const hasJoined = this.#joinSmallest();
+      if (!hasJoined) break;
+    }
   }
 
+  /** Joins the two adjacent spans with the fewest objects. Returns false if there is a gap between all neighbours. */
   #joinSmallest(): boolean {
     const spans = this.#spans;
-    let [best, fewest] = [-1, Infinity];
+    let best = -1;
+    let fewest = Infinity;
     for (let at = 0; at + 1 < spans.length; at++) {
       const objects = spans[at]!.objects + spans[at + 1]!.objects;
-      if (spans[at]!.end === spans[at + 1]!.from && objects < fewest) [best, fewest] = [at, objects];
+      if (spans[at]!.end === spans[at + 1]!.from && objects < fewest) {
+        best = at;
+        fewest = objects;
+      }
     }
     if (best >= 0) spans.splice(best, 2, joined(spans[best]!, spans[best + 1]!));
     return best >= 0;
@@ -101,13 +116,18 @@ export class ObjectSummary {
     return next < end ? [...gaps, { from: next, end }] : gaps;
   }
 
-  /** The longest run of covered offsets that touches `offset`. It is empty if there is none. */
+  /**
+   * Returns the longest range of covered offsets that contains `offset` or ends at it. Without one, the range is empty.
+   */
   coveredAround(offset: number): ValidOffsets {
     const end = this.gaps(offset, Infinity)[0]!.from;
     return { from: this.gaps(0, end).at(-1)?.end ?? 0, end };
   }
 
-  /** The first offset from `offset` on whose record may have a timestamp of at least `timestamp`, or is in no object. */
+  /**
+   * Skips the spans from `offset` on whose records are all older than `timestamp`, and returns the offset after them.
+   * It stops at a gap.
+   */
   skipOlder(offset: number, timestamp: number): number {
     let next = offset;
     for (const { from, end, maxTimestamp } of this.#spans)

@@ -18,11 +18,14 @@ import { type MetadataRecord, readMetadataRecord, writeMetadataRecord } from '..
 type Checksum = (bytes: Uint8Array, start: number, end: number) => number;
 
 export interface RestorePoint {
-  /** The point has the records that were committed before this time, except in partitions with an earlier time. */
+  /**
+   * The point has all records that were committed before this time. A partition that could not be saved has an earlier
+   * `timeMs` of its own.
+   */
   readonly timeMs: number;
-  /** Without anything about single nodes (`isAboutCluster`). */
+  /** The metadata of the cluster, without the records about single nodes (`isAboutCluster`). */
   readonly metadata: readonly MetadataRecord[];
-  /** One for each partition of the metadata. */
+  /** One entry for each partition in the metadata. */
   readonly partitions: readonly SavedPartition[];
 }
 
@@ -31,6 +34,7 @@ const version = 1;
 export const partitionKey = ({ topicId, index }: Pick<SavedPartition, 'topicId' | 'index'>): string =>
   `${topicId}/${index}`;
 
+/** The partitions that could not be saved for this point. They have the content of an earlier point, or none. */
 export const failedPartitionsOf = ({ timeMs, partitions }: RestorePoint): SavedPartition[] =>
   partitions.filter((saved) => saved.timeMs < timeMs);
 
@@ -63,7 +67,7 @@ export function encodePoint({ timeMs, metadata, partitions }: RestorePoint, crc3
   return bytes;
 }
 
-/** Undefined if the bytes are damaged. Throws ProtocolError if they are intact, but have a newer format. */
+/** Returns undefined if the bytes are damaged. Throws ProtocolError if they are intact, but have a newer format. */
 export function decodePoint(bytes: Uint8Array, crc32c: Checksum): RestorePoint | undefined {
   const end = bytes.length - 4;
   if (end <= 0 || new Reader(bytes, end).uint32() !== crc32c(bytes, 0, end)) return undefined;

@@ -3,8 +3,9 @@
 //   CLUSTER/points/owner-N-CLAIM-NUMBER-time-failedPartitions
 //   CLUSTER/copies/TOPIC-ID/PARTITION/owner-N-CLAIM-NUMBER-base-end-crc
 //
-// Each restore raises N, and draws a random CLAIM. `owner-N-CLAIM-NUMBER` is the id of a point. Ids sort by age, so the last key of the
-// listing is the newest point, and names the cluster that owns all objects.
+// N counts the restores of the cluster, and CLAIM is a random number that each restore draws. NUMBER counts the points.
+// `owner-N-CLAIM-NUMBER` is the id of a point. Ids sort by age, so the last key of a listing is the newest point. The
+// cluster that wrote it owns all objects.
 
 import type {
   SavedPartition,
@@ -21,7 +22,7 @@ export interface PointFacts {
 export interface ListedPoint extends PointFacts {
   readonly key: string;
   readonly bytes: number;
-  /** The number of restores before it. */
+  /** The N of the id: the number of restores before this point. */
   readonly generation: number;
   readonly number: number;
 }
@@ -46,7 +47,7 @@ export const pointsPrefix = (clusterId: string): string => `${clusterPrefix(clus
 export const pointKey = (clusterId: string, { id, timeMs, failedPartitions }: PointFacts): string =>
   `${pointsPrefix(clusterId)}${id}-${timeMs}-${failedPartitions}`;
 
-/** Undefined for a key of another form. */
+/** Returns undefined if the key does not have the form of a restore point. */
 export function parsePointKey(clusterId: string, key: string, bytes: number): ListedPoint | undefined {
   const fields = pointForm.exec(key.slice(pointsPrefix(clusterId).length));
   if (fields === null) return undefined;
@@ -70,7 +71,7 @@ export const copyKey = (
   { pointId: id, baseOffset, endOffset, crc }: SavedPartitionCopy,
 ): string => `${copiesPrefix(clusterId)}${topicId}/${index}/${id}-${baseOffset}-${endOffset}-${hex(crc)}`;
 
-/** The id of the point that wrote a copy. Undefined for a key of another form. */
+/** Returns the id of the point that wrote a copy, or undefined if the key does not have the form of a copy. */
 export const writerOfCopy = (key: string): string | undefined => copyForm.exec(key)?.[1];
 
 /** The newest point, and the two newest ones without failed partitions. `points` are sorted, oldest first. */

@@ -11,7 +11,7 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { noLeader } from '../metadata/partition-image.ts';
 import { bucketDirectoryId, restoreResourceType } from '../metadata/restore-state.ts';
 
-/** The old cluster may have gone on after its last point. Each restore skips more producer ids than it can have used. */
+/** The lost cluster may have assigned more producer ids after its last point. So each restore skips this many ids. */
 export const producerIdJump = 100_000_000;
 
 /** False for registrations and settings of single nodes, and for the state of restore points. */
@@ -39,6 +39,7 @@ const withPartitions = (
       : record,
   );
 
+/** Sets the next producer id and the leader epochs, so that the restored cluster repeats no number of the lost one. */
 export const withJumps = (
   records: readonly MetadataRecord[],
   nextProducerId: number,

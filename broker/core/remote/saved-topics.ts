@@ -16,7 +16,7 @@ export interface SavedTopic {
   readonly name: string;
   readonly isDeleted: boolean;
   readonly partitions: number;
-  /** End minus start, of all partitions together. */
+  /** The end offset minus the start offset, summed over all partitions. */
   readonly offsets: number;
 }
 
@@ -38,7 +38,10 @@ export function savedTopicsOf(point: RestorePoint): SavedTopic[] {
   }));
 }
 
-/** The points that have a topic which no later point has, except the newest point. `points` are sorted, oldest first. */
+/**
+ * Returns each point that is the last one to have some topic, except the newest point. `points` must be sorted, oldest
+ * first.
+ */
 export function lastPointsOfTopics(points: readonly PointTopics[]): ListedPoint[] {
   const later = new Set(points.at(-1)?.topics.map(({ topicId }) => topicId));
   const last: ListedPoint[] = [];
@@ -49,7 +52,10 @@ export function lastPointsOfTopics(points: readonly PointTopics[]): ListedPoint[
   return last;
 }
 
-/** A restore point has neither the notes of topic restores, nor their half-filled topics. */
+/**
+ * Removes the topic restores and their half-filled topics from the metadata, because a restore point must not have
+ * them.
+ */
 export function withoutTopicRestores(image: MetadataImage): MetadataImage {
   const restores = topicRestoresIn(image);
   if (restores.length === 0) return image;

@@ -3,7 +3,7 @@
 import type { TopicConfig } from '../config/config-tables.ts';
 import { isInternalTopic } from '../metadata/topic-name.ts';
 
-/** -1: no limit. */
+/** Limits by age and by size. -1 means no limit. */
 export interface TieringLimits {
   readonly retentionMs: number;
   readonly retentionBytes: number;
@@ -16,12 +16,16 @@ export const mayUpload = (name: string, config: TopicConfig): boolean =>
 export const isTiered = (name: string, config: TopicConfig): boolean =>
   config.remoteStorageEnable && mayUpload(name, config);
 
+/** The limits for the segments on the disk. As in Kafka, -2 means the retention of the whole topic. */
 export const localRetention = (config: TopicConfig): TieringLimits => ({
   retentionMs: config.localRetentionMs === -2 ? config.retentionMs : config.localRetentionMs,
   retentionBytes: config.localRetentionBytes === -2 ? config.retentionBytes : config.localRetentionBytes,
 });
 
-/** A sealed segment is uploaded when it has passed one of these limits. Undefined if uploads wait for none. */
+/**
+ * A copy lag delays the upload of a sealed segment until the segment has passed one of the returned limits. Returns
+ * undefined if the topic has no copy lag.
+ */
 export function copyLag(config: TopicConfig): TieringLimits | undefined {
   const local = localRetention(config);
   const retentionMs = config.remoteCopyLagMs < 0 ? local.retentionMs : config.remoteCopyLagMs;
@@ -30,6 +34,7 @@ export function copyLag(config: TopicConfig): TieringLimits | undefined {
   return hasNone ? undefined : { retentionMs, retentionBytes };
 }
 
+/** The records of a partition that wait for their upload. */
 export interface PendingUpload {
   readonly bytes: number;
   readonly ageMs: number;
@@ -39,7 +44,7 @@ export interface PendingUpload {
 export interface UploadPace {
   readonly objectBytesMax: number;
   readonly intervalMs: number;
-  /** Requests cost money, so a short local retention causes at most one small object in this time. */
+  /** Requests cost money. So a short local retention or a filling disk causes at most one small object in this time. */
   readonly retentionCheckMs: number;
 }
 

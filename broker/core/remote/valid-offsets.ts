@@ -1,15 +1,20 @@
-// An object is valid for the offsets that the history of a log gives to its leader epoch. An offset never has two contents in one epoch.
-// So late uploads of former leaders, and objects from before an unclean election, need no fence.
+// Decides for which offsets an object is valid: those that have the object's leader epoch in the log. Within one leader
+// epoch, an offset always has the same record. So a late upload of a former leader, or an object from before an unclean
+// election, does no harm, and uploads need no fencing.
 
 import type { EpochStart } from '../../../common/base/leader-epochs.ts';
 import type { ObjectFacts } from './object-key.ts';
 
+/** The offsets from `from` to `end - 1`. */
 export interface ValidOffsets {
   readonly from: number;
   readonly end: number;
 }
 
-/** Undefined if the object has no valid offset from `logStartOffset` on. */
+/**
+ * `history` are the leader epochs of the log. Returns undefined if the object has no valid offset from `logStartOffset`
+ * on.
+ */
 export function validOffsets(
   { baseOffset, endOffset, leaderEpoch }: Pick<ObjectFacts, 'baseOffset' | 'endOffset' | 'leaderEpoch'>,
   history: readonly EpochStart[],
@@ -17,7 +22,8 @@ export function validOffsets(
 ): ValidOffsets | undefined {
   const next = history.findLastIndex(({ epoch }) => epoch <= leaderEpoch) + 1;
   if (next > 0 && history[next - 1]!.epoch !== leaderEpoch) return undefined;
-  // The history of an imported log may begin after its first record.
+  // The first known epoch counts from offset 0, because the history of an imported log may begin after its first
+  // record.
   const epochStart = next > 1 ? history[next - 1]!.startOffset : 0;
   const from = Math.max(baseOffset, epochStart, logStartOffset);
   const end = Math.min(endOffset, history[next]?.startOffset ?? Infinity);

@@ -1,4 +1,5 @@
-// The calls of this broker to its bucket, counted for metrics, and the pauses between them. `close` ends both at once.
+// All requests of a broker to its bucket go through this class, which counts them for metrics. It also has the retries
+// and pauses, so that `close` can end all requests and all waits at once.
 
 import {
   type ObjectPage,
@@ -12,7 +13,7 @@ import type { BrokerPorts } from '../../ports.ts';
 type Operation = 'put' | 'get' | 'list' | 'delete';
 
 export interface ListedRemoteObject extends RemoteObject {
-  /** The object has the size that its key says. */
+  /** False if the listed size of the object differs from the size in its key. */
   readonly isWhole: boolean;
 }
 
@@ -22,16 +23,21 @@ const throttledPauseMsMin = 1_100;
 
 export class BucketCalls {
   readonly requests: Record<Operation, number> = { put: 0, get: 0, list: 0, delete: 0 };
-  /** By operation and code, with a space between them. */
+  /** The number of failed requests. A key is the operation and the error code, such as `put denied`. */
   readonly errors: Map<string, number> = new Map();
   readonly bytes: Record<'upload' | 'download', number> = { upload: 0, download: 0 };
   failedPuts = 0;
+  /** Called for each failed request. `BucketCheck` sets it. */
   onFailure: (error: ObjectStoreError) => void = () => {};
-  /** Each put and delete waits for it, and fails if it rejects. */
+  /**
+   * Each put and delete waits for this hook, and fails if it rejects. `RestorePoints` sets it, to check that the
+   * cluster still owns the objects.
+   */
   beforeChange: (key: string) => Promise<void> | undefined = () => undefined;
   isClosed = false;
   readonly #store: ObjectStore;
   readonly #ports: Pick<BrokerPorts, 'timers' | 'random'>;
+  /** The functions that end the running pauses. */
   readonly #pauses = new Set<() => void>();
 
   constructor(store: ObjectStore, ports: Pick<BrokerPorts, 'timers' | 'random'>) {
@@ -39,7 +45,7 @@ export class BucketCalls {
     this.#ports = ports;
   }
 
-  /** With `isProbe`, the checksum is wrong on purpose, and an error does not count. */
+  /** With `isProbe`, the checksum is wrong on purpose. An error is then expected, and is not counted. */
   async put(key: string, parts: readonly Uint8Array[], crc: number, isProbe = false): Promise<void> {
     await this.beforeChange(key);
     await this.#call('put', () => this.#store.put(key, parts, crc), isProbe);
@@ -60,7 +66,7 @@ export class BucketCalls {
     let page: string | undefined;
     do {
       const asked = page === undefined ? query : { ...query, page };
-      // A long listing must not begin again after each failed page.
+      // Later pages are retried here, so that one failed page does not restart a long listing.
       const listed = await this.retry(page === undefined ? 1 : 4, () =>
         this.#call('list', () => this.#store.list(asked)),
       );
@@ -69,7 +75,7 @@ export class BucketCalls {
     } while (page !== undefined);
   }
 
-  /** The objects of a partition that end after `offset`, page by page. */
+  /** Lists the objects of a partition that end after `offset`, page by page. Keys of another form are left out. */
   async *objects(prefix: string, offset: number, keysMax: number): AsyncGenerator<ListedRemoteObject[]> {
     for await (const { objects } of this.pages({ prefix, startAfter: keyBefore(prefix, offset), keysMax }))
       yield objects.flatMap(({ key, bytes }) => {
@@ -95,7 +101,7 @@ export class BucketCalls {
     }
   }
 
-  /** Rejects with the error of the last attempt. */
+  /** Repeats `work` after an ObjectStoreError, with back-off. Rejects with the error of the last attempt. */
   async retry<T>(attempts: number, work: () => Promise<T>): Promise<T> {
     for (let failures = 0; ; failures++) {
       try {
@@ -107,11 +113,12 @@ export class BucketCalls {
     }
   }
 
-  /** Doubles with each earlier failure. Up to half of it is left out at random. */
+  /** The back-off doubles with each earlier failure, up to `msMax`. Jitter shortens it by up to half. */
   backOffMs(failures: number, msMax = 15_000): number {
     return Math.min(msMax, backOffMsMin * 2 ** failures) * (1 - this.#ports.random.uint32() / 2 ** 33);
   }
 
+  /** Resolves after `ms`, or as soon as `close` is called. */
   pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
       if (this.isClosed) return resolve();

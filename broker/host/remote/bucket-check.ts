@@ -1,20 +1,26 @@
-// Tests the bucket: put, get, a put with a wrong checksum, list and delete. It runs after the start, after a failed call, and again while it
-// fails. So a single failed call is no problem, and a wrong key shows without a tiered topic.
+// Tests the bucket with a small object: put, get, a put with a wrong checksum, list and delete. The test runs after the
+// start and after a failed request, and is repeated while it fails. Only a failed test is reported as a problem, so a
+// single failed request raises no alert. Wrong credentials are reported even if no topic is tiered.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
 import { ObjectStoreError } from '../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../ports.ts';
 import type { BucketCalls } from './bucket-calls.ts';
 
-/** Failed calls cause at most one test in this time. */
+/** The pause after a successful test. So failed requests cause at most one test in this time. */
 const restMs = 10_000;
 const attempts = 3;
 
 export class BucketCheck {
+  /** The key of the test object. */
   readonly key: string;
+  /** True once the first test has ended, with or without success. */
   isTested = false;
   problem: BucketProblem | undefined;
-  /** False: the server accepts wrong bytes, so each upload is read back. Undefined until a test has found out. */
+  /**
+   * False if the server does not verify checksums, so that each upload must be read back. Undefined until a test has
+   * found out.
+   */
   checksChecksums: boolean | undefined;
   readonly #calls: BucketCalls;
   readonly #ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
@@ -31,6 +37,7 @@ export class BucketCheck {
     };
   }
 
+  /** Requests a test. It begins at once, unless a test or the pause after it is running. */
   ask(): void {
     this.#isAsked = true;
     if (!this.#isRunning) void this.#run();
@@ -39,17 +46,22 @@ export class BucketCheck {
   async #run(): Promise<void> {
     const calls = this.#calls;
     this.#isRunning = true;
-    for (let failures = 0; this.#isAsked && !calls.isClosed; ) {
+    let failures = 0;
+    while (this.#isAsked && !calls.isClosed) {
       try {
         await this.#test();
         if (this.problem !== undefined) this.#ports.logger.info('the bucket works again', {});
         else if (!this.isTested) this.#ports.logger.info('the bucket works', {});
-        [this.isTested, this.problem, this.#isAsked, failures] = [true, undefined, false, 0];
+        this.isTested = true;
+        this.problem = undefined;
+        this.#isAsked = false;
+        failures = 0;
         await calls.pause(restMs);
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) throw error;
         if (!calls.isClosed) this.#report(error);
-        await calls.pause(calls.backOffMs(2 + failures++, restMs));
+        await calls.pause(calls.backOffMs(2 + failures, restMs));
+        failures++;
       }
     }
     this.#isRunning = false;
@@ -65,7 +77,8 @@ export class BucketCheck {
   }
 
   async #test(): Promise<void> {
-    const [calls, key] = [this.#calls, this.key];
+    const calls = this.#calls;
+    const key = this.key;
     const content = new TextEncoder().encode('A broker of Caudal tests its bucket.\n');
     const crc = this.#ports.crc32c(content, 0, content.length);
     await calls.retry(attempts, async () => {
@@ -89,6 +102,7 @@ export class BucketCheck {
     await calls.retry(attempts, () => calls.delete(key));
   }
 
+  /** Finds out if the server rejects a put whose checksum is wrong. */
   async #probe(content: Uint8Array, wrongCrc: number): Promise<void> {
     try {
       await this.#calls.put(this.key, [content], wrongCrc, true);

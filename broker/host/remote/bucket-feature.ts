@@ -23,6 +23,10 @@ const retryMs = 10_000;
 export class BucketFeature {
   problem: BucketProblem | undefined;
   readonly #options: BucketFeatureOptions;
+  /**
+   * The time of the next request to the controller: -Infinity before the first one, and Infinity while one is in
+   * flight.
+   */
   #askAt = -Infinity;
 
   constructor(options: BucketFeatureOptions) {
@@ -33,7 +37,9 @@ export class BucketFeature {
     return this.#options.metadata.image().features.has(remoteVersion);
   }
 
-  /** `topics` want to upload. */
+  /**
+   * Asks the controller to raise the feature if a topic waits for it. `topics` returns the topics that want to upload.
+   */
   check(topics: () => readonly string[]): void {
     const waiting = this.isRaised ? [] : topics();
     if (waiting.length === 0) this.problem = undefined;

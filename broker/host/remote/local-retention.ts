@@ -1,7 +1,9 @@
-// Drops the segments of tiered topics from this disk: by `local.retention.*`, and the oldest ones when the disk fills. A segment goes only
-// when verified, valid objects have all its records. Followers learn that from their leader.
+// Removes the segments of tiered topics from this disk: those that exceed `local.retention.*`, and the oldest ones when
+// the disk fills. A segment is removed only when verified, valid objects have all its records. Followers learn the
+// uploaded offsets from their leader.
 //
-// Segments are rolled early, because only sealed ones can go, and the default size may exceed the local retention or the whole disk.
+// This code also rolls segments early. Only sealed segments can be removed, and `segment.bytes` may exceed the local
+// retention or the whole disk.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { Offset } from '../../../common/base/brand.ts';
@@ -20,24 +22,27 @@ import type { Replica } from '../replication/replica.ts';
 export interface TieredReplica {
   readonly topic: HostedTopic;
   readonly replica: Replica;
-  /** As the leader of the present epoch knows it. */
+  /** The offsets that verified objects have, according to the current leader. Undefined if they are not known yet. */
   readonly uploaded: ValidOffsets | undefined;
 }
 
+/** The planned removal of the oldest segments of one log. */
 interface Drop {
   readonly replica: Replica;
+  /** The number of truncations of the log at the time of the plan. A later truncation cancels the drop. */
   readonly truncations: number;
   readonly uploaded: ValidOffsets | undefined;
-  /** The segments that may go, oldest first. */
+  /** The segments that may be removed, oldest first. */
   readonly segments: readonly SealedSegment[];
-  /** The segments that go end here. */
+  /** The segments below this offset are to be removed. */
   end: number;
 }
 
-/** A disk that fills gets this much more room than its limit needs. */
+/** When the disk fills, this share of it is freed in addition to the bytes above the limit. */
 const spareShare = 0.05;
-/** The active segments of all tiered logs stay near this share of the disk. */
+/** The active segments of all tiered logs together may use about this share of the disk. */
 const activeShare = 1 / 8;
+/** A smaller segment is never rolled because of its size. */
 const rolledBytesMin = 1 << 20;
 
 export class LocalRetention {
@@ -58,7 +63,10 @@ export class LocalRetention {
       const excess = (1 - bucketLimits.diskPercentMax / 100) * totalBytes - freeBytes;
       this.isDiskFilling = excess >= 0 || store.state === 'full';
       const activeBytesMax = Math.max(rolledBytesMin, (totalBytes * activeShare) / tiered.length);
-      for (const one of tiered) this.#guarded(() => void drops.push(...this.#plan(one, activeBytesMax)));
+      for (const one of tiered)
+        this.#guarded(() => {
+          drops.push(...this.#plan(one, activeBytesMax));
+        });
       if (this.isDiskFilling) takeOldest(drops, Math.max(0, excess) + spareShare * totalBytes);
     });
     for (const drop of drops)
@@ -68,6 +76,7 @@ export class LocalRetention {
       });
   }
 
+  /** Runs `work`, and reports a DiskError to the log store instead of throwing it. */
   #guarded(work: () => void): void {
     try {
       work();
@@ -77,15 +86,17 @@ export class LocalRetention {
     }
   }
 
+  /** Rolls the active segment if that is due, and plans the drop. The result is empty if no segment may be removed. */
   #plan({ topic, replica, uploaded }: TieredReplica, activeBytesMax: number): Drop[] {
     const { log } = replica.stored;
     if (replica.isRewriting || log.closed) return [];
     const { localStartOffset, truncations } = log;
-    // Below `from`, this replica may have the last copy of records that the bucket has lost.
+    // If the uploaded offsets begin above the local start, this replica may have the last copy of records that the
+    // bucket has lost. It then keeps all segments.
     const covered = uploaded !== undefined && uploaded.from <= localStartOffset ? uploaded.end : 0;
     const limit = Math.max(localStartOffset, Math.min(covered, replica.lastStableOffset));
     const limits = localRetention(topic.config);
-    // While uploads are behind, more segments would free nothing. A full disk has no room for the indexes of a sealed one.
+    // While uploads are behind, a roll would free nothing. A full disk has no room for the indexes of a sealed segment.
     const keepsUp = limit >= log.active.baseOffset;
     const isDue = log.active.size >= activeBytesMax || (keepsUp && this.#isActiveDue(replica, limits));
     if (isDue && this.#store.state === 'online') {
@@ -107,6 +118,7 @@ export class LocalRetention {
     return [{ replica, truncations, uploaded, segments, end }];
   }
 
+  /** True if local retention needs a roll of the active segment, because of its size or its age. */
   #isActiveDue({ stored: { log } }: Replica, { retentionMs, retentionBytes }: TieringLimits): boolean {
     const { active } = log;
     if (active.size === 0) return false;
@@ -119,9 +131,10 @@ export class LocalRetention {
   async #drop({ replica, truncations, uploaded, segments, end }: Drop): Promise<void> {
     const { stored } = replica;
     const { log } = stored;
-    // An earlier drop has waited for the disk.
+    // The log may have changed since the plan, while the drops of other logs waited for the disk.
     if (log.closed || replica.isRewriting || log.truncations !== truncations || this.#store.isClosed) return;
     if (end <= log.logStartOffset || stored.pendingStarts > 0) return;
+    // Only segments that a checkpoint covers are removed now. A later run removes the others.
     const limit = Math.min(end, Math.max(stored.coveredOffset, log.localStartOffset));
     if (limit < end) {
       stored.checkpointDue = true;
@@ -144,6 +157,8 @@ function takeOldest(drops: readonly Drop[], bytes: number): void {
   const candidates = drops.flatMap((drop) => {
     let time = 0;
     return drop.segments.map((segment) => {
+      // Segments that are dropped anyway sort first. The time never falls within a log, so its segments keep their
+      // order.
       time = segment.nextBaseOffset <= drop.end ? 0 : Math.max(time, segment.maxTimestamp ?? 0);
       return { drop, segment, time };
     });

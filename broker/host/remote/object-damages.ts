@@ -1,4 +1,5 @@
-// The missing and damaged objects that the readers of one log have found. Each is a problem until its offset is read or deleted.
+// Remembers the missing and damaged objects that the readers of one log have found. Each is reported as a problem until
+// a read of its offset succeeds, or the log start offset passes it.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
@@ -14,11 +15,11 @@ interface ObjectDamage {
 const damagesMax = 64;
 
 export class ObjectDamages {
-  /** Counts the changes. After each, a leader lists its objects again. */
+  /** Rises with each change. The leader lists its objects again when it sees a new value. */
   version = 0;
   readonly #log: PartitionLog;
   readonly #ports: Pick<BrokerPorts, 'clock' | 'logger'>;
-  /** By the offset that could not be read. */
+  /** The key is the offset that could not be read. */
   readonly #damages = new Map<number, ObjectDamage>();
 
   constructor(log: PartitionLog, ports: Pick<BrokerPorts, 'clock' | 'logger'>) {
@@ -26,7 +27,7 @@ export class ObjectDamages {
     this.#ports = ports;
   }
 
-  /** One for each object. */
+  /** The open problems, one for each object. This also forgets the damages below the log start offset. */
   get problems(): BucketProblem[] {
     if (this.#damages.size === 0) return [];
     for (const offset of this.#damages.keys())
@@ -43,7 +44,9 @@ export class ObjectDamages {
 
   onFailed(offset: number, key: string | undefined, message: string): void {
     const known = this.#damages.get(offset);
-    if (known === undefined ? this.#damages.size >= damagesMax : known.problem !== undefined) return;
+    const isReported = known?.problem !== undefined;
+    const hasRoom = known !== undefined || this.#damages.size < damagesMax;
+    if (isReported || !hasRoom) return;
     const { clock, logger } = this.#ports;
     this.#damages.set(offset, { key, problem: { reason: 'damaged', message, since: clock.wall() } });
     this.version++;
@@ -56,6 +59,7 @@ export class ObjectDamages {
       if (offset < from || offset >= end) continue;
       if (damage.problem !== undefined) this.version++;
       damage.problem = undefined;
+      // If another object has supplied the records, the entry stays, so that readers still avoid the damaged object.
       if ((damage.key ?? key) === key) this.#damages.delete(offset);
     }
   }

@@ -1,4 +1,5 @@
-// The part of a log that is in the bucket. Each log of a broker with a bucket has one. Its reader exists only while somebody reads.
+// The part of a log that is in the bucket. On a broker with a bucket, each log has one as `log.remote`. The reader is
+// created by the first read, and dropped when it is idle.
 
 import { isTiered } from '../../core/remote/tiering-rules.ts';
 import type { ReadRange, ReadResult, RemoteLog } from '../../log/read/read-result.ts';

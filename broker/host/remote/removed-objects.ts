@@ -1,10 +1,12 @@
-// Deletes the objects of purged topics, and of partitions that a fold has removed. It runs on the active controller, and deletes only what
-// a note in the metadata names (`core/metadata/removals.ts`). A note stays until a listing finds nothing, an hour after the one before it. So
-// late puts go too. A new controller begins these times again.
+// Deletes the objects of purged topics, and of partitions that a fold has removed. It runs on the active controller,
+// and deletes only what a removal note in the metadata names (`core/metadata/removals.ts`).
 //
-// Invalid objects stay for their whole period, also in a purged topic.
+// A sweep lists the objects of one note, and deletes them. It is repeated each hour, because a delayed put may still
+// arrive. The note is removed when a repeated sweep finds nothing. A new controller restarts these waits. Invalid
+// objects stay for their whole period, also in a purged topic.
 //
-// The prefix of a topic that the metadata does not know is only reported: the metadata may be older than the bucket.
+// Objects of a topic that the metadata does not know are only reported, because the metadata may be older than the
+// bucket.
 
 import { assert } from '../../../common/base/assert.ts';
 import type { TopicId } from '../../../common/base/brand.ts';
@@ -42,11 +44,12 @@ export interface RemovedObjectsOptions {
 
 interface Sweep extends Removal {
   dueAt: number;
-  /** The objects were deleted once. */
+  /** True once a first sweep has completed. Only a later one may remove the note. */
   isRepeated: boolean;
 }
 
 interface RemovedObject extends RemoteObject {
+  /** The index of the partition. */
   readonly index: number;
 }
 
@@ -55,12 +58,16 @@ const deletionsInFlight = 16;
 const topicFolder = /^([\w-]{22})\/$/;
 
 export class RemovedObjects {
-  /** As of the last listing. Empty on other nodes than the active controller. */
+  /** The prefixes of unknown topics at the last listing. Empty unless this node is the active controller. */
   unknownPrefixes: readonly string[] = [];
-  /** The objects of a purged topic stay while a restore point has the topic. Rejects with ObjectStoreError. */
+  /**
+   * Tells if a restore point still has a purged topic, whose objects must then stay. `RestorePoints` sets it. Rejects
+   * with ObjectStoreError.
+   */
   isInPoint: (topicId: TopicId) => Promise<boolean> = async () => false;
   readonly #options: RemovedObjectsOptions;
   readonly #sweeps = new Map<TopicId, Sweep>();
+  /** The time of the next search for unknown prefixes. Undefined while this node is not active. */
   #surveyAt: number | undefined;
   #isBusy = false;
 
@@ -78,10 +85,12 @@ export class RemovedObjects {
     if (this.#isBusy) return undefined;
     if (!isActive()) {
       this.#sweeps.clear();
-      [this.unknownPrefixes, this.#surveyAt] = [[], undefined];
+      this.unknownPrefixes = [];
+      this.#surveyAt = undefined;
       return undefined;
     }
-    const [now, removals] = [this.#now, removalsIn(metadata.image())];
+    const now = this.#now;
+    const removals = removalsIn(metadata.image());
     for (const { topicId, cause } of this.#sweeps.values())
       if (removals.get(topicId) !== cause) this.#sweeps.delete(topicId);
     // The delay lets the last uploads arrive.
@@ -104,7 +113,10 @@ export class RemovedObjects {
     this.#isBusy = false;
   }
 
-  /** The problems of the bucket have their own log lines. */
+  /**
+   * Resolves to false after an operating error. The error is not logged here, because `BucketCheck` reports the
+   * problems of the bucket.
+   */
   async #succeeds(work: () => Promise<void>): Promise<boolean> {
     try {
       this.#requireActive();
@@ -149,10 +161,11 @@ export class RemovedObjects {
     }
     if (objects > 0) ports.logger.info('the objects of removed partitions are deleted', { topicId, objects });
     else if (sweep.isRepeated && !keepsObjects) await controller.propose('endRemovals', [{ topicId, cause }]);
-    [sweep.isRepeated, sweep.dueAt] = [true, this.#now + bucketLimits.lateRequestMs];
+    sweep.isRepeated = true;
+    sweep.dueAt = this.#now + bucketLimits.lateRequestMs;
   }
 
-  /** Returns the test for invalid objects whose period has not ended. */
+  /** Returns a predicate that is true for an invalid object whose period has not ended. */
   async #keptObjects(topicId: TopicId): Promise<(object: RemovedObject) => boolean> {
     const { invalidations, config, ports } = this.#options;
     const invalidationsByIndex = Map.groupBy(await invalidations.list(topicId), ({ index }) => index);
@@ -165,7 +178,10 @@ export class RemovedObjects {
     };
   }
 
-  /** A growth may have added the index of a folded partition again. Its new objects have later leader epochs. */
+  /**
+   * Lists the objects that a note names. After a fold, a partition with the same index may have been added again. Its
+   * objects have later leader epochs, and are left out.
+   */
   async *#removedObjects({ topicId, cause }: Removal): AsyncGenerator<RemovedObject[]> {
     const { calls, clusterId, metadata } = this.#options;
     const topic = storedTopic(metadata.image().topics, topicId);

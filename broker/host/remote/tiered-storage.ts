@@ -1,5 +1,25 @@
-// Tiered topics on one broker: connects its logs with the bucket, and visits all replicas once a second. Only a broker with a bucket loads
-// this folder.
+// Tiered storage on one broker: connects its logs with the bucket, and visits all replicas once a second. Only a broker
+// with a bucket, or a command that reads one, loads this folder.
+//
+// Producers always write to the replicated disks. The leader of a tiered partition later uploads stable records as
+// objects. Each replica then removes its old segments, and reads those offsets from the bucket:
+//
+//   log start          local start            uploaded end        last stable offset     log end
+//       |-- bucket only ----|-- bucket and disk ---|-- waits for upload ---|-- not stable ---|
+//
+//   Produce --> log on disk --> upload/ (leader) ---------> +--------+
+//                  |   ^-- local-retention.ts trims it      |        | --> restore/         a whole cluster
+//                  +----------> points/ (restore points) -> | bucket |
+//                                                           |        | --> topic-restore/   one topic
+//   Fetch of an old offset <--- read/ <-------------------- +--------+
+//
+// The leader also deletes the objects that retention has passed. The active controller deletes those of removed
+// partitions (`removed-objects.ts`). Objects with records that an unclean election or a restore has given up are kept
+// for a while (`invalid/`).
+//
+// Every request goes through `bucket-calls.ts`. Producers and reads of new records never wait for the bucket, so an
+// outage only fills the disks. `core/remote/object-key.ts` shows the layout of the bucket, and
+// `docs/internals/object-storage.md` has the invariants.
 
 import type { BucketProblem } from '../../../common/admin-api/bucket-status.ts';
 import type { BrokerId } from '../../../common/base/brand.ts';
@@ -51,9 +71,11 @@ export interface TieredStorageOptions extends BucketFeatureOptions {
   readonly isActiveController: () => boolean;
 }
 
-/** Of the partitions that this broker leads. `damaged` includes the others. */
+/** Totals over the partitions that this broker leads. Only `damaged` also covers the partitions that it follows. */
 export interface BucketTotals {
+  /** The bytes that wait for their upload. */
   pendingBytes: number;
+  /** The longest time for which a partition has waited for an upload. */
   pendingMs: number;
   storedBytes: number;
   readonly damaged: BucketProblem[];
@@ -73,19 +95,26 @@ export class TieredStorage implements Tiering {
   readonly review: InvalidReview;
   readonly recoveries: UncleanRecoveries;
   readonly copyRate: TransferRate;
-  /** While it is set, this broker neither uploads nor deletes objects, and drops no segment. */
+  /**
+   * Set if this cluster does not own the objects (`points/ownership.ts`). The broker then neither uploads nor deletes
+   * objects, and drops no segment.
+   */
   ownerProblem: BucketProblem | undefined;
-  /** False until the bucket has told whether the cluster is superseded. */
+  /** False until a listing of the restore points has shown whether this cluster owns the objects. */
   knowsOwner = false;
   readonly #options: TieredStorageOptions;
   readonly #local: LocalRetention;
   readonly #context: LedObjectsContext;
   readonly #resumptions: FollowerResumptions;
   readonly #fetchRate: TransferRate;
+  /** Limits the lookups by timestamp that need the bucket. */
   readonly #lookups = new ConcurrencyLimit(lookupsMax);
+  /** Limits the requests for estimates, such as the lag of groups. */
   readonly #backgroundLookups = new ConcurrencyLimit(listingsMax);
   readonly #led = new Map<PartitionLeader, LedObjects>();
+  /** The time at which a gap in the objects of a partition was first reported. */
   readonly #gapsSince = new WeakMap<LedObjects, number>();
+  /** The work that a stop of the broker waits for. */
   readonly #running = new Set<Promise<void>>();
   #timer: TimerHandle | undefined;
   #isDropping = false;
@@ -170,7 +199,10 @@ export class TieredStorage implements Tiering {
     );
   }
 
-  /** The first request waits for the first tick, so it does not delay the start. */
+  /**
+   * Starts the ticks. The first test of the bucket waits for the first tick, so it does not delay the start of the
+   * broker.
+   */
   start(): void {
     this.#timer = this.#options.ports.timers.after(tickMs, () => {
       if (!this.check.isTested) this.check.ask();
@@ -190,7 +222,7 @@ export class TieredStorage implements Tiering {
     while (this.#running.size > 0) await Promise.all(this.#running);
   }
 
-  /** A stop of the broker waits for the work. */
+  /** Makes `finish`, and so the stop of the broker, wait for `work`. */
   track(work: Promise<void>): void {
     const tracked: Promise<void> = work.then(() => void this.#running.delete(tracked));
     this.#running.add(tracked);
@@ -220,7 +252,10 @@ export class TieredStorage implements Tiering {
     if (this.check.checksChecksums !== undefined) this.feature.check(() => this.#uploadingTopics());
     if (this.#isDropping) return;
     this.#isDropping = true;
-    this.track(this.#local.run(tiered).then(() => void (this.#isDropping = false)));
+    const dropping = this.#local.run(tiered).then(() => {
+      this.#isDropping = false;
+    });
+    this.track(dropping);
   }
 
   #uploadingTopics(): string[] {
@@ -228,7 +263,10 @@ export class TieredStorage implements Tiering {
     return [...new Set(wanted.map(({ place }) => place.topic.name))];
   }
 
-  /** Undefined if the leader epoch has ended, and for internal topics. */
+  /**
+   * Returns the manager of a leader's objects, and creates it at the first call. Returns undefined if the leader epoch
+   * has ended, and for internal topics.
+   */
   objectsOf(leader: PartitionLeader): LedObjects | undefined {
     const { log } = leader.stored;
     const topic = this.#options.replicas.storedTopic(log.topicId);
@@ -250,7 +288,10 @@ export class TieredStorage implements Tiering {
     const led = this.objectsOf(leader);
     // After a start during an outage, the owner of the objects is unknown. Followers must not wait for that.
     const maySkip = led?.isTiered === true && this.feature.isRaised && this.ownerProblem === undefined;
-    return maySkip ? this.#resumptions.answer(led, id, position) : undefined;
+    if (!maySkip) return undefined;
+    const decision = this.#resumptions.decide(led, id, position);
+    if (decision.kind === 'copy') return undefined;
+    return decision.kind === 'resume' ? decision.tags : [];
   }
 
   mayLeadUncleanly(replica: Replica, epoch: number): boolean {
@@ -261,7 +302,7 @@ export class TieredStorage implements Tiering {
     return this.#local.isDiskFilling;
   }
 
-  /** Only the active controller reports them, so that an alert fires once. */
+  /** The number of invalid objects. Only the active controller reports it, so that an alert fires once. */
   get invalidObjects(): number {
     return this.#options.isActiveController() ? this.review.count : 0;
   }
@@ -288,7 +329,7 @@ export class TieredStorage implements Tiering {
     return log.hasRemoteRecords && search.needsBucket ? this.#lookups.run(() => search.run()) : search.run();
   }
 
-  /** At most one for each reason, the most urgent first. */
+  /** The present problems of the bucket: at most one for each reason, the most urgent first. */
   problems({ damaged }: BucketTotals): BucketProblem[] {
     return [this.ownerProblem, this.check.problem, this.feature.problem, damaged[0]].filter(
       (one) => one !== undefined,
@@ -304,7 +345,8 @@ export class TieredStorage implements Tiering {
       totals.pendingBytes += led.pendingBytes;
       totals.pendingMs = Math.max(totals.pendingMs, led.pendingMs);
       totals.storedBytes += led.summary?.bytes ?? 0;
-      // A reader may have found the same ones.
+      // A reader may have reported the same gaps above. So one gap is left out for each problem that readers have
+      // found.
       totals.damaged.push(...this.#gapProblems(led).slice(led.place.damages.problems.length));
     }
     return totals;

@@ -3,13 +3,14 @@
 import type { Clock } from '../../../common/port/clock.ts';
 import type { BucketCalls } from './bucket-calls.ts';
 
-/** The rate can be changed at any time, so nobody waits longer without asking again. */
+/** The setting of the rate can change at any time, so a waiting transfer reads it again after this time. */
 const waitMsMax = 1_000;
 
 export class TransferRate {
   readonly #calls: BucketCalls;
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #rate: () => number;
+  /** The bytes of the last transfer that the rate has not paid off yet, as of `#countedAt`. */
   #excessBytes = 0;
   #countedAt = 0;
 
@@ -19,9 +20,11 @@ export class TransferRate {
     this.#rate = rate;
   }
 
+  /** Resolves when a transfer of `bytes` may begin. A rate above `Number.MAX_SAFE_INTEGER` means no limit. */
   async take(bytes: number): Promise<void> {
     while (this.#rate() <= Number.MAX_SAFE_INTEGER && !this.#calls.isClosed) {
-      const [now, perMs] = [this.#clock.monotonic(), this.#rate() / 1_000];
+      const now = this.#clock.monotonic();
+      const perMs = this.#rate() / 1_000;
       this.#excessBytes = Math.max(0, this.#excessBytes - (now - this.#countedAt) * perMs);
       this.#countedAt = now;
       if (this.#excessBytes === 0) {

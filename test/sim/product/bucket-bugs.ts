@@ -25,7 +25,8 @@ export const bucketBugs: readonly PlantedBug[] = [
     name: 'a follower that is behind waits until the leader has listed the objects',
     file: 'broker/host/remote/upload/follower-resumptions.ts',
     find: 'const { fetchOffset } = position;',
-    replace: 'const { fetchOffset } = position; if (led.uploaded === undefined) return [];',
+    replace:
+      'const { fetchOffset } = position; if (led.uploaded === undefined) return { kind: "ask-again" };',
     expects: /during an outage, all brokers serve with all replicas in sync/,
     words,
     seed: 4,

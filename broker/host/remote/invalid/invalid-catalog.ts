@@ -7,7 +7,7 @@ import { findInvalidObjects, type InvalidObject, readPoints } from './invalid-ob
 
 export interface NamedInvalidObject extends InvalidObject {
   readonly clusterId: string;
-  /** The name at the time of the newest invalidation. */
+  /** The name that the topic had at the time of its newest invalidation. */
   readonly topic: string;
 }
 
@@ -26,10 +26,12 @@ export async function invalidObjectsIn(
   await processInParallel(
     Map.groupBy(allInvalidations, (invalidation) => invalidation.topicId),
     () => downloadsInFlight,
-    async ([topicId, own]) => void names.set(topicId, await invalidationStore.topicName(topicId, own)),
+    async ([topicId, own]) => {
+      names.set(topicId, await invalidationStore.topicName(topicId, own));
+    },
   );
-  const invalidations = allInvalidations.filter(({ topicId }) =>
-    [undefined, topicId, names.get(topicId)].includes(topic),
+  const invalidations = allInvalidations.filter(
+    ({ topicId }) => topic === undefined || topic === topicId || topic === names.get(topicId),
   );
   if (invalidations.length === 0) return [];
   const store = run.pointsOf(clusterId);

@@ -9,7 +9,7 @@ export interface InvalidOffsets {
   readonly end: number;
 }
 
-/** `objects` have one leader epoch. */
+/** All `objects` must have the same leader epoch. */
 export function logInvalid(
   logger: Logger,
   {

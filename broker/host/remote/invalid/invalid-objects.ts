@@ -1,4 +1,13 @@
-// Finds the objects and the copies that invalidations have made invalid. It needs only the bucket, so commands use it without a cluster.
+// Finds the objects and the copies that invalidations have made invalid. It needs only the bucket, so commands use it
+// without a cluster.
+//
+// An unclean election or a restore can give up records that the bucket still has. This folder keeps them for
+// `caudal.remote.invalid.keep.ms`, so that an administrator can export them:
+//
+//   unclean-recoveries.ts, or a restore --> invalidation in the bucket (invalidation-store.ts)
+//                                              |--> kept-objects.ts     the leader keeps the objects
+//                                              |--> invalid-review.ts   the controller reports them, and keeps their points
+//                                              +--> invalid-records.ts  `caudal restore export` reads them
 
 import type {
   SavedPartition,
@@ -30,14 +39,14 @@ export interface CopyRange extends EpochRange {
 /** The invalid records of one leader epoch in an object or a copy. */
 export interface InvalidObject {
   readonly key: string;
-  /** It names the partition and the time. */
+  /** The invalidation that applies. It names the partition and the period. */
   readonly invalidation: ListedInvalidation;
   readonly leaderEpoch: number;
   readonly from: number;
   readonly end: number;
   readonly source:
     | { readonly kind: 'object'; readonly object: RemoteObject }
-    /** `point` is the newest one that names the copy. */
+    /** `point` is the newest restore point that has the copy. */
     | { readonly kind: 'copy'; readonly copy: SavedPartitionCopy; readonly point: ListedPoint };
 }
 
@@ -46,15 +55,17 @@ export interface InvalidSearch {
   readonly clusterId: string;
   readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
   readonly invalidations: readonly ListedInvalidation[];
-  /** Oldest first. */
+  /** The restore points whose copies are searched, oldest first. */
   readonly points: readonly PointWithContent[];
-  /** False spares the listing of a partition. Its copies are still found. */
+  /**
+   * If this is false for all invalidations of a partition, its objects are not listed. Its copies are still searched.
+   */
   readonly mayHaveObjects?: (invalidation: ListedInvalidation) => boolean;
 }
 
 const listingsInFlight = 16;
 
-/** Damaged points are left out. */
+/** Downloads the points, and leaves out the damaged ones. */
 export async function readPoints(
   store: PointStore,
   points: readonly ListedPoint[],
@@ -67,7 +78,9 @@ export async function readPoints(
   return intact;
 }
 
-/** A copy may have several leader epochs. Its records below the start of the log were deleted, and do not count. */
+/**
+ * Splits the copies of a partition by leader epoch. Records below the log start offset were deleted, and are left out.
+ */
 export function copyRanges({ copies, epochs, startOffset }: SavedPartition): CopyRange[] {
   return copies.flatMap((copy) => {
     const first = Math.max(copy.baseOffset, startOffset);
@@ -123,11 +136,8 @@ async function invalidObjectsOf(
 ): Promise<InvalidObject[]> {
   const prefix = partitionPrefix(clusterId, invalidations[0]!.topicId, invalidations[0]!.index);
   const found: InvalidObject[] = [];
-  for await (const page of calls.objects(
-    prefix,
-    Math.min(...invalidations.map(({ offset }) => offset)),
-    1_000,
-  ))
+  const lowestOffset = Math.min(...invalidations.map(({ offset }) => offset));
+  for await (const page of calls.objects(prefix, lowestOffset, 1_000))
     for (const object of page) {
       const part = invalidPart(object, invalidations);
       if (part !== undefined) found.push({ ...part, key: object.key, source: { kind: 'object', object } });
@@ -135,7 +145,7 @@ async function invalidObjectsOf(
   return found;
 }
 
-/** Sorted by topic id, partition, leader epoch and offset. Rejects with ObjectStoreError. */
+/** The result is sorted by topic id, partition, leader epoch and offset. Rejects with ObjectStoreError. */
 export async function findInvalidObjects(search: InvalidSearch): Promise<InvalidObject[]> {
   const invalidationsByPartition = Map.groupBy(search.invalidations, partitionKey);
   const found = invalidCopies(search, invalidationsByPartition);

@@ -16,12 +16,15 @@ import type { PointStore } from '../points/point-store.ts';
 import type { RestoreRun } from '../restore/restore-run.ts';
 import type { InvalidObject } from './invalid-objects.ts';
 
-/** A batch with records of producers. Its records below `from` are valid, or were read before. */
+/**
+ * A batch of data, never a transaction marker. The export must skip its records below `from`: they are valid, or were
+ * read before.
+ */
 export interface InvalidBatch {
   readonly kind: 'batch';
   readonly bytes: Uint8Array;
   readonly from: number;
-  /** False in an aborted transaction, and in one whose end the bucket does not have. */
+  /** False for a batch of an aborted transaction, or of a transaction whose marker is not in the bucket. */
   readonly isCommitted: boolean;
 }
 
@@ -55,9 +58,9 @@ function* split(bytes: Uint8Array): Generator<Uint8Array> {
 export class InvalidRecords {
   readonly #run: RestoreRun;
   readonly #store: PointStore;
-  /** Sorted by leader epoch and offset. */
+  /** The invalid objects and copies, sorted by leader epoch and offset. */
   readonly #objects: readonly InvalidObject[];
-  /** By producer id, in the order of the objects. */
+  /** The transaction markers by producer id, in the order of the objects. Undefined until a batch needs them. */
   #markers: Map<number, Marker[]> | undefined;
 
   constructor(run: RestoreRun, clusterId: string, objects: readonly InvalidObject[]) {
@@ -66,7 +69,7 @@ export class InvalidRecords {
     this.#objects = objects;
   }
 
-  /** In the order of leader epochs and offsets. Rejects with ObjectStoreError. */
+  /** Yields the batches in the order of leader epochs and offsets. Rejects with ObjectStoreError. */
   async *read(): AsyncGenerator<InvalidBatch | DamagedOffsets> {
     for (const objects of Map.groupBy(this.#objects, ({ leaderEpoch }) => leaderEpoch).values())
       yield* this.#readEpoch(objects);
@@ -74,7 +77,7 @@ export class InvalidRecords {
 
   async *#readEpoch(objects: readonly InvalidObject[]): AsyncGenerator<InvalidBatch | DamagedOffsets> {
     let next = 0;
-    // A damaged object counts only for the offsets that no later one has.
+    // A damaged object is reported only for those offsets that no later object supplies.
     let damaged: InvalidObject | undefined;
     const lostBelow = (offset: number): DamagedOffsets[] => {
       if (damaged === undefined) return [];
@@ -148,7 +151,7 @@ export class InvalidRecords {
     return end?.commits === true;
   }
 
-  /** Downloads everything once more. Only a transaction in a copy needs that. */
+  /** Downloads all objects and copies a second time, to find the markers. Only a transaction in a copy needs that. */
   async #readMarkers(): Promise<Map<number, Marker[]>> {
     const markers = new Map<number, Marker[]>();
     for (const one of this.#objects)

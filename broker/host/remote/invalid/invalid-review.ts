@@ -42,15 +42,19 @@ export interface InvalidReviewOptions {
 
 const attempts = 4;
 const changesInFlight = 8;
-/** Further groups of objects are logged by later reviews. */
+/** One review logs at most this many groups of objects. Later reviews log the others. */
 const loggedMax = 100;
 
 export class InvalidReview {
   /** The number of invalid objects and copies at the last review. */
   count = 0;
   readonly #options: InvalidReviewOptions;
+  /** The groups of objects that were logged already, each with its number of objects. */
   #logged: ReadonlySet<string> = new Set();
-  /** The keys of the invalidations whose partitions had no invalid object when no late put could come any more. */
+  /**
+   * The keys of the invalidations that need no further listing. Their partitions had no invalid object at a time when
+   * no delayed put could arrive any more.
+   */
   #withoutObjects: ReadonlySet<string> = new Set();
 
   constructor(options: InvalidReviewOptions) {
@@ -61,7 +65,10 @@ export class InvalidReview {
     return this.#options.config().caudalRemoteInvalidKeepMs;
   }
 
-  /** `points` are all intact points, oldest first. Resolves to those that must stay. Rejects with ObjectStoreError. */
+  /**
+   * `points` are all intact points, oldest first. Resolves to those that must stay for their invalid copies. Rejects
+   * with ObjectStoreError.
+   */
   async run(points: readonly PointWithContent[]): Promise<ListedPoint[]> {
     const { calls, ports } = this.#options;
     const listed = await this.#options.invalidations.list();
@@ -79,7 +86,7 @@ export class InvalidReview {
       () => changesInFlight,
       (one) => calls.retry(attempts, () => this.#deleteIfLeftOut(one)),
     );
-    // A late put of the former leader can still bring an object for a young invalidation.
+    // A young invalidation stays even without objects, because a delayed put of the former leader may still arrive.
     const isOld = (invalidation: ListedInvalidation): boolean =>
       now >= Math.max(invalidation.untilMs, invalidation.sinceMs + bucketLimits.lateRequestMs);
     const needed = new Set(invalid.map(({ invalidation }) => invalidation));
@@ -93,7 +100,10 @@ export class InvalidReview {
     );
   }
 
-  /** A restore writes an invalidation for each tiered partition, and few of them affect an object. The others are not listed at each review. */
+  /**
+   * Finds the invalid objects and copies. A restore writes an invalidation for each tiered partition, but few of them
+   * affect an object. So partitions that are known to have none are not listed again.
+   */
   async #findInvalid(
     invalidations: readonly ListedInvalidation[],
     points: readonly PointWithContent[],
@@ -101,7 +111,7 @@ export class InvalidReview {
     const { calls, clusterId, ports } = this.#options;
     const beganMs = ports.clock.wall();
     const retry = <T>(work: () => Promise<T>): Promise<T> => calls.retry(attempts, work);
-    // One last listing precedes the deletion of an invalidation.
+    // When its period has ended, an invalidation gets one last listing before it is deleted.
     const mayHaveObjects = ({ key, untilMs }: ListedInvalidation): boolean =>
       !this.#withoutObjects.has(key) || untilMs <= beganMs;
     const invalid = await findInvalidObjects({
@@ -124,7 +134,10 @@ export class InvalidReview {
     return invalid;
   }
 
-  /** Writes the invalidations for copies that the newest point contradicts. A leader may have ended before it could write its invalidation. */
+  /**
+   * Writes the missing invalidations for copies that the newest point contradicts. A leader may have stopped before it
+   * could write them.
+   */
   async #invalidateCopies(
     points: readonly PointWithContent[],
     listed: readonly ListedInvalidation[],
@@ -159,7 +172,10 @@ export class InvalidReview {
     return written;
   }
 
-  /** Replaces the invalidations that were written with another value of the setting, so that commands print the right end of the period. */
+  /**
+   * Rewrites the invalidations that were written with another value of `caudal.remote.invalid.keep.ms`, so that
+   * commands print the right end of the period.
+   */
   async #withPresentPeriod(listed: readonly ListedInvalidation[]): Promise<ListedInvalidation[]> {
     const { invalidations } = this.#options;
     const keepMs = this.#keepMs;
@@ -168,8 +184,10 @@ export class InvalidReview {
       listed,
       () => changesInFlight,
       async (invalidation) => {
-        if (invalidation.untilMs === keptUntil(invalidation.sinceMs, keepMs))
-          return void present.set(invalidation.key, invalidation);
+        if (invalidation.untilMs === keptUntil(invalidation.sinceMs, keepMs)) {
+          present.set(invalidation.key, invalidation);
+          return;
+        }
         const topic = await invalidations.topicName(invalidation.topicId, [invalidation]);
         const written = await invalidations.write({ ...invalidation, topic }, keepMs);
         present.set(written.key, written);
@@ -179,7 +197,10 @@ export class InvalidReview {
     return [...present.values()];
   }
 
-  /** One line for the objects of each invalidation and leader epoch. A later review repeats it only if they have changed. */
+  /**
+   * Logs one line for the objects of each invalidation and leader epoch. A later review repeats the line only if their
+   * number has changed.
+   */
   async #log(invalid: readonly InvalidObject[], invalidations: readonly ListedInvalidation[]): Promise<void> {
     const groups = Map.groupBy(
       invalid,
@@ -190,7 +211,8 @@ export class InvalidReview {
     for (const [name, objects] of groups) {
       const state = `${name} ${objects.length}`;
       if (!this.#logged.has(state)) {
-        if (++lines > loggedMax) continue;
+        lines++;
+        if (lines > loggedMax) continue;
         const { invalidation } = objects[0]!;
         const topic = await this.#options.invalidations.topicName(invalidation.topicId, invalidations);
         logInvalid(
@@ -204,7 +226,10 @@ export class InvalidReview {
     this.#logged = logged;
   }
 
-  /** The objects of a topic that the metadata does not know are never deleted. */
+  /**
+   * Deletes an expired object of a partition that its topic no longer has, because no leader would delete it. The
+   * objects of a topic that the metadata does not know are never deleted.
+   */
   async #deleteIfLeftOut({ invalidation, source, key, leaderEpoch }: InvalidObject): Promise<void> {
     const { calls, metadata, ports } = this.#options;
     const topic = storedTopic(metadata.image().topics, invalidation.topicId);

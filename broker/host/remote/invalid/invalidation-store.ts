@@ -28,7 +28,7 @@ export interface NewInvalidation extends Invalidation, InvalidatedPartition {
   readonly sinceMs: number;
 }
 
-/** Limits the memory that a foreign object can claim. */
+/** Limits the memory for one download, because the bucket may have objects that no broker has written. */
 const nameBytesMax = 1_000;
 
 export class InvalidationStore {
@@ -53,7 +53,7 @@ export class InvalidationStore {
     });
   }
 
-  /** The key has all facts that protect objects. So an invalidation is not read back. */
+  /** An invalidation is not read back after its upload, because its key has everything that protects the objects. */
   async write(invalidation: NewInvalidation, keepMs: number): Promise<ListedInvalidation> {
     const { calls, crc32c, clusterId, retry } = this.#options;
     // Names of topics have only ASCII characters.
@@ -74,7 +74,10 @@ export class InvalidationStore {
     return this.#options.retry(() => this.#options.calls.delete(key));
   }
 
-  /** The name of a topic, from the newest intact one of its invalidations. Without any, the id stands for the name. */
+  /**
+   * Reads the name of a topic from the newest of its invalidations that is intact. Without one, it resolves to the
+   * topic id.
+   */
   async topicName(topicId: TopicId, invalidations: readonly ListedInvalidation[]): Promise<string> {
     const { calls, crc32c, retry } = this.#options;
     const own = invalidations.filter(

@@ -1,5 +1,6 @@
-// Decides during one listing of a leader which objects must stay for their invalid records. An object stays for the period of its invalidation.
-// If the log contradicts an object that has no invalidation, the leader writes one, and the period begins then.
+// Decides which objects a leader must keep because they have invalid records. An instance serves one listing. An object
+// is kept for the period of its invalidation. If the leader epochs of the log contradict an object that has no
+// invalidation, the leader writes one, and the period begins then.
 
 import type { EpochStart } from '../../../../common/base/leader-epochs.ts';
 import type { BrokerConfig } from '../../../core/config/config-tables.ts';
@@ -45,10 +46,13 @@ export class KeptObjects {
   readonly #leader: PartitionLeader;
   readonly #beganMs: number;
   readonly #kept: KeptObject[] = [];
-  /** Undefined until an object needs them. */
+  /** The invalidations of the partition. They are listed only when an object needs them. */
   #invalidations: readonly ListedInvalidation[] | undefined;
+  /** The invalidations that the log demands, but that the bucket does not have. */
   #missingInvalidations: Invalidation[] = [];
+  /** The invalidations in the bucket whose records are in the log again. */
   #undoneInvalidations: ListedInvalidation[] = [];
+  /** The earliest start of a period among the kept objects. */
   #earliestMs = Infinity;
 
   constructor(context: KeptObjectsContext, leader: PartitionLeader) {
@@ -66,7 +70,7 @@ export class KeptObjects {
     return this.#isOver(this.#earliestMs);
   }
 
-  /** True until `correctInvalidations` has succeeded. */
+  /** True if invalidations are missing or undone, until `correctInvalidations` has succeeded. */
   get hasWrongInvalidations(): boolean {
     return this.#missingInvalidations.length > 0 || this.#undoneInvalidations.length > 0;
   }

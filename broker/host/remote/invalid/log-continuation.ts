@@ -36,7 +36,7 @@ export interface ContinuedLog {
   readonly endEpoch: number;
 }
 
-/** The bucket has the records of the continued log. */
+/** The log that a replica has after it has skipped to the end of the objects. All its records are in the bucket. */
 export interface Continuation {
   readonly startOffset: Offset;
   readonly endOffset: Offset;
@@ -52,7 +52,10 @@ export const historyOfLog = (log: PartitionLog): LogHistory => ({
   endOffset: log.logEndOffset,
 });
 
-/** The objects with the end of their records that no invalidation has taken, newest first. */
+/**
+ * Returns the objects that have valid records, newest first. `end` is the end of the records that no invalidation
+ * affects.
+ */
 function newestFirst(
   objects: readonly RemoteObject[],
   invalidations: readonly ListedInvalidation[],
@@ -69,7 +72,10 @@ function newestFirst(
     .sort((left, right) => right.object.leaderEpoch - left.object.leaderEpoch || right.end - left.end);
 }
 
-/** False also if the log has records of a later epoch. Its leader then had everything that was valid. */
+/**
+ * True if the log lacks the records of the object below `end`. It is false if the log has records of a later epoch,
+ * because the leader of that epoch had all valid records.
+ */
 function lacks(log: PartitionLog, { leaderEpoch }: RemoteObject, end: number): boolean {
   if (end <= log.logStartOffset) return false;
   const lastEpoch = lastRecordEpoch(historyOfLog(log));
@@ -78,7 +84,10 @@ function lacks(log: PartitionLog, { leaderEpoch }: RemoteObject, end: number): b
   return hasOtherEpoch || (lastEpoch <= leaderEpoch && log.logEndOffset < end);
 }
 
-/** Undefined if the object is damaged. Its leader may have ended before it could verify the upload. */
+/**
+ * Resolves to undefined if the object is damaged. That can happen if its leader stopped before it had verified the
+ * upload.
+ */
 async function trailerOfIntact(
   { calls, check, uploads, ports }: ContinuationContext,
   object: RemoteObject,
@@ -94,7 +103,9 @@ async function trailerOfIntact(
   return undefined;
 }
 
-/** Undefined if the log stays as it is. Rejects with ObjectStoreError. */
+/**
+ * Finds where the log must continue. Resolves to undefined if the log stays as it is. Rejects with ObjectStoreError.
+ */
 export async function findContinuation(
   context: ContinuationContext,
   { log, firstEpoch, endEpoch }: ContinuedLog,
@@ -116,10 +127,11 @@ export async function findContinuation(
     const epochs = trailer.epochs.filter(({ startOffset }) => startOffset < end);
     const history = [...epochs, { epoch: endEpoch as LeaderEpoch, startOffset: end as Offset }];
     const start = Math.max(log.logStartOffset, startAfterInvalid(objects, history, invalidations));
-    // The former leader has deleted the objects before the first run.
+    // The log will start at the first run, because the former leader has deleted the objects before it.
     const runs = runsOf(objects, history, start);
     if (runs.length === 0) continue;
-    // The bucket has lost records that this disk has. The log stays, so the later objects become invalid and can be exported.
+    // If a gap between the runs has records that this disk still has, the log stays as it is. The later objects then
+    // become invalid, and can be exported.
     const hasLastCopy = runs
       .slice(1)
       .some(

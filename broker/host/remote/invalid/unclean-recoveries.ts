@@ -32,7 +32,7 @@ export interface UncleanRecoveriesOptions extends ContinuationContext {
   readonly hasObjects: () => boolean;
   readonly knowsOwner: () => boolean;
   readonly ownerProblem: () => BucketProblem | undefined;
-  /** A stop of the broker waits for the work. */
+  /** Makes a stop of the broker wait for `work`. */
   readonly track: (work: Promise<void>) => void;
 }
 
@@ -56,8 +56,9 @@ export class UncleanRecoveries {
   readonly #options: UncleanRecoveriesOptions;
   /** The last recovery of each replica. */
   readonly #recoveries = new WeakMap<Replica, Recovery>();
+  /** The recoveries whose replicas may not lead yet. */
   readonly #waiting = new Set<Recovery>();
-  /** Replicas whose continued log no checkpoint has stored. A start after a crash would find it empty. */
+  /** The replicas whose continued log is in no checkpoint yet. After a crash, such a log would be empty. */
   readonly #unsaved = new WeakSet<Replica>();
   readonly #unwrittenInvalidations = new Set<Recovery>();
   readonly #comparisons = new ConcurrencyLimit(comparisonsMax);
@@ -98,7 +99,10 @@ export class UncleanRecoveries {
     }
   }
 
-  /** Where the log would continue after an unclean election. Undefined if it would stay as it is. Rejects with ObjectStoreError. */
+  /**
+   * Finds where the log would continue after an unclean election. Resolves to undefined if it would stay as it is.
+   * Rejects with ObjectStoreError.
+   */
   async continuationOf(topic: HostedTopic, replica: Replica): Promise<Continuation | undefined> {
     const { hasObjects, knowsOwner, ownerProblem } = this.#options;
     const { remoteStorageEnable, remoteLogDeleteOnDisable } = topic.config;
@@ -120,6 +124,7 @@ export class UncleanRecoveries {
     return !isInternalTopic(name) && (config.remoteStorageEnable || stored.log.hasRemoteRecords);
   }
 
+  /** False once the replica is gone, its partition has a later leader epoch, or the broker stops. */
   #isCurrent({ topic, replica, epoch }: Recovery): boolean {
     const { partition, closed } = replica.stored.log;
     const isHosted = topic.replicas[partition] === replica && !closed && !this.#options.calls.isClosed;
@@ -130,7 +135,10 @@ export class UncleanRecoveries {
     return !recovery.mayLead && this.#isCurrent(recovery);
   }
 
-  /** A replica whose disk has failed takes no records, so it need not wait. */
+  /**
+   * True if the replica need not wait for a checkpoint of its continued log. A replica whose disk has failed takes no
+   * records, so it never waits.
+   */
   #isSaved(replica: Replica): boolean {
     const { durableOffset, log } = replica.stored;
     if (replica.isRewriting) return false;
@@ -167,7 +175,10 @@ export class UncleanRecoveries {
     if (this.#isWaiting(recovery)) this.#release(recovery);
   }
 
-  /** Objects end at or below the last stable offset, so their trailers have the outcome of each transaction. They have no state of producers. */
+  /**
+   * Empties the log, and restarts it after the objects. Objects end at or below the last stable offset, so their
+   * trailers have the outcome of each transaction. Objects have no producer state, so the log continues without one.
+   */
   async #continue(replica: Replica, { startOffset, endOffset, epochs }: Continuation): Promise<void> {
     const { ports, replicas } = this.#options;
     const { stored } = replica;
@@ -188,6 +199,7 @@ export class UncleanRecoveries {
     });
   }
 
+  /** Lets the replica lead. If its invalidations are not written yet, that goes on in the background. */
   #release(recovery: Recovery): void {
     void this.#beginInvalidations(recovery);
     this.#waiting.delete(recovery);
@@ -204,7 +216,10 @@ export class UncleanRecoveries {
     return recovery.invalidationAttempt;
   }
 
-  /** Goes on until the bucket has the invalidations, also when another broker leads by then. */
+  /**
+   * Retries until the bucket has the invalidations, even if another broker leads by then. Calls `onAttempt` after each
+   * failure and at the end.
+   */
   async #writeInvalidations(recovery: Recovery, history: LogHistory, onAttempt: () => void): Promise<void> {
     const { calls, invalidations, config, ports, ownerProblem } = this.#options;
     const { topic, replica, epoch } = recovery;

@@ -1,8 +1,9 @@
-// Delays the stop of a broker until a last restore point is written (`caudal.remote.stop.wait.ms`). A broker cannot know if its disk or the
-// other brokers will outlive it, so each one asks. It then waits for the requests of the others too, since their points need its partitions.
+// Delays the stop of a broker until a last restore point is written (`caudal.remote.stop.wait.ms`). A broker cannot
+// know if its disk or the other brokers will outlive it, so each broker asks for a point. It also waits for the points
+// that other brokers have asked for, because those need its partitions.
 //
-// When Kubernetes deletes a cluster, the host names of the brokers go before the brokers stop. So the connections that a point needs are
-// kept open in advance.
+// When Kubernetes deletes a cluster, the DNS names of the brokers disappear before the brokers stop. So the connections
+// that a point needs are kept open in advance.
 
 import { apiVersionsApi, apiVersionsRequest } from '../../../../common/protocol/generated/api-versions.ts';
 import { errorCode } from '../../../../common/protocol/error-codes.ts';
@@ -21,16 +22,19 @@ export interface LastPointOptions {
   readonly controller: ControllerGate;
   readonly brokers: BrokerCalls;
   readonly isActiveController: () => boolean;
-  /** The reason why the bucket takes no point now. */
+  /** Returns the reason why no point can be written to the bucket now, or undefined. */
   readonly bucketProblem: () => string | undefined;
   readonly pause: (ms: number) => Promise<void>;
   readonly waitMs: number;
 }
 
 const pollMs = 100;
-/** Enough for an election. After this time, the other brokers have probably stopped already. */
+/**
+ * The timeout of a request to the controller. It is long enough for an election. After it, the other brokers have
+ * probably stopped already.
+ */
 const answerMsMax = 4_000;
-/** Far below `connections.max.idle.ms`, and soon after a change of the controller. */
+/** This interval is far below `connections.max.idle.ms`, and short enough to connect to a new controller soon. */
 const keepAliveMs = 10_000;
 
 export class LastPoint {
@@ -40,7 +44,10 @@ export class LastPoint {
     this.#options = options;
   }
 
-  /** Uses the connections from each broker to the active controller, and back. Resolves when `isClosed` is true. */
+  /**
+   * Keeps the connections between each broker and the active controller open, in both directions. Resolves when
+   * `isClosed` is true.
+   */
   async keepConnections(isClosed: () => boolean): Promise<void> {
     const { brokerId, metadata, brokers, isActiveController, pause } = this.#options;
     while (!isClosed()) {
@@ -80,7 +87,10 @@ export class LastPoint {
     }
   }
 
-  /** Resolves to undefined if no controller accepts the request in time. */
+  /**
+   * Asks for a point, or with `asks` false only reads the state. Resolves to undefined if no controller accepts the
+   * request in time.
+   */
   #ask(asks: boolean, limitMs: number = answerMsMax): Promise<TakeRestorePointResponse | undefined> {
     const { controller, pause } = this.#options;
     const answer = controller.propose('takeRestorePoint', { asks, adoptsBucket: false }).then(

@@ -1,5 +1,6 @@
-// Looks for other clusters under the prefix of the bucket, while this node is the active controller. A cluster that finds one was often
-// meant to restore it, and has begun empty by mistake. The values `latest` and `auto` cannot choose between the two either.
+// Looks for other clusters under the prefix of the bucket, while this node is the active controller. Finding one often
+// means that this cluster should have been restored from it, and has started empty by mistake. Also,
+// `caudal.remote.restore` with `latest` or `auto` cannot choose between two clusters.
 //
 // The search is repeated only while there are other clusters, so that the report ends when somebody deletes their objects.
 
@@ -22,13 +23,17 @@ const reportedMax = 20;
 export class OtherClusters {
   readonly #options: OtherClustersOptions;
   #found: readonly OtherCluster[] | undefined;
+  /** The time of the next search. Infinity while a search runs, and after one that has found nothing. */
   #searchAt = -Infinity;
 
   constructor(options: OtherClustersOptions) {
     this.#options = options;
   }
 
-  /** The newest first. Undefined on other nodes than the active controller, and before the bucket has answered. */
+  /**
+   * The other clusters, newest first. Undefined unless this node is the active controller, and before the bucket has
+   * answered.
+   */
   get found(): readonly OtherCluster[] | undefined {
     return this.#options.isActiveController() ? this.#found : undefined;
   }

@@ -1,8 +1,12 @@
-// Finds out if this cluster still owns its objects. It does not if the bucket has a restore point that its metadata does not know. Then
-// another cluster was restored from it, or its own disks are older than the bucket, as after a restore from volume snapshots.
-// Nor does it if the bucket lacks its last point. Then the URL is probably wrong, and objects there would be lost with its correction.
+// Finds out if this cluster still owns the objects in its bucket. It does not in two cases:
 //
-// Each put and delete waits for a recent answer. So an idle broker makes no request, and a restored snapshot changes no object.
+// - `superseded`: the bucket has a restore point that the metadata does not know. Another cluster was restored
+//   from the bucket, or the disks are older than the bucket, as after a restore from volume snapshots.
+// - `wrong-bucket`: the bucket lacks the last point of this cluster. The URL is probably wrong, and objects
+//   that were uploaded there would be lost when the URL is corrected.
+//
+// The check runs before a put or a delete, unless its last result is recent. So an idle broker makes no request, and a
+// cluster from old snapshots changes no object.
 
 import type { BucketProblem } from '../../../../common/admin-api/bucket-status.ts';
 import { restoreStateOf } from '../../../core/metadata/restore-state.ts';
@@ -18,6 +22,7 @@ export interface OwnershipOptions {
   readonly onAnswer: (problem: BucketProblem | undefined) => void;
 }
 
+/** The result of a check is used for at most this time. */
 const answerMsMax = 30_000;
 
 export class Ownership {
@@ -30,9 +35,10 @@ export class Ownership {
     this.#options = options;
   }
 
-  /** Resolves when `problem` is recent. Rejects with ObjectStoreError. */
+  /** Checks again, unless the last result is recent. Rejects with ObjectStoreError. */
   async refresh(): Promise<void> {
     const isRecent = this.#options.ports.clock.monotonic() - this.#askedAt < answerMsMax;
+    // When an administrator adopts the bucket, the metadata forgets its last point. That outdates the result at once.
     const isAdopted = this.problem?.reason === 'wrong-bucket' && this.#lastId === undefined;
     if (isRecent && !isAdopted) return;
     await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
@@ -41,24 +47,28 @@ export class Ownership {
   async #ask(): Promise<void> {
     const { ports, store } = this.#options;
     const beganAt = ports.clock.monotonic();
-    // A point that is written during the listing may be missing in it.
+    // The id is read before the listing, because a point that is written during the listing may be missing in it.
     const lastId = this.#lastId;
     this.#answer(this.#problemOf(await store.list(lastId ?? this.#firstUnknownId), lastId));
     this.#askedAt = beganAt;
   }
 
-  /** The newest point that the metadata knows as written. The bucket keeps it until it has a later one. */
+  /**
+   * The id of the newest point that the metadata knows as written. The bucket keeps that point until it has a later
+   * one.
+   */
   get #lastId(): string | undefined {
     const { owner, number } = restoreStateOf(this.#options.metadata.image());
     return number === 0 ? undefined : pointId(owner, number);
   }
 
+  /** The lowest id of a point that this cluster has not begun. */
   get #firstUnknownId(): string {
     const { owner, begun } = restoreStateOf(this.#options.metadata.image());
     return pointId(owner, begun + 1);
   }
 
-  /** For the active controller, which has listed the points itself. */
+  /** Updates `problem` from a listing of the points that the caller has made. The active controller uses it. */
   judge(points: readonly ListedPoint[]): void {
     this.#answer(this.#problemOf(points, this.#lastId));
   }
@@ -67,11 +77,13 @@ export class Ownership {
     points: readonly ListedPoint[],
     lastId: string | undefined,
   ): Omit<BucketProblem, 'since'> | undefined {
-    const [newest, unknownId] = [points.at(-1), this.#firstUnknownId];
+    const newest = points.at(-1);
+    const unknownId = this.#firstUnknownId;
     const effect = 'So this cluster changes no object.';
     if (lastId !== undefined && (newest?.id ?? '') < lastId)
       return { reason: 'wrong-bucket', message: `The bucket lacks the restore point ${lastId}. ${effect}` };
     if (newest === undefined || newest.id < unknownId) return undefined;
+    // Without its last ten digits, an id is the name of the owner.
     const isOwn = newest.id.slice(0, -10) === unknownId.slice(0, -10);
     const cause = isOwn
       ? 'The disks are older than the bucket'
@@ -79,7 +91,7 @@ export class Ownership {
     return { reason: 'superseded', message: `${cause}: the metadata does not know ${newest.key}. ${effect}` };
   }
 
-  /** A broker whose metadata is behind may be wrong for a while. So a later listing can end the problem. */
+  /** A broker whose metadata lags may wrongly find a problem. So a problem is not final: a later listing can end it. */
   #answer(found: Omit<BucketProblem, 'since'> | undefined): void {
     const { ports, onAnswer } = this.#options;
     if (found?.reason !== this.problem?.reason) {

@@ -1,5 +1,6 @@
-// Saves one partition that this broker leads for a restore point. A tiered partition uploads its objects now. The committed records that no
-// object has are copied, as they are. Copies of the last point are used again, so an idle partition makes no request.
+// Saves one partition that this broker leads for a restore point. A tiered partition first uploads its pending records
+// as objects. The committed batches that no object has are then written to the bucket unchanged, as copies. The copies
+// of the last point are reused, so an idle partition makes no request.
 
 import type { Offset } from '../../../../common/base/brand.ts';
 import type { ChunkPool } from '../../../../common/base/chunk.ts';
@@ -22,7 +23,7 @@ export interface SaverContext {
   readonly tiered: TieredStorage;
   readonly store: PointStore;
   readonly pool: ChunkPool;
-  /** Limits the memory for copies. */
+  /** Limits the number of copies that are in memory at once. */
   readonly copying: ConcurrencyLimit;
 }
 
@@ -30,6 +31,7 @@ export interface SaveOrder {
   readonly topic: HostedTopic;
   readonly leader: PartitionLeader;
   readonly pointId: string;
+  /** The partition in the last point, whose copies may be reused. */
   readonly previous: SavedPartition | undefined;
   readonly isWanted: () => boolean;
 }
@@ -40,12 +42,19 @@ export class SaveError extends Error {
 }
 
 const pollMs = 100;
-/** A transaction whose offsets are in the point already may still send its markers. One that stays open for longer is aborted by a restore. */
+/**
+ * The longest wait for open transactions. The point may already have the group offsets of a transaction whose markers
+ * have not reached this partition yet. A transaction that stays open for longer is aborted by a restore.
+ */
 const markersMsMax = 10_000;
+/** The save fails if the uploads make no progress for this time. */
 const uploadMsMax = 300_000;
 const blockBytes = 1 << 20;
 const copyBytesMax = 8 << 20;
-/** A smaller last copy is replaced when records follow it, so that a slow log does not get one object for each point. */
+/**
+ * A last copy below this size is rewritten together with the new records. Otherwise a slow log would get one small copy
+ * for each point.
+ */
 const smallCopyBytes = 1 << 20;
 
 export class PartitionSaver {
@@ -57,14 +66,18 @@ export class PartitionSaver {
     this.#order = order;
   }
 
-  /** The controller sets `timeMs`. Rejects with SaveError, ObjectStoreError, DiskError and CorruptLogError. */
+  /**
+   * The result has no `timeMs` yet: the controller sets it. Rejects with SaveError, ObjectStoreError, DiskError and
+   * CorruptLogError.
+   */
   async save(): Promise<SavedPartition> {
     const { topic, leader } = this.#order;
     const { log } = leader.stored;
     const { remoteLogCopyDisable, remoteStorageEnable } = topic.config;
     const isLeftOut = remoteLogCopyDisable && !remoteStorageEnable && !log.hasRemoteRecords;
     const wanted = log.logEndOffset;
-    // A restore ends all transactions itself. Their old coordinators would decide some of them otherwise.
+    // `__transaction_state` is saved as empty. A restore aborts all open transactions itself, and a restored
+    // coordinator might commit some of them.
     const isEmptied = isLeftOut || topic.name === transactionTopicName;
     if (!isEmptied) await this.#wait(markersMsMax, () => leader.lastStableOffset >= wanted);
     if (!leader.knowsHighWatermark) throw new SaveError('too few replicas are in sync');
@@ -91,6 +104,7 @@ export class PartitionSaver {
     if (!isWanted() || this.#context.tiered.calls.isClosed) throw new SaveError('the work was ended');
   }
 
+  /** Waits until `isDone`, but at most for `limitMs`. The timeout is not an error. */
   async #wait(limitMs: number, isDone: () => boolean): Promise<void> {
     const { ports, tiered } = this.#context;
     for (const end = ports.clock.monotonic() + limitMs; !isDone() && ports.clock.monotonic() < end; ) {
@@ -113,7 +127,11 @@ export class PartitionSaver {
     return end();
   }
 
-  /** An offset never has two contents in one leader epoch. So a copy is valid if the log has its last offset in the same epoch. */
+  /**
+   * Returns the copies of the last point that can be reused from `from` on. Within one leader epoch, an offset always
+   * has the same record. So a copy is valid if the log has its last offset in the same epoch, and was not compacted
+   * since.
+   */
   #validCopies(from: number): SavedPartitionCopy[] {
     const { previous, leader } = this.#order;
     const { log } = leader.stored;
@@ -139,7 +157,8 @@ export class PartitionSaver {
     if (next() < end && (copies.at(-1)?.bytes ?? Infinity) < smallCopyBytes) copies.pop();
     while (next() < end) {
       copies.push(await this.#context.copying.run(() => this.#copy(next(), end)));
-      // Compaction may have removed a record because of a newer one. The copies need that one too.
+      // Compaction may have removed a record meanwhile because of a newer one beyond `end`. The copies then need the
+      // newer record too.
       if (leader.stored.cleaningEnd > end) end = leader.highWatermark;
     }
     return copies;
@@ -151,13 +170,14 @@ export class PartitionSaver {
     const { log } = leader.stored;
     const parts: Uint8Array[] = [];
     let endOffset = baseOffset;
-    for (let bytes = 0; bytes < copyBytesMax && endOffset < limitOffset; ) {
+    let bytes = 0;
+    while (bytes < copyBytesMax && endOffset < limitOffset) {
       this.#requireLeader();
       const range = { offset: endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
       const read = await readCold(log, range, { pool, crc32c: ports.crc32c });
       parts.push(...read.parts.map((part) => new Uint8Array(part)));
       for (const chunk of read.chunks) chunk.release();
-      // A read skips segments that retention has deleted meanwhile.
+      // A read silently skips segments that retention has deleted meanwhile, which would leave a gap in the copy.
       if (read.bytes === 0 || log.localStartOffset > endOffset)
         throw new SaveError('records were deleted during the copy');
       endOffset = nextOffsetOf(parts);

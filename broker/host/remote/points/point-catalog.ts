@@ -8,7 +8,7 @@ import type { PointStore } from './point-store.ts';
 
 export class PointCatalog {
   readonly #store: PointStore;
-  /** By the key of the point. */
+  /** The topics of each point, by the key of the point. */
   readonly #topics = new Map<string, readonly SavedTopic[]>();
 
   constructor(store: PointStore) {
@@ -27,14 +27,14 @@ export class PointCatalog {
       if (point !== undefined) this.remember(listed, point);
       found.push({ listed, topics: this.#topics.get(listed.key) ?? [] });
     }
-    // A later key belongs to a point that was written since the listing.
+    // Forgets the deleted points. A key after the last listed one stays: its point was written since the listing.
     const keys = new Set(points.map(({ key }) => key));
     for (const key of this.#topics.keys())
       if (!keys.has(key) && key < (points.at(-1)?.key ?? '')) this.#topics.delete(key);
     return found;
   }
 
-  /** The topics with this name, newest point first. */
+  /** Returns the topics with this name in all points, newest point first. */
   async named(name: string): Promise<(SavedTopic & { readonly listed: ListedPoint })[]> {
     const points = await this.topicsOf(await this.#store.list());
     return points

@@ -2,7 +2,7 @@
 //
 //   list the points -> note the new number in the metadata -> survey -> write the point -> note it -> delete what no kept point needs
 //
-// A point that is interrupted leaves only copies behind, which the next one deletes.
+// An interrupted point leaves only unused copies behind. The next point deletes them.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -50,10 +50,16 @@ class PointError extends Error {
   override readonly name = 'PointError';
 }
 
-/** A new controller gives the brokers this time to start. After a failure, it waits as long. */
+/**
+ * When a point is overdue, a new controller gives the brokers this time to start. It is also the pause before a failed
+ * point is retried.
+ */
 const restMs = 60_000;
 const deletionsInFlight = 8;
-/** Regular points are deleted when they are two intervals old. This age is a little lower, because points are not exactly on time. */
+/**
+ * `#earlierPoints` keeps points up to this age, in intervals. It is a little below two, so that regular points are
+ * still deleted after two intervals, although they are not exactly on time.
+ */
 const earlierPointIntervals = 1.9;
 
 export class PointDriver {
@@ -105,6 +111,7 @@ export class PointDriver {
     this.#isRunning = false;
   }
 
+  /** Logs a failure. If somebody has asked for the point, the metadata gets the reason, which ends their wait. */
   async #report(problem: string): Promise<void> {
     const { begun, asked, number } = this.#state;
     if (problem !== this.#lastAttempt?.problem)
@@ -116,6 +123,10 @@ export class PointDriver {
     }
   }
 
+  /**
+   * Changes the state of restore points in the metadata. `begun` fences the change: it fails if a later point has
+   * begun.
+   */
   async #note(begun: number, changes: Partial<RestoreState>): Promise<void> {
     if (!(await this.#options.controller.propose('noteRestorePoint', { begun, changes })))
       throw new PointError('another controller has begun a restore point');
@@ -152,12 +163,15 @@ export class PointDriver {
     });
     const fields = { number, partitions: point.partitions.length, failedPartitions };
     ports.logger[failedPartitions === 0 ? 'info' : 'warn']('a restore point is written', fields);
-    // A restore that has begun meanwhile needs its copies.
+    // Ownership is checked again before deletions, because a restore that has begun meanwhile needs the older copies.
     ownership.judge(await store.list(id));
     if (ownership.problem === undefined) await this.#deleteOthers([...points, written], point, copies);
   }
 
-  /** The partitions of the newest intact point. One with a missing copy is left out, so that it is copied again. */
+  /**
+   * Returns the partitions of the newest intact point. A partition with a missing copy is left out, so that it is
+   * copied again.
+   */
   async #previous(
     points: readonly ListedPoint[],
     copies: ReadonlyMap<string, number>,
@@ -173,13 +187,20 @@ export class PointDriver {
     return [];
   }
 
+  /**
+   * True while a replica has not been downloaded after a restore. The plan of that restore must then stay in the
+   * bucket.
+   */
   #awaitsDownloads(): boolean {
     return storedTopics(this.#options.metadata.image().topics).some(({ partitions }) =>
       partitions.some(({ directories }) => directories.includes(bucketDirectoryId)),
     );
   }
 
-  /** The last points of removed topics, for their time, and the points from which topics are being restored. */
+  /**
+   * Returns the points that topics need: the last point of each purged topic, for `caudal.remote.deleted.topics.ms`,
+   * and the sources of running topic restores.
+   */
   async #neededForTopics(points: readonly ListedPoint[]): Promise<ListedPoint[]> {
     const { ports, catalog, config, metadata } = this.#options;
     const last = lastPointsOfTopics(await catalog.topicsOf(points));
@@ -192,9 +213,9 @@ export class PointDriver {
   }
 
   /**
-   * In a rolling restart, each broker asks for a last point. These points must not replace the earlier ones, which a user needs after a
-   * mistake. So the two oldest points of the last two intervals stay. An administrator who erases a topic turns this off, with the
-   * time for deleted topics.
+   * In a rolling restart, each broker asks for a last point. These points must not replace the earlier ones, which a
+   * user needs after a mistake. So the two oldest complete points of the last two intervals stay. An administrator who
+   * must erase a topic can turn this off by lowering `caudal.remote.deleted.topics.ms`.
    */
   #earlierPoints(points: readonly ListedPoint[]): ListedPoint[] {
     const { caudalRemoteStopWaitMs, caudalRemoteIntervalMs, caudalRemoteDeletedTopicsMs } =
@@ -207,7 +228,10 @@ export class PointDriver {
       .slice(0, 2);
   }
 
-  /** Points go before their copies. `copies` were listed before the newest point began. */
+  /**
+   * Deletes the points that need not stay, and then the copies that no kept point uses. In this order, a crash leaves
+   * no point without its copies. `copies` were listed before the leaders saved the newest point.
+   */
   async #deleteOthers(
     points: readonly ListedPoint[],
     newest: RestorePoint,
@@ -231,11 +255,13 @@ export class PointDriver {
       ),
       'no copy of the newest restore point is deleted',
     );
-    for (const keys of [points.filter((point) => !kept.has(point)).map(({ key }) => key), needless])
-      await processInParallel(
+    const deleteAll = (keys: Iterable<string>): Promise<void> =>
+      processInParallel(
         keys,
         () => deletionsInFlight,
         (key) => store.delete(key),
       );
+    await deleteAll(points.filter((point) => !kept.has(point)).map(({ key }) => key));
+    await deleteAll(needless);
   }
 }

@@ -31,7 +31,7 @@ export interface PointStoreOptions {
   readonly clusterId: string;
   /** Repeats a call that has failed. */
   readonly retry: <T>(work: () => Promise<T>) => Promise<T>;
-  /** False: each upload is read back. */
+  /** True if the server verifies checksums. Otherwise each upload is read back. */
   readonly checksChecksums: () => boolean;
 }
 
@@ -39,7 +39,7 @@ type PartitionName = Pick<SavedPartition, 'topicId' | 'index'>;
 
 /** Wrong bytes may come from the transfer. So an object counts as damaged only after this number of downloads. */
 const downloads = 4;
-/** Limits the memory that a foreign object can claim. */
+/** Limits the memory for one download, because the bucket may have objects that no broker has written. */
 const objectBytesMax = 1 << 30;
 
 export class PointStore {
@@ -51,7 +51,7 @@ export class PointStore {
     this.clusterId = options.clusterId;
   }
 
-  /** Oldest first. With `fromId`, only that point and later ones. */
+  /** Lists the points, oldest first. With `fromId`, it lists only that point and later ones. */
   async list(fromId = ''): Promise<ListedPoint[]> {
     const prefix = pointsPrefix(this.clusterId);
     const sizes = await this.#sizes(prefix, prefix + fromId);
@@ -72,13 +72,13 @@ export class PointStore {
     });
   }
 
-  /** The keys of the copies of a partition that `listed` lacks. */
+  /** Returns the keys of those copies of a partition that `listed` lacks, or has with another size. */
   missingCopies(saved: SavedPartition, listed: ReadonlyMap<string, number>): string[] {
     const keyOf = (copy: SavedPartitionCopy): string => copyKey(this.clusterId, saved, copy);
     return saved.copies.filter((copy) => listed.get(keyOf(copy)) !== copy.bytes).map(keyOf);
   }
 
-  /** Undefined if the object is missing or damaged. */
+  /** Resolves to undefined if the point is missing or damaged. */
   async read({ key, bytes }: ListedPoint): Promise<RestorePoint | undefined> {
     try {
       return await this.download(key, [0, bytes], (content) => decodePoint(content, this.#options.crc32c));
@@ -88,14 +88,17 @@ export class PointStore {
     }
   }
 
-  /** Undefined if the object is missing or damaged. */
+  /** Resolves to undefined if the copy is missing or damaged. */
   readCopy(partition: PartitionName, copy: SavedPartitionCopy): Promise<Uint8Array | undefined> {
     return this.download(copyKey(this.clusterId, partition, copy), [0, copy.bytes], (content) =>
       this.#options.crc32c(content, 0, content.length) === copy.crc ? content : undefined,
     );
   }
 
-  /** Undefined if the range is missing, or `decode` does not accept it. */
+  /**
+   * Downloads a range of bytes and decodes it. Resolves to undefined if the range is missing, or `decode` returns
+   * undefined for each of several downloads.
+   */
   async download<T>(
     key: string,
     [position, bytes]: readonly [number, number],
@@ -113,7 +116,9 @@ export class PointStore {
         throw error;
       }
     };
-    for (let attempt = 0; attempt < downloads && (await this.#options.retry(get)); attempt++) {
+    for (let attempt = 0; attempt < downloads; attempt++) {
+      const exists = await this.#options.retry(get);
+      if (!exists) break;
       const decoded = decode(content);
       if (decoded !== undefined) return decoded;
     }

@@ -44,19 +44,25 @@ export interface SurveyContext {
   readonly requireActive: () => void;
 }
 
+/** A partition that the point must save. */
 interface Wanted {
   readonly topic: TopicImage;
   readonly topicId: TopicImage['id'];
   readonly index: number;
+  /** The time of the first failed attempt to save it. */
   failsSince?: number;
 }
 
-/** Longer than an election, or the restart of a broker. */
+/**
+ * A partition counts as failed after this time of failures. That is longer than an election, or the restart of a
+ * broker.
+ */
 const patienceMs = 30_000;
 const retryMs = 500;
 const partitionsPerRequest = 2_000;
+/** Steps 2 and 3 are repeated if partitions were removed or a fold began meanwhile. This limits the rounds. */
 const roundsMax = 3;
-/** Further failed partitions are only counted. */
+/** The log names this many failed partitions. Further ones are only counted. */
 const loggedMax = 10;
 
 const isOfGroups = ({ topic: { name } }: Wanted): boolean =>
@@ -73,7 +79,10 @@ export class PointSurvey {
   readonly #context: SurveyContext;
   readonly #id: string;
   readonly #timeMs: number;
-  /** By `partitionKey`: the content of the last point, until this one replaces it. */
+  /**
+   * The content of each partition, by `partitionKey`. It begins as that of the last point, and each successful save
+   * replaces an entry.
+   */
   readonly #saved: Map<string, SavedPartition>;
   #round = 0;
   #failures = 0;
@@ -90,15 +99,19 @@ export class PointSurvey {
     const ofGroups = partitionsOf(metadata.image()).filter(isOfGroups);
     await this.#save(ofGroups);
     for (;;) {
-      // It has every topic that the offsets name, and the logs have every offset that its folds name.
+      // The metadata is taken after step 1, so it has every topic that the saved group offsets name. It is taken before
+      // steps 2 and 3, so the saved logs have every offset that its folds name.
       const image = withoutTopicRestores(metadata.image());
       const all = partitionsOf(image);
       const others = all.filter((one) => !isOfGroups(one));
       await this.#save(others.filter(isFoldSource));
       await this.#save(others.filter((one) => !isFoldSource(one)));
-      if (all.some((one) => this.#isOutdated(one)) && ++this.#round < roundsMax) continue;
+      if (all.some((one) => this.#isOutdated(one))) {
+        this.#round++;
+        if (this.#round < roundsMax) continue;
+      }
       const surveyed = new Set(ofGroups.map(partitionKey));
-      // Groups that have begun since the first step have no offsets yet.
+      // A topic of groups that was created after step 1 is saved as empty, and does not count as failed.
       const contentOf = (one: Wanted): SavedPartition =>
         isOfGroups(one) && !surveyed.has(partitionKey(one))
           ? { ...nothingSaved(one), isTiered: false, timeMs: this.#timeMs }
@@ -114,6 +127,7 @@ export class PointSurvey {
     return now?.partitions[index] === undefined || now.fold?.id !== topic.fold?.id;
   }
 
+  /** Returns `noLeader` for a partition without a leader, and undefined for one that was removed. */
   #leaderOf({ topicId, index }: Wanted): BrokerId | undefined {
     return storedTopic(this.#context.metadata.image().topics, topicId)?.partitions[index]?.leader;
   }
@@ -133,6 +147,7 @@ export class PointSurvey {
     }
   }
 
+  /** Asks one leader to save partitions. Removes those from `pending` that are saved, removed, or given up. */
   async #ask(
     leader: BrokerId | undefined,
     asked: readonly Wanted[],
@@ -174,7 +189,10 @@ export class PointSurvey {
   }
 }
 
-/** Objects may continue it, if the topic is tiered. */
+/**
+ * The entry of a partition that was never saved. It is marked as tiered, so that a restore looks for objects that
+ * continue it.
+ */
 function nothingSaved({ topic, topicId, index }: Wanted): SavedPartition {
   const start = startOffsetOf(topic, index);
   return savedPartition({

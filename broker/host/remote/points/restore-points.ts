@@ -1,5 +1,13 @@
-// Restore points on one broker. It saves the partitions that it leads, watches who owns the objects, and drives the points while it is the
-// active controller.
+// Restore points on one broker. A restore point is a backup in the bucket: the metadata of the cluster, and the offsets
+// and copies of each partition. `restore/` and `topic-restore/` read it.
+//
+//   active controller                           each leader
+//   point-driver.ts -> point-survey.ts  -- SavePartitions -->  save-jobs.ts -> partition-saver.ts
+//        |                                                                          |
+//        +--> writes the point last (point-store.ts)       uploads objects and copies
+//
+// The newest point also names the cluster that owns the objects, so every broker checks it before a put or a delete
+// (`ownership.ts`).
 
 import type { BrokerId } from '../../../../common/base/brand.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -25,7 +33,7 @@ export interface RestorePointsOptions extends Omit<TieredStorageOptions, 'bucket
 }
 
 const tickMs = 1_000;
-/** Uploads wait for the first answer about the owner. */
+/** The tick until the bucket is tested. It is short, because uploads wait for the first check of the ownership. */
 const firstTicksMs = 100;
 const attempts = 6;
 /** A copy of 8 MiB is in memory up to three times: when it is sent, when it is read back, and as garbage. */
@@ -36,7 +44,7 @@ export class RestorePoints {
   readonly store: PointStore;
   readonly catalog: PointCatalog;
   readonly otherClusters: OtherClusters;
-  /** Undefined if the broker stops without one. */
+  /** Undefined if `caudal.remote.stop.wait.ms` is 0, so that the broker stops without a last point. */
   readonly lastPoint: LastPoint | undefined;
   readonly #tiered: TieredStorage;
   readonly #brokers: BrokerCalls;
@@ -57,7 +65,7 @@ export class RestorePoints {
     const store = storeWith(attempts);
     const { uploadBytesMax } = bucketLimitsWithin(ports.memoryBytesMax);
     const copying = new ConcurrencyLimit(Math.max(1, Math.floor(uploadBytesMax / copyMemoryBytes)));
-    // The put or delete that waits for the answer is repeated itself.
+    // The check makes only one attempt, because the put or delete that waits for it has its own retries.
     const ownership = new Ownership({
       ...options,
       store: storeWith(1),
@@ -118,7 +126,8 @@ export class RestorePoints {
       if (!check.isTested || calls.isClosed) continue;
       this.#driver.tick();
       if (check.problem === undefined) this.otherClusters.tick();
-      // A superseded broker changes nothing, so nothing else would ask again.
+      // Usually a put or a delete triggers the check. But a broker that is not known to own the objects attempts
+      // neither, so the check is repeated here.
       if (check.problem === undefined && (!this.#tiered.knowsOwner || this.#ownership.problem !== undefined))
         await this.#refreshOwnership();
     }

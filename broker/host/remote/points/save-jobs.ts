@@ -21,13 +21,14 @@ interface SaveJob {
   result?: SavePartitionsResponsePartition;
 }
 
-/** Less than the timeout of the request. */
+/** The longest wait for the jobs before the response is sent. It is below the timeout of the request. */
 const answerMsMax = 1_000;
 const operatingErrors = [SaveError, ObjectStoreError, DiskError, CorruptLogError, ProtocolError];
 
 export class SaveJobs {
   readonly #context: SaverContext;
   readonly #replicas: ReplicaManager;
+  /** The point and the round of the last request. A request for another one cancels the running jobs. */
   #round = '';
   #jobs = new Map<string, SaveJob>();
 
@@ -38,7 +39,11 @@ export class SaveJobs {
 
   async answer({ pointId, round, partitions }: SavePartitionsRequest): Promise<SavePartitionsResponse> {
     if (!isPointId(pointId)) return { errorCode: errorCode.INVALID_REQUEST, partitions: [] };
-    if (this.#round !== `${pointId} ${round}`) [this.#round, this.#jobs] = [`${pointId} ${round}`, new Map()];
+    const requestedRound = `${pointId} ${round}`;
+    if (this.#round !== requestedRound) {
+      this.#round = requestedRound;
+      this.#jobs = new Map();
+    }
     const jobs = this.#jobs;
     const asked = partitions.map((one) => jobs.get(partitionKey(one)) ?? this.#start(pointId, one));
     await Promise.race([
@@ -46,7 +51,7 @@ export class SaveJobs {
       this.#context.tiered.calls.pause(answerMsMax),
     ]);
     const results = asked.flatMap(({ result }) => result ?? []);
-    // The next request repeats a job that has failed, or whose result was lost.
+    // Ended jobs are forgotten. So the next request repeats a job that has failed, or whose response was lost.
     for (const result of results) jobs.delete(partitionKey(result));
     return { errorCode: errorCode.NONE, partitions: results };
   }
@@ -55,7 +60,9 @@ export class SaveJobs {
     const { topicId, index } = partition;
     const job: SaveJob = {
       ended: this.#save(pointId, partition).then(
-        (saved) => void (job.result = { topicId, index, saved, problem: '' }),
+        (saved) => {
+          job.result = { topicId, index, saved, problem: '' };
+        },
         (error: unknown) => {
           if (!operatingErrors.some((kind) => error instanceof kind)) throw error;
           job.result = { topicId, index, saved: null, problem: (error as Error).message };

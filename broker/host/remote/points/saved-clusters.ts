@@ -14,11 +14,11 @@ export interface BucketReader {
 
 export interface SavedCluster {
   readonly clusterId: string;
-  /** Oldest first, and never empty. */
+  /** The restore points, oldest first. There is at least one. */
   readonly points: readonly ListedPoint[];
 }
 
-/** Undefined for a folder that no cluster has made. */
+/** Returns undefined if the name of the folder cannot be the prefix of a cluster. */
 function clusterIdOf(folder: string): string | undefined {
   try {
     const id = decodeURIComponent(folder.slice(0, -1));
@@ -31,7 +31,7 @@ function clusterIdOf(folder: string): string | undefined {
 
 export const newestTimeOf = ({ points }: SavedCluster): number => points.at(-1)!.timeMs;
 
-/** Sorted. It includes clusters without a restore point. */
+/** Returns the sorted ids of all clusters in the bucket, also of those without a restore point. */
 export async function clusterIdsIn(reader: BucketReader): Promise<string[]> {
   const folders = await reader.retry(async () => {
     const found: string[] = [];
@@ -42,7 +42,7 @@ export async function clusterIdsIn(reader: BucketReader): Promise<string[]> {
   return folders.flatMap((folder) => clusterIdOf(folder) ?? []);
 }
 
-/** Sorted by id. The points of the cluster `exceptId` are not listed. */
+/** Returns the clusters that have a restore point, sorted by id, and without the cluster `exceptId`. */
 export async function savedClusters(reader: BucketReader, exceptId?: string): Promise<SavedCluster[]> {
   const clusters: SavedCluster[] = [];
   for (const clusterId of await clusterIdsIn(reader))

@@ -1,5 +1,6 @@
-// Answers for background readers about the records of one log that are only in the bucket: lag, forecasts and order barriers. They ask again
-// and again, so nothing here waits for the bucket, and the same question causes no second request.
+// Estimates sizes, times and offsets of the records that are only in the bucket, for group lag, forecasts of loss and
+// order barriers. Those callers poll. So no method waits for the bucket, and a repeated question causes no second
+// request.
 //
 // A leader has a summary of its objects. A follower lists them at the first question, and newer ones only when a question needs them.
 
@@ -21,7 +22,7 @@ export interface ObjectEstimatesOptions {
   /** Limits the listings and reads of all logs. */
   readonly lookups: ConcurrencyLimit;
   readonly reader: ColdReader;
-  /** Undefined on a follower. */
+  /** Returns the leader's own summary of the objects, or undefined on a follower. */
   readonly led: () => { readonly summary: ObjectSummary | undefined } | undefined;
 }
 
@@ -30,9 +31,14 @@ const startsMax = 64;
 
 export class ObjectEstimates implements RemoteEstimates {
   readonly #options: ObjectEstimatesOptions;
-  /** The summary has all objects below `end`. */
+  /** A follower's own listing. `summary` has all objects below `end`, and holds until the log is truncated again. */
   #listed = { summary: new ObjectSummary(), end: 0, truncations: -1 };
+  /** The earliest time of the next listing. Infinity while one runs. */
   #listAt = -Infinity;
+  /**
+   * The cached results of `findDataStart`, by the offset at which the search began. `askAt` is the time to repeat a
+   * search that has failed.
+   */
   readonly #starts = new Map<number, { start: number; askAt: number }>();
 
   constructor(options: ObjectEstimatesOptions) {
@@ -62,9 +68,12 @@ export class ObjectEstimates implements RemoteEstimates {
   dataStart(from: number): number {
     const { log, clock } = this.#options;
     let start = from;
-    for (let before = -1; start > before && log.isRemote(start); start = this.#starts.get(start)!.start) {
+    // Follows the cached results until one leads no further.
+    while (log.isRemote(start)) {
       if ((this.#starts.get(start)?.askAt ?? 0) <= clock.monotonic()) void this.#findStart(start);
-      before = start;
+      const next = this.#starts.get(start)!.start;
+      if (next <= start) return next;
+      start = next;
     }
     return start;
   }
@@ -79,7 +88,10 @@ export class ObjectEstimates implements RemoteEstimates {
     if (!isRead) finding.askAt = clock.monotonic() + retryMs;
   }
 
-  /** Undefined until it has the objects below `needed`. */
+  /**
+   * Returns a summary with the objects below the offset `needed`. Without one, it returns undefined, and a follower
+   * begins a listing.
+   */
   #summary(needed: number): ObjectSummary | undefined {
     const { log, clock, led } = this.#options;
     const objects = led();
@@ -100,7 +112,8 @@ export class ObjectEstimates implements RemoteEstimates {
     this.#listAt = Infinity;
     try {
       await lookups.run(async () => {
-        const [{ localStartOffset }, { summary }] = [log, listed];
+        const { localStartOffset } = log;
+        const { summary } = listed;
         for await (const page of calls.objects(prefix, Math.max(listed.end, log.logStartOffset), 1_000))
           for (const object of page) {
             const valid = validOffsets(object, log.epochs.starts, log.logStartOffset);

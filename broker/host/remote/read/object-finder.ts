@@ -1,5 +1,6 @@
-// Finds the valid object with an offset of one log, and its trailer. One listing that begins at the offset is enough, so followers need no
-// state. A failed read is repeated, with another object if there is one. Only then does an object count as missing or damaged.
+// Finds the valid object that has a given offset of one log, and downloads its trailer. One listing that begins at the
+// offset is enough, so followers need no summary of the objects. A failed read is retried, with another object if there
+// is one. An object counts as missing or damaged only after these retries.
 
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { Crc32c } from '../../../../common/port/checksum.ts';
@@ -34,14 +35,19 @@ const trailersKept = 3;
 
 export class ObjectFinder {
   readonly #options: ObjectFinderOptions;
+  /** A cache of the last listed pages. */
   #objects: readonly RemoteObject[] = [];
+  /** A cache of the last trailers, by the key of their object. */
   readonly #trailers = new Map<string, Promise<ObjectTrailer>>();
 
   constructor(options: ObjectFinderOptions) {
     this.#options = options;
   }
 
-  /** Resolves to undefined if the offset is no longer in the bucket. `work` may reject with ObjectStoreError. Rejects with RemoteReadError. */
+  /**
+   * Calls `work` with the object that has `offset`, and retries if `work` rejects with ObjectStoreError. Resolves to
+   * undefined if the offset is no longer read from the bucket. Rejects with RemoteReadError.
+   */
   async withObject<T>(offset: number, work: (found: FoundObject) => Promise<T>): Promise<T | undefined> {
     const { calls, log } = this.#options;
     const suspects = new Set<string>();
@@ -56,7 +62,8 @@ export class ObjectFinder {
         if (!(error instanceof ObjectStoreError)) throw error;
         const isDamage = error.code === 'not-found' || error.code === 'short' || error.code === 'checksum';
         if (isDamage) this.#objects = [];
-        // Failed uploads may have left any number of damaged objects beside the right one.
+        // Failed uploads may have left any number of damaged objects beside the right one. So a newly suspected object
+        // never ends the retries.
         const isNewSuspect = isDamage && key !== undefined && !suspects.has(key);
         if (isNewSuspect) suspects.add(key!);
         if (((failures + 1 >= attempts && !isNewSuspect) || calls.isClosed) && isNeeded()) {
@@ -70,7 +77,10 @@ export class ObjectFinder {
     return undefined;
   }
 
-  /** Objects may overlap, so the right one can follow after any number of others. */
+  /**
+   * Prefers an object that is neither suspected nor known as damaged. Objects may overlap, so the search may have to
+   * pass any number of others.
+   */
   async #find(offset: number, suspects: ReadonlySet<string>): Promise<FoundObject> {
     const { calls, log, prefix, damages } = this.#options;
     let lastResort: FoundObject | undefined;
@@ -103,7 +113,8 @@ export class ObjectFinder {
     let trailer = trailers.get(object.key);
     if (trailer === undefined) {
       if (trailers.size >= trailersKept) trailers.delete(trailers.keys().next().value!);
-      trailers.set(object.key, (trailer = this.#download(object)));
+      trailer = this.#download(object);
+      trailers.set(object.key, trailer);
       trailer.catch(() => trailers.delete(object.key));
     }
     return trailer;

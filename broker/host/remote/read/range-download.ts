@@ -12,12 +12,16 @@ import { type FoundObject, wrongBytes } from './object-finder.ts';
 /** The blocks have all records of the offsets [from, end), and may have others around them. */
 export interface RangePlan extends FoundObject {
   readonly blocks: readonly ObjectBlock[];
+  /** The byte position of the first block in the object. */
   readonly position: number;
   readonly bytes: number;
   readonly aborted: readonly AbortedTxn[];
 }
 
-/** Takes the block with `offset`, and further ones up to `bytesMax`. Compaction may have left no block with it. */
+/**
+ * Plans the download of the block with `offset`, and of further blocks up to `bytesMax`. The plan has no block if
+ * compaction removed all records from `offset` on before the upload.
+ */
 export function planRange(
   found: FoundObject,
   trailer: ObjectTrailer,
@@ -25,7 +29,9 @@ export function planRange(
   bytesMax: number,
 ): RangePlan {
   const blocks: ObjectBlock[] = [];
-  let [{ from, end }, position, bytes] = [found, 0, 0];
+  let { from, end } = found;
+  let position = 0;
+  let bytes = 0;
   for (const block of trailer.blocks) {
     if (block.endOffset <= offset) {
       from = Math.max(from, block.endOffset);
@@ -44,7 +50,10 @@ export function planRange(
   return { object: found.object, from, end, blocks, position, bytes, aborted };
 }
 
-/** Returns the length of the batches that begin before the end of the plan. Rejects with ObjectStoreError. */
+/**
+ * Downloads the plan into `into`. Resolves to the size of the batches that begin below `plan.end`. Rejects with
+ * ObjectStoreError.
+ */
 export async function downloadRange(
   {
     calls,
@@ -57,7 +66,7 @@ export async function downloadRange(
   if (plan.bytes > 0) await calls.get(plan.object.key, plan.position, into.subarray(0, plan.bytes));
   let at = 0;
   for (const block of plan.blocks) {
-    // Producers get their turn between two blocks.
+    // Checksums take time, so the event loop can serve producers between two blocks.
     if (at > 0) await new Promise<void>((resolve) => timers.atEndOfTurn(resolve));
     if (!isIntactBlock(into.subarray(at, at + block.bytes), block, crc32c)) throw wrongBytes();
     at += block.bytes;

@@ -1,5 +1,6 @@
-// The memory of all readers of the bucket. Responses get copies, which have a limit of their own. So a client that does not
-// read its response holds no download. It can only make the responses of others smaller.
+// Accounts for the memory of all readers of the bucket, and evicts downloaded ranges when it is short. A response gets
+// a copy of its batches, and these copies have a limit of their own. So a client that does not read its response holds
+// no downloaded range. It can only make the responses of other clients smaller.
 
 import { Chunk, type ChunkPool } from '../../../../common/base/chunk.ts';
 import type { Clock } from '../../../../common/port/clock.ts';
@@ -9,7 +10,7 @@ import type { BucketLimits } from '../../../limits.ts';
 export interface ReadBuffer {
   readonly chunk: Chunk;
   usedAt: number;
-  /** A reader has read it to its end. */
+  /** True once a reader has read the range to its end. Such ranges are evicted first. */
   isFinished: boolean;
   readonly onEvicted: () => void;
 }
@@ -17,13 +18,13 @@ export interface ReadBuffer {
 /** A range that nobody has used for this time makes room for a reader that waits. */
 const abandonedMs = 2_000;
 const idleMs = 30_000;
-/** Reads in advance leave the rest to readers that wait. */
+/** Read-ahead may fill only this share of the memory. The rest is for downloads that a reader waits for. */
 const aheadShare = 0.75;
 
 export class ReadBuffers {
-  /** Includes running downloads. */
+  /** The memory of all ranges, including those whose download is running. */
   bytes = 0;
-  /** The copies that responses still hold. */
+  /** The memory of the copies that responses still hold. */
   responseBytes = 0;
   /** Number of running and queued downloads. */
   loads = 0;
@@ -33,7 +34,7 @@ export class ReadBuffers {
   readonly pool: ChunkPool;
   readonly #limits: BucketLimits;
   readonly #clock: Pick<Clock, 'monotonic'>;
-  /** The one that was used longest ago is first. */
+  /** The downloaded ranges, least recently used first. */
   readonly #buffers = new Set<ReadBuffer>();
 
   constructor(pool: ChunkPool, clock: Pick<Clock, 'monotonic'>, limits: BucketLimits) {
@@ -63,7 +64,10 @@ export class ReadBuffers {
     });
   }
 
-  /** Undefined if there is no room now. The caller passes the chunk to `use` or `free`. */
+  /**
+   * Allocates memory for a download, and evicts finished or abandoned ranges if necessary. Returns undefined if there
+   * is no room now. The caller must pass the chunk to `use` or `free`.
+   */
   take(bytes: number, isAhead: boolean): Chunk | undefined {
     const size = this.pool.sizeFor(bytes);
     const fits = (): boolean =>
@@ -81,6 +85,7 @@ export class ReadBuffers {
     chunk.release();
   }
 
+  /** Adds a range to the cache, or marks it as the most recently used one. */
   use(buffer: ReadBuffer): void {
     buffer.usedAt = this.#clock.monotonic();
     this.#buffers.delete(buffer);

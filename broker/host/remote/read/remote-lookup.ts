@@ -1,5 +1,6 @@
-// Finds an offset by timestamp in a log whose oldest records are in the bucket. Keys, and then trailers, tell which blocks can have the
-// record. A leader skips most of the listing with its summary, so a lookup of a recent time needs no request.
+// Finds an offset by timestamp (ListOffsets) in a log whose oldest records are in the bucket. The highest timestamps in
+// keys and trailers tell which objects and blocks can have the record. A leader skips older objects with its summary,
+// so the lookup of a recent time needs no request.
 
 import type { Long } from '../../../../common/base/long.ts';
 import { batchBytes, batchLeaderEpoch, batchNewestTime } from '../../../../common/protocol/record-batch.ts';
@@ -38,18 +39,20 @@ export class RemoteLookup {
 
   async #first(timestamp: Long): Promise<TimestampedOffset | undefined> {
     const { log, onDisk } = this.#lookup;
-    for (let from = 0; ; ) {
+    let from = 0;
+    for (;;) {
       const end = log.localStartOffset;
       for await (const record of this.#records({ from, end }, Number(timestamp)))
         if (record.timestamp >= timestamp) return record;
       const found = await onDisk();
-      // Otherwise segments were dropped before they were searched.
+      // If the local start has moved meanwhile, segments were dropped before they were searched. The next round
+      // searches their objects.
       if (!log.isRemote(end)) return found;
       from = end;
     }
   }
 
-  /** Of several records with the newest timestamp, the first one counts. */
+  /** Finds the record with the highest timestamp. If several records have it, the first one counts. */
   async #newest(): Promise<TimestampedOffset | undefined> {
     const { log, onDisk } = this.#lookup;
     const local = await onDisk();
@@ -58,11 +61,12 @@ export class RemoteLookup {
     let bound = atLeast;
     for (const span of this.#summary?.spans ?? [])
       if (span.from < offsets.end) bound = Math.max(bound, span.maxTimestamp);
-    // The summary may be unknown, or lack an object.
+    // The keys are listed too, because the summary may be unknown or lack an object.
     for await (const { object } of this.#objects(offsets, bound))
       bound = Math.max(bound, object.maxTimestamp);
     let best: TimestampedOffset | undefined;
-    // The record with the timestamp of the key may be deleted or not visible. Then all are read.
+    // The first pass reads only the blocks with the highest timestamp. That record may be deleted or not visible yet.
+    // The second pass then reads all blocks that can be as new as the local result.
     for (const from of new Set([bound, atLeast])) {
       for await (const record of this.#records(offsets, from)) {
         if (best === undefined || record.timestamp > best.timestamp) best = record;
@@ -73,10 +77,14 @@ export class RemoteLookup {
     return best === undefined || (local !== undefined && local.timestamp > best.timestamp) ? local : best;
   }
 
-  /** The objects that may have a timestamp of at least `timestamp`, each with the offsets that no earlier one had. */
+  /**
+   * Yields the objects that may have a timestamp of at least `timestamp`. Each comes with those of its offsets that no
+   * earlier object had.
+   */
   async *#objects({ from, end }: ValidOffsets, timestamp: number): AsyncGenerator<FoundObject> {
     const { log } = this.#lookup;
-    for (let offset = from; ; ) {
+    let offset = from;
+    for (;;) {
       offset = Math.max(offset, log.logStartOffset);
       offset = this.#summary?.skipOlder(offset, timestamp) ?? offset;
       if (offset >= end || log.closed || !log.isRemote(offset)) return;
@@ -97,7 +105,10 @@ export class RemoteLookup {
       }
   }
 
-  /** The next block of the object with `offset` that may have such a timestamp. Without one, no offsets at the end of the object. */
+  /**
+   * Resolves to the offsets of the next block, in the object with `offset`, that may have a timestamp of at least
+   * `timestamp`. Without such a block, the result is an empty range at the end of the object.
+   */
   #nextBlock(offset: number, timestamp: number): Promise<ValidOffsets | undefined> {
     const { finder } = this.#reader();
     return finder.withObject(offset, async ({ object, end }) => {
@@ -131,6 +142,7 @@ export class RemoteLookup {
     }
   }
 
+  /** Returns the records of a batch that have a timestamp of at least `from`, and can be the answer. */
   #decode(batch: BatchSlice, from: number): Promise<TimestampedOffset[]> {
     const { log, inTurn } = this.#lookup;
     const leaderEpoch = batchLeaderEpoch(batch.bytes, batch.start);

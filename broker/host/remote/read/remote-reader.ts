@@ -1,7 +1,13 @@
-// Reads the records of one log from the bucket. A download belongs to no fetch: it goes on when the fetch ends, and readers share it.
+// Reads the records of one log from the bucket. A download belongs to no fetch: it goes on when the fetch ends, and all
+// readers share it. A fetch polls, serves its other partitions meanwhile, and is woken when the download ends.
 //
-// The first range of a reader has 1 MiB. Each following one is twice as large, up to 8 MiB, and up to four are loaded in advance. With many
-// logs, each gets less.
+//   poll -> load: find the object -> range: planned, downloading -> range with content -> evicted
+//              (object-finder.ts)       (range-download.ts)          (read-buffers.ts)
+//                      |                        |
+//                      +------------------------+--> failure: the next poll throws it
+//
+// The first range of a reader has 1 MiB. Each following one is twice as large, up to 8 MiB, and up to four are read
+// ahead. When many logs are read at once, each gets smaller and fewer ranges.
 
 import type { Timers } from '../../../../common/port/timers.ts';
 import { batchBaseOffset, crcStart, setBatchCrc } from '../../../../common/protocol/record-batch.ts';
@@ -24,42 +30,67 @@ export interface RemoteReaderOptions extends ObjectFinderOptions {
   readonly timers: Timers;
   readonly buffers: ReadBuffers;
   readonly rate: TransferRate;
-  /** A download has ended or failed. */
+  /** Called when a download has ended or failed, to wake the waiting fetches. */
   readonly onLoaded: () => void;
 }
 
+/** Consecutive blocks of one object, which are downloaded with one request. */
 interface Range {
   readonly plan: RangePlan;
-  /** Number of ranges that the reader has read directly before this one. */
+  /**
+   * The number of consecutive ranges that were read before this one. The size of ranges and the read-ahead grow with
+   * it.
+   */
   readonly depth: number;
   readonly load: Load;
-  content?: ReadBuffer & { readonly length: number; resumeAt: number; resumeOffset: number };
+  /** Undefined until the download has ended. */
+  content?: RangeContent;
 }
 
+interface RangeContent extends ReadBuffer {
+  /** The size of the batches in the chunk. */
+  readonly length: number;
+  /** The byte position and the offset of the batch at which the last read stopped. The next read need not search before it. */
+  resumeAt: number;
+  resumeOffset: number;
+}
+
+type LoadPurpose =
+  /** A reader waits for the range. So the load waits for memory if there is none. */
+  | { readonly kind: 'demand' }
+  /** Nobody waits, so the load gives up if there is no memory. `further` more ranges are read ahead after it. */
+  | { readonly kind: 'read-ahead'; readonly further: number };
+
+/** The running work for one offset: the search for its object, and the download of its range. */
 interface Load {
   readonly offset: number;
   readonly depth: number;
-  /** Undefined if a reader waits for it. Otherwise the number of ranges to load after it. */
-  readonly ahead: number | undefined;
+  readonly purpose: LoadPurpose;
   readonly ended: Promise<void>;
 }
 
 const mib = 1 << 20;
 const rangeBytesMax = 8 * mib;
 const aheadMax = 4;
-/** Of all logs. */
+/** The maximum number of running and queued loads, over all logs of the broker. */
 const loadsMax = 2_048;
+/** A load that waits for memory tries again at this interval. */
 const roomCheckMs = 10;
-/** A failure waits for the next fetch. Once that has seen it, it stays only for the other fetches that have waited. */
-const [failureMs, seenFailureMs] = [30_000, 100];
+/** The error of a failed load is kept for this time, so that the next fetch of its offset gets it. */
+const failureMs = 30_000;
+/** Once a fetch has got the error, it is kept only for this time, for the other fetches that waited for the same load. */
+const seenFailureMs = 100;
 
 export class RemoteReader {
   readonly finder: ObjectFinder;
   usedAt: number;
   readonly #options: RemoteReaderOptions;
   readonly #ranges = new Set<Range>();
+  /** The running loads, by their offset. */
   readonly #loads = new Map<number, Load>();
+  /** The errors of failed loads, by their offset. */
   readonly #failures = new Map<number, { readonly error: RemoteReadError; until: number }>();
+  /** The number of truncations of the log when the ranges were last checked. */
   #truncations: number;
 
   constructor(options: RemoteReaderOptions) {
@@ -69,13 +100,17 @@ export class RemoteReader {
     this.#truncations = options.log.truncations;
   }
 
-  /** True if nothing is lost with this reader. */
+  /** True if the reader has no range, no load and no error to report, so that it can be dropped. */
   get isEmpty(): boolean {
     const now = this.#options.clock.monotonic();
     for (const [offset, { until }] of this.#failures) if (until <= now) this.#failures.delete(offset);
     return this.#ranges.size + this.#loads.size + this.#failures.size === 0;
   }
 
+  /**
+   * Returns the batches if they are in memory. Otherwise it returns undefined, and begins their download unless that is
+   * running. Throws RemoteReadError if the download has failed.
+   */
   poll(wanted: ReadRange): ReadResult | undefined {
     const { log, clock, buffers } = this.#options;
     const { offset } = wanted;
@@ -95,7 +130,7 @@ export class RemoteReader {
     }
     if (buffers.loads >= loadsMax) throw new RemoteReadError('too many readers wait for the bucket');
     const before = this.#ranges.values().find(({ plan }) => plan.end === offset);
-    this.#load(offset, before === undefined ? 0 : before.depth + 1, undefined);
+    this.#load(offset, before === undefined ? 0 : before.depth + 1, { kind: 'demand' });
     return undefined;
   }
 
@@ -116,7 +151,10 @@ export class RemoteReader {
     return range?.content === undefined ? (range?.load ?? this.#loads.get(offset)) : undefined;
   }
 
-  /** Prefers one that is loaded. */
+  /**
+   * Returns a range that has `offset`, preferably a downloaded one. After a truncation of the log, it first evicts all
+   * downloaded ranges.
+   */
   #rangeWith(offset: number): Range | undefined {
     const { log, buffers } = this.#options;
     // After a truncation, other objects may be valid.
@@ -131,7 +169,9 @@ export class RemoteReader {
 
   #serve(range: Range, wanted: ReadRange): ReadResult {
     const { buffers } = this.#options;
-    const [{ plan }, content, { offset }] = [range, range.content!, wanted];
+    const { plan } = range;
+    const content = range.content!;
+    const { offset } = wanted;
     const { bytes } = content.chunk;
     const span = selectBatches(
       bytes,
@@ -140,8 +180,10 @@ export class RemoteReader {
       wanted,
     );
     content.isFinished ||= span.end >= content.length;
-    if (span.end < content.length)
-      [content.resumeAt, content.resumeOffset] = [span.end, batchBaseOffset(bytes, span.end)];
+    if (span.end < content.length) {
+      content.resumeAt = span.end;
+      content.resumeOffset = batchBaseOffset(bytes, span.end);
+    }
     buffers.use(content);
     const batches =
       span.start < content.length ? bytes.subarray(span.start, span.end) : this.#gap(plan, wanted);
@@ -150,41 +192,44 @@ export class RemoteReader {
     const parts = [chunk.bytes.subarray(0, batches.length)];
     const end = nextOffsetOf(parts);
     const aborted = overlapping(plan.aborted, offset, end);
-    this.#loadAhead(
-      range,
-      Math.min(range.depth, aheadMax, Math.floor(this.#share / this.#sizeAt(Infinity)) - 1),
-    );
+    // One range of this log's share of the memory is the one that is being read.
+    const rangesThatFit = Math.floor(this.#share / this.#sizeAt(Infinity)) - 1;
+    this.#loadAhead(range, Math.min(range.depth, aheadMax, rangesThatFit));
     return { parts, bytes: batches.length, chunks: [chunk], aborted };
   }
 
-  /** The topic was compacted before its upload. An empty batch moves the reader over the removed offsets. */
+  /** Returns an empty batch that moves the consumer over offsets which compaction removed before the upload. */
   #gap({ end, object }: RangePlan, { offset, limitOffset }: ReadRange): Uint8Array {
     const batch = gapBatch(offset, Math.min(end, limitOffset, offset + 2 ** 31), object.leaderEpoch);
     setBatchCrc(batch, 0, this.#options.crc32c(batch, crcStart, batch.length));
     return batch;
   }
 
+  /** This log's share of the memory for ranges, in bytes. */
   get #share(): number {
     const { bytesMax, logs } = this.#options.buffers;
     return bytesMax / Math.max(1, logs);
   }
 
+  /** The maximum size of a range at this depth, in bytes. */
   #sizeAt(depth: number): number {
     const fair = 2 ** Math.floor(Math.log2(this.#share / aheadMax));
     return Math.max(mib, Math.min(mib * 2 ** depth, rangeBytesMax, fair));
   }
 
+  /** Makes sure that the `count` ranges after the given one are in memory or being loaded. */
   #loadAhead({ plan: { end }, depth }: Range, count: number): void {
     if (count <= 0 || !this.#options.log.isRemote(end) || this.#options.buffers.loads >= loadsMax) return;
     const next = this.#rangeWith(end);
     if (next !== undefined) this.#loadAhead(next, count - 1);
-    else if (!this.#loads.has(end) && !this.#failures.has(end)) this.#load(end, depth + 1, count - 1);
+    else if (!this.#loads.has(end) && !this.#failures.has(end))
+      this.#load(end, depth + 1, { kind: 'read-ahead', further: count - 1 });
   }
 
-  #load(offset: number, depth: number, ahead: number | undefined): void {
+  #load(offset: number, depth: number, purpose: LoadPurpose): void {
     const { buffers, clock, onLoaded } = this.#options;
     const { promise: ended, resolve } = Promise.withResolvers<void>();
-    const load = { offset, depth, ahead, ended };
+    const load = { offset, depth, purpose, ended };
     this.#loads.set(offset, load);
     this.#failures.delete(offset);
     buffers.loads++;
@@ -206,7 +251,7 @@ export class RemoteReader {
     const { log, buffers, calls, rate, damages } = this.#options;
     const { truncations } = log;
     const trailer = await this.finder.trailerOf(found.object);
-    // A larger range may have failed in a block that the reader does not need yet.
+    // A damaged object is read in small ranges, because the damage may be in a block that the reader does not need yet.
     const depth = damages.has(found.object.key) ? 0 : load.depth;
     const plan = planRange(found, trailer, load.offset, this.#sizeAt(depth));
     const range: Range = { plan, depth, load };
@@ -216,15 +261,16 @@ export class RemoteReader {
       this.#ranges.delete(range);
       if (this.#ranges.size === 0) buffers.logs--;
     };
-    let chunk = buffers.take(plan.bytes, load.ahead !== undefined);
+    const { purpose } = load;
+    let chunk = buffers.take(plan.bytes, purpose.kind === 'read-ahead');
     try {
-      while (chunk === undefined && load.ahead === undefined && !calls.isClosed) {
+      while (chunk === undefined && purpose.kind === 'demand' && !calls.isClosed) {
         await calls.pause(roomCheckMs);
         chunk = buffers.take(plan.bytes, false);
       }
       if (chunk === undefined && calls.isClosed) throw new RemoteReadError('the broker stops');
       if (chunk === undefined) return;
-      this.#loadAhead(range, load.ahead ?? 0);
+      if (purpose.kind === 'read-ahead') this.#loadAhead(range, purpose.further);
       await rate.take(plan.bytes);
       const length = await downloadRange(this.#options, plan, chunk.bytes);
       if (log.truncations !== truncations) return;

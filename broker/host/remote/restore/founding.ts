@@ -1,4 +1,5 @@
-// Founds a cluster from a restore point, in an empty data folder:
+// Founds a cluster from a restore point, in an empty data folder. The founder is the node that creates the first
+// metadata of the cluster:
 //
 //   choose the point -> write the plan to the bucket -> write the metadata into `<directory id>.restore` -> write `meta.properties`
 //
@@ -22,14 +23,19 @@ export interface FoundingOrder {
   /** A value of `caudal.remote.restore`. */
   readonly source: string;
   readonly directory: string;
+  /** The id of the data folder, for `meta.properties`. */
   readonly directoryId: Uuid;
   readonly nodeId: BrokerId;
-  /** They get the replicas. */
+  /** The brokers on which the replicas are placed. */
   readonly brokers: readonly number[];
   /** The only cluster that this node may belong to. Undefined allows any. */
   readonly clusterId: string | undefined;
-  /** The users of `--add-scram`. They replace restored ones, because the new nodes may log in with them. */
+  /**
+   * The users of `--add-scram`. They replace restored users of the same name, because the new nodes may log in with
+   * them.
+   */
   readonly credentials: readonly UserScramCredentialRecord[];
+  /** The topics that are restored without their copies (`--empty-topic`). */
   readonly emptyTopics: readonly string[];
 }
 
@@ -49,7 +55,7 @@ async function writeMetadata(
       [...new Set(order.brokers)].sort((left, right) => left - right),
     ),
     ...order.credentials.map((value) => ({ type: 'UserScramCredentialRecord' as const, value })),
-    // A release that cannot download its replicas must not register.
+    // This feature level keeps out brokers of older releases, which cannot download their replicas.
     levelRecord(remoteVersion, 1),
     ...restoreStateRecords({ owner: plan.owner, plan: key, begun: number, number, timeMs, failedPartitions }),
     ...restoreStateRecords({
@@ -70,7 +76,8 @@ async function writeIdentity({ ports }: RestoreRun, order: FoundingOrder, cluste
   const { directory: path, directoryId, nodeId } = order;
   const newIdentity = { clusterId, directoryId, isFounder: true };
   const request = { path, nodeId, clusterId, newUuid: () => directoryId, newIdentity };
-  (await openLogDir(ports.disk, request)).lock.release();
+  const { lock } = await openLogDir(ports.disk, request);
+  lock.release();
 }
 
 /** Rejects with RestoreError, ObjectStoreError, LogDirError and DiskError. */
@@ -105,7 +112,10 @@ export async function foundFromBucket(run: RestoreRun, order: FoundingOrder): Pr
   return report;
 }
 
-/** The same for a node that starts. With `auto`, it founds an empty cluster if the bucket has no restore point. */
+/**
+ * Like `foundFromBucket`, for a node that starts. With the source `auto`, it founds an empty cluster if the bucket has
+ * no restore point.
+ */
 export async function foundAtStart(run: RestoreRun, order: FoundingOrder): Promise<void> {
   const source = await sourceOfStart(run, order.source, order.clusterId);
   if (source === undefined) {

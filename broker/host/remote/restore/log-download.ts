@@ -36,7 +36,7 @@ import { damagedCopy } from './restore-plan.ts';
 import { RestoreError, type RestoreRun } from './restore-run.ts';
 
 export interface DownloadOrder {
-  /** It is locked. */
+  /** The data folder. The caller must hold its lock. */
   readonly directory: string;
   readonly clusterId: string;
   readonly nodeId: BrokerId;
@@ -46,11 +46,14 @@ export interface DownloadOrder {
 
 const markerName = 'caudal-restore';
 const logsInFlight = 64;
-/** A run downloads some copies of one log at once. */
+/** Copies are downloaded in runs: a run has `copiesPerRun` copies of one log. This many runs are in memory at once. */
 const runsInFlight = 8;
 const copiesPerRun = 2;
 
-/** Resolves to false if the logs are complete. Otherwise, it removes those of an interrupted download. */
+/**
+ * Resolves to false if the logs are complete. Otherwise it removes the logs of an interrupted download, and resolves to
+ * true.
+ */
 async function prepareFolder(
   { ports: { disk } }: RestoreRun,
   directory: string,
@@ -70,13 +73,16 @@ async function prepareFolder(
       `${directory} has logs from before the restore; this node needs an empty data folder`,
     );
   await replaceFile(disk, `${directory}/${markerName}`, `begun ${plan}\n`);
-  for (const entry of others)
-    disk[entry.directory ? 'removeDirectory' : 'remove'](`${directory}/${entry.name}`);
+  for (const entry of others) {
+    const path = `${directory}/${entry.name}`;
+    if (entry.directory) disk.removeDirectory(path);
+    else disk.remove(path);
+  }
   await disk.syncDirectory(directory);
   return true;
 }
 
-/** The batches from the one that has `offset` on. */
+/** Skips the batches that end below `offset`. */
 function batchesFrom(bytes: Uint8Array, offset: number): Uint8Array {
   let at = 0;
   while (at < bytes.length && batchLastOffset(bytes, at) < offset) at += batchBytes(bytes, at);
@@ -84,12 +90,12 @@ function batchesFrom(bytes: Uint8Array, offset: number): Uint8Array {
 }
 
 class LogDownload {
+  /** The bytes that were downloaded so far, for the report of progress. */
   bytes = 0;
   readonly #run: RestoreRun;
   readonly #points: PointStore;
   readonly #store: LogStore;
   readonly #timeMs: number;
-  /** Limits the memory. */
   readonly #copying = new ConcurrencyLimit(runsInFlight);
 
   constructor(run: RestoreRun, points: PointStore, store: LogStore, timeMs: number) {
@@ -130,7 +136,10 @@ class LogDownload {
     }
   }
 
-  /** The first batch on the disk begins at `offset`. That is before the start of the log if records of the batch were deleted. */
+  /**
+   * Starts the log so that its first batch on the disk begins at `offset`. The offset is above the log start if earlier
+   * records are in objects. It is below the log start if DeleteRecords has removed the first records of that batch.
+   */
   async #begin(
     stored: StoredPartition,
     { startOffset, epochs }: SavedPartition,

@@ -16,17 +16,22 @@ import type { RestoreRun } from './restore-run.ts';
 
 export interface FoundPartition {
   readonly saved: SavedPartition;
-  /** Of all objects, valid or not. -1 without one. */
+  /** The highest leader epoch of all objects, valid or not. -1 if there is no object. */
   readonly highestEpoch: number;
-  /** Records of the point that no object has any more. They are gone if they were the first ones, and unreadable otherwise. */
+  /**
+   * The offsets of the point that no object has any more. If they were the first ones, the log starts after them.
+   * Otherwise a fetch of them fails.
+   */
   readonly missing: readonly ValidOffsets[];
 }
 
+/** Leader epochs jump with each restore, so an epoch tells how many restores came before it. */
 const generationOfEpoch = (epoch: number): number => Math.floor(epoch / leaderEpochJump);
 
 /**
- * True if the object is of a cluster that was restored from another point, and has other records at offsets of this one. Its trailer may
- * have forgotten those offsets, but the invalidations of that restore have not.
+ * True if the object belongs to a cluster that was restored from another point, and that cluster has other records at
+ * offsets of `saved`. The trailer may lack the leader epochs of those offsets. The invalidations of that restore then
+ * decide.
  */
 function isOfOtherHistory(
   saved: SavedPartition,
@@ -47,7 +52,10 @@ function isOfOtherHistory(
   );
 }
 
-/** The last leader that has uploaded knows the history of the log best. Its trailer has it. */
+/**
+ * Extends a partition by the objects that were uploaded after its point. The leader epochs come from the trailer of the
+ * newest usable object, because its leader knew the latest history of the log.
+ */
 async function extended(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
@@ -95,7 +103,10 @@ async function extended(
   return saved;
 }
 
-/** Without `knownInvalidations`, it lists the invalidations of the partition. */
+/**
+ * Extends a partition of a point by newer objects, and finds its missing offsets. Without `knownInvalidations`, it
+ * lists the invalidations of the partition.
+ */
 export async function withNewestObjects(
   run: Pick<RestoreRun, 'ports' | 'calls' | 'retry'>,
   store: PointStore,
@@ -123,6 +134,7 @@ export async function withNewestObjects(
   const runs = runsOf(objects, saved.epochs as EpochStart[], startOffset).filter(
     ({ from }) => from < copiedOffset,
   );
+  // The gaps are the offsets before each run, and those between the last run and the copies.
   const missing = [...runs, { from: copiedOffset }]
     .map(({ from }, at) => ({ from: runs[at - 1]?.end ?? inPoint.startOffset, end: from }))
     .filter(({ from, end }) => from < end);

@@ -1,4 +1,12 @@
-// The two steps of a restore in the start of a node. They wait for as long as the bucket does not answer. Only such a start loads this folder.
+// The two steps of the restore of a cluster, which run while a node starts. Both wait for as long as the bucket does
+// not answer.
+//
+//   found (one node)        point-choice.ts -> restore-plan.ts -> founding.ts
+//                           choose a point     write the plan     write the first metadata
+//                                                    |
+//   download (each broker)                           +--> log-download.ts: build the replicas, then register
+//
+// The plan is a restore point itself. It fixes the end of each log, so all replicas get the same records.
 
 import { type FoundingOrder, foundAtStart } from './founding.ts';
 import { type DownloadOrder, downloadLogs } from './log-download.ts';
@@ -21,7 +29,7 @@ export class NodeRestore {
     return this.#run((run) => downloadLogs(run, order));
   }
 
-  /** The operator knows a failed restore by the first words of its message. */
+  /** The Kubernetes operator recognizes a failed restore by the prefix `cannot restore:` of the message. */
   async #run(work: (run: RestoreRun) => Promise<void>): Promise<void> {
     try {
       await RestoreRun.with(this.#options, work);

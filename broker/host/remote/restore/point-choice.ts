@@ -11,7 +11,7 @@ export interface ChosenPoint extends SavedCluster {
   readonly point: ListedPoint;
 }
 
-/** A message must fit into the termination message of a pod. */
+/** An error message names at most this many clusters, because it must fit into the termination message of a pod. */
 const listedMax = 5;
 
 /** Names the clusters with the newest points first. */
@@ -52,8 +52,9 @@ export async function choosePoint(run: RestoreRun, source: string): Promise<Chos
 }
 
 /**
- * Returns the source of a node that starts. Undefined if it may found an empty cluster, because the source is `auto`, and the bucket has
- * answered that it has no restore point. A node that has the id of its cluster in its settings prefers that cluster.
+ * Resolves the source `auto` for a node that starts, and returns other sources unchanged. A node that has a cluster id
+ * in its settings prefers that cluster. Resolves to undefined if the bucket has no restore point, so that the node may
+ * found an empty cluster.
  */
 export async function sourceOfStart(
   run: RestoreRun,

@@ -1,7 +1,8 @@
 // Writes the invalidations of a restore. All records of the lost cluster that the plan does not have are invalid from now on: those after the end of
 // a log, and all of a partition that the point does not have. Newer restore points may have their only copies.
 //
-// The invalidations follow the plan. Before it, the old cluster still owns the bucket, and its records are valid.
+// The invalidations are written after the plan. Until the plan exists, the old cluster still owns the bucket, and its
+// records are valid.
 
 import type { TopicId } from '../../../../common/base/brand.ts';
 import type { SavedPartition } from '../../../../common/protocol/generated/record/saved-partition.ts';
@@ -35,11 +36,11 @@ export interface RestoreInvalidationsOrder {
   /** The points from before the plan, oldest first. */
   readonly points: readonly PointWithContent[];
   readonly knownInvalidations: readonly ListedInvalidation[];
-  /** By `partitionKey`. */
+  /** The result of the comparison with the objects, by `partitionKey`. */
   readonly found: ReadonlyMap<string, FoundPartition>;
 }
 
-/** What the bucket has of one partition. */
+/** The records that the bucket has of one partition. */
 interface StoredRecords extends InvalidatedPartition {
   readonly copies: EpochRange[];
   mayHaveObjects: boolean;
@@ -57,6 +58,7 @@ function foldersIn(run: RestoreRun, prefix: string): Promise<string[]> {
   });
 }
 
+/** Finds all partitions that may have objects or copies, also those that the plan does not have. */
 async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Promise<StoredRecords[]> {
   const stored = new Map<string, StoredRecords>();
   const recordsOf = ({ topicId, index }: InvalidatedPartition): StoredRecords => {
@@ -64,7 +66,7 @@ async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Pr
     if (!stored.has(key)) stored.set(key, { topicId, index, copies: [], mayHaveObjects: false });
     return stored.get(key)!;
   };
-  // The first upload of a tiered partition may still be on its way.
+  // A tiered partition counts even without an object, because its first upload may still be in flight.
   for (const saved of order.plan.partitions) recordsOf(saved).mayHaveObjects = saved.isTiered;
   // Older points may have topics that were deleted before the point of the plan. The restore has not made those invalid.
   for (const { point } of order.points.filter((one) => one.point.timeMs >= order.plan.timeMs))
@@ -83,7 +85,10 @@ async function findStored(run: RestoreRun, order: RestoreInvalidationsOrder): Pr
   return [...stored.values()];
 }
 
-/** `highestEpoch` is that of the objects. The restore has listed them only if the partition was tiered at the time of the point. */
+/**
+ * Returns the invalidations for a partition that the plan has. `highestEpoch` is the highest leader epoch of its
+ * objects. It is known only if the partition was tiered at the time of the point.
+ */
 function invalidationsOfPlanned(
   stored: StoredRecords,
   saved: SavedPartition,
@@ -141,7 +146,8 @@ export async function writeRestoreInvalidations(
       }
     },
   );
-  // A newer point brings back records that a restore of an older one has made invalid.
+  // The restore of a newer point can bring back records that an earlier restore has made invalid. Their invalidations
+  // are deleted.
   const undone = order.knownInvalidations.filter((invalidation) => {
     const saved = planned.get(partitionKey(invalidation));
     return saved !== undefined && isUndone(invalidation, saved);

@@ -41,7 +41,10 @@ export const damagedCopy = (key: string, partition: string): RestoreError =>
     `${key} is missing or damaged, and has records of ${partition}; restore an older point, or run \`caudal restore run --empty-topic\``,
   );
 
-/** Records in objects stay. The offsets of the copies after them then count as missing. */
+/**
+ * Removes the copies of a partition, for `--empty-topic`. Its records in objects stay, and the offsets of the removed
+ * copies then count as missing.
+ */
 const emptied = (saved: SavedPartition): SavedPartition => ({
   ...saved,
   isLeftOut: true,
@@ -58,6 +61,9 @@ async function readPoint(store: PointStore, { point, points }: ChosenPoint): Pro
   throw new RestoreError(`the restore point ${point.key} is damaged${hint}`);
 }
 
+/**
+ * Compares each partition with the objects, and checks that its copies exist. The result is keyed by `partitionKey`.
+ */
 async function findRecords(
   run: RestoreRun,
   store: PointStore,
@@ -107,9 +113,10 @@ export async function writePlan(
   const knownInvalidations = await run.invalidationsOf(chosen.clusterId).list();
   const found = await findRecords(run, store, wanted, { image, invalidations: knownInvalidations });
   const generation = chosen.points.at(-1)!.generation + 1;
-  // Restores in between have used the next epochs and ids.
+  // Each restore since the chosen point has used one jump of leader epochs and producer ids. This one jumps over all of
+  // them.
   const jumps = generation - chosen.point.generation;
-  // Partitions that are added to the restored cluster begin here too.
+  // The lowest leader epoch of the restored cluster. Partitions that are added later begin with it too.
   const firstEpoch = generation * leaderEpochJump;
   const epochs = new Map<string, number>();
   const partitions = wanted.map((one) => {

@@ -13,15 +13,15 @@ export interface RestoreReport {
   readonly reachesUpTo: string;
   readonly topics: number;
   readonly partitions: number;
-  /** Partitions that the point could not save. Null: they were never saved. */
+  /** The partitions that the point could not save. `reachesUpTo` is null if a partition was never saved. */
   readonly olderPartitions: readonly { readonly partition: string; readonly reachesUpTo: string | null }[];
-  /** They continue at their old end offsets. */
+  /** The topics that come back without their records. Their partitions continue at their old end offsets. */
   readonly emptyTopics: readonly string[];
   /** Offsets of tiered partitions whose objects are gone, usually by retention. */
   readonly missingRecords: readonly MissingRecords[];
 }
 
-/** The log names this many of each kind. */
+/** The log names at most this many partitions or topics for each kind of warning. */
 const loggedMax = 20;
 
 export function reportOf(

@@ -1,4 +1,4 @@
-// What all steps of a restore share: the calls to the bucket, their retries, and the report of progress.
+// The state that all steps of a restore share: the calls to the bucket, their retries, and the report of progress.
 
 import { type ObjectStore, ObjectStoreError } from '../../../../common/port/object-store.ts';
 import type { BrokerPorts } from '../../../ports.ts';
@@ -13,27 +13,28 @@ export class RestoreError extends Error {
 
 export interface RestoreOptions {
   readonly ports: Pick<BrokerPorts, 'disk' | 'clock' | 'timers' | 'random' | 'crc32c' | 'logger'>;
-  /** Undefined if the settings name none. */
+  /** Undefined if the settings name no bucket. */
   readonly bucket: ObjectStore | undefined;
   /** For this time, a call is repeated while the bucket does not answer. */
   readonly patienceMs: number;
   /** Resolves when the process must stop. */
   readonly ending?: Promise<unknown> | undefined;
-  /** `progress` tells at any time how far the restore is. Undefined at its end. */
+  /** Called at the start with a function that describes the present progress, and at the end with undefined. */
   readonly onProgress?: (progress: (() => string) | undefined) => void;
 }
 
 const reportMs = 5_000;
-/** Other errors need an administrator, so they get only a few attempts. */
+/** These errors are retried for `patienceMs`. Other errors need an administrator, so they get only a few attempts. */
 const temporaryCodes: ReadonlySet<string> = new Set(['unavailable', 'throttled', 'checksum']);
 const otherAttempts = 3;
 
 export class RestoreRun {
   readonly ports: RestoreOptions['ports'];
   readonly calls: BucketCalls;
-  /** The current step. */
+  /** Describes the current step for the report of progress. Each step replaces it. */
   step: () => string = () => 'looking for restore points';
   readonly #patienceMs: number;
+  /** The error of the last request to the bucket, until a request succeeds. */
   #problem: string | undefined;
 
   private constructor({ ports, patienceMs }: RestoreOptions, bucket: ObjectStore) {
@@ -42,7 +43,7 @@ export class RestoreRun {
     this.#patienceMs = patienceMs;
   }
 
-  /** Errors of the bucket become RestoreError. */
+  /** Runs `work`, and logs its progress every few seconds. An ObjectStoreError becomes a RestoreError. */
   static async with<T>(options: RestoreOptions, work: (run: RestoreRun) => Promise<T>): Promise<T> {
     const { ports, bucket, ending, onProgress } = options;
     if (bucket === undefined) throw new RestoreError('a restore needs the bucket: set caudal.remote.url');
@@ -80,8 +81,10 @@ export class RestoreRun {
         return result;
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || this.calls.isClosed) throw error;
-        if (temporaryCodes.has(error.code) ? clock.monotonic() >= end : failures + 1 >= otherAttempts)
-          throw error;
+        const givesUp = temporaryCodes.has(error.code)
+          ? clock.monotonic() >= end
+          : failures + 1 >= otherAttempts;
+        if (givesUp) throw error;
         this.#problem = error.message;
       }
       await this.calls.pause(this.calls.backOffMs(failures));

@@ -22,13 +22,14 @@ import { type FillContext, FillInterrupted, type FillOrder, PartitionFill } from
 import { continued } from './topic-plan.ts';
 
 interface FillJob {
+  /** The next request repeats an `interrupted` job. A `failed` job fails the whole restore. */
   state: 'running' | 'filled' | 'interrupted' | 'failed';
   /** The reason of the last interruption or failure, and the high watermark at that time. */
   problem: { readonly text: string; readonly highWatermark: number } | undefined;
   ended: Promise<void>;
 }
 
-/** Less than the timeout of the request. */
+/** The longest wait for the jobs before the response is sent. It is below the timeout of the request. */
 const answerMsMax = 1_000;
 
 export class FillJobs {
@@ -49,7 +50,7 @@ export class FillJobs {
     if (restore?.phase !== 'copying' || topic === undefined || !isRestoring(topic.image))
       return { errorCode: errorCode.NONE, partitions: [] };
     const planned = restoredOffsetsOf(image, restore.name);
-    // The jobs that begin together download the point once.
+    // The jobs that this request starts share one download of the point.
     let inPoint: Promise<SavedPartition[]> | undefined;
     const led = topic.replicas
       .flatMap((replica) => replica?.leader ?? [])
@@ -69,6 +70,7 @@ export class FillJobs {
       highWatermark: leader.highWatermark,
       isFilled: state === 'filled',
       hasFailed: state === 'failed',
+      // A repeated job reports its last problem only until it makes progress.
       problem:
         problem !== undefined && (state !== 'running' || problem.highWatermark === leader.highWatermark)
           ? problem.text
@@ -85,6 +87,7 @@ export class FillJobs {
     return point.partitions.filter(({ topicId }) => topicId === sourceTopicId);
   }
 
+  /** Returns the saved partition, extended by newer objects if the planned `endOffset` lies after its point. */
   async #upTo(inPoint: SavedPartition, endOffset: number): Promise<SavedPartition> {
     const saved = inPoint.endOffset < endOffset ? await continued(this.#context.bucket, inPoint) : inPoint;
     if (saved.endOffset < endOffset)

@@ -37,6 +37,7 @@ export interface FillOrder {
   readonly topic: HostedTopic;
   readonly leader: PartitionLeader;
   readonly offsets: RestoredOffsets;
+  /** Loads the partition from the restore point. It is called only if records are left to copy. */
   readonly source: () => Promise<SavedPartition>;
 }
 
@@ -47,7 +48,7 @@ export class FillInterrupted extends Error {
 
 /** The fill waits for a commit after this many bytes, so that the write-ahead log keeps room for producers. */
 const stepBytesMax = 512 << 10;
-/** On a disk that fills, a partition may have this many bytes to upload. */
+/** While the disk is filling, the fill pauses when this many bytes of its partition wait for their upload. */
 const scarcePendingBytesMax = 1 << 20;
 const pollMs = 100;
 
@@ -96,7 +97,8 @@ export class PartitionFill {
       const batch = bytes.subarray(at, at + batchBytes(bytes, at));
       if (batchLastOffset(batch, 0) < Math.max(this.#next, offsets.startOffset)) continue;
       if (batchBaseOffset(batch, 0) < this.#next) {
-        // Compaction has joined empty batches between two copies. The next gap covers the rest.
+        // Compaction has merged empty batches between the times of two copies, so this one overlaps. It is skipped, and
+        // `#fillGap` covers its other offsets.
         if (batchRecordsCount(batch, 0) === 0) continue;
         throw new RestoreError(`two batches have offset ${batchBaseOffset(batch, 0)}`);
       }
@@ -114,12 +116,13 @@ export class PartitionFill {
     await this.#commit();
   }
 
+  /** Appends empty batches up to the offset `end`. */
   #fillGap(end: number, timestamp: number): void {
     const gap = { from: this.#next, end, timestamp, leaderEpoch: this.#order.leader.leaderEpoch };
     for (const batch of emptyBatches(gap, this.#context.bucket.ports.crc32c)) this.#append(batch);
   }
 
-  /** No coordinator knows these transactions, so nobody else would end them. */
+  /** Aborts the open transactions. No coordinator knows them, so nobody else would end them. */
   #abortTransactions(): void {
     const { leader } = this.#order;
     const { clock, crc32c } = this.#context.bucket.ports;
@@ -132,7 +135,10 @@ export class PartitionFill {
     }
   }
 
-  /** `ReplicaManager.append` would give the records of a topic with LogAppendTime a new time. */
+  /**
+   * Appends a batch as it is. `ReplicaManager.append` would give the records of a topic with LogAppendTime a new
+   * timestamp.
+   */
   #append(batch: Uint8Array): void {
     const { replicas } = this.#context;
     const { topic, leader } = this.#order;
@@ -152,7 +158,7 @@ export class PartitionFill {
     this.#requireLeader();
     const acknowledged = committed(leader, this.#next as Offset);
     for (;;) {
-      // The pause ends when the broker stops.
+      // The pause lets the loop notice a stop of the broker while the acknowledgement is pending.
       const code = await Promise.race([acknowledged, tiered.calls.pause(10 * pollMs)]);
       this.#requireLeader();
       if (code === errorCode.NONE) break;
@@ -162,7 +168,10 @@ export class PartitionFill {
       await replicas.store.deleteRecordsBefore(leader.stored, offsets.startOffset as Offset);
   }
 
-  /** A tiered topic may be larger than the disk, and only uploaded records can leave it. */
+  /**
+   * Waits until the uploads have caught up. A tiered topic may be larger than the disk, and only uploaded records can
+   * leave the disk.
+   */
   async #awaitUploads(): Promise<void> {
     const { tiered } = this.#context;
     const { leader } = this.#order;
@@ -177,8 +186,11 @@ export class PartitionFill {
   }
 
   async #until(isTrue: () => boolean): Promise<void> {
-    for (this.#requireLeader(); !isTrue(); this.#requireLeader())
+    this.#requireLeader();
+    while (!isTrue()) {
       await this.#context.tiered.calls.pause(pollMs);
+      this.#requireLeader();
+    }
   }
 
   #requireLeader(): void {
@@ -186,7 +198,7 @@ export class PartitionFill {
     if (!leader.isWritable || this.#context.tiered.calls.isClosed)
       throw new FillInterrupted('its leader has changed, or cannot write');
     if (leader.isUnderMinIsr()) throw new FillInterrupted('too few replicas are in sync');
-    // The lost offsets would otherwise look like a gap of compaction.
+    // A failed write has shortened the log. If the fill went on, the lost offsets would look like a gap of compaction.
     if (leader.stored.log.logEndOffset !== this.#next)
       throw new FillInterrupted('the disk has rejected records');
   }

@@ -35,7 +35,7 @@ export interface TopicRestoreDriverOptions extends PlanningContext {
 
 /** The note of an ended restore stays for this time, so that its client can read the result. */
 const resultKeptMs = 3_600_000;
-/** The problem is a part of one string in a metadata record. */
+/** The text of a problem is cut to this length, because it must fit into one string of a metadata record. */
 const problemLengthMax = 2_000;
 
 const failure = (problem: string): TopicRestoreStep => ({
@@ -128,13 +128,16 @@ export class TopicRestoreDriver {
         restoredOffsets,
         leaderEpochs: planned.map((_, index) => reports.get(index)!.leaderEpoch),
       };
-    // A leader that does not answer has not lost its records.
+    // Progress never falls: a leader that does not answer still has its records.
     restoredOffsets = Math.max(restoredOffsets, restore.restoredOffsets);
     const isSame = restoredOffsets === restore.restoredOffsets && problem === restore.problem;
     return isSame ? undefined : { kind: 'progress', restoredOffsets, problem };
   }
 
-  /** By partition index. Only reports of the present leader epochs count. */
+  /**
+   * Asks all leaders to fill their partitions, and returns their reports by partition index. Reports of earlier leader
+   * epochs are left out.
+   */
   async #askLeaders({ id, partitions }: TopicImage): Promise<Map<number, FillPartitionsResponsePartition>> {
     const leaders = new Set(partitions.map(({ leader }) => leader).filter((leader) => leader !== noLeader));
     const responses = await Promise.all(

@@ -23,25 +23,33 @@ import {
 import { laneSize } from '../../../../common/protocol/fold.ts';
 import type { ObjectOutcomes } from './saved-records.ts';
 
-/** The controller assigns producer ids from 0 upwards, so it never reaches the upper half of a lane. */
+/**
+ * Producer ids are divided into ranges of `laneSize`, called lanes. The controller assigns ids from 0 upwards, and
+ * never reaches the upper half of a lane. Restored batches use that half.
+ */
 const unusedIds = laneSize / 2;
 const noProducer = { producerId: -1, producerEpoch: -1, baseSequence: -1 } as const;
 /** The offsets of a batch must fit into 31 bits. */
 const emptyOffsetsMax = 2 ** 30;
 
 /**
- * After a second restore, a producer has the same id as its batches from before the first one. That does no harm: the first restore has
- * ended all their transactions.
+ * Maps a producer id to one that is never assigned. If a restored topic is restored again, the older and the newer
+ * batches of a producer get the same id. That does no harm, because the first restore has ended all transactions of the
+ * older batches.
  */
 const restoredProducerId = (id: number): number => (id % laneSize < unusedIds ? id + unusedIds : id);
 
+/** Builds a batch, and sets its checksum. */
 function sealed(header: BatchHeader, payload: Uint8Array, crc32c: Crc32c): Uint8Array {
   const batch = buildBatch(header, payload);
   setBatchCrc(batch, 0, crc32c(batch, crcStart, batch.length));
   return batch;
 }
 
-/** `batch` must be verified, because the result has a new checksum. Undefined if the batch is left out. */
+/**
+ * `batch` must be verified, because the result gets a new checksum that would hide damage. Returns undefined if the
+ * batch is left out.
+ */
 export function restoredBatch(
   batch: Uint8Array,
   { leaderEpoch, outcomes }: { readonly leaderEpoch: number; readonly outcomes: ObjectOutcomes | undefined },
@@ -72,7 +80,9 @@ export interface OffsetGap {
   readonly from: number;
   readonly end: number;
   readonly leaderEpoch: number;
-  /** The time of the next batch, so that the gap does not change the age of its segment. -1 without one. */
+  /**
+   * The timestamp of the next batch, so that the gap does not change the age of its segment. -1 if no batch follows.
+   */
   readonly timestamp: number;
 }
 

@@ -29,12 +29,15 @@ export type SavedOffsetsPage = Pick<DescribeSavedOffsetsResponse, 'nextCursor' |
 
 /** The committed offsets of one topic in one partition of `__consumer_offsets`. */
 class OffsetsReplay {
-  /** By the key of the record. */
+  /** The newest committed offset for each combination of partition, topic name and group. */
   readonly committed = new Map<string, SavedOffsetsPage['offsets'][number]>();
   readonly #pending = new PendingOffsets();
   readonly #batches: CoordinatorBatchReader<StoredRecord>;
   readonly #topic: TopicImage;
-  /** The offsets follow a rename of their topic a moment later, so they may still have a former name. */
+  /**
+   * The present and former names of the topic. Committed offsets are renamed shortly after their topic, so they may
+   * still have a former name.
+   */
   readonly #names: ReadonlySet<string>;
 
   constructor(topic: TopicImage, compression: Compression) {

@@ -28,11 +28,14 @@ export interface ValidObject extends ValidOffsets {
 export interface SavedRun {
   readonly end: number;
   readonly download: () => Promise<Uint8Array>;
-  /** Undefined for a copy. */
+  /** The outcomes of the transactions in an object. Undefined for a copy, whose markers decide them. */
   readonly outcomes: ObjectOutcomes | undefined;
 }
 
-/** Each transaction of an object has ended. But its marker may be after the object, and a restore or an unclean election may have lost it. */
+/**
+ * Each transaction in an object has ended. But its marker may come after the object, and a restore or an unclean
+ * election may have lost that marker.
+ */
 export interface ObjectOutcomes {
   readonly aborted: readonly AbortedTxn[];
   /** The start of the next leader epoch. The log has all markers below it. */
@@ -43,7 +46,10 @@ const runBytesMax = 8 << 20;
 
 const lost = (key: string): RestoreError => new RestoreError(`${key} is missing or damaged`);
 
-/** The leader epochs of a later trailer may begin above the start of the point. Below them, only invalidations tell which objects are invalid. */
+/**
+ * Returns the offset from which the leader epochs of the partition identify the valid objects. Epochs from a later
+ * trailer may begin above the start of the point. Below them, only the invalidations tell which objects are invalid.
+ */
 async function firstValidOffset(
   { ports, calls, retry, store }: SourceBucket,
   { topicId, index, startOffset, epochs }: SavedPartition,
@@ -81,8 +87,8 @@ export async function validObjects(bucket: SourceBucket, saved: SavedPartition):
 }
 
 /**
- * The offset from which the bucket has all records up to the end. Records before a gap are given up too. The gap may have held the abort
- * marker of their transaction, and the next commit marker would then make them visible.
+ * Returns the offset from which the bucket has all records up to the end. Intact records before a gap are given up too.
+ * The gap may have held the abort marker of their transaction, and the next commit marker would then make them visible.
  */
 export function firstWholeOffset(
   saved: SavedPartition,

@@ -57,7 +57,7 @@ export async function planTopicRestore(
   if (point === undefined) throw new RestoreError(`the restore point ${listed.key} is missing or damaged`);
   const savedImage = imageOf(point.metadata);
   const source = storedTopic(savedImage.topics, sourceTopicId)!;
-  // The partitions that a fold has hidden are empty.
+  // Partitions that a fold has hidden from clients are empty, so they are not restored.
   const saved = point.partitions.filter(
     ({ topicId, index }) => topicId === sourceTopicId && index < listedCount(source),
   );
@@ -65,13 +65,14 @@ export async function planTopicRestore(
     throw new RestoreError(
       `restore point ${listed.number} has no records of ${order.source}, because of remote.log.copy.disable`,
     );
-  // The user of a deleted topic wants all that is left. A live topic may have got bad records since the point.
+  // The user of a deleted topic wants all that is left, so newer objects extend the point. A live topic is restored
+  // only up to the point, because it may have got bad records since.
   const continues = order.point === -1 && !image.topics.byId.has(sourceTopicId);
   const configs = new Map(configValuesOf(savedImage.configs, configResourceType.topic, source.name));
   // An order barrier waits for the offsets of groups, which the new topic does not have.
   configs.delete(barrierConfig);
   configs.delete(outcomeConfig);
-  // A Topic resource of the operator owns a topic of one name.
+  // A Topic resource of the operator owns a topic by its name. So a topic with another name must not claim that owner.
   if (name !== order.source) configs.delete(ownerConfig);
   const plan = {
     topicId: bucket.ports.random.uuid() as TopicId,

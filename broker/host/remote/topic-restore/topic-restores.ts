@@ -1,5 +1,13 @@
-// The restores of single topics on one broker. It fills the partitions that it leads, and drives the restores while it is the active
-// controller.
+// The restores of single topics on one broker, while the cluster runs. A restore copies the records of a restore point
+// into a new, hidden topic, which gets its name when it is complete.
+//
+//   active controller (restore-driver.ts)       each leader (fill-jobs.ts, partition-fill.ts)
+//   plan (topic-plan.ts)
+//   create the hidden topic
+//   ask until all are filled -- FillPartitions --> download (saved-records.ts), append (restored-batches.ts)
+//   publish the topic
+//
+// The metadata and the ends of the logs are the only state, so a restore survives a change of any leader.
 
 import { DecompressionError } from '../../../../common/port/compression.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';

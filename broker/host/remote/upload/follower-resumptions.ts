@@ -14,16 +14,27 @@ import { bytesBetween } from '../../../log/read/bytes-behind.ts';
 import type { BrokerPorts } from '../../../ports.ts';
 import type { LedObjects } from './led-objects.ts';
 
-/** An empty follower waits so long for the upload of the newest records. */
+/** The longest time that an empty follower waits for the upload of the newest records. */
 const waitMsMax = 5_000;
-/** Fewer bytes are copied sooner than they are uploaded. */
+/** If at most this many bytes wait for their upload, a follower copies them sooner than they could be uploaded. */
 const copiedBytesMax = 1 << 20;
-/** Of the producers of all partitions, in one turn. So a response stays small. */
+/** Limits the producer snapshots of all partitions in one turn of the event loop, so that a Fetch response stays small. */
 const turnBytesMax = 8 << 20;
+
+export type ResumptionDecision =
+  /** The follower copies the log from its fetch offset, as usual. */
+  | { readonly kind: 'copy' }
+  /** The follower gets no records now, and must fetch again. */
+  | { readonly kind: 'ask-again' }
+  /** The follower empties its log, and continues as `tags` say. */
+  | { readonly kind: 'resume'; readonly tags: UnknownTag[] };
 
 export class FollowerResumptions {
   readonly #ports: Pick<BrokerPorts, 'clock' | 'timers' | 'crc32c'>;
   readonly #mayUpload: () => boolean;
+  /**
+   * The waits of empty followers. Each one waits until the uploads reach the offset `end`, or until the time `until`.
+   */
   readonly #waits = new WeakMap<
     LedObjects,
     Map<BrokerId, { readonly end: number; readonly until: number }>
@@ -35,45 +46,49 @@ export class FollowerResumptions {
     this.#mayUpload = mayUpload;
   }
 
-  /** See `Tiering.resumptionFor`. */
-  answer(led: LedObjects, id: BrokerId, position: FetchRequestPartition): UnknownTag[] | undefined {
+  decide(led: LedObjects, id: BrokerId, position: FetchRequestPartition): ResumptionDecision {
     const { log } = led.place.leader.stored;
     const { fetchOffset } = position;
     const isEmpty = fetchOffset === position.logStartOffset;
     if (!isEmpty) this.#waits.get(led)?.delete(id);
-    else if (this.#mustWait(led, id)) return [];
+    else if (this.#mustWait(led, id)) return { kind: 'ask-again' };
     const { from, end } = led.uploaded ?? { from: 0, end: log.localStartOffset };
-    if (fetchOffset >= end) return undefined;
-    // The follower may have records that the bucket has lost.
+    if (fetchOffset >= end) return { kind: 'copy' };
+    // If the objects have a gap, the follower may have the last copy of those records. It then keeps its log if it can.
     const mayLose = from > log.logStartOffset;
     const isFarBehind = !mayLose && bytesBetween(log, fetchOffset, end) > bucketLimits.objectBytesMax;
     return isEmpty || isFarBehind || log.isRemote(fetchOffset)
       ? this.#resumeAt(led, id, end as Offset)
-      : undefined;
+      : { kind: 'copy' };
   }
 
+  /**
+   * True if an empty follower should wait for the pending uploads, so that it has less to copy. This also hurries them.
+   */
   #mustWait(led: LedObjects, id: BrokerId): boolean {
     if (led.pendingBytes <= copiedBytesMax || !this.#mayUpload()) return false;
     const now = this.#ports.clock.monotonic();
     const waits = this.#waits.get(led) ?? new Map();
     const wait = waits.get(id) ?? { end: led.place.leader.lastStableOffset, until: now + waitMsMax };
-    this.#waits.set(led, waits.set(id, wait));
+    waits.set(id, wait);
+    this.#waits.set(led, waits);
     led.hurry(wait.end);
     return now < wait.until && (led.uploaded?.end ?? 0) < wait.end;
   }
 
-  #resumeAt(led: LedObjects, id: BrokerId, offset: Offset): UnknownTag[] {
-    if (this.#turnBytes > turnBytesMax) return [];
+  #resumeAt(led: LedObjects, id: BrokerId, offset: Offset): ResumptionDecision {
+    if (this.#turnBytes > turnBytesMax) return { kind: 'ask-again' };
     const { timers, crc32c } = this.#ports;
     const { epochs, producers } = led.place.leader.stored.log;
     const snapshot = encodeProducerSnapshot(producersBefore(producers.entries(), offset), crc32c);
     if (this.#turnBytes === 0) timers.atEndOfTurn(() => (this.#turnBytes = 0));
     this.#turnBytes += snapshot.length;
     this.#waits.get(led)?.delete(id);
-    return resumptionTags({
+    const tags = resumptionTags({
       offset,
       epochs: epochs.starts.filter(({ startOffset }) => startOffset < offset),
       snapshot,
     });
+    return { kind: 'resume', tags };
   }
 }

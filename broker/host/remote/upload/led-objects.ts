@@ -1,6 +1,15 @@
-// The objects of a partition that this broker leads, for one leader epoch. It runs one job at a time: list, correct invalidations,
-// delete or upload. A failed job is repeated for ever, after a pause with jitter. A partition without new records and without expired
-// objects makes no request.
+// Manages the objects of one partition that this broker leads, for one leader epoch. It runs one job at a time, and
+// chooses the first of these that has work:
+//
+//   correct invalidations -> delete objects -> list objects -> upload the next object
+//   (invalid/kept-objects.ts)                  (object-survey.ts)  (object-uploads.ts)
+//                                                    |                  |
+//                                                    +---> summary <----+
+//                                                             |
+//                                      followers, local retention, retention, restore points
+//
+// The first listing builds the summary of the valid objects, and each upload extends it. A failed job is retried
+// without limit, with back-off. A partition without new records and without expired objects makes no request.
 
 import { assert } from '../../../../common/base/assert.ts';
 import { ObjectStoreError } from '../../../../common/port/object-store.ts';
@@ -31,7 +40,7 @@ import type { ObjectDamages } from '../object-damages.ts';
 import { hasOtherRecords, type ObjectMatchContext } from './object-match.ts';
 import { assertDeletable, mayDeleteInvalid, type ObjectSurvey, surveyObjects } from './object-survey.ts';
 
-/** What all led partitions share. */
+/** The services that all partitions led by this broker share. */
 export interface LedObjectsContext extends ObjectMatchContext {
   readonly ports: Pick<BrokerPorts, 'clock' | 'crc32c' | 'logger'>;
   readonly metadata: Pick<MetadataView, 'image'>;
@@ -40,14 +49,16 @@ export interface LedObjectsContext extends ObjectMatchContext {
   readonly invalidations: InvalidationStore;
   /** True while the invalidations of an unclean election are not in the bucket. */
   readonly awaitsInvalidations: (log: PartitionLog) => boolean;
+  /** Limits the number of partitions that list their objects at once. */
   readonly listings: ConcurrencyLimit;
   /** False stops all uploads and deletions. */
   readonly mayWrite: () => boolean;
   readonly isDiskFilling: () => boolean;
-  /** A stop of the broker waits for the work. */
+  /** Makes a stop of the broker wait for `work`. */
   readonly track: (work: Promise<void>) => void;
 }
 
+/** The partition whose objects a `LedObjects` manages. */
 export interface LedPlace {
   readonly leader: PartitionLeader;
   readonly topic: HostedTopic;
@@ -57,7 +68,9 @@ export interface LedPlace {
 
 type Job = () => Promise<void>;
 
+/** The minimum time between two listings. */
 const listingRestMs = 10_000;
+/** While objects are missing, the listing is repeated at this interval. */
 const gapListingMs = 30_000;
 const deletionRetryMs = 60_000;
 const deletionsInFlight = 4;
@@ -67,20 +80,29 @@ export class LedObjects {
   /** Undefined until the objects are listed. */
   summary: ObjectSummary | undefined;
   readonly #context: LedObjectsContext;
-  /** Uploads up to this offset wait for nothing. */
+  /** Records below this offset are uploaded at once, whatever their size, their age or the copy lag. */
   #urgentEnd = 0;
+  /** The pending calls of `untilUploaded`. */
   #waiters: { readonly offset: number; readonly resolve: (isUploaded: boolean) => void }[] = [];
+  /** The time since which records have waited for their upload. Undefined if none wait. */
   #pendingSince: number | undefined;
+  /** The uploaded offsets that followers were last told. */
   #told: ValidOffsets | undefined;
-  /** The confirmed log start, as it was `file.delete.delay.ms` ago, and the next such value. */
+  /** The confirmed log start offset as it was at least `file.delete.delay.ms` ago. */
   #agedStart = 0;
+  /** The value that becomes `#agedStart` when the delay has passed. */
   #agingStart = { offset: 0, since: -Infinity };
+  /** The time of the last listing, the version of the damages at that time, and two results of its `ObjectSurvey`. */
   #listed = { at: -Infinity, damages: 0, firstEnd: Infinity, hasInvalid: false };
+  /** The time of a planned listing. It finds the objects that a delayed put or a failed deletion has left behind. */
   #listAgainAt = Infinity;
+  /** The objects that the last listing has chosen for deletion. */
   #garbage: RemoteObject[] = [];
-  /** As of the last listing. */
+  /** The invalid objects that the last listing has found, and that must stay. */
   #kept: KeptObjects | undefined;
+  /** The key of the last object that was verified, which needs no second read. */
   #verifiedKey: string | undefined;
+  /** The keys of the objects that had a wrong checksum when they were read back. */
   readonly #corruptKeys = new Set<string>();
   #isBusy = false;
   #failures = 0;
@@ -103,7 +125,10 @@ export class LedObjects {
     return this.#waiters.length > 0;
   }
 
-  /** Verified objects have these offsets. The end is at or above the local start. */
+  /**
+   * The range of offsets that verified objects have, around the local start. Its end is at or above the local start.
+   * Undefined until the objects are listed.
+   */
   get uploaded(): ValidOffsets | undefined {
     return this.summary?.coveredAround(this.place.leader.stored.log.localStartOffset);
   }
@@ -114,6 +139,7 @@ export class LedObjects {
     return this.summary?.gaps(log.logStartOffset, log.localStartOffset) ?? [];
   }
 
+  /** The size of the stable records that are not uploaded yet. */
   get pendingBytes(): number {
     const { stored, lastStableOffset } = this.place.leader;
     const from = this.uploaded?.end ?? stored.log.localStartOffset;
@@ -130,7 +156,10 @@ export class LedObjects {
     this.#work();
   }
 
-  /** Like `hurry`, also for a topic that is not tiered. Resolves to false if the leader epoch ends first, or the topic may not upload. */
+  /**
+   * Like `hurry`, but it also uploads a topic that is not tiered, and resolves to true after the upload. Resolves to
+   * false if the leader epoch ends first, or the topic may not upload.
+   */
   untilUploaded(offset: number): Promise<boolean> {
     return new Promise((resolve) => {
       this.#waiters.push({ offset, resolve });
@@ -143,7 +172,8 @@ export class LedObjects {
   tick(): void {
     const { leader, topic } = this.place;
     this.summary?.forgetBelow(leader.stored.log.logStartOffset);
-    // Readers may still download such objects, and a replica that has just joined the ISR may not know the start yet.
+    // Objects below the log start are deleted only after a delay. Readers may still download them, and a replica that
+    // has just joined the ISR may not know the start yet.
     if (this.#now - this.#agingStart.since >= topic.config.fileDeleteDelayMs) {
       this.#agedStart = this.#agingStart.offset;
       if (this.#confirmedStart !== this.#agedStart)
@@ -153,7 +183,10 @@ export class LedObjects {
     this.#work();
   }
 
-  /** While the ISR is too small, replicas outside of it can be elected. */
+  /**
+   * The log start offset that every replica which can be elected has. It is 0 while the ISR is too small, because
+   * replicas outside of the ISR can then be elected.
+   */
   get #confirmedStart(): number {
     const { leader } = this.place;
     return leader.isUnderMinIsr() || leader.stored.pendingStarts > 0
@@ -161,6 +194,7 @@ export class LedObjects {
       : Math.max(0, leader.replicatedStartOffset);
   }
 
+  /** Objects that end at or below this offset may be deleted. */
   get #deletableBelow(): number {
     if (this.#context.awaitsInvalidations(this.place.leader.stored.log)) return 0;
     return Math.min(this.#agedStart, this.#confirmedStart);
@@ -194,6 +228,7 @@ export class LedObjects {
     leader.fetches.wakeFollowers();
   }
 
+  /** Begins the next job, unless a job or a back-off is running. */
   #work(): void {
     const end = this.#pendingEnd();
     if (this.#isBusy || this.#now < this.#retryAt) return;
@@ -223,14 +258,17 @@ export class LedObjects {
       throw error;
     if (this.#hasEnded) return;
     if (error instanceof CorruptLogError) log.quarantine(error);
-    // A problem of the whole bucket has one line, not one for each partition.
+    // `BucketCheck` logs a problem of the whole bucket once, so the partitions do not repeat it.
     if (this.#failures === 3 && check.problem === undefined)
       ports.logger.error('a partition cannot use the bucket', { log: log.name, reason: error.message });
     this.#retryAt = this.#now + calls.backOffMs(this.#failures++);
     this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + bucketLimits.lateRequestMs);
   }
 
-  /** The end of the records that may be uploaded now. Undefined if there are none. */
+  /**
+   * Returns the end of the records that may be uploaded now, or undefined if there are none. Also updates
+   * `#pendingSince`.
+   */
   #pendingEnd(): number | undefined {
     const { stored, lastStableOffset } = this.place.leader;
     const isOn = (this.isTiered || this.hasWaiters) && !this.#hasEnded;
@@ -242,6 +280,7 @@ export class LedObjects {
     return from < end ? end : undefined;
   }
 
+  /** The offset from which the copy lag of the topic holds back uploads. Infinity without a copy lag. */
   #lagEnd(): number {
     const lag = copyLag(this.place.topic.config);
     if (lag === undefined) return Infinity;
@@ -269,7 +308,8 @@ export class LedObjects {
     const mayHaveObjects = log.logEndOffset > 0 || (this.isTiered && leaderEpoch >= leaderEpochJump);
     if (this.#hasEnded || check.checksChecksums === undefined || !mayHaveObjects) return undefined;
     if (!mayWrite() && !log.hasRemoteRecords) return undefined;
-    // Once the start has passed an invalid object, only its invalidation protects it. So the invalidations come before any deletion or listing.
+    // Once the log start has passed an invalid object, only its invalidation prevents its deletion. So missing
+    // invalidations are written before any deletion or listing.
     const kept = this.#kept;
     if (kept?.hasWrongInvalidations === true && mayWrite())
       return () => kept.correctInvalidations(this.place.topic.name);
@@ -320,13 +360,15 @@ export class LedObjects {
     if (!(await this.#isVerified(survey))) return this.#list();
     if (this.summary === undefined) await this.#requireOwn(survey);
     const { summary, garbage, firstEnd, hasInvalid } = survey;
+    // A put of the former leader may still arrive, so the first listing is repeated later.
     const mayBeLate = this.summary === undefined && (this.isTiered || firstEnd < Infinity || kept.count > 0);
     if (this.#now >= this.#listAgainAt) this.#listAgainAt = Infinity;
     if (mayBeLate) this.#listAgainAt = this.#now + bucketLimits.lateRequestMs;
     if (kept.count > (this.#kept?.count ?? 0)) kept.log(this.place.topic.name);
     this.#kept = kept;
     const gapsBefore = this.gaps.length;
-    [this.summary, this.#garbage] = [summary, garbage];
+    this.summary = summary;
+    this.#garbage = garbage;
     this.#listed = { at: this.#now, damages: version, firstEnd, hasInvalid };
     if (this.gaps.length > gapsBefore)
       this.#context.ports.logger.error('records are missing in the bucket; check caudal.remote.url', {
@@ -335,7 +377,7 @@ export class LedObjects {
       });
   }
 
-  /** Rejects if the objects are of a lost cluster, although their leader epochs fit this log. */
+  /** Rejects if the objects belong to a lost cluster, although their leader epochs fit this log (`object-match.ts`). */
   async #requireOwn({ oldestOnDisk: object }: ObjectSurvey): Promise<void> {
     const firstOwnEpoch = generationOf(this.#context.metadata.image()) * leaderEpochJump;
     if (object === undefined || object.leaderEpoch >= firstOwnEpoch) return;
@@ -343,7 +385,10 @@ export class LedObjects {
       throw new ObjectStoreError('other', `the object ${object.key} has other records than the log`);
   }
 
-  /** A leader uploads the next object only when the last one is verified. So only the newest one can have wrong bytes. */
+  /**
+   * Reads the newest object back if the server does not verify checksums. A leader uploads an object only when the one
+   * before it is verified, so only the newest one can have wrong bytes.
+   */
   async #isVerified({ newest }: ObjectSurvey): Promise<boolean> {
     const { check, uploads } = this.#context;
     if (check.checksChecksums === true || newest === undefined || newest.key === this.#verifiedKey)
@@ -355,12 +400,13 @@ export class LedObjects {
     return isIntact;
   }
 
-  /** A failure does not delay the uploads. */
+  /** Deletes the garbage. A failure only plans another listing, so that its back-off does not delay the uploads. */
   async #delete(): Promise<void> {
     const { calls, mayWrite } = this.#context;
     const remove = (object: RemoteObject): Promise<void> =>
       calls.retry(3, async () => {
         if (this.#hasEnded || !mayWrite()) {
+          // This forces another listing, which finds the skipped objects again.
           this.#listed.firstEnd = 0;
           return;
         }
@@ -378,9 +424,11 @@ export class LedObjects {
   async #upload(from: number, end: number, bytes: number): Promise<void> {
     const { uploads, calls } = this.#context;
     const { log } = this.place.leader.stored;
-    const [beganAt, errorsBefore] = [this.#now, calls.failedPuts];
+    const beganAt = this.#now;
+    const errorsBefore = calls.failedPuts;
     const isWanted = (): boolean => this.#mayUpload;
     const object = await uploads.upload({ log, prefix: this.place.prefix, from, end, bytes, isWanted });
+    // A put that has failed may still be stored later, and leave a second object with these offsets.
     if (calls.failedPuts > errorsBefore)
       this.#listAgainAt = Math.min(this.#listAgainAt, this.#now + bucketLimits.lateRequestMs);
     if (object === undefined) {

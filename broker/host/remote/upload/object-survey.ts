@@ -1,6 +1,7 @@
-// Lists all objects of a partition, page by page. It sums up the valid ones, and finds those that the leader may delete: objects that end at
-// or below a confirmed log start, and invalid ones of earlier epochs. An object of a later epoch is never among them,
-// nor one with invalid records whose period has not ended.
+// Lists all objects of a partition, page by page. It builds the summary of the valid ones, and finds the garbage that
+// the leader may delete. Garbage is an object that ends at or below a confirmed log start offset, or an invalid one of
+// an earlier leader epoch. An object of a later epoch is never garbage, nor is an invalid one whose period has not
+// ended.
 
 import { assert } from '../../../../common/base/assert.ts';
 import type { Offset } from '../../../../common/base/brand.ts';
@@ -18,36 +19,46 @@ export interface SurveyOrder {
   /** No replica that can become the leader has a lower log start. */
   readonly confirmedStart: number;
   readonly isDamaged: (key: string) => boolean;
-  /** It is new for each survey. */
+  /** Collects the invalid objects that must stay. Each survey needs a new instance. */
   readonly kept: KeptObjects;
 }
 
 export interface ObjectSurvey {
   readonly summary: ObjectSummary;
-  /** Objects to delete. There may be more. */
+  /** The objects to delete. The list is limited, so a later survey may find more. */
   readonly garbage: RemoteObject[];
-  /** The valid object that reaches furthest. */
+  /** The valid object with the highest valid offset. */
   newest: (RemoteObject & { readonly validEnd: number }) | undefined;
-  /** The valid object that was uploaded first, among those that begin on this disk. */
+  /** The valid object that was uploaded first, among those whose first record is still on this disk. */
   oldestOnDisk: RemoteObject | undefined;
-  /** The lowest end of the objects that are neither garbage nor kept; Infinity without one. */
+  /**
+   * The lowest end offset of the objects that are neither garbage nor kept, or Infinity. When the confirmed log start
+   * reaches it, another survey is due.
+   */
   firstEnd: number;
-  /** Invalid objects remain whose period has ended. */
+  /** True if invalid objects remain whose period has ended, but that are not in `garbage` yet. */
   hasInvalid: boolean;
-  /** An object that this log cannot have supplied. Another leader has taken over, or the disks are older than the bucket. */
+  /**
+   * The key of an object that is newer than this log. Another leader has taken over, or the disks are older than the
+   * bucket.
+   */
   foreign: string | undefined;
 }
 
 const garbageMax = 1_000;
 
-/** Every replica has the history of this leader. So no election, not even an unclean one, can make an invalid object valid. */
+/**
+ * True if every replica has the history of this leader. Then no election, not even an unclean one, can make an invalid
+ * object valid again.
+ */
 export const mayDeleteInvalid = (leader: PartitionLeader, confirmedStart: number): boolean =>
   leader.isSettledEverywhere && confirmedStart >= leader.stored.log.logStartOffset;
 
 /** A copy of the leader epochs of the log. It ends with the epoch of this leader. */
 function historyOf({ stored: { log }, leaderEpoch }: PartitionLeader): EpochStart[] {
   const history = [...log.epochs.starts];
-  // A failed write removes an epoch without records. The objects of the epoch before it must still end here.
+  // A failed write removes an epoch without records from the log. The objects of the previous epoch must still count as
+  // invalid from the log end on.
   if (history.at(-1)?.epoch !== leaderEpoch)
     history.push({ epoch: leaderEpoch, startOffset: log.logEndOffset });
   return history;
@@ -127,7 +138,8 @@ export async function surveyObjects(calls: BucketCalls, order: SurveyOrder): Pro
       }
     }
   }
-  // With a gap, the history may be the part that is wrong. The objects could then be the only copy.
+  // If the valid objects have a gap, the leader epochs of the log may be wrong. Invalid objects could then be the only
+  // copy, so they stay.
   const isWhole = survey.summary.gaps(logStartOffset, log.localStartOffset).length === 0;
   if (deletesInvalid && isWhole) survey.garbage.push(...invalid.splice(0, garbageMax));
   survey.hasInvalid = invalid.length > 0 && isWhole;

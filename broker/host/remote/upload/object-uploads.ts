@@ -33,13 +33,16 @@ export interface UploadOrder {
   readonly from: number;
   /** At most the last stable offset. The object may end earlier. */
   readonly end: number;
-  /** An estimate for these offsets. */
+  /** The estimated size of the records from `from` to `end`. */
   readonly bytes: number;
+  /** Returning false cancels the upload. */
   readonly isWanted: () => boolean;
 }
 
+/** The object that an upload has read so far. */
 interface Content {
   readonly parts: Uint8Array[];
+  /** The pooled buffers that hold `parts`. */
   readonly chunks: Chunk[];
   readonly blocks: ObjectBlock[];
   leaderEpoch: number | undefined;
@@ -50,11 +53,14 @@ interface Content {
 
 const blockBytes = 1 << 20;
 const readBackBytes = 8 << 20;
+/** Each upload reserves at least this fraction of the memory for uploads, so at most this many run at once. */
 const uploadsMax = 16;
-/** Then the memory goes to the next partition, and this one waits again. */
+/**
+ * After this many failed puts, an upload gives its memory to the next partition. Its own partition must queue again.
+ */
 const attempts = 4;
 
-/** The batches before the first one of another leader epoch. */
+/** Returns the batches before the first one whose leader epoch is not `epoch`. */
 function ofEpoch(batches: Uint8Array, epoch: number): Uint8Array {
   let end = 0;
   while (end < batches.length && Math.max(0, batchLeaderEpoch(batches, end)) === epoch)
@@ -66,6 +72,7 @@ export class ObjectUploads {
   readonly limits: BucketLimits;
   readonly #options: ObjectUploadsOptions;
   readonly #pace: CatchUpPace;
+  /** The uploads that wait for memory, in the order of their arrival. */
   readonly #waiting: { readonly bytes: number; readonly admit: () => void }[] = [];
   #freeBytes: number;
 
@@ -76,10 +83,13 @@ export class ObjectUploads {
     this.#pace = new CatchUpPace(options.ports.clock);
   }
 
-  /** Undefined if nothing was uploaded, because the log has changed. Rejects with ObjectStoreError, DiskError and CorruptLogError. */
+  /**
+   * Resolves to undefined if nothing was uploaded, because the log has changed or the upload is no longer wanted.
+   * Rejects with ObjectStoreError, DiskError and CorruptLogError.
+   */
   async upload(order: UploadOrder): Promise<RemoteObject | undefined> {
     const { objectBytesMax, uploadBytesMax } = this.limits;
-    // The chunk of a block may be half empty.
+    // The reservation is twice the estimate, because the pooled buffer of a block may be half empty.
     const bytes = Math.min(
       objectBytesMax,
       Math.max(uploadBytesMax / uploadsMax, 2 * (order.bytes + blockBytes)),
@@ -116,6 +126,10 @@ export class ObjectUploads {
     }
   }
 
+  /**
+   * Reads blocks into `content` until the end of the order, the end of the leader epoch, or `memoryMax`. Resolves to
+   * false if there is nothing to upload.
+   */
   async #read(
     { log, from, end, isWanted }: UploadOrder,
     content: Content,
@@ -126,10 +140,12 @@ export class ObjectUploads {
     const epochEnd = log.epochs.starts.find(({ startOffset }) => startOffset > from)?.startOffset ?? Infinity;
     const limitOffset = Math.min(end, epochEnd);
     const hasHistory = content.leaderEpoch !== undefined;
-    // A read skips segments that retention has deleted meanwhile.
+    // Retention may delete the first segments during the upload. A read would silently skip them, so the upload ends.
     const isValid = (): boolean => isWanted() && !log.closed && log.localStartOffset <= from;
-    for (let memory = 0; content.endOffset < limitOffset && memory < memoryMax && isValid(); ) {
-      const [beganAt, producedBefore] = [clock.monotonic(), store.durableBytes];
+    let memory = 0;
+    while (content.endOffset < limitOffset && memory < memoryMax && isValid()) {
+      const beganAt = clock.monotonic();
+      const producedBefore = store.durableBytes;
       const range = { offset: content.endOffset, limitOffset, maxBytes: blockBytes, minOneBatch: true };
       const { parts, chunks } = await readCold(log, range, { pool, crc32c });
       content.chunks.push(...chunks);
@@ -182,7 +198,8 @@ export class ObjectUploads {
     let uploadTime = -1;
     return calls.retry(attempts, async () => {
       if (!isWanted()) return undefined;
-      // A put with wrong bytes must not replace a verified object. So each one gets a new key, unless the server rejects such bytes.
+      // A put with wrong bytes must not replace a verified object. So each attempt gets a new key, unless the server
+      // verifies checksums.
       if (uploadTime < 0 || check.checksChecksums !== true)
         uploadTime = Math.max(uploadTime + 1, Math.floor(ports.clock.wall()));
       const object = { ...facts, uploadTime, key: objectKey(prefix, { ...facts, uploadTime }) };
@@ -192,7 +209,7 @@ export class ObjectUploads {
     });
   }
 
-  /** Reads an object back. Rejects with ObjectStoreError. */
+  /** Reads an object back, and resolves to true if it has the checksum in its key. Rejects with ObjectStoreError. */
   async isIntact({ key, dataBytes, trailerBytes, crc }: RemoteObject): Promise<boolean> {
     const { ports, calls, pool } = this.#options;
     const total = dataBytes + trailerBytes;

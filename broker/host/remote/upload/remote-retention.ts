@@ -1,4 +1,5 @@
-// Shows the objects of a partition to retention, as its oldest segments. So holds and the reports of lost records cover the bucket.
+// Presents the objects of a partition to retention as if they were its oldest segments. So the usual retention code
+// decides about them, including retention holds and the reports of records that expired unread.
 
 import { partOf } from '../../../core/remote/object-summary.ts';
 import type { PartitionLog } from '../../../log/partition-log.ts';
@@ -7,9 +8,10 @@ import type { RemoteRetention } from '../../replication/tiering.ts';
 import type { LedObjects } from './led-objects.ts';
 
 /**
- * For a leader that cannot list its objects. Expired segments can leave the disk only after the records before them, which are in the bucket.
- * Those were written before the first segment. So they expire with it, but never before the time of its last write has expired too: its
- * records may have old timestamps.
+ * Describes the bucket to retention while the leader cannot list its objects. Expired segments can leave the disk only
+ * after the earlier records in the bucket have expired. Those records were written before the first local segment, so
+ * they count as one empty segment of its age. That age is never greater than the time since the segment's last write,
+ * because its records may have old timestamps.
  */
 export function unlistedRetention(log: PartitionLog, local: RetentionFacts): RemoteRetention | undefined {
   const { logStartOffset, localStartOffset } = log;
@@ -23,12 +25,16 @@ export function unlistedRetention(log: PartitionLog, local: RetentionFacts): Rem
     nextBaseOffset: localStartOffset,
     dataEndOffset: localStartOffset,
     bytes: 0,
-    // The facts about the segment have read this time already.
+    // `lastWriteTime` needs no disk access here: it was read when `local` was built.
     maxTimestamp: Math.max(first.maxTimestamp, segment.lastWriteTime),
   };
   return { segments: [unlisted], abandonedBelow: 0 };
 }
 
+/**
+ * Describes the listed objects below the local start to retention. `abandonedBelow` asks it to move the log start to
+ * that offset, whatever the age of the records.
+ */
 export function remoteRetention(
   led: LedObjects,
   local: RetentionFacts,
@@ -47,7 +53,7 @@ export function remoteRetention(
       bytes,
       maxTimestamp: time,
     }));
-  // Missing records expire with those after them.
+  // Records in a gap have no known time, so they expire together with the records after them.
   const later: readonly RetainedSegment[] = [...stored, ...local.sealed];
   const missing = gaps.map(({ from, end }) => ({
     baseOffset: from,
@@ -59,8 +65,9 @@ export function remoteRetention(
   const segments = [...stored, ...missing].sort((left, right) => left.baseOffset - right.baseOffset);
   const { remoteStorageEnable, remoteLogDeleteOnDisable } = place.topic.config;
   if (!remoteStorageEnable && remoteLogDeleteOnDisable) return { segments, abandonedBelow: localStartOffset };
-  // This replica may have missed a deletion at the start of the log. A gap in a wrong bucket is no proof of that, and an only replica
-  // has missed nothing.
+  // After an unclean election, a gap at the log start may be a deletion that this replica has missed. The start then
+  // moves over the gap. That does not hold if the bucket may be the wrong one, or if the partition has no other
+  // replica.
   const first =
     ownsObjects && place.leader.isUnclean && place.leader.hasFollowers && gaps[0]?.from === logStartOffset
       ? gaps[0]
