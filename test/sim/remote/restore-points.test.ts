@@ -154,3 +154,36 @@ scenario('a group that commits during a point is not ahead of its records', asyn
   const [values, offset] = [await served(stage), (await committed(stage))!];
   assert.ok(offset > 1 && offset < values.length, `offset ${offset}, ${values.length} records`);
 });
+
+scenario('a point that cannot be read for a moment keeps its copies', async (stage) => {
+  const { cluster, bucket } = stage;
+  await cluster.create(orders, 1);
+  await stage.write(1);
+  const { number } = await takePoint(stage);
+  const [key] = keysIn(stage, 'points');
+  bucket.flipBit(key!, 20);
+  await stage.write(1);
+  await takePoint(stage);
+  await stage.sleep(2_000);
+  bucket.flipBit(key!, 20);
+  loseAll(stage);
+  await restore(stage, [1, 2, 3], `caudal.remote.restore=latest@${number}`);
+  assert.deepEqual(await served(stage), stage.values.slice(0, 1));
+});
+
+scenario('a restore goes on after one refusal that follows a burst of temporary errors', async (stage) => {
+  const { cluster, bucket } = stage;
+  await cluster.create(orders, 1);
+  await stage.write(1);
+  await takePoint(stage);
+  loseAll(stage);
+  const before = bucket.requests.list;
+  bucket.refusal = 'throttled';
+  const restored = restore(stage);
+  await cluster.until(() => bucket.requests.list >= before + 4);
+  bucket.refusal = 'denied';
+  await cluster.until(() => bucket.requests.list >= before + 5);
+  bucket.heal();
+  await restored;
+  assert.deepEqual(await served(stage), stage.values);
+});

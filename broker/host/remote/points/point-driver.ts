@@ -67,6 +67,8 @@ export class PointDriver {
   #activeSince: number | undefined;
   #lastAttempt: { readonly at: number; readonly problem: string | undefined } | undefined;
   #isRunning = false;
+  /** The keys of the points that the last round of deletions could not read. */
+  #unreadKeys: ReadonlySet<string> = new Set();
 
   constructor(options: PointDriverOptions) {
     this.#options = options;
@@ -244,7 +246,14 @@ export class PointDriver {
     for (const listed of this.#earlierPoints(points)) kept.add(listed);
     for (const listed of await this.#neededForTopics(points)) kept.add(listed);
     for (const listed of await review.run(intact)) kept.add(listed);
-    const needless = new Set(copies.keys().filter((key) => (writerOfCopy(key) ?? last.id) < last.id));
+    // A point may be damaged only for a moment, and nobody knows what it has. So it gets one more round, and keeps all copies that it may use.
+    const unread = points.filter((point) => !intact.some(({ listed }) => listed === point));
+    for (const listed of unread) if (!this.#unreadKeys.has(listed.key)) kept.add(listed);
+    this.#unreadKeys = new Set(unread.map(({ key }) => key));
+    const lastUnreadId = unread.findLast((listed) => kept.has(listed))?.id ?? '';
+    const mayGo = (writer: string | undefined): boolean =>
+      writer !== undefined && lastUnreadId < writer && writer < last.id;
+    const needless = new Set(copies.keys().filter((key) => mayGo(writerOfCopy(key))));
     for (const { point } of intact.filter(({ listed }) => kept.has(listed)))
       for (const saved of point.partitions)
         for (const copy of saved.copies) needless.delete(copyKey(store.clusterId, saved, copy));

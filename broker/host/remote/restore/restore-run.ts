@@ -74,6 +74,7 @@ export class RestoreRun {
   async retry<T>(work: () => Promise<T>): Promise<T> {
     const { clock } = this.ports;
     const end = clock.monotonic() + this.#patienceMs;
+    let otherFailures = 0;
     for (let failures = 0; ; failures++) {
       try {
         const result = await work();
@@ -81,9 +82,9 @@ export class RestoreRun {
         return result;
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || this.calls.isClosed) throw error;
-        const givesUp = temporaryCodes.has(error.code)
-          ? clock.monotonic() >= end
-          : failures + 1 >= otherAttempts;
+        const isTemporary = temporaryCodes.has(error.code);
+        if (!isTemporary) otherFailures++;
+        const givesUp = isTemporary ? clock.monotonic() >= end : otherFailures >= otherAttempts;
         if (givesUp) throw error;
         this.#problem = error.message;
       }
