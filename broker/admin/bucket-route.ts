@@ -30,7 +30,8 @@ const routeSchema = {
         isTested: Type.Boolean({ description: 'False until the first test of the bucket has ended.' }),
         problem: Type.Union([problemSchema, Type.Null()]),
         pendingBytes: Type.Integer({
-          description: 'Bytes of the partitions that it leads which wait for their upload.',
+          description:
+            'An estimate of the bytes that wait for their upload, in the partitions that it leads.',
         }),
         storedBytes: Type.Integer({ description: 'Bytes of those partitions in the bucket.' }),
         restorePoint: Type.Union([Type.Object({ time, failedPartitions: Type.Integer() }), Type.Null()], {

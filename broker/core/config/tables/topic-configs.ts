@@ -74,7 +74,7 @@ export const topicConfigDefinitions = [
     valid: { min: 0, max: 100, names: performanceNames as Readonly<Record<string, number>> },
     importance: 'medium',
     documentation:
-      'Trades latency for throughput; latency means 0, balanced 50, throughput 100. At 100, small writes wait up to 20 ms to share a sync, and fetches with fetch.min.bytes=1 wait up to 50 ms for 1 MB.',
+      'Trades latency for throughput; latency means 0, balanced 50, throughput 100. At 100, small writes wait up to 40 ms to share a sync, and fetches with fetch.min.bytes=1 wait up to 50 ms for 1 MB.',
     synonyms: [],
   },
   {
