@@ -148,6 +148,8 @@ export class BackgroundWork {
     if (this.#sinceCheckpointMs < this.#options.config().logFlushOffsetCheckpointIntervalMs)
       return housekeeping.checkpointIfNeeded();
     this.#sinceCheckpointMs = 0;
+    // With a short interval, each pass of an idle broker comes here.
+    await housekeeping.findSpace();
     return housekeeping.checkpoint();
   }
 

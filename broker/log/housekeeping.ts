@@ -51,7 +51,7 @@ export class Housekeeping {
 
   /** Runs a checkpoint when enough was written since the last one. If it fails, the disk is already offline. */
   async checkpointIfNeeded(): Promise<void> {
-    await this.#findSpace();
+    await this.findSpace();
     const { checkpointBytes, walShareMax } = this.#limits;
     const { context, wal, durableBytes } = this.#store;
     const written = durableBytes - this.#checkpointedBytes;
@@ -65,7 +65,8 @@ export class Housekeeping {
     if (full || due || stalled || this.#store.checkpointAsked) await this.checkpoint();
   }
 
-  async #findSpace(): Promise<void> {
+  /** Tests now and then if a full disk has space again. */
+  async findSpace(): Promise<void> {
     const now = this.#store.context.clock.monotonic();
     if (this.#store.state !== 'full' || now - this.#testedAt < spaceTestMs) return;
     this.#testedAt = now;

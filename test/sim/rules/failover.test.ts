@@ -7,7 +7,7 @@ import type { MetadataImage } from '../../../broker/core/metadata/image.ts';
 import { offsetsTopicName } from '../../../broker/host/coordinator/internal-topics.ts';
 import { committedOffsets } from '../../../client/groups/group-offsets.ts';
 import { readers } from '../scenario/raw-client.ts';
-import { assertWithin, scenario, twoInSync } from '../scenario/scenario.ts';
+import { assertWithin, scenario, scenarioWith, twoInSync } from '../scenario/scenario.ts';
 import { orders } from '../scenario/scripted-cluster.ts';
 import { SteadyWriter } from '../scenario/steady-writer.ts';
 
@@ -298,5 +298,22 @@ scenario(
       await cluster.start([1, 2, 3]);
       await cluster.untilWhole();
     }
+  },
+);
+
+scenarioWith('log.flush.offset.checkpoint.interval.ms=1000')(
+  'an idle broker notices that its full disk has space again, also with a short interval of checkpoints',
+  async ({ cluster, client }) => {
+    await cluster.create(orders, [3, 2, 1]);
+    const { disk } = cluster.machine(3);
+    disk.capacityBytes = disk.usedBytes;
+    while (cluster.partition().leader === 3) {
+      await client.write(3, 'x'.repeat(100_000), { timeoutMs: 1_000 });
+      await cluster.world.sleep(100);
+    }
+    await cluster.world.sleep(30_000);
+    disk.capacityBytes = Infinity;
+    await cluster.world.sleep(30_000);
+    assert.equal(cluster.broker(3).storage.store.state, 'online');
   },
 );
